@@ -16,6 +16,7 @@ mod programs;
 mod raft;
 mod reference;
 mod replication;
+mod results;
 mod scenario;
 mod settings;
 mod sim;

@@ -23,7 +23,7 @@ struct Writes {
 impl Account<'_> {
     /// The first event from `earliest` on at which the cluster has its final controller and running processes. For a
     /// partition, its leader, its ISR and its lost, repeated and failed records must also be final, and a record may be
-    /// waiting or uncopied only if one is at the end.
+    /// waiting or uncopied only if one is at the end. Its longest wait must have begun.
     pub fn evidence(&self, partition: Option<TopicPartition>, earliest: StepId) -> StepId {
         let last = self.history.sim();
         let state = |sim: &Sim| {
@@ -36,13 +36,19 @@ impl Account<'_> {
         };
         let has_final_health =
             |sim: &Sim| sim.world().slots.iter().all(|slot| slot.health == last.world().health(slot.id));
+        let wait = partition.and_then(|own| self.longest_wait(own)).filter(|wait| wait.span() >= NOTICEABLE);
+        let has_waited = |sim: &Sim| wait.is_none_or(|wait| sim.now() >= wait.start.time + NOTICEABLE);
         let final_state = state(last);
         let final_records = records(last);
         let mut replay = Replay::after(self.history, earliest);
         // Only an event with a note can change the records.
         let mut is_unchecked = true;
         while replay.event() < self.history.event() {
-            if is_unchecked && state(replay.sim()) == final_state && has_final_health(replay.sim()) {
+            if is_unchecked
+                && has_waited(replay.sim())
+                && state(replay.sim()) == final_state
+                && has_final_health(replay.sim())
+            {
                 if records(replay.sim()) == final_records {
                     break;
                 }

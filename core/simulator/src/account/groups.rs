@@ -2,6 +2,7 @@
 
 use super::Account;
 use super::state::is_up;
+use crate::explain::states::member_process;
 use crate::history::NoteLog;
 use crate::view::{GroupView, member_node};
 use alloc::vec::Vec;
@@ -49,7 +50,10 @@ impl Membership {
 impl Account<'_> {
     /// `group` is the coordinator's view at the cursor.
     pub fn membership(&self, group: &GroupView) -> Membership {
-        let mut nodes = group.members.iter().filter_map(|it| member_node(it.member));
+        let mut nodes = group
+            .members
+            .iter()
+            .filter_map(|it| member_process(self.history.sim().world(), group.group, it.member));
         Membership {
             members: group.members.len() as u32,
             idle: group.members.iter().filter(|member| member.assigned.is_empty()).count() as u32,

@@ -2,20 +2,18 @@
 //!
 //! | Fact | Where |
 //! |---|---|
+//! | What held up writes and reads, and for how long | [`Account::timeline`] |
+//! | What has become of every record | [`Account::ledger`] |
 //! | The faults, with simultaneous ones as one | [`faults`] |
 //! | What happened to one record, or to each batch | [`fate`], [`BatchTracker`] |
-//! | How many records are stored, lost, repeated or skipped, and why | [`Account::ledger`] |
-//! | When a partition can be written and read | [`outages`], [`Account::service`] |
-//! | How long writes waited, and for what | [`Account::waits`], [`Wait::phases`], [`causes`] |
+//! | How long each write waited, and its part of the timeline | [`Account::waits`], [`Wait::phases`] |
 //! | Leaders, and replicas that return | [`Account::leadership`], [`Account::rejoining`] |
 //! | The controller | [`Account::vacancies`], [`Account::controller_election`], [`Account::majority`] |
-//! | Consumers and transactions | [`Account::stalls`], [`Account::membership`], [`Account::abort`] |
+//! | Groups and transactions | [`Account::membership`], [`Account::abort`] |
 //! | The actions behind a change of leader or membership | [`Blame`] |
 //! | The main effects | [`Account::affected`] |
 //!
-//! Everything is derived on request, from the event log, the checker's ghost state and replays, so a run that nobody
-//! asks about costs nothing. Invariant: a cause is reported only if the events on the write's own path or a replay
-//! without the fault establish it.
+//! Everything is derived on request, from the event log and from replays, so a run that nobody asks about costs nothing.
 
 mod batches;
 mod blame;

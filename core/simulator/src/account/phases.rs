@@ -150,7 +150,7 @@ fn of_interval(interval: &Interval, is_open: bool, genesis: &Genesis) -> PhaseKi
         return of_remedy(remedy, genesis);
     }
     match interval.state {
-        State::Works => PhaseKind::Write,
+        State::Works | State::LateAck => PhaseKind::Write,
         State::Leaderless(_) => PhaseKind::Leaderless,
         State::Election(node) => PhaseKind::Election(node),
         State::NoMajority => PhaseKind::NoMajority,

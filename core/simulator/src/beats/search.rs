@@ -344,11 +344,7 @@ impl Search {
     /// Ends the search, which has examined events up to `reached`.
     fn finish(&mut self, history: &History, reached: Position) -> Progress {
         if !self.is_open() {
-            // A request that has only just been sent does not explain the time before it.
-            let is_new = |timer: &Countdown| {
-                timer.timeout == Timeout::Request && reached.time < timer.since + MERGE_WINDOW
-            };
-            let countdown = self.timers().into_iter().find(|timer| !is_new(timer));
+            let countdown = self.timers().first().copied();
             return if self.is_worth_a_beat(reached.time, countdown) {
                 self.lapse(reached, countdown, None)
             } else {

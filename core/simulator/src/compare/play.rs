@@ -70,7 +70,10 @@ pub fn play_with_phases(
     }
     history.seek(StepId(outcome.events));
     history.wait(outcome.end);
-    let slowest = Account::new(&history, Position::default()).slowest_write();
+    // A write that only waits for the cluster's first election says nothing about a later fault.
+    let fault = history.interventions().iter().find(|done| done.action.is_fault());
+    let start = fault.map(|done| Position { event: StepId(done.event.0 - 1), time: done.time });
+    let slowest = Account::new(&history, start.unwrap_or_default()).slowest_write();
     Ok((outcome, slowest.map(|wait| wait.phases).unwrap_or_default()))
 }
 

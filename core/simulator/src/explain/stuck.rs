@@ -365,7 +365,7 @@ impl<'a> Diagnosis<'a> {
                 if self.is_silent(leader) {
                     let session_until = self.session_until(leader);
                     found.push(Stuck::LeaderSilent { partition, leader, session_until });
-                } else if matches!(state, State::Election(_) | State::LeaderDown(_)) {
+                } else if matches!(state, State::Election(_) | State::LeaderDown(_) | State::Registering(_)) {
                     found.push(Stuck::LeaderNotAware { partition, leader });
                 }
                 self.commits(partition, leader, state, found);

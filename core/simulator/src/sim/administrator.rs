@@ -28,6 +28,12 @@ pub(super) struct Request {
 }
 
 impl Sim {
+    /// The number of admin requests that have no answer yet.
+    #[doc(hidden)]
+    pub const fn open_requests(&self) -> usize {
+        self.admin_requests.len()
+    }
+
     /// Starts an admin request, or times out a pending request.
     pub(super) fn ask(&mut self, command: Command, step: &mut Step) -> Result<(), NotEnabled> {
         let now = self.world.now;

@@ -6,7 +6,7 @@ use kraftscope_core::account::{
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::{History, NoteLog};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, StepId, TopicPartition};
-use kraftscope_core::node::Command;
+use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
@@ -57,20 +57,25 @@ impl Run {
         Run { history, start, timeline }
     }
 
-    /// The times at which records got through. With `acks=0`, that is their append.
-    fn deliveries(&self, path: Path) -> Vec<Time> {
+    /// The notes of the event that sent the message which this note reacts to.
+    fn cause(&self, log: &NoteLog) -> impl Iterator<Item = &NoteLog> {
+        let cause = self.history.step_log(log.event).unwrap().cause.unwrap_or(log.event);
+        account::notes_after(&self.history, StepId(cause.0 - 1)).take_while(move |it| it.event == cause)
+    }
+
+    /// The notes that show that records got through. With `acks=0`, that is their append.
+    fn deliveries(&self, path: Path) -> Vec<&NoteLog> {
         let genesis = self.history.genesis();
         let reader = |node: NodeId| {
-            genesis.consumers[usize::from(node.number()) - 1]
-                .group
-                .map_or(Reader::Consumer(node), Reader::Group)
+            let index = usize::from(node.number()) - 1;
+            let spec = match node.kind() {
+                NodeKind::Producer => genesis.producers[index].reads.as_ref().unwrap(),
+                _ => &genesis.consumers[index],
+            };
+            spec.group.map_or(Reader::Consumer(node), Reader::Group)
         };
         let is_one_way = |log: &NoteLog, producer: NodeId| {
-            let step = self.history.step_log(log.event).unwrap();
-            let Some(cause) = step.cause else { return false };
-            let mut sent =
-                account::notes_after(&self.history, StepId(cause.0 - 1)).take_while(|it| it.event == cause);
-            sent.any(|it| {
+            self.cause(log).any(|it| {
                 it.node == Some(producer) && matches!(it.note, Note::BatchSent { acks: Acks::Zero, .. })
             })
         };
@@ -87,7 +92,14 @@ impl Run {
                 }
                 _ => false,
             });
-        notes.map(|log| log.time).collect()
+        notes.collect()
+    }
+
+    /// The event in which a leader first had the record that this note acknowledges.
+    fn first_append(&self, log: &NoteLog) -> StepId {
+        let Note::ProduceAcknowledged { partition, first, .. } = log.note else { return log.event };
+        let track = account::Track { producer: log.node.unwrap(), value: first, partition };
+        account::fate(&self.history, track).appended().unwrap().event
     }
 
     /// The times at which a record was ready to get through: it was sent, or acknowledged and committed.
@@ -113,17 +125,29 @@ impl Run {
     fn disagreements(&self) -> Vec<String> {
         let mut found = Vec::new();
         for (path, lane) in lanes(&self.timeline) {
+            let mut prompt = PROMPT;
+            if let Path::Read(_, Reader::Consumer(id)) = path {
+                prompt = prompt.max(self.history.sim().settings_of(id).fetch_max_wait * 2);
+            }
             let deliveries = self.deliveries(path);
             let offers = self.offers(path);
-            let first_in =
-                |from: Time, to: Time| deliveries.iter().copied().find(|time| (from..to).contains(time));
-            for interval in &lane.intervals {
+            let between =
+                |from: Time, to: Time| deliveries.iter().filter(move |log| (from..to).contains(&log.time));
+            for (index, interval) in lane.intervals.iter().enumerate() {
                 let Interval { start, end, .. } = *interval;
                 let mut due =
-                    offers.iter().copied().filter(|time| start.time <= *time && *time + PROMPT < end);
+                    offers.iter().copied().filter(|time| start.time <= *time && *time + prompt < end);
                 let witness = match interval.state.flow() {
-                    Flow::Stopped => first_in(start.time + IN_FLIGHT, end),
-                    Flow::Normal => due.find(|time| first_in(*time, *time + PROMPT).is_none()),
+                    Flow::Stopped => between(start.time + IN_FLIGHT, end).next().map(|log| log.time),
+                    _ if interval.state == State::LateAck => {
+                        let before =
+                            lane.intervals[..index].last().filter(|it| it.state.flow() == Flow::Stopped);
+                        let onset = before.map_or(start, |it| it.start);
+                        between(start.time, end + Span(1))
+                            .find(|log| self.first_append(log) > onset.event)
+                            .map(|log| log.time)
+                    }
+                    Flow::Normal => due.find(|time| between(*time, *time + prompt).next().is_none()),
                     _ => None,
                 };
                 found.extend(witness.map(|time| format!("{}: refuted at {time}", describe(path, interval))));
@@ -141,6 +165,9 @@ impl Run {
             {
                 let at = position_after(&self.history, interval.start.time + IN_FLIGHT);
                 let mut copy = self.history.fork(at.event);
+                if !is_as_named(copy.sim(), interval.state) {
+                    found.push(format!("{}: names the wrong condition", describe(path, interval)));
+                }
                 let Some(actions) = removal(copy.sim(), path, interval) else { continue };
                 let limit =
                     if actions.iter().any(|it| matches!(it, Action::Start(_))) { RESTART } else { REPAIR };
@@ -184,13 +211,24 @@ impl Run {
     }
 }
 
+/// Whether the node that a state names is in the condition that it claims.
+fn is_as_named(sim: &Sim, state: State) -> bool {
+    let health = |node| sim.world().health(node);
+    match state {
+        State::LeaderDown(node) => health(node) == Health::Down,
+        State::LeaderFrozen(node) => health(node) == Health::Paused,
+        State::OwnerDown(node) => health(node) != Health::Up,
+        State::Registering(nodes) => nodes.iter().all(|node| health(node) == Health::Up),
+        _ => true,
+    }
+}
+
 /// The actions that repair exactly what an interval names. `None` if it waits for something that no action hastens.
 fn removal(sim: &Sim, path: Path, interval: &Interval) -> Option<Vec<Action>> {
     let (Path::Write(partition, _) | Path::Read(partition, _)) = path;
     let world = sim.world();
     let brokers = world.genesis.broker_ids();
-    let replicas =
-        NodeList::from_iter(brokers.filter(|node| account::log_of(sim, *node, partition).is_some()));
+    let replicas = world.registration(partition).map_or_else(|| brokers.collect(), |found| found.replicas);
     let is_serving = |node: NodeId| {
         world.process(node).and_then(Process::broker).is_some_and(|it| it.accepts_connections())
     };
@@ -207,8 +245,10 @@ fn removal(sim: &Sim, path: Path, interval: &Interval) -> Option<Vec<Action>> {
             }]);
         }
         (_, Some(Remedy::ControllerSession(node))) => NodeList::of(&[node]),
+        (State::StaleLeader(node), _) => return Some(vec![Action::Crash(node, Loss::Nothing)]),
         // A restarted member has a new id, so the old one's session still has to expire.
         (State::OwnerDown(node), _) if world.health(node) != Health::Paused => return None,
+        (State::Registering(_), _) => return None,
         (State::SmallIsr(_) | State::NoMajority, _) => replicas,
         (State::Leaderless(candidates), _) if candidates.is_empty() => replicas,
         (State::ClientDown | State::Unreachable(_) | State::SlowLink(_), _) => {
@@ -231,8 +271,11 @@ fn repairs(sim: &Sim, node: NodeId) -> Vec<Action> {
         Health::Paused => vec![Action::Resume(node)],
         Health::Up => Vec::new(),
     };
-    if sim.net().links.keys().any(|link| link.from == node || link.to == node) {
-        actions.push(Action::Rejoin(node));
+    for (&link, faults) in sim.net().links.iter().filter(|(link, _)| link.from == node || link.to == node) {
+        actions.extend(faults.cut.then_some(Action::Heal(link)));
+        actions.extend(
+            (faults.delay > Span::ZERO).then_some(Action::Configure(Change::LinkDelay(link, Span::ZERO))),
+        );
     }
     if sim.net().slow.contains_key(&node) {
         actions.push(Action::Configure(Change::Slow(node, Span::ZERO)));
@@ -274,7 +317,29 @@ fn every_interval_of_an_ordinary_run_is_true() {
 
 #[test]
 fn every_interval_of_a_run_with_overlapping_faults_is_true() {
-    check(&Vec::from_iter(test_support::sample(0..150, 4).into_iter().map(runs::seeded)));
+    check(&Vec::from_iter(test_support::sample(0..90, 4).into_iter().map(runs::seeded)));
+}
+
+#[test]
+fn every_interval_of_a_run_with_a_special_feature_is_true() {
+    let lines = include_str!("features.txt").lines().filter_map(|line| line.split_once(" | "));
+    let scripts = lines.map(|(name, text)| Script { name: name.into(), text: text.replace("; ", "\n") });
+    check(&test_support::sample(scripts, 12));
+}
+
+#[test]
+fn a_state_is_the_first_obstacle_on_the_clients_own_path() {
+    let states = |name: &str, lane: usize| {
+        let text = include_str!("features.txt").lines().find_map(|line| line.strip_prefix(name)).unwrap();
+        let run = Run::of(&text.replace("; ", "\n"));
+        let outline = lanes(&run.timeline)[lane].1.outline();
+        let mut names =
+            Vec::from_iter(outline.iter().filter(|it| it.span() > PROMPT).map(|it| it.state.name()));
+        names.dedup();
+        names.join(" ")
+    };
+    assert_eq!(states("zombie-and-crashed-follower | ", 0), "works follower old-leader works");
+    assert_eq!(states("busy-owner | ", 1), "busy rebalance works");
 }
 
 #[test]

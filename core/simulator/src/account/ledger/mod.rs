@@ -106,6 +106,8 @@ pub struct Reading {
     pub skipped: u64,
     /// Records in the logs that are still ahead of it.
     pub unread: u64,
+    /// Records that were written before it first joined, and that it has not asked for. `None` with [`Ledger::since`].
+    pub prior: Option<u64>,
 }
 
 /// The records of one partition that were harmed in the same way, for the same reason.

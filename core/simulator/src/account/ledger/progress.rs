@@ -116,6 +116,16 @@ impl Progress {
         }
     }
 
+    /// The number of records before the first that the reader is responsible for.
+    pub(super) fn prior(&self, contents: &Contents) -> u64 {
+        contents
+            .log
+            .within(0..self.first)
+            .map(|(offsets, own)| own.ids(&offsets))
+            .map(|ids| ids.end - ids.start)
+            .sum()
+    }
+
     /// The ids of the partition's records that the reader has not received. Those that it has skipped have an origin.
     pub(super) fn missing(&self, contents: &Contents) -> Vec<(Range<u64>, Option<Origin>)> {
         let mut skipped = RangeMap::default();

@@ -83,7 +83,14 @@ impl Totals {
         partitions: &Partitions,
         names: &Names,
     ) {
-        let mut reading = Reading { reader, read: 0, read_twice: 0, skipped: 0, unread: 0 };
+        let mut reading = Reading {
+            reader,
+            read: 0,
+            read_twice: 0,
+            skipped: 0,
+            unread: 0,
+            prior: self.ledger.since.is_none().then_some(0),
+        };
         let untouched = Progress::default();
         for partition in &partitions.0 {
             let progress = partition.readers.get(&reader).unwrap_or(&untouched);
@@ -100,6 +107,7 @@ impl Totals {
                     self.add_harm(harm(HarmKind::ReadTwice, partition.id, Some(reader), ids, origin));
                 }
             }
+            reading.prior = reading.prior.map(|count| count + progress.prior(&partition.contents));
             for (ids, skip) in progress.missing(&partition.contents) {
                 let all = partition.contents.records.within(ids);
                 for (ids, _) in all.filter(|(_, status)| !(status.is_aborted && subscription.reads_committed))

@@ -139,11 +139,15 @@ impl Lane {
                 outline.push(*interval);
                 continue;
             };
-            let is_same = last.state == interval.state
+            let is_same_state = match (last.state, interval.state) {
+                (State::Leaderless(old), State::Leaderless(new)) => old.is_empty() == new.is_empty(),
+                (old, new) => old == new,
+            };
+            let is_same = is_same_state
                 && last.lacks_controller() == interval.lacks_controller()
                 && (last.remedy == Some(Remedy::Quorum)) == (interval.remedy == Some(Remedy::Quorum));
             // Between two fleeting obstacles, records do get through.
-            let is_recovery = interval.state.flow() < last.state.flow()
+            let is_recovery = interval.state == State::Works
                 && self
                     .intervals
                     .get(index + 1)
@@ -156,6 +160,7 @@ impl Lane {
             last.end = interval.end;
             last.has_records |= interval.has_records;
             if !is_fleeting {
+                last.state = interval.state;
                 last.remedy = interval.remedy;
                 last.expiry = interval.expiry;
             }
@@ -183,11 +188,15 @@ impl Lane {
         for start in starts {
             let current =
                 lanes.iter().filter_map(|lane| lane.at(start.time)).filter(|it| it.end > start.time);
-            let Some(next) = current.rev().max_by_key(|interval| interval.state.flow()) else { continue };
+            let Some(next) = current.rev().max_by_key(|interval| interval.state.flow()) else {
+                continue;
+            };
             match worst.intervals.last_mut() {
                 Some(last) if last.state.name() == next.state.name() => last.end = next.end,
                 last => {
-                    last.into_iter().for_each(|last| last.end = start.time);
+                    if let Some(last) = last {
+                        last.end = start.time;
+                    }
                     worst.intervals.push(Interval { start, ..*next });
                 }
             }

@@ -2,14 +2,14 @@
 
 use super::{Expiry, Interval, Lane, Tenure, Timeline};
 use crate::account::{NOTICEABLE, Reader};
-use crate::explain::states::{Flow, Probe, Remedy, Sample, State, consumer_in};
+use crate::explain::states::{Flow, Probe, Remedy, Sample, State, consumer_in, member_process};
 use crate::history::Position;
 use crate::measure::controller_downtime::ControllerDowntime;
 use crate::sim::{Sim, Step};
-use crate::view::member_node;
 use crate::world::action::Action;
 use crate::world::reach::Reach;
 use alloc::vec::Vec;
+use kraftscope_protocol::config::{Acks, Settings};
 use kraftscope_protocol::id::{NodeId, NodeKind, NodeList, Text};
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::Note;
@@ -26,7 +26,7 @@ const ROUTINE_FACTOR: u64 = 50;
 /// Builds a [`Timeline`] from the events of a replay.
 #[derive(Debug)]
 pub struct TimelineTracker {
-    timeline: Timeline,
+    pub(crate) timeline: Timeline,
     pub(crate) downtime: ControllerDowntime,
     activation: Option<Time>,
     /// The timeouts that have run out since the last probe.
@@ -57,7 +57,7 @@ impl TimelineTracker {
     /// Adds one event. `sim` is the cluster after it.
     pub fn observe(&mut self, sim: &Sim, step: &Step) {
         self.downtime.observe(Reach { world: sim.world(), net: sim.net() }, step);
-        self.note_timeouts(step);
+        self.take_notes(sim, step);
         let is_action = !matches!(step.action, Some(Action::Deliver(_) | Action::Fire(..)));
         self.has_news |= is_action || !step.notes.iter().all(is_routine);
         let is_on_path =
@@ -78,7 +78,7 @@ impl TimelineTracker {
         self.timeline
     }
 
-    fn note_timeouts(&mut self, step: &Step) {
+    fn take_notes(&mut self, sim: &Sim, step: &Step) {
         if let Some(Action::Fire(client, Timer::ClientRequest(_))) = step.action {
             self.expiries.push(Expiry::Request(client));
         }
@@ -88,19 +88,27 @@ impl TimelineTracker {
                     self.expiries.push(Expiry::Session(broker));
                 }
                 Note::SessionExpired { client, .. } => self.expiries.push(Expiry::Session(client)),
-                Note::GroupMemberExpired { member, .. } => {
-                    self.expiries.extend(member_node(member).map(Expiry::Session))
+                Note::GroupMemberExpired { group, member } => {
+                    self.expiries.extend(member_process(sim.world(), group, member).map(Expiry::Session))
                 }
                 Note::IsrShrinkProposed { out, .. } => self.expiries.extend(out.iter().map(Expiry::Lag)),
                 Note::ControllerActivated { .. } => self.activation = Some(step.time),
+                // With acks=0, a batch can be gone before a probe sees it.
+                Note::BatchSent { partition, acks: Acks::Zero, .. } => {
+                    let lanes = self.timeline.partitions.get_mut(&partition).map(|own| &mut own.writes);
+                    let own = lanes.into_iter().flatten().find(|(client, _)| *client == step.node);
+                    if let Some(last) = own.and_then(|(_, lane)| lane.intervals.last_mut()) {
+                        last.has_records = true;
+                    }
+                }
                 _ => {}
             }
         }
     }
 
-    fn probe(&mut self, sim: &Sim, time: Time) {
+    /// Samples the states, for a caller that cannot afford to observe each event.
+    pub(crate) fn probe(&mut self, sim: &Sim, time: Time) {
         let at = Position { event: sim.event(), time };
-        let settings = &sim.world().genesis.settings;
         let mut probe = Probe::of(sim);
         probe.activation = self.activation;
         probe.is_controller_loading = self.downtime.lost_since().is_some();
@@ -110,14 +118,15 @@ impl TimelineTracker {
         }
         self.has_obstacle = false;
         self.lanes = 0;
-        let mut add = |lane: &mut Lane, sample: Sample, usual: Span| {
-            let state = lane.add(sample, at, usual + NOTICEABLE, &self.expiries);
+        let mut add = |lane: &mut Lane, sample: Sample, usual: fn(Settings) -> Span| {
+            let patience = || sample.client.map_or(Span::ZERO, |client| usual(sim.settings_of(client)));
+            let state = lane.add(sample, at, patience, &self.expiries);
             self.has_obstacle |= state.flow() > Flow::Normal;
             self.lanes += 1;
         };
         for (&partition, own) in &mut self.timeline.partitions {
             for (producer, lane) in current(&mut own.writes) {
-                add(lane, probe.write(*producer, partition), settings.linger);
+                add(lane, probe.write(*producer, partition), |settings| settings.linger);
             }
             for (reader, lane) in current(&mut own.reads) {
                 let sample = match *reader {
@@ -125,7 +134,7 @@ impl TimelineTracker {
                     Some(Reader::Consumer(node)) => probe.read(Some(node), partition),
                     None => probe.read(None, partition),
                 };
-                add(lane, sample, settings.fetch_max_wait);
+                add(lane, sample, |settings| settings.fetch_max_wait);
             }
         }
         self.expiries.clear();
@@ -134,7 +143,9 @@ impl TimelineTracker {
 
     /// Adds the partitions and the running clients that are new.
     fn add_lanes(&mut self, sim: &Sim, time: Time) {
-        let Some(image) = sim.world().truth() else { return };
+        let Some(image) = sim.world().truth() else {
+            return;
+        };
         for (&id, topic) in image.topics.iter().filter(|(_, topic)| !topic.is_internal()) {
             let (producers, readers) = clients_of(sim, topic.name);
             for partition in image.partitions_of(id) {
@@ -160,7 +171,9 @@ impl TimelineTracker {
         }
         for (&partition, own) in &mut self.timeline.partitions {
             extend(&mut own.leader, NodeList::from_iter(probe.leader(partition)));
-            let Some(registration) = probe.registration(partition) else { continue };
+            let Some(registration) = probe.registration(partition) else {
+                continue;
+            };
             extend(&mut own.replicas, registration.replicas);
             if !probe.is_raft() {
                 extend(&mut own.isr, registration.isr);
@@ -170,14 +183,21 @@ impl TimelineTracker {
 }
 
 impl Lane {
-    /// Returns the state. Work that has not moved within `patience` is an obstacle of its own.
-    fn add(&mut self, sample: Sample, at: Position, patience: Span, expiries: &[Expiry]) -> State {
+    /// Returns the state. Work that stays for noticeably longer than the client's own `patience` is an obstacle too.
+    fn add(
+        &mut self,
+        sample: Sample,
+        at: Position,
+        patience: impl Fn() -> Span,
+        expiries: &[Expiry],
+    ) -> State {
         let Sample { status, client, backlog } = sample;
         let mut state = status.state;
         match (backlog, self.stall) {
             _ if state != State::Works => self.stall = None,
             (Some(backlog), Some((first, since))) if backlog.first == first => {
-                if at.time.since(since) > patience {
+                let stalled = at.time.since(since);
+                if stalled > NOTICEABLE && stalled > NOTICEABLE + patience() {
                     state = backlog.suspect;
                 }
             }

@@ -25,7 +25,7 @@ impl Probe<'_> {
     }
 
     /// Those of `voters` that reach a majority of them.
-    pub(super) fn electorate(&self, voters: NodeList) -> NodeList {
+    pub(crate) fn electorate(&self, voters: NodeList) -> NodeList {
         let reached = |node: NodeId| voters.iter().filter(|other| self.connects(node, *other)).count() as u32;
         voters.iter().filter(|node| 2 * reached(*node) > voters.len()).collect()
     }

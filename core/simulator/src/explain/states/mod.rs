@@ -1,8 +1,8 @@
 //! What stands in the way of a write or a read at one moment. Every answer to "why does this wait?" starts here.
 //!
 //! A probe follows the request's own path: the client, the broker that the client takes for the leader, and that
-//! broker's followers. It reads only the cluster's present state, and never an acknowledgement, so tests can check one
-//! against the other. If no request is pending, the state is the one that a request would meet.
+//! broker's followers. It reads only the cluster's present state, so tests can check it against the acknowledgements
+//! that follow. If no request is pending, the state is the one that a request would meet.
 
 mod control;
 mod probe;
@@ -10,11 +10,12 @@ mod reads;
 mod replicas;
 mod writes;
 
-pub(crate) use probe::{Backlog, Probe, Sample};
-pub(crate) use reads::consumer_in;
+pub(crate) use probe::{Backlog, Probe, SLOW, Sample, TOTAL_LOSS};
+pub(crate) use reads::{consumer_in, member_process};
 
 use crate::sim::Sim;
 use kraftscope_protocol::id::{NodeId, NodeList, TopicPartition};
+use kraftscope_protocol::wire::ErrorCode;
 
 /// The first obstacle on the path of a write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +27,7 @@ pub enum State {
     ClientDown,
     /// The topic is deleted, or being deleted.
     Deleted,
-    /// This leader is stopped or still starting, and has not been replaced.
+    /// This leader is stopped, and has not been replaced.
     LeaderDown(NodeId),
     /// This leader is frozen, and has not been replaced.
     LeaderFrozen(NodeId),
@@ -40,19 +41,33 @@ pub enum State {
     Election(NodeId),
     /// The replicas that reach each other are not a majority of their Raft group.
     NoMajority,
+    /// These restarted brokers have not registered again: the leader, or those that a Raft majority needs.
+    Registering(NodeList),
+    /// These replicas hold an election, but too many of their messages are delayed.
+    SlowVoters(NodeList),
+    /// There is an obstacle, but the acknowledgement of a write that had passed it is on its way.
+    LateAck,
     /// The leader's ISR is smaller than this minimum.
     SmallIsr(u32),
     /// The leader waits for these followers, which are not fetching.
     Followers(NodeList),
     /// The leader waits for these followers, whose messages are delayed.
     SlowFollowers(NodeList),
+    /// This leader handles messages late, or has a queue in front of its network, disks or request handlers.
+    SlowLeader(NodeId),
+    /// The leader has rejected the workload's latest batch as invalid, with this error.
+    Rejected(ErrorCode),
+    /// The consumer reads from this follower, which lacks committed records.
+    StaleReplica(NodeId),
+    /// The next record is only in remote storage, which has not delivered it.
+    RemoteRead,
     /// The client cannot reach this broker, which would serve it.
     Unreachable(NodeId),
     /// The messages between the client and this broker are delayed.
     SlowLink(NodeId),
     /// The request to this broker or its response was lost.
     NoResponse(NodeId),
-    /// The client waits for this former leader, although its successor is ready.
+    /// The client waits for this former leader, although it has a successor.
     OldLeader(NodeId),
     /// New writes go to the new leader, but an earlier one still waits for this former leader.
     EarlierWrite(NodeId),
@@ -96,7 +111,7 @@ pub enum Flow {
     Absent,
     /// Records get through at the usual speed.
     Normal,
-    /// Records can get through, but late or to the wrong broker.
+    /// Records can get through, but late, to the wrong broker, or only some of them.
     Impaired,
     /// No record gets through.
     Stopped,
@@ -167,9 +182,16 @@ impl State {
             State::Leaderless(_) => ("leaderless", Flow::Stopped),
             State::Election(_) => ("election", Flow::Stopped),
             State::NoMajority => ("no-majority", Flow::Stopped),
+            State::Registering(_) => ("registering", Flow::Stopped),
+            State::SlowVoters(_) => ("slow-voters", Flow::Stopped),
+            State::LateAck => ("late-ack", Flow::Impaired),
             State::SmallIsr(_) => ("min-isr", Flow::Stopped),
             State::Followers(_) => ("follower", Flow::Stopped),
             State::SlowFollowers(_) => ("slow-follower", Flow::Impaired),
+            State::SlowLeader(_) => ("slow-leader", Flow::Impaired),
+            State::Rejected(_) => ("rejected", Flow::Impaired),
+            State::StaleReplica(_) => ("stale-replica", Flow::Stopped),
+            State::RemoteRead => ("remote-read", Flow::Stopped),
             State::Unreachable(_) => ("unreachable", Flow::Stopped),
             State::SlowLink(_) => ("slow-link", Flow::Impaired),
             State::NoResponse(_) => ("no-response", Flow::Stopped),
@@ -201,6 +223,8 @@ impl State {
             | State::LeaderCutOff(node)
             | State::DiskFailed(node)
             | State::Election(node)
+            | State::SlowLeader(node)
+            | State::StaleReplica(node)
             | State::Unreachable(node)
             | State::SlowLink(node)
             | State::NoResponse(node)
@@ -208,7 +232,11 @@ impl State {
             | State::EarlierWrite(node)
             | State::StaleLeader(node)
             | State::OwnerDown(node) => NodeList::of(&[node]),
-            State::Leaderless(nodes) | State::Followers(nodes) | State::SlowFollowers(nodes) => nodes,
+            State::Leaderless(nodes)
+            | State::Registering(nodes)
+            | State::SlowVoters(nodes)
+            | State::Followers(nodes)
+            | State::SlowFollowers(nodes) => nodes,
             _ => NodeList::EMPTY,
         }
     }

@@ -8,23 +8,24 @@ use crate::world::reach::Reach;
 use crate::world::{Health, World};
 use alloc::vec::Vec;
 use kraftscope_protocol::client::network::NetworkClient;
-use kraftscope_protocol::id::{Correlation, NodeId, TopicPartition};
+use kraftscope_protocol::id::{Correlation, NodeId, Offset, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::process::Broker;
 use kraftscope_protocol::record::PartitionRegistration;
-use kraftscope_protocol::replication::Partition;
+use kraftscope_protocol::replication::{Partition, ReplicaLog};
 use kraftscope_protocol::time::{Span, Time};
+use kraftscope_protocol::wire::Message;
 
 /// A link counts as slow if it adds this much to the usual latency.
-const SLOW: Span = Span::millis(100);
+pub(crate) const SLOW: Span = Span::millis(100);
 /// The loss rate of a link that loses everything.
-const TOTAL_LOSS: u32 = 1_000_000;
+pub(crate) const TOTAL_LOSS: u32 = 1_000_000;
 
 pub(crate) struct Probe<'a> {
     pub(super) world: &'a World,
     pub(super) net: &'a Net,
-    pub(super) truth: Option<&'a Image>,
+    pub(crate) truth: Option<&'a Image>,
     /// Without it, a probe assumes that no single message is lost or late.
     queue: Option<&'a Queue>,
     /// The links that have a message in flight, sorted, and whether that message is late.
@@ -79,7 +80,7 @@ impl<'a> Probe<'a> {
         Probe { queue: Some(sim.queue()), traffic, ..Probe::new(sim.world(), sim.net()) }
     }
 
-    pub(super) const fn reach(&self) -> Reach<'a> {
+    pub(crate) const fn reach(&self) -> Reach<'a> {
         Reach { world: self.world, net: self.net }
     }
 
@@ -91,11 +92,11 @@ impl<'a> Probe<'a> {
         self.world.health(node) == Health::Up
     }
 
-    pub(super) fn broker(&self, node: NodeId) -> Option<&'a Broker> {
+    pub(crate) fn broker(&self, node: NodeId) -> Option<&'a Broker> {
         self.world.process(node)?.broker()
     }
 
-    pub(super) fn replica(&self, node: NodeId, partition: TopicPartition) -> Option<&'a Partition> {
+    pub(crate) fn replica(&self, node: NodeId, partition: TopicPartition) -> Option<&'a Partition> {
         self.broker(node)?.replicas.partition(partition)
     }
 
@@ -107,13 +108,21 @@ impl<'a> Probe<'a> {
         self.truth?.partitions.get(&partition)
     }
 
+    pub(super) fn log(&self, node: NodeId, partition: TopicPartition) -> Option<&'a ReplicaLog> {
+        self.broker(node)?.replicas.disk.replicas.get(&partition)
+    }
+
+    pub(super) fn log_end(&self, node: NodeId, partition: TopicPartition) -> Option<Offset> {
+        self.log(node, partition).map(ReplicaLog::leo)
+    }
+
     pub(super) fn passes(&self, from: NodeId, to: NodeId) -> bool {
         let link = self.net.state(Link { from, to });
         !link.cut && link.loss < TOTAL_LOSS
     }
 
     /// Whether both nodes are running, and messages pass in both directions.
-    pub(super) fn connects(&self, a: NodeId, b: NodeId) -> bool {
+    pub(crate) fn connects(&self, a: NodeId, b: NodeId) -> bool {
         self.is_up(a) && self.is_up(b) && self.passes(a, b) && self.passes(b, a)
     }
 
@@ -132,6 +141,17 @@ impl<'a> Probe<'a> {
         self.is_slow_towards(a, b) || self.is_slow_towards(b, a)
     }
 
+    /// `state`, which blames a link or a follower for a delay, unless the leader itself is slow.
+    pub(super) fn delay(&self, leader: NodeId, state: State) -> State {
+        let has_queue = self.world.machines.loads.get(&leader).is_some_and(|load| {
+            [load.inbound, load.outbound, load.disk, load.requests]
+                .iter()
+                .any(|it| it.backlog(self.world.now) > Span::ZERO)
+        });
+        let is_late = self.net.slow.get(&leader).is_some_and(|delay| *delay >= SLOW);
+        if has_queue || is_late { State::SlowLeader(leader) } else { state }
+    }
+
     /// Whether no message is travelling between two nodes.
     pub(super) fn is_quiet(&self, a: NodeId, b: NodeId) -> bool {
         let is_used =
@@ -147,9 +167,26 @@ impl<'a> Probe<'a> {
         })
     }
 
+    /// Whether a successful response for this partition will reach a producer.
+    pub(super) fn is_acknowledging(&self, producer: NodeId, partition: TopicPartition) -> bool {
+        self.queue.into_iter().flat_map(Queue::packets).any(|(_, _, packet)| {
+            let Parcel::Message(_, Message::ProduceResponse(response)) = &packet.parcel else {
+                return false;
+            };
+            packet.to == producer
+                && self.passes(packet.from, producer)
+                && response
+                    .results
+                    .iter()
+                    .any(|result| result.partition == partition && result.error.is_none())
+        })
+    }
+
     /// Whether a request to a former leader would hang or be accepted, so that the client learns nothing from it.
     pub(super) fn misleads(&self, client: NodeId, former: NodeId, partition: TopicPartition) -> bool {
-        let Some(slot) = self.world.slot(former) else { return false };
+        let Some(slot) = self.world.slot(former) else {
+            return false;
+        };
         slot.health == Health::Paused
             || !slot.powered
             || !self.passes(client, former)

@@ -2,7 +2,7 @@
 
 use super::{Backlog, Probe, Remedy, Sample, State, Status};
 use crate::view::member_node;
-use crate::world::Slot;
+use crate::world::{Slot, World};
 use alloc::vec::Vec;
 use kraftscope_protocol::client::Consumer;
 use kraftscope_protocol::client::subscription::Position;
@@ -30,6 +30,16 @@ pub(crate) fn consumer_in(slot: &Slot) -> Option<&Consumer> {
         Process::Producer(producer) => Some(&producer.processor.as_ref()?.consumer),
         _ => None,
     }
+}
+
+/// The process that a member id was given to. The input of a producer has the id of the consumer with its number.
+pub(crate) fn member_process(world: &World, group: Text, member: Text) -> Option<NodeId> {
+    let node = member_node(member)?;
+    let mut producers = world.genesis.producer_ids().zip(&world.genesis.producers);
+    let processor = producers.find(|(id, spec)| {
+        id.number() == node.number() && spec.reads.as_ref().is_some_and(|input| input.group == Some(group))
+    });
+    Some(processor.map_or(node, |(id, _)| id))
 }
 
 impl Probe<'_> {
@@ -81,7 +91,10 @@ impl Probe<'_> {
                 Sample { status: sample.status.state.until(session(owner)), ..sample }
             }
             (_, Some(sample)) if members.is_empty() => sample,
-            (Some(owner), _) if !owner.is_heard => {
+            (Some(owner), _) if self.running_consumer(owner.node).is_some_and(|it| self.is_busy(it)) => {
+                Sample::idle(State::Busy.until(session(owner)), Some(owner.node))
+            }
+            (Some(owner), _) if !self.is_up(owner.node) => {
                 Sample::idle(State::OwnerDown(owner.node).until(session(owner)), Some(owner.node))
             }
             _ => Sample::idle(State::Rebalance.until(members.iter().find_map(session)), None),
@@ -102,7 +115,7 @@ impl Probe<'_> {
             known == Some(coordinator) && self.connects(consumer.id, coordinator)
         })?;
         let member = |id: Text, assignment: &[TopicPartition]| {
-            let node = member_node(id)?;
+            let node = member_process(self.world, name, id)?;
             let own = self.running_consumer(node).and_then(|consumer| consumer.membership.as_ref());
             let is_heard = own.is_some_and(|own| own.member == id) && self.connects(node, coordinator);
             Some(Member { node, has_partition: assignment.contains(&partition), is_heard })
@@ -119,6 +132,10 @@ impl Probe<'_> {
         })
     }
 
+    fn is_busy(&self, consumer: &Consumer) -> bool {
+        consumer.pace.record_time == Span::ZERO && self.world.time_at(consumer.id) < consumer.work.until
+    }
+
     fn running_consumer(&self, id: NodeId) -> Option<&Consumer> {
         self.world.slot(id).filter(|slot| self.is_up(slot.id)).and_then(consumer_in)
     }
@@ -126,30 +143,36 @@ impl Probe<'_> {
     fn fetch(&self, consumer: &Consumer, partition: TopicPartition, position: &Position) -> Status {
         let id = consumer.id;
         let now = self.world.time_at(id);
-        let request =
-            consumer.fetches.iter().find(|fetch| fetch.partitions.iter().any(|it| it.0 == partition));
+        let requests =
+            consumer.fetches.iter().filter(|fetch| fetch.partitions.iter().any(|it| it.0 == partition));
+        let asked = requests.map(|request| request.node);
         if position.paused || consumer.pace.is_stuck() {
             return State::ClientFailed.into();
         }
         if consumer.pace.record_time > Span::ZERO && consumer.pace.has_buffered(partition) {
             return State::Processing.into();
         }
-        if consumer.pace.record_time == Span::ZERO && now < consumer.work.until && request.is_none() {
+        if self.is_busy(consumer) && asked.clone().next().is_none() {
             return State::Busy.into();
         }
-        if let Some(request) = request.filter(|request| self.is_arriving(request.node, id)) {
-            return State::SlowLink(request.node).into();
+        if let Some(node) = asked.clone().find(|node| self.is_arriving(*node, id)) {
+            return self.delay(node, State::SlowLink(node)).into();
         }
         let target = position.read_replica(now).or(consumer.network.metadata.leader(partition));
         let at = |node| self.serves(consumer, node, partition, position);
-        for node in target.into_iter().chain(request.map(|request| request.node)) {
+        for node in target.into_iter().chain(asked.clone()) {
             let status = at(node);
             let is_replaced = position.preferred.is_none() && self.leader(partition) != Some(node);
             let has_more = self.replica(node, partition).map(|replica| replica.hw) > position.offset;
             let is_exhausted = is_replaced && !has_more && self.commit(node, partition, false).is_stopped();
             if !status.is_stopped() && !is_exhausted {
-                return Status::from(self.reception(consumer, node, position, request.is_some()))
-                    .or_worse(status);
+                return Status::from(self.reception(
+                    consumer,
+                    node,
+                    position,
+                    asked.clone().any(|it| it == node),
+                ))
+                .or_worse(status);
             }
             if position.preferred.is_some() && !self.connects(id, node) {
                 return State::Unreachable(node).into();
@@ -180,8 +203,11 @@ impl Probe<'_> {
         if !is_read_replica && let Some(refusal) = self.refusal(node, partition, is_linked) {
             return refusal;
         }
-        let link =
-            Status::from(if self.is_slow(consumer.id, node) { State::SlowLink(node) } else { State::Works });
+        let link = Status::from(if self.is_slow(consumer.id, node) {
+            self.delay(node, State::SlowLink(node))
+        } else {
+            State::Works
+        });
         if position.offset < self.readable_end(consumer, node, partition) {
             link
         } else if consumer.reads_committed() && self.has_long_transaction(node, partition) {
@@ -195,9 +221,8 @@ impl Probe<'_> {
 
     /// What keeps the uncommitted records of a leader, if it has any, from becoming readable.
     fn watermark(&self, leader: NodeId, partition: TopicPartition) -> Status {
-        let log = self.broker(leader).and_then(|broker| broker.replicas.disk.replicas.get(&partition));
         let is_complete =
-            log.map(|log| log.leo()) == self.replica(leader, partition).map(|replica| replica.hw);
+            self.log_end(leader, partition) == self.replica(leader, partition).map(|replica| replica.hw);
         let status = self.commit(leader, partition, false);
         if is_complete && status.is_stopped() { State::Works.into() } else { status }
     }
@@ -228,12 +253,12 @@ impl Probe<'_> {
 
     fn readable_end(&self, consumer: &Consumer, node: NodeId, partition: TopicPartition) -> Option<Offset> {
         let hw = self.replica(node, partition)?.hw;
-        let log = self.broker(node)?.replicas.disk.replicas.get(&partition)?;
+        let log = self.log(node, partition)?;
         Some(if consumer.reads_committed() { log.last_stable_offset(hw) } else { hw })
     }
 
     fn has_long_transaction(&self, node: NodeId, partition: TopicPartition) -> bool {
-        let Some(log) = self.broker(node).and_then(|it| it.replicas.disk.replicas.get(&partition)) else {
+        let Some(log) = self.log(node, partition) else {
             return false;
         };
         let first =
@@ -245,9 +270,19 @@ impl Probe<'_> {
     }
 
     fn unread(&self, consumer: &Consumer, partition: TopicPartition, position: &Position) -> Option<Backlog> {
-        let end = self.readable_end(consumer, self.leader(partition)?, partition)?;
+        let leader = self.leader(partition)?;
+        let end = self.readable_end(consumer, leader, partition)?;
         let next = position.offset.unwrap_or_default();
-        let suspect = if consumer.pace.record_time > Span::ZERO { State::Processing } else { State::Wait };
+        let suspect = match position.preferred {
+            _ if self.world.remote.is_some() && next < self.log(leader, partition)?.log.start() => {
+                State::RemoteRead
+            }
+            Some((replica, _)) if self.readable_end(consumer, replica, partition) <= Some(next) => {
+                State::StaleReplica(replica)
+            }
+            _ if consumer.pace.record_time > Span::ZERO => State::Processing,
+            _ => State::Wait,
+        };
         (next < end).then_some(Backlog { first: next.0, suspect })
     }
 }

@@ -41,7 +41,12 @@ impl Probe<'_> {
             return failure(State::LeaderFrozen(node));
         }
         let Some(broker) = self.broker(node).filter(|broker| broker.accepts_connections()) else {
-            return failure(State::LeaderDown(node));
+            let is_restarting = self.broker(node).is_some_and(|broker| broker.broker_epoch().is_none());
+            return failure(if is_restarting {
+                State::Registering(NodeList::of(&[node]))
+            } else {
+                State::LeaderDown(node)
+            });
         };
         if broker.replicas.disk.is_offline(partition) {
             return Some(State::DiskFailed(node).until(self.vacancy()));
@@ -77,27 +82,40 @@ impl Probe<'_> {
         // A leader also waits for a follower that is about to join the ISR.
         let is_awaited = |follower: &&FollowerState| {
             let limit = follower.last_caught_up.map(|time| time + settings.replica_lag_time_max);
-            let is_eligible =
-                !settings.features.ineligible_replicas_ignored_by_hw || broker.image.is_active(follower.id);
+            let features = &settings.features;
+            let registration = broker.image.brokers.get(&follower.id);
+            let is_restarted =
+                follower.broker_epoch.zip(registration).is_some_and(|(known, it)| known != it.broker_epoch);
+            let is_refused = (features.ineligible_replicas_refused && !broker.image.is_active(follower.id))
+                || (features.broker_epoch_checked && (is_restarted || follower.leo.is_none()));
+            let is_eligible = !(features.ineligible_replicas_ignored_by_hw && is_refused);
             leader.isr.maximal_contains(follower.id)
                 || (is_eligible && limit >= Some(self.world.time_at(node)))
         };
+        let is_slow =
+            |it: &&FollowerState| self.is_slow(node, it.id) || self.is_batching(it, node, partition);
         let awaited = || leader.followers.iter().filter(is_awaited);
         let silent =
             NodeList::from_iter(awaited().filter(|it| !self.fetches(it, node, partition)).map(|it| it.id));
-        let slow = NodeList::from_iter(awaited().map(|it| it.id).filter(|other| self.is_slow(node, *other)));
+        let slow = NodeList::from_iter(awaited().filter(is_slow).map(|it| it.id));
         // Until a slow follower has caught up with the silent ones, the high watermark still moves.
         let hw = self.replica(node, partition).map(|replica| replica.hw);
         let is_blocked = awaited().any(|it| silent.contains(it.id) && (slow.is_empty() || it.leo <= hw));
         let state = match (is_blocked, slow.is_empty()) {
             (true, _) => State::Followers(silent.sorted()),
-            (false, false) => State::SlowFollowers(slow.sorted()),
+            (false, false) => self.delay(node, State::SlowFollowers(slow.sorted())),
             (false, true) => return State::Works.into(),
         };
         if is_blocked && self.is_cut_off(node, partition) {
-            return State::LeaderCutOff(node).until(self.succession(node, partition));
+            // It cannot change the ISR either, so only its own replacement helps.
+            let is_isolated =
+                silent.iter().any(|other| !self.passes(node, other) || !self.passes(other, node));
+            let replacement = self.succession(node, partition);
+            return if is_isolated { State::LeaderCutOff(node).until(replacement) } else { state.into() };
         }
-        state.until(self.shrink(leader, state.nodes(), minimum))
+        // A write gets past a slow follower without a controller.
+        let remedy = self.shrink(leader, state.nodes().without(node), minimum);
+        state.until(remedy.filter(|remedy| is_blocked || !remedy.lacks_controller()))
     }
 
     /// Whether a follower would copy a new record from this leader.
@@ -105,11 +123,20 @@ impl Probe<'_> {
         let following = self.replica(follower.id, partition).and_then(|replica| replica.as_follower());
         let is_following =
             following.is_some_and(|it| it.leader == Some(leader) && it.fetch == FetchState::Fetching);
-        let log = self.broker(leader).and_then(|broker| broker.replicas.disk.replicas.get(&partition));
-        let is_idle = follower.leo < log.map(|log| log.leo()) && self.is_quiet(leader, follower.id);
+        let is_idle = follower.leo < self.log_end(leader, partition)
+            && self.is_quiet(leader, follower.id)
+            && !self.is_batching(follower, leader, partition);
         // A fetch that is already on its way still counts, whatever has become of its sender.
         self.is_arriving(follower.id, leader)
             || (self.connects(leader, follower.id) && is_following && !is_idle)
+    }
+
+    /// Whether a leader has records for a follower, but holds its fetch because of `replica.fetch.min.bytes`.
+    fn is_batching(&self, follower: &FollowerState, leader: NodeId, partition: TopicPartition) -> bool {
+        let mut parked =
+            self.broker(leader).into_iter().flat_map(|broker| broker.replicas.delayed_fetches().iter());
+        follower.leo < self.log_end(leader, partition)
+            && parked.any(|(_, fetch)| fetch.from == follower.id && fetch.wants(partition))
     }
 
     /// The next step towards an ISR without these followers, if that would be large enough.
@@ -151,7 +178,9 @@ impl Probe<'_> {
 
     /// The replicas that a controller may elect.
     fn candidates(&self, partition: TopicPartition) -> NodeList {
-        let Some(registration) = self.registration(partition) else { return NodeList::EMPTY };
+        let Some(registration) = self.registration(partition) else {
+            return NodeList::EMPTY;
+        };
         let default = self.world.genesis.settings.unclean_leader_election_enable;
         if self.truth.is_some_and(|image| image.unclean_election_enabled(partition.topic, default)) {
             return registration.replicas;
@@ -195,7 +224,7 @@ impl Probe<'_> {
         if followers.len() < needed {
             State::LeaderCutOff(leader).into()
         } else if followers.len() - slow.len() < needed {
-            State::SlowFollowers(slow.sorted()).into()
+            self.delay(leader, State::SlowFollowers(slow.sorted())).into()
         } else {
             State::Works.into()
         }
@@ -214,8 +243,11 @@ impl Probe<'_> {
         let reached = |node: NodeId| voters.iter().filter(|other| self.connects(node, *other)).count() as u32;
         let electable = NodeList::from_iter(voters.iter().filter(|node| 2 * reached(*node) > members.len()));
         if electable.is_empty() {
-            let is_registering = !self.electorate(members).is_empty();
-            return State::NoMajority.until(if is_registering { self.vacancy() } else { None });
+            if self.electorate(members).is_empty() {
+                return State::NoMajority.into();
+            }
+            let restarted = members.iter().filter(|node| self.is_up(*node) && !voters.contains(*node));
+            return State::Registering(NodeList::from_iter(restarted).sorted()).until(self.vacancy());
         }
         let state = status.map_or(State::Leaderless(electable.sorted()), |status| status.state);
         if matches!(state, State::Unreachable(_)) {
@@ -228,7 +260,14 @@ impl Probe<'_> {
                 && electable.iter().any(|other| !self.is_quiet(*node, other))
         };
         if let Some(candidate) = electable.iter().find(is_campaigning) {
-            return State::Election(candidate).into();
+            let fast = voters
+                .without(candidate)
+                .iter()
+                .filter(|it| self.connects(candidate, *it) && !self.is_slow(candidate, *it))
+                .count() as u32;
+            let is_slow = fast < members.len() / 2;
+            return if is_slow { State::SlowVoters(electable.sorted()) } else { State::Election(candidate) }
+                .into();
         }
         let next = electable.iter().min_by_key(|node| group(*node).map(|group| group.deadline()));
         state.until(next.map(Remedy::ElectionTimer))

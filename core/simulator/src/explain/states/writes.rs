@@ -3,12 +3,13 @@
 use super::{Backlog, Probe, Sample, State, Status};
 use kraftscope_protocol::client::Producer;
 use kraftscope_protocol::client::batch::Batch;
-use kraftscope_protocol::client::sender::ProduceInFlight;
+use kraftscope_protocol::client::sender::{Fate, ProduceInFlight};
 use kraftscope_protocol::client::transactional::Phase;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::replication::purgatory::DelayedProduce;
+use kraftscope_protocol::wire::ErrorCode;
 
 /// One producer's writes to one partition.
 struct Path<'a> {
@@ -40,7 +41,11 @@ impl Probe<'_> {
         });
         let queued = producer.accumulator.queues.get(&partition).and_then(|queue| queue.front());
         let path = Path { probe: self, producer, partition, sent, queued };
-        Sample { status: path.status(), client, backlog: path.backlog() }
+        let mut status = path.status();
+        if status.is_stopped() && sent.is_some() && self.is_acknowledging(id, partition) {
+            status = State::LateAck.into();
+        }
+        Sample { status, client, backlog: path.backlog() }
     }
 }
 
@@ -52,7 +57,7 @@ impl Path<'_> {
         }
         let awaited = self.sent.map(|(request, _)| request.node);
         if let Some(node) = awaited.filter(|node| probe.is_arriving(*node, producer.id)) {
-            return State::SlowLink(node).into();
+            return probe.delay(node, State::SlowLink(node)).into();
         }
         let target = producer.network.metadata.leader(partition);
         for node in target.into_iter().chain(awaited) {
@@ -65,10 +70,15 @@ impl Path<'_> {
         let is_receiving =
             |node: &NodeId| is_one_way && probe.is_up(*node) && probe.is_arriving(producer.id, *node);
         if let Some(node) = probe.leader(partition).filter(is_receiving) {
-            return State::SlowLink(node).into();
+            return probe.delay(node, State::SlowLink(node)).into();
         }
         let status = probe.at_leader(partition, |node| self.at(node));
-        if status.is_stopped() || status.state == State::Deleted {
+        // A request at a replaced leader does not meet the obstacles of its successor.
+        let is_misled = awaited.zip(probe.leader(partition)).is_some_and(|(former, leader)| {
+            former != leader && probe.misleads(producer.id, former, partition)
+        });
+        let is_ahead = !is_misled || matches!(status.state, State::Election(_));
+        if (status.is_stopped() && is_ahead) || status.state == State::Deleted {
             return status;
         }
         let is_connected =
@@ -96,7 +106,8 @@ impl Path<'_> {
         } else {
             probe.is_slow(producer.id, node)
         };
-        let mut status = Status::from(if is_slow { State::SlowLink(node) } else { State::Works });
+        let mut status =
+            Status::from(if is_slow { probe.delay(node, State::SlowLink(node)) } else { State::Works });
         let parked = self.parked(node);
         if producer.acks == Acks::All || parked.is_some_and(|request| request.waits_for(partition)) {
             status = status.or_worse(probe.commit(node, partition, true));
@@ -149,6 +160,16 @@ impl Path<'_> {
         }
         if self.sent.is_none() && self.queued.is_some_and(|batch| batch.backs_off_until(now).is_some()) {
             return State::Retry;
+        }
+        let latest = producer.history.iter().rfind(|delivery| delivery.partition.topic == partition.topic);
+        if producer.next_record.is_some()
+            && let Some(Fate::Failed(error)) = latest.map(|delivery| delivery.fate)
+            && matches!(
+                error,
+                ErrorCode::MessageTooLarge | ErrorCode::InvalidTimestamp | ErrorCode::InvalidRecord
+            )
+        {
+            return State::Rejected(error);
         }
         let is_replaced = probe.leader(partition).is_some_and(|it| it != node && probe.leads(it, partition));
         match probe.connection(producer.id, &producer.network, node) {
