@@ -1,24 +1,26 @@
 //! `kraftscope run --outcome`: what a run's actions led to, in the page's form or as JSON.
 
 use crate::progress;
-use kraftscope_core::account::{Account, Interval, Lane, Timeline};
+use kraftscope_core::account::{Account, HORIZON, Interval, Lane, PartitionTimeline, Timeline};
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
+use kraftscope_words::Lang;
 use kraftscope_words::outcome::{self, LaneKind, Run, Sheet};
 use kraftscope_words::words::Words;
-use kraftscope_words::{Lang, tr};
 use serde_json::{Value, json};
 
 pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Result<(), String> {
-    let first = *history
-        .interventions()
+    let actions = history.interventions();
+    let (&first, &last) = actions
         .first()
+        .zip(actions.last())
         .ok_or("--outcome needs a script with an action, such as 'crash broker-1'")?;
     let start = Position { event: StepId(first.event.0 - 1), time: first.time };
     progress::begin("finding the outcome");
-    let is_final = beats::settle(&mut history, MAX_EVENTS_PER_LINE);
+    let end = history.now().max(last.time + HORIZON);
+    let is_final = history.run_to(end, MAX_EVENTS_PER_LINE) && is_final(history.clone());
     if is_json {
         outln!("{}", to_json(&history, start, subject, is_final));
         return Ok(());
@@ -29,9 +31,26 @@ pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Re
     outcome.reasons.iter().for_each(|reason| outln!("{reason}"));
     outcome.sheets.iter().for_each(print_sheet);
     if !is_final {
-        outln!("{}", tr(Lang::English, "outcome.early"));
+        outln!("The run ends before the cluster has settled. To see more, add a 'run' line.");
     }
     Ok(())
+}
+
+/// Whether the timeouts that are still pending harm no record, and change no state or role.
+fn is_final(mut history: History) -> bool {
+    let end = Position::of(&history);
+    if !beats::settle(&mut history, MAX_EVENTS_PER_LINE) {
+        return false;
+    }
+    let rest = Account::new(&history, end);
+    let is_steady = |own: &PartitionTimeline| {
+        let mut lanes = own.writes.iter().map(|(_, lane)| lane).chain(own.reads.iter().map(|(_, lane)| lane));
+        own.leader.len() <= 1 && own.isr.len() <= 1 && lanes.all(|lane| lane.outline().len() <= 1)
+    };
+    let timeline = rest.timeline();
+    timeline.controller.len() <= 1
+        && timeline.partitions.values().all(is_steady)
+        && rest.ledger().harms.is_empty()
 }
 
 fn seconds(time: Time) -> String {
@@ -48,7 +67,9 @@ fn print_sheet(sheet: &Sheet) {
             if lane.scope.is_empty() { lane.name.clone() } else { format!("{} ({})", lane.name, lane.scope) };
         if matches!(lane.kind, LaneKind::Writes | LaneKind::Reads) {
             outln!("{name}:");
-            for segment in lane.segments.iter().filter(|segment| segment.start.time < segment.end) {
+            for segment in
+                lane.segments.iter().filter(|segment| seconds(segment.start.time) != seconds(segment.end))
+            {
                 outln!("{:>9}  {}", seconds(segment.start.time), segment.labels[0]);
             }
         } else if let [first, later @ ..] = &lane.segments[..] {

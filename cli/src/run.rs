@@ -39,7 +39,7 @@ pub(crate) struct Options {
     #[arg(long, group = "story", conflicts_with_all = ["trace", "digest"])]
     sequence: bool,
     /// Prints what the file's actions led to instead: a verdict, a timeline and a ledger of records. The run continues
-    /// until no pending timeout can change that. With --json, prints one object
+    /// until 55 s after the last action. With --json, prints one object
     #[arg(long, group = "story", conflicts_with_all = ["trace", "digest", "episode", "out"])]
     outcome: bool,
     /// The scene for --beats, --sequence or --outcome: cluster (the default), 'partition orders-0', quorum,

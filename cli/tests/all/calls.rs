@@ -107,7 +107,20 @@ fn the_outcome_of_a_run_names_the_fault_that_caused_a_wait() {
         "topic orders replicas 3 first-broker 1\nproducer topics orders\n----\nuntil ready\nrun 3s\n";
     let paused = file("outcome.txt", &format!("{cluster}pause broker-2 5s\nsend producer-1 orders\n"));
     let outcome = says(&format!("run {paused} --outcome"));
-    assert!(outcome.contains("A write has to wait 5 s.\n  That is because broker 2 froze."), "{outcome}");
+    assert!(outcome.starts_with("Writes stopped for 5 s. Nothing was lost.\n"), "{outcome}");
+    assert!(
+        outcome.contains("wait for broker 2 · 5 s") && !outcome.contains("before the cluster has settled"),
+        "{outcome}"
+    );
+    let result = data(&format!("run {paused} --outcome --json"));
+    let partition = &result["partitions"][0];
+    let writes = partition["writes"].as_array().unwrap();
+    assert_eq!(Vec::from_iter(writes.iter().map(|it| &it["state"])), ["works", "follower", "works"]);
+    assert_eq!(writes[1]["end"].as_u64().unwrap() - writes[1]["start"].as_u64().unwrap(), 5_000_000);
+    assert!(partition["name"] == "orders-0" && partition["reads"].is_array());
+    assert!(result["records"]["stored"] == 1 && result["final"] == true);
+    let stuck = file("early.txt", &format!("{cluster}isolate producer-1\nsend producer-1 orders\n"));
+    assert!(says(&format!("run {stuck} --outcome")).contains("before the cluster has settled"));
     assert!(!call(&format!("run {} --outcome", file("no-outcome.txt", cluster))).2);
 }
 

@@ -81,14 +81,13 @@ fn draws(picture: &Picture, key: &str, args: &[(String, String)]) -> Option<bool
     };
     let losses = texts(picture).into_iter().map(|(text, _)| text).find(|text| text.ends_with(" lost"));
     Some(match key.strip_prefix("outcome.")? {
-        "leader" | "leader.again" | "leader.several" | "works" | "complete" | "alone" | "stale"
-        | "survives.copied" | "kept.resent" | "deposed.why" => leaders == brokers("node"),
-        "offline" => leaders.is_empty(),
+        "leader" | "leader.again" | "leader.several" | "leader.stays" | "stale" => leaders == brokers("node"),
+        "why.leaderless.all-down" => leaders.is_empty(),
         "stale.why" => crown(brokers("other")[0]) == Some(Paint::Bad),
         "left" => !brokers("nodes").into_iter().any(is_in_isr),
-        "rejoined" | "deposed" => is_in_isr(brokers("node")[0]) && crown(brokers("node")[0]).is_none(),
-        "lost" => losses.is_some_and(|text| text.starts_with(&format!("{} ", arg("n")))),
-        "kept" => losses.is_none(),
+        "joined.several" => brokers("nodes").into_iter().all(is_in_isr),
+        "harm.lost" => losses.is_some_and(|text| text.starts_with(&format!("{} ", arg("n")))),
+        "intact" | "intact.open" => losses.is_none(),
         _ => return None,
     })
 }

@@ -17,9 +17,9 @@ const MAX_NAMED_NODES: usize = 7;
 pub(super) type Line = fn(&Study<'_>) -> Option<Finding>;
 
 const PARTITION: [Line; 10] = [
-    single_copies,
-    stale_leader,
     reassignment,
+    stale_leader,
+    single_copies,
     leader,
     truncation,
     isr,
@@ -29,12 +29,15 @@ const PARTITION: [Line; 10] = [
     spare_replicas,
 ];
 const CLIENTS: [Line; 4] = [group, transaction, quota, absence];
-const CLUSTER: [Line; 3] = [failed_start, topics, stopped];
+const CLUSTER: [Line; 4] = [failed_start, deletion, creation, stopped];
 
 /// What the scene shows comes first.
 pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
     let of = |lines: &[Line]| Vec::from_iter(lines.iter().map(|line| line(study)));
-    let mut partition = of(&PARTITION);
+    let is_deleted = study
+        .partition
+        .is_some_and(|own| account::partition_status(study.sim(), own).state == State::Deleted);
+    let mut partition = if is_deleted { vec![None; PARTITION.len()] } else { of(&PARTITION) };
     if let Some(name) = study.partition.and_then(|own| study.place(own)) {
         for finding in partition.iter_mut().flatten() {
             finding.text =
@@ -59,10 +62,13 @@ fn listing(study: &Study<'_>, key: &str, nodes: NodeList) -> Option<Finding> {
 fn single_copies(study: &Study<'_>) -> Option<Finding> {
     let row = study.row()?;
     // A copy that is on its way is no risk.
-    let is_copying = !account::partition_status(study.sim(), row.partition).is_stopped() && row.isr.len() > 1;
+    let status = account::partition_status(study.sim(), row.partition);
+    let is_copying = !status.is_stopped() && (row.isr.len() > 1 || study.lanes()?.isr.is_empty());
     let (holder, records) = account::single_copies(study.sim(), row.partition)?;
     (records > 0 && !is_copying).then(|| {
-        study.finding("single", &[count(records), study.node(holder)]).because(study.say("rule.alone", &[]))
+        study
+            .finding("single", &[count(records), study.node(holder)])
+            .because(study.say("rule.one-copy", &[]))
     })
 }
 
@@ -72,7 +78,7 @@ fn stale_leader(study: &Study<'_>) -> Option<Finding> {
         study.row()?.copies.iter().filter(|copy| copy.broker != leader && copy.health == Health::Up);
     let stale = others.find(|copy| copy.role == ReplicaRole::Leader && copy.isr.contains(leader))?;
     let args = [study.node(leader), study.other(stale.broker)];
-    Some(study.finding("stale", &args).because(study.say("stale.why", &args)))
+    Some(study.finding("stale", &args).noticed(Notice::Stated).because(study.say("stale.why", &args)))
 }
 
 fn reassignment(study: &Study<'_>) -> Option<Finding> {
@@ -83,15 +89,18 @@ fn reassignment(study: &Study<'_>) -> Option<Finding> {
     }
     let awaited =
         row.replicas.iter().filter(|node| !row.isr.contains(*node) && !row.removing.contains(*node));
-    listing(study, "moving.waits", awaited.collect()).or_else(|| Some(study.finding("moving", &[])))
+    listing(study, "moving.waits", awaited.collect())
 }
 
 fn leader(study: &Study<'_>) -> Option<Finding> {
     let own = study.partition?;
     let node = account::leader(study.sim(), own)?;
     let mut leaders = Vec::from_iter(study.lanes()?.leader.iter().filter_map(|tenure| tenure.nodes.first()));
-    let is_reelected = leaders.len() > 1;
+    let leadership = study.account.leadership(own);
+    let is_reelected = leaders.windows(2).any(|pair| pair[0] == pair[1]);
     leaders.dedup();
+    // A deposed controller can choose leaders that never take over.
+    leaders.truncate(leadership.changes as usize + 1);
     let args = [study.node(node), count(leaders.len().saturating_sub(1))];
     let key = match leaders.len() {
         ..=1 if is_reelected => "leader.again",
@@ -99,9 +108,14 @@ fn leader(study: &Study<'_>) -> Option<Finding> {
         2 => "leader",
         _ => "leader.several",
     };
-    let reason = match study.account.leadership(own).appointment {
+    let reason = match leadership.appointment {
         Some((LeaderChoice::Unclean, _)) => {
-            return Some(study.finding("unclean", &args).because(study.say("rule.unclean", &[])));
+            return Some(
+                study
+                    .finding("unclean", &args)
+                    .noticed(Notice::Stated)
+                    .because(study.say("rule.unclean", &[])),
+            );
         }
         Some((_, ChangeReason::ControlledShutdown)) => Some(study.say("leader.handover", &[])),
         _ => study
@@ -135,7 +149,8 @@ fn isr(study: &Study<'_>) -> Option<Finding> {
 }
 
 fn repeat(study: &Study<'_>) -> Option<Finding> {
-    let finding = || study.finding("once", &[]).because(study.say("rule.idempotence", &[]));
+    let finding =
+        || study.finding("once", &[]).noticed(Notice::Stated).because(study.say("rule.idempotence", &[]));
     study.account.has_recognised_repeat(study.partition?).then(finding)
 }
 
@@ -165,6 +180,14 @@ fn spare_replicas(study: &Study<'_>) -> Option<Finding> {
     let row =
         study.row().filter(|row| account::partition_status(sim, row.partition).state == State::Works)?;
     account::working_controller(sim)?;
+    if study
+        .lanes()?
+        .writes
+        .iter()
+        .any(|(_, lane)| lane.intervals.last().is_some_and(|it| it.state != State::Works))
+    {
+        return None;
+    }
     let (members, needed) = if study.lanes()?.isr.is_empty() {
         (row.replicas, majority(row.replicas.len()))
     } else {
@@ -186,7 +209,9 @@ fn group(study: &Study<'_>) -> Option<Finding> {
         .groups
         .iter()
         .filter(|it| !matches!(study.subject, Subject::Group(name) if name != it.group));
-    let memberships = shown.map(|view| (view, study.account.membership(view)));
+    // A replaced coordinator still has its own view of the group.
+    let current = shown.filter(|it| account::leader(study.sim(), it.partition) == Some(it.coordinator));
+    let memberships = current.map(|view| (view, study.account.membership(view)));
     let (view, group) = memberships.min_by_key(|(_, it)| (it.is_settled(), it.departures.is_empty()))?;
     if let Some(node) = group.stopped {
         return Some(study.finding("members.stopped", &[study.node(node)]));
@@ -244,18 +269,20 @@ fn absence(study: &Study<'_>) -> Option<Finding> {
 fn failed_start(study: &Study<'_>) -> Option<Finding> {
     let brokers = study.account.failed_starts();
     let key = if brokers.len() > 1 { "start-failed.several" } else { "start-failed" };
-    Some(study.finding(key, &[study.node(*brokers.first()?), count(brokers.len())]))
+    Some(study.finding(key, &[study.node(*brokers.first()?), count(brokers.len())]).noticed(Notice::Stated))
 }
 
-fn topics(study: &Study<'_>) -> Option<Finding> {
+fn deletion(study: &Study<'_>) -> Option<Finding> {
     let partitions = &study.account.timeline().partitions;
     let ensemble = study.sim().world().ensemble();
     if partitions.keys().any(|own| ensemble.is_some_and(|ensemble| ensemble.is_deleting(own.topic))) {
         return Some(study.finding("deleting", &[]));
     }
-    if study.account.has_deleted_topic() {
-        return Some(study.finding("deleted", &[]));
-    }
+    study.account.has_deleted_topic().then(|| study.finding("deleted", &[]))
+}
+
+fn creation(study: &Study<'_>) -> Option<Finding> {
+    let partitions = &study.account.timeline().partitions;
     let created = partitions
         .values()
         .filter(|own| own.leader.first().is_some_and(|it| it.start > study.run.start))

@@ -3,6 +3,7 @@
 use super::changes::Line;
 use super::finding::{Arg, Finding, Notice, Study, count};
 use kraftscope_core::account::{Majority, Remedy, minority, reached, voters, working_controller};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::quorum::majority;
 
@@ -88,7 +89,9 @@ fn election(study: &Study<'_>) -> Option<Finding> {
         }
         (.., None) => study.say("rule.race", &[]),
     };
-    Some(study.finding("elected.late", &args).because(reason).lasting(span).noticed(Notice::Drawn))
+    let is_in_scene = matches!(study.subject, Subject::Quorum | Subject::METADATA);
+    let notice = if is_in_scene { Notice::Stated } else { Notice::Drawn };
+    Some(study.finding("elected.late", &args).because(reason).lasting(span).noticed(notice))
 }
 
 fn spare(study: &Study<'_>) -> Option<Finding> {

@@ -37,11 +37,13 @@ pub(super) enum Topic {
 }
 
 /// Where a line of the final state appears.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
 pub(super) enum Notice {
+    /// Below the timeline, and in any verdict that has room for it.
+    Stated,
     /// Below the timeline, and in a verdict that has nothing worse.
     Listed,
-    /// Only in such a verdict, because a lane shows it.
+    /// Only in such a verdict, because a lane shows it. A stop that no record has met counts as such a line.
     Drawn,
     /// Only if another run differs, because nothing has changed.
     Compared,
@@ -67,6 +69,7 @@ pub(super) fn main_partition(
     subject
         .partition()
         .or_else(|| account.main_partition(view, &rows))
+        .or(rows.first().map(|row| row.partition))
         .or_else(|| account.timeline().partitions.keys().next().copied())
 }
 
@@ -163,10 +166,13 @@ impl Finding {
     /// Timers have other phases in another run, so durations count as equal unless they are a fifth apart.
     pub(super) fn is_like(&self, other: &Finding) -> bool {
         let Some((own, others)) = self.span.zip(other.span) else { return self.text == other.text };
-        let wording = |finding: &Finding| finding.text.replace(|c: char| c.is_ascii_digit() || c == '.', "");
+        let wording = |finding: &Finding, span: Span| match self.topic {
+            Topic::State(_) => finding.text.replace(&rounded(span).to_string(), ""),
+            _ => finding.text.replace(|c: char| c.is_ascii_digit() || c == '.', ""),
+        };
         let is_open = own == Span::ZERO && others == Span::ZERO;
         is_open
-            || (wording(self) == wording(other)
+            || (wording(self, own) == wording(other, others)
                 && own.0.abs_diff(others.0) < NOTICEABLE.0.max(own.max(others).0 / 5))
     }
 }

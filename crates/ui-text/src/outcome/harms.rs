@@ -49,6 +49,16 @@ pub(super) fn reader_name(study: &Study<'_>, reader: Reader) -> String {
 }
 
 impl Group<'_> {
+    fn label(&self, study: &Study<'_>) -> String {
+        let mut args = self.args(study);
+        let label = study.phrase(&format!("ledger.{}", name(self.kind)), &args);
+        if self.main.reader.is_none() || study.account.ledger().readers.len() == 1 {
+            return label;
+        }
+        args.push(("text", label));
+        study.phrase("ledger.of", &args)
+    }
+
     fn args(&self, study: &Study<'_>) -> Vec<Arg> {
         let reader = self.main.reader.map(|reader| reader_name(study, reader));
         vec![count(self.count), ("client", reader.unwrap_or_default())]
@@ -95,6 +105,9 @@ fn reason(study: &Study<'_>, group: &Group<'_>) -> Option<String> {
         HarmCause::NotDelivered { broker } => ("undelivered", node(broker)),
         HarmCause::Rejected { broker, error } => ("rejected", failure(broker, error)),
         HarmCause::ProducerCrashed { producer } => ("producer", node(producer)),
+        HarmCause::RetryWithoutIdempotence { producer } if group.kind == HarmKind::Reordered => {
+            ("overtaken", node(producer))
+        }
         HarmCause::RetryWithoutIdempotence { producer } => ("retry", node(producer)),
         HarmCause::NoCommittedOffset { consumer } => ("no-offset", node(consumer)),
         HarmCause::DeletedUnread => ("deleted", Vec::new()),
@@ -149,14 +162,14 @@ pub(super) fn counts(study: &Study<'_>) -> String {
     if ledger.stored != ledger.acknowledged {
         parts.push(part("stored", ledger.stored));
     }
-    let newly_lost = ledger.harmed(HarmKind::Lost) + ledger.harmed(HarmKind::LostUnacknowledged);
+    let [lost, failed, _] = earlier(study);
     let rare = [
         ("waiting", ledger.waiting),
         ("removed", ledger.removed),
         ("aborted", ledger.aborted),
         ("doubtful", ledger.failed_but_written),
-        ("lost-earlier", ledger.lost.saturating_sub(newly_lost)),
-        ("failed-earlier", ledger.failed.saturating_sub(ledger.harmed(HarmKind::Failed))),
+        ("lost-earlier", lost),
+        ("failed-earlier", failed),
     ];
     parts.extend(rare.into_iter().filter(|(_, number)| *number > 0).map(|(key, number)| part(key, number)));
     let is_alike = ledger.readers.windows(2).all(|pair| pair[0].read == pair[1].read);
@@ -165,6 +178,9 @@ pub(super) fn counts(study: &Study<'_>) -> String {
         let read = study.phrase(if is_alike { "ledger.read" } else { "ledger.read-by" }, &args);
         parts.push(match ledger.since {
             Some(time) => study.phrase("ledger.since", &[("text", read), study.span(Span(time.0))]),
+            None if let Some(prior @ 1..) = reading.prior => {
+                study.phrase("ledger.prior", &[("text", read), count(prior)])
+            }
             None => read,
         });
     }
@@ -175,7 +191,7 @@ pub(super) fn entries(study: &Study<'_>) -> Vec<HarmEntry> {
     let entry = |group: Group<'_>| HarmEntry {
         kind: group.kind,
         count: group.count,
-        label: study.phrase(&format!("ledger.{}", name(group.kind)), &[count(group.count)]),
+        label: group.label(study),
         records: group.records.iter().map(|record| (value(study, *record), *record)).collect(),
         at: group.main.at,
     };
@@ -186,4 +202,15 @@ pub(super) fn entries(study: &Study<'_>) -> Vec<HarmEntry> {
 pub(super) fn is_intact(study: &Study<'_>) -> bool {
     let ledger = study.account.ledger();
     ledger.sent > 0 && ledger.lost == 0
+}
+
+/// The numbers of records that were lost, had failed, and were stored twice before the start.
+pub(super) fn earlier(study: &Study<'_>) -> [u64; 3] {
+    let ledger = study.account.ledger();
+    let lost = ledger.harmed(HarmKind::Lost) + ledger.harmed(HarmKind::LostUnacknowledged);
+    [
+        ledger.lost.saturating_sub(lost),
+        ledger.failed.saturating_sub(ledger.harmed(HarmKind::Failed)),
+        ledger.stored_twice.saturating_sub(ledger.harmed(HarmKind::StoredTwice)),
+    ]
 }

@@ -4,7 +4,7 @@ use super::finding::{Notice, Study, Topic};
 use super::stops::{self, Service};
 use super::{harms, state_label, states};
 use crate::caption::ActionGroup;
-use kraftscope_core::account::{Flow, HarmKind, Interval, Reader, SHORT_WAIT, Tenure, Track};
+use kraftscope_core::account::{Flow, HarmKind, Interval, Reader, SHORT_WAIT, State, Tenure, Track};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeList, TopicPartition};
 use kraftscope_core::node::Command;
@@ -155,8 +155,9 @@ fn matters(study: &Study<'_>, lane: &Lane) -> bool {
         }
         LaneKind::Reads => {
             let has_harm = study.account.ledger().harms.iter().any(|harm| harm.reader.is_some());
-            let has_gap = lane.segments.iter().any(|segment| segment.tone == Tone::Neutral);
-            is_group || has_harm || has_gap || stops::do_reads_matter(study)
+            let has_gap = !study.view.consumers.is_empty()
+                && lane.segments.iter().any(|segment| segment.tone == Tone::Neutral);
+            is_group || has_harm || has_gap || study.find(Topic::Reads).is_some()
         }
         LaneKind::Owner => is_group || lane.segments.iter().filter(|it| it.tone == Tone::Neutral).count() > 1,
         LaneKind::Leader => has_changed || study.lanes().is_some_and(|own| own.isr.len() > 1),
@@ -166,7 +167,7 @@ fn matters(study: &Study<'_>, lane: &Lane) -> bool {
 }
 
 fn whole(study: &Study<'_>) -> Sheet {
-    let listed = study.findings.iter().filter(|it| it.topic > Topic::Reads && it.notice == Notice::Listed);
+    let listed = study.findings.iter().filter(|it| it.topic > Topic::Reads && it.notice <= Notice::Listed);
     Sheet {
         start: study.run.start,
         end: study.view.now,
@@ -218,7 +219,8 @@ fn lane(study: &Study<'_>, kind: LaneKind, name: &str) -> Option<Lane> {
     let tenures = |all: &[Tenure]| roles(study, kind, all.iter().map(|tenure| (tenure.start, tenure.nodes)));
     let (partition, segments) = match (&service, kind) {
         (Some(Service { partition, lane, .. }), LaneKind::Owner) => {
-            let owners = lane.intervals.iter().map(|it| (it.start, NodeList::from_iter(it.client)));
+            let known = lane.intervals.iter().filter(|it| it.state != State::Coordinator);
+            let owners = known.map(|it| (it.start, NodeList::from_iter(it.client)));
             (Some(*partition), roles(study, kind, owners))
         }
         (Some(service), _) => {
@@ -250,9 +252,7 @@ fn segment(study: &Study<'_>, interval: &Interval) -> Segment {
     } else {
         let (_, span) = study.span(interval.span());
         let timed = format!("{label} · {span}");
-        labels.extend(
-            interval.expiry.map(|expiry| study.phrase(states::ending(expiry), &[("text", timed.clone())])),
-        );
+        labels.extend(states::with_expiry(&study.words, &timed, interval));
         labels.extend([timed, label, span]);
     }
     Segment { start, end, tone: states::tone(state, remedy), labels }

@@ -4,12 +4,13 @@ use super::Tone;
 use super::finding::{Arg, count};
 use crate::capital;
 use crate::words::Words;
-use kraftscope_core::account::{Expiry, Remedy, State};
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::account::{Expiry, Interval, Remedy, State};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 
 /// A few words, such as "the leader is down".
 pub fn state_label(words: &Words<'_>, state: State, remedy: Option<Remedy>) -> String {
-    let label = words.tell(&format!("outcome.state.{}", state.name()), &args(words, state, None));
+    let name = if state == State::Leaderless(NodeList::EMPTY) { "all-down" } else { state.name() };
+    let label = words.tell(&format!("outcome.state.{name}"), &args(words, state, None));
     let key = match remedy {
         Some(Remedy::Quorum) => "outcome.word.no-quorum",
         Some(remedy) if remedy.lacks_controller() => "outcome.word.no-controller",
@@ -41,6 +42,7 @@ pub fn state_reason(
             "member-session"
         }
         Some(Remedy::Session(_) | Remedy::NewSession(_)) if is_follower => "follower-session",
+        Some(Remedy::Session(_) | Remedy::NewSession(_)) if matches!(state, State::Registering(_)) => "none",
         Some(Remedy::Session(_)) => "session",
         Some(Remedy::NewSession(_)) => "new-session",
         Some(Remedy::Lag(_)) => "lag",
@@ -52,13 +54,19 @@ pub fn state_reason(
     capital(&words.tell(&format!("outcome.remedy.{step}"), &args))
 }
 
-/// The key of the words for how an interval ended.
-pub(super) const fn ending(expiry: Expiry) -> &'static str {
-    match expiry {
-        Expiry::Session(_) => "until.session",
-        Expiry::Lag(_) => "until.lag",
-        _ => "until.request",
-    }
+/// A label, with the timeout that ended its interval.
+pub(super) fn with_expiry(words: &Words<'_>, label: &str, interval: &Interval) -> Option<String> {
+    let mut args = vec![("text", label.to_owned())];
+    let key = match interval.expiry? {
+        Expiry::Session(node) if interval.state.nodes().as_slice() == [node] => "session",
+        Expiry::Session(node) => {
+            args.push(("node", words.node(node)));
+            "session.of"
+        }
+        Expiry::Lag(_) => "lag",
+        _ => "request",
+    };
+    Some(words.tell(&format!("outcome.until.{key}"), &args))
 }
 
 pub(super) const fn tone(state: State, remedy: Option<Remedy>) -> Tone {
@@ -72,11 +80,16 @@ pub(super) const fn tone(state: State, remedy: Option<Remedy>) -> Tone {
         | State::LeaderCutOff(_)
         | State::DiskFailed(_)
         | State::Election(_)
+        | State::SlowVoters(_)
+        | State::Registering(_)
         | State::OwnerDown(_)
         | State::Rebalance => Tone::Failover,
-        State::Followers(_) | State::SlowFollowers(_) | State::OtherPartition(_) => Tone::Replication,
+        State::Followers(_) | State::SlowFollowers(_) | State::SlowLeader(_) | State::OtherPartition(_) => {
+            Tone::Replication
+        }
         State::Leaderless(_)
         | State::NoMajority
+        | State::Rejected(_)
         | State::SmallIsr(_)
         | State::StaleLeader(_)
         | State::ClientFailed => Tone::Blocked,
@@ -90,6 +103,7 @@ fn args(words: &Words<'_>, state: State, client: Option<NodeId>) -> Vec<Arg> {
     let mut args = vec![("nodes", words.list(nodes.as_slice())), count(nodes.len()), ("client", client)];
     match state {
         State::SmallIsr(minimum) => args.push(("min", minimum.to_string())),
+        State::Rejected(error) => args.push(("error", error.name().to_owned())),
         State::OtherPartition(partition) => args.push(("partition", words.partition(partition))),
         _ => {}
     }

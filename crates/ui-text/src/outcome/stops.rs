@@ -1,6 +1,6 @@
 //! How long writes and reads stopped or were slow, for the client and the partition that have suffered most.
 
-use super::finding::{Finding, Study, Topic, count};
+use super::finding::{Finding, Notice, Study, Topic, count};
 use super::{harms, state_reason};
 use crate::caption::distinct;
 use kraftscope_core::account::{Flow, Interval, Lane, Reader, SHORT_WAIT, State};
@@ -13,6 +13,11 @@ use std::collections::BTreeMap;
 /// A shorter stop is the side effect of a change, such as a follower's backoff of 1 s, and the change is the news.
 const BRIEF: Span = Span::millis(1500);
 
+/// A shorter stop at the end can be just one of many.
+const LASTING: Span = Span::secs(10);
+/// A new group or partition is ready within this time.
+const MAX_STARTUP: Span = Span::secs(7);
+
 /// One lane of the timeline.
 pub(super) struct Service<'a> {
     pub(super) topic: Topic,
@@ -23,6 +28,8 @@ pub(super) struct Service<'a> {
     pub(super) name: Option<String>,
     pub(super) lane: &'a Lane,
     pub(super) outline: Vec<Interval>,
+    /// The intervals that a verdict counts.
+    counted: Vec<Interval>,
 }
 
 /// The lanes of the scene for writes or for reads, the worst first.
@@ -32,14 +39,18 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
     for (&partition, own) in
         partitions.filter(|(id, _)| study.subject.partition().is_none_or(|shown| shown == **id))
     {
-        let service = |lane: &'a Lane| Service {
-            topic,
-            partition,
-            producer: None,
-            reader: None,
-            name: None,
-            lane,
-            outline: lane.outline(),
+        let service = |lane: &'a Lane| {
+            let outline = lane.outline();
+            Service {
+                topic,
+                partition,
+                producer: None,
+                reader: None,
+                name: None,
+                lane,
+                counted: without_startups(study, &outline),
+                outline,
+            }
         };
         let first = all.len();
         if topic == Topic::Writes {
@@ -79,16 +90,22 @@ pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
         let worst = all.first().filter(|it| it.has_client() || study.subject != Subject::Quorum)?;
         Some(Finding { topic, ..worst.finding(study)? })
     };
-    [Topic::Writes, Topic::Reads].into_iter().filter_map(of_topic).collect()
+    let writes = of_topic(Topic::Writes);
+    let reads = if do_reads_matter(study, writes.is_some()) { of_topic(Topic::Reads) } else { None };
+    writes.into_iter().chain(reads).collect()
 }
 
 /// Whether the reads have a story of their own. Usually they just stop when the writes do.
-pub(super) fn do_reads_matter(study: &Study<'_>) -> bool {
+fn do_reads_matter(study: &Study<'_>, have_writes_suffered: bool) -> bool {
     let [writes, reads] = [Topic::Writes, Topic::Reads].map(|topic| services(study, topic));
     let Some((writes, reads)) = writes.first().zip(reads.first()) else { return false };
     let stopped = writes.time(Flow::Stopped);
-    let is_longer = reads.has_client() && reads.time(Flow::Stopped) > stopped + stopped / 2 + BRIEF;
-    study.find(Topic::Reads).is_some() && (is_longer || study.find(Topic::Writes).is_none())
+    let is_longer = reads.time(Flow::Stopped) > stopped + stopped / 2 + BRIEF;
+    if have_writes_suffered {
+        is_longer && reads.has_client()
+    } else {
+        is_longer || reads.time(Flow::Impaired) >= BRIEF
+    }
 }
 
 /// The sentence for writes that have had at most a brief stop. `None` if no producer was writing.
@@ -101,10 +118,24 @@ pub(super) fn continuity(study: &Study<'_>) -> Option<String> {
     {
         return None;
     }
-    let longest = all.iter().flat_map(|it| it.stretches(Flow::Stopped)).map(length).max().unwrap_or_default();
-    let has_zombie = all.iter().any(|it| it.time(Flow::Impaired) >= BRIEF);
-    let key = if longest < SHORT_WAIT { "flow.unbroken" } else { "flow.brief" };
-    (!has_zombie).then(|| study.say(key, &[study.span(longest)]))
+    if all.iter().any(|it| it.time(Flow::Impaired) >= BRIEF) {
+        return None;
+    }
+    let stops =
+        all.iter().flat_map(|it| it.stretches(Flow::Stopped)).filter(|stop| length(stop) >= SHORT_WAIT);
+    let waited = study.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default();
+    Some(match stops.map(|stop| (stop.iter().any(|it| it.has_records), length(stop))).max() {
+        None => study.say("flow.unbroken", &[]),
+        Some((false, span)) if waited < SHORT_WAIT => study.say("flow.brief.idle", &[study.span(span)]),
+        Some((_, span)) => study.say("flow.brief", &[study.span(span)]),
+    })
+}
+
+/// Why writes have had a brief stop, if they have.
+pub(super) fn brief_reason(study: &Study<'_>) -> Option<String> {
+    let all = services(study, Topic::Writes);
+    let worst = all.iter().max_by_key(|it| it.time(Flow::Stopped))?;
+    worst.reason(study, worst.stretches(Flow::Stopped).find(|stop| length(stop) >= SHORT_WAIT)?)
 }
 
 /// The sentence that counts the partitions whose writes have stopped, if there are several.
@@ -113,6 +144,38 @@ pub(super) fn extent(study: &Study<'_>) -> Option<String> {
     let stopped = distinct(all.iter().filter(|it| it.time(Flow::Stopped) >= BRIEF).map(|it| it.partition));
     let total = ("of", study.account.timeline().partitions.len().to_string());
     (stopped.len() > 1).then(|| study.say("flow.extent", &[count(stopped.len()), total]))
+}
+
+/// The outline without the time that a client or a partition needs to start.
+fn without_startups(study: &Study<'_>, outline: &[Interval]) -> Vec<Interval> {
+    let is_starting = |it: &&Interval| {
+        matches!(
+            it.state,
+            State::Election(_)
+                | State::Registering(_)
+                | State::Leaderless(_)
+                | State::Discovery
+                | State::Coordinator
+                | State::Rebalance
+        )
+    };
+    let mut counted = Vec::new();
+    for life in outline.split_inclusive(|interval| interval.state == State::ClientDown) {
+        let (startup, rest) = life.split_at(life.iter().take_while(is_starting).count());
+        counted.extend(if length(startup) < MAX_STARTUP && !is_inherited(study, life) { rest } else { life });
+    }
+    counted
+}
+
+/// Whether a stop had begun before the start, so that its length is unknown.
+fn is_inherited(study: &Study<'_>, stop: &[Interval]) -> bool {
+    stop[0].start == study.run.start && has_earlier_fault(study)
+}
+
+fn has_earlier_fault(study: &Study<'_>) -> bool {
+    let mut earlier =
+        study.run.history.interventions().iter().take_while(|done| done.event <= study.run.start.event);
+    earlier.any(|done| done.action.is_fault())
 }
 
 fn length(stretch: &[Interval]) -> Span {
@@ -130,7 +193,7 @@ impl Service<'_> {
 
     /// The uninterrupted periods with this flow.
     fn stretches(&self, flow: Flow) -> impl Iterator<Item = &[Interval]> {
-        self.outline
+        self.counted
             .split(move |interval| interval.state.flow() != flow)
             .filter(|stretch| !stretch.is_empty())
     }
@@ -142,10 +205,12 @@ impl Service<'_> {
             .iter()
             .filter(|it| (Some(it.producer), it.partition) == (self.producer, self.partition));
         let wait = own.map(|wait| wait.span()).max().unwrap_or_default();
-        let stopped = self.time(Flow::Stopped);
+        let felt = self.stretches(Flow::Stopped).filter(|stop| stop.iter().any(|it| it.has_records));
+        let is_mostly_slow = wait > felt.map(length).fold(SHORT_WAIT, Span::max) * 2;
         let slow = self.slow(study, wait);
-        if stopped < BRIEF
-            || (slow.is_some() && wait > stopped * 2 && self.outline.last()?.state.flow() != Flow::Stopped)
+        let is_inherited = self.stretches(Flow::Stopped).next().is_some_and(|stop| is_inherited(study, stop));
+        if (self.time(Flow::Stopped) < BRIEF && !is_inherited)
+            || (slow.is_some() && is_mostly_slow && self.outline.last()?.state.flow() != Flow::Stopped)
         {
             slow
         } else {
@@ -156,12 +221,15 @@ impl Service<'_> {
     fn stop(&self, study: &Study<'_>) -> Option<Finding> {
         let stops = Vec::from_iter(self.stretches(Flow::Stopped));
         let last = *stops.last()?;
-        let is_open = last.last()?.end == study.run.history.now() && length(last) >= BRIEF;
-        let is_old = last[0].start == study.run.start;
+        let is_open = last.last()?.end == study.run.history.now()
+            && length(last) >= LASTING.min(self.time(Flow::Stopped) / 2);
+        let is_old = is_inherited(study, last);
         let told = if is_open { last.to_vec() } else { stops.concat() };
         // A reader without a leader has nothing to wait for, but it does poll.
         let is_real = told.iter().any(|it| it.has_records) || self.reader.is_some();
+        let is_misled = matches!(last.last()?.state, State::OldLeader(_));
         let key = match (is_open, is_real) {
+            (true, false) if is_misled => "flow.misled",
             (true, false) => "flow.open.idle",
             (true, true) if is_old => "flow.still",
             (true, true) => "flow.open",
@@ -171,7 +239,8 @@ impl Service<'_> {
         };
         let args = [("what", self.what(study)), study.span(length(&told)), count(stops.len())];
         let reason = self.reason(study, if is_open { &told[told.len() - 1..] } else { &told });
-        Some(study.finding(key, &args).because(reason).lasting(if is_open {
+        let notice = if is_real || (is_open && !is_misled) { Notice::Listed } else { Notice::Drawn };
+        Some(study.finding(key, &args).noticed(notice).because(reason).lasting(if is_open {
             Span::ZERO
         } else {
             length(&told)
@@ -180,7 +249,7 @@ impl Service<'_> {
 
     fn slow(&self, study: &Study<'_>, wait: Span) -> Option<Finding> {
         let impaired = self.stretches(Flow::Impaired).flatten();
-        let slow = Vec::from_iter(impaired.filter(|it| !matches!(it.state, State::StaleLeader(_))).copied());
+        let slow = Vec::from_iter(impaired.filter(|it| !matches!(it.state, State::StaleLeader(_) | State::Rejected(_))).copied());
         let is_open = slow.last()?.end == study.run.history.now();
         let (key, span) = match is_open {
             _ if length(&slow) < BRIEF => return None,
@@ -199,6 +268,29 @@ impl Service<'_> {
             *totals.entry(interval.state.name()).or_default() += interval.span().0;
         }
         let main = intervals.iter().max_by_key(|it| (totals[it.state.name()], it.span()))?;
+        if main.remedy.is_none()
+            && matches!(main.state, State::LeaderDown(_) | State::LeaderFrozen(_) | State::LeaderCutOff(_))
+        {
+            return Some(study.say("why.no-successor", &[study.node(main.state.nodes().first()?)]));
+        }
+        let mut unclean = study
+            .view
+            .partitions
+            .iter()
+            .filter(|row| row.partition == self.partition && row.unclean_election);
+        if main.remedy.is_none() && unclean.any(|row| main.state == State::Leaderless(row.replicas.sorted()))
+        {
+            return Some(study.say("why.unclean-check", &[]));
+        }
+        let is_active = |node| study.sim().world().truth().is_some_and(|image| image.is_active(node));
+        if let State::Leaderless(candidates) = main.state
+            && main.remedy.is_none()
+            && main.end == study.view.now
+            && !candidates.is_empty()
+            && candidates.iter().all(is_active)
+        {
+            return Some(study.say("why.distrusted", &[]));
+        }
         let remedy =
             main.effective_remedy(main.end == study.run.history.now() && main.state.flow() == Flow::Stopped);
         Some(state_reason(&study.words, main.state, remedy, main.client))

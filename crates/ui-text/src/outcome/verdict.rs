@@ -5,7 +5,7 @@ use super::{Outcome, Row, Setting, harms, stops};
 use crate::Lang;
 use crate::caption::distinct;
 use crate::words::Word;
-use kraftscope_core::account::{NOTICEABLE, notes_after};
+use kraftscope_core::account::{HarmKind, NOTICEABLE, notes_after};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
@@ -13,20 +13,22 @@ use kraftscope_core::wire::ErrorCode;
 /// The harm, the stops or else the first change, with the reason for the first of them.
 pub(super) fn of_run(study: &Study<'_>) -> Outcome {
     let harm = study.findings.first().filter(|finding| matches!(finding.topic, Topic::Harm(_)));
-    let reads = if stops::do_reads_matter(study) { study.find(Topic::Reads) } else { None };
-    let mut told = Vec::from_iter([harm, reads, study.find(Topic::Writes)].into_iter().flatten());
-    if told.len() > 1 && harms::is_timeout(study) {
-        told.rotate_left(1);
-    }
+    let stops = [Topic::Reads, Topic::Writes].into_iter().filter_map(|topic| study.find(topic));
+    let timeout = if harms::is_timeout(study) { study.find(Topic::Writes) } else { None };
+    let stops = stops.filter(|stop| harm.is_none() || stop.notice == Notice::Listed);
+    let mut told = Vec::from_iter(harm.into_iter().chain(timeout).chain(stops).take(2));
     let ending = match told.first() {
-        None => {
-            told.extend(study.findings.iter().find(|finding| finding.notice != Notice::Compared));
-            stops::continuity(study)
-        }
+        None => stops::continuity(study),
         Some(_) if harm.is_some() || !harms::is_intact(study) => None,
         Some(stop) if stop.span == Some(Span::ZERO) => Some(study.say("intact.open", &[])),
         Some(_) => Some(study.say("intact", &[])),
     };
+    if told.iter().all(|finding| finding.notice == Notice::Drawn) {
+        let mut changes = study.findings.iter().filter(|finding| finding.topic > Topic::Reads);
+        told.extend(changes.find(|finding| finding.notice != Notice::Compared));
+    } else if told.len() == 1 && harm.is_none() {
+        told.extend(study.findings.iter().find(|finding| finding.notice == Notice::Stated));
+    }
     let mut sentences = Vec::from_iter(refusal(study));
     sentences.extend(told.iter().map(|finding| finding.text.clone()));
     let differs = !sentences.is_empty();
@@ -34,7 +36,11 @@ pub(super) fn of_run(study: &Study<'_>) -> Outcome {
         sentences.push(study.say("word.nothing", &[]));
     }
     sentences.extend(ending);
-    let reason = told.first().and_then(|finding| finding.reason.clone());
+    let mut reason = timeout.or(told.first().copied()).and_then(|finding| finding.reason.clone());
+    if reason.is_none() && harm.is_none() {
+        reason = stops::brief_reason(study)
+            .or_else(|| has_absorbed_fault(study).then(|| study.say("rule.majority", &[])));
+    }
     Outcome {
         headline: join(study, &sentences),
         reasons: Vec::from_iter(reason),
@@ -51,7 +57,14 @@ pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Sett
     if own.differs && is_uneventful && setting.old.is_none() {
         return own;
     }
-    let topics = distinct(with.findings.iter().chain(&without.findings).map(|finding| finding.topic));
+    let mut topics = distinct(with.findings.iter().chain(&without.findings).map(|finding| finding.topic));
+    // What happens instead says more than that a change or a lesser harm is absent.
+    let is_spared = |topic: Topic| {
+        let is_lesser =
+            topic > Topic::Reads || (Topic::Harm(HarmKind::StoredTwice)..Topic::Writes).contains(&topic);
+        is_lesser && with.find(topic).is_none()
+    };
+    topics.sort_by_key(|topic| (*topic > Topic::Reads, is_spared(*topic)));
     let first = topics
         .into_iter()
         .find_map(|topic| Some(Finding { topic, ..difference(with, without, topic, &setting)? }));
@@ -62,22 +75,29 @@ pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Sett
         let reasons = Vec::from_iter(setting.rule.or(own.reasons.into_iter().next()));
         return Outcome { headline: join(with, &sentences), reasons, differs, is_minor: true, ..own };
     };
+    let worst = with.findings.iter().find(|finding| finding.notice <= Notice::Listed);
+    if worst.is_some_and(|it| it.topic == change.topic && it.topic <= Topic::Reads)
+        && without.find(change.topic).is_none()
+    {
+        return own;
+    }
     let mut sentences = Vec::from_iter(refusal(with));
+    let mut reason = change.reason.or(setting.rule);
     sentences.push(change.text);
     // Without the worst that remains, a small difference would look like a cure.
-    let worst = with
-        .findings
-        .first()
-        .filter(|finding| finding.topic <= Topic::Reads && finding.topic != change.topic);
-    if let Some(worst) = worst {
+    if let Some(worst) = worst.filter(|finding| finding.topic != change.topic) {
         let is_shared = without.find(worst.topic).is_some_and(|other| other.is_like(worst));
-        if !is_shared {
+        if is_shared && worst.topic < change.topic {
+            sentences.insert(sentences.len() - 1, with.phrase("word.both", &[("text", worst.text.clone())]));
+            if change.topic > Topic::Reads {
+                reason = worst.reason.clone().or(reason);
+            }
+        } else if !is_shared && worst.topic <= Topic::Reads {
             sentences.push(worst.text.clone());
-        } else if worst.topic < change.topic {
-            sentences.push(with.phrase("word.both", &[("text", worst.text.clone())]));
+            reason = reason.or(worst.reason.clone());
         }
     }
-    let reasons = Vec::from_iter(change.reason.or(setting.rule));
+    let reasons = Vec::from_iter(reason);
     Outcome {
         headline: join(with, &sentences),
         reasons,
@@ -110,7 +130,18 @@ fn difference(with: &Study<'_>, without: &Study<'_>, topic: Topic, setting: &Set
     }
 }
 
-/// The errors with which the user's requests were refused.
+/// Whether the only news is that a Raft group has continued without one of its followers.
+fn has_absorbed_fault(study: &Study<'_>) -> bool {
+    let Some((row, lanes)) = study.row().zip(study.lanes()) else { return false };
+    let faults = study.account.actions().iter().filter(|done| done.action.is_fault());
+    let mut victims = faults.flat_map(|done| done.action.nodes());
+    lanes.isr.is_empty()
+        && lanes.leader.len() == 1
+        && study.findings.iter().all(|finding| finding.notice > Notice::Listed)
+        && victims.any(|node| row.replicas.contains(node) && Some(node) != row.leader)
+}
+
+/// The errors with which the user's requests were refused, or else that some have no answer yet.
 fn refusal(study: &Study<'_>) -> Option<String> {
     let errors =
         Vec::from_iter(notes_after(study.run.history, study.run.start.event).filter_map(
@@ -120,7 +151,10 @@ fn refusal(study: &Study<'_>) -> Option<String> {
                 _ => None,
             },
         ));
-    errors.first()?;
+    if errors.is_empty() {
+        let open = study.sim().open_requests();
+        return (open > 0).then(|| study.say("unanswered", &[("n", open.to_string())]));
+    }
     Some(
         study.say(
             "refused",

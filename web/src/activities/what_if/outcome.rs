@@ -27,9 +27,11 @@ pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
     let has_old_settings = of_settings.is_some();
     let (outcome, names) = of_settings.unwrap_or_else(|| without_assumptions(route, words));
     let mut report = Report::of(outcome, &names);
+    let either_way = words.tell("outcome.word.both", &[("text", String::new())]);
     if has_old_settings
         && let Some(setting) = new_setting(route, words)
         && !report.verdict.starts_with(&setting)
+        && !report.verdict.starts_with(&either_way)
     {
         report.verdict = attributed(words.lang, &setting, &report.verdict);
     }

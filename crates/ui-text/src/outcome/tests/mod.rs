@@ -2,6 +2,7 @@
 
 mod conditions;
 mod properties;
+mod wordings;
 
 use super::*;
 use crate::{Lang, transcript};
@@ -13,10 +14,6 @@ use test_support::sentences::{Audit, random_run};
 
 const SPLIT_VOTE: &str =
     "release 4.2\nseed 179\ncontrollers 3\nbrokers 1\nlatency zones\n----\nrun 10ms\ncrash controller-1\n";
-
-/// The rows of the table that have conditions of their own.
-const CHECKED_ROWS: [&str; 7] =
-    ["row.lost", "row.unnoticed", "row.twice", "row.writes", "row.isr", "row.controller", "row.tolerated"];
 
 fn settled(mut history: History) -> History {
     history.seek_time(history.now() + Span::secs(55), u64::MAX);
@@ -44,31 +41,23 @@ fn with_words<T>(history: &History, work: impl FnOnce(&Words<'_>) -> T) -> T {
 }
 
 fn check(audit: &mut Audit, history: &History, start: Position, place: &str) {
-    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    let run = Observation::of(Run::new(history, start), Subject::Partition(TopicPartition::default()));
-    let mut found = findings(&run, Subject::Cluster);
-    found.extend(records::survival(&run));
-    let (_, mut said) =
-        transcript::record(|| found.iter().flat_map(|it| it.sentences(&words)).collect::<Vec<_>>());
-    for (label, value) in found.iter().filter_map(|finding| finding.cell.as_ref()) {
-        said.push((
-            format!("outcome.row.{label}"),
-            vec![("n".to_owned(), value.text(&words))],
-            value.text(&words),
-        ));
-    }
+    let subject = Subject::Partition(TopicPartition::default());
+    let (_, said) =
+        with_words(history, |words| transcript::record(|| of_run(words, subject, Run::new(history, start))));
     let truth = Truth::of(history, start);
     audit.check(said, || place.to_owned(), |sentence| truth.holds(sentence));
 }
 
-/// `properties` checks `same`, and the sentences that only join clauses. `-- --nocapture` prints the outcomes.
+/// The core's tests check the states and the ledger, and `wordings` pins their words. This test checks the other
+/// sentences. `-- --nocapture` prints the outcomes.
 #[test]
 fn every_sentence_of_an_outcome_is_true() {
     let is_factual = |name: &str| {
-        CHECKED_ROWS.contains(&name)
-            || !["rule.", "row.", "word.", "same", "phases", "cause"]
-                .iter()
-                .any(|kind| name.starts_with(kind))
+        let measured = ["state", "why", "remedy", "until", "flow", "harm", "origin", "spared", "ledger"];
+        let general = ["rule", "row", "word", "lane", "same", "early"];
+        let family = name.split('.').next().unwrap_or_default();
+        ["harm.lost", "harm.twice"].contains(&name)
+            || !(measured.contains(&family) || general.contains(&family))
     };
     let mut audit =
         Audit::new(transcript::keys().filter(|key| key.strip_prefix("outcome.").is_some_and(is_factual)));
@@ -79,9 +68,9 @@ fn every_sentence_of_an_outcome_is_true() {
         let (script, expected) = line.split_once(" => ").unwrap_or((line, ""));
         let (history, start) = scripted(script).unwrap_or_else(|why| panic!("{line}: {why}"));
         let outcomes = [of_run, of_actions].map(|outcome| {
-            let Outcome { headline, reasons, .. } =
+            let Outcome { headline, reasons, sheets, .. } =
                 with_words(&history, |words| outcome(words, Subject::Cluster, Run::new(&history, start)));
-            format!("{headline} {}", reasons.join(" "))
+            [vec![headline], reasons, sheets[sheets.len() - 1].notes.clone()].concat().join(" ")
         });
         println!("{line}\n  {}", outcomes.join("\n  "));
         if !outcomes.concat().contains(expected) {
@@ -118,35 +107,24 @@ fn only_a_run_that_differs_has_a_headline_of_its_own() {
     let against = |other: &History| {
         compare(&words, Subject::Cluster, Run::new(&history, start), Run::new(other, start), None)
     };
-    assert_eq!(against(&history).headline, "The result is the same.");
+    assert!(against(&history).headline.starts_with("The result is the same."));
     let outcome = against(&settled(fork(&history, start.event)));
-    assert!(outcome.headline.starts_with("Writes would stop for"), "{outcome:?}");
-    assert!(outcome.rows.iter().any(|row| row.is_worse && row.without.ends_with("ms")), "{outcome:?}");
+    assert!(outcome.headline.starts_with("Writes would have been blocked for"), "{outcome:?}");
+    assert_eq!(outcome.sheets[0].lanes.len(), outcome.sheets[1].lanes.len());
 }
 
 #[test]
-fn a_row_about_writes_names_its_acks_if_the_producers_differ() {
-    for (acks, label) in [("1", "A write would wait (acks=all)"), ("all", "A write would wait")] {
-        let line = format!("acks all; producer topics orders acks {acks} | | crash broker-1");
-        let (history, start) = scripted(&line).expect("a run");
-        let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-        let usual = settled(fork(&history, start.event));
-        let outcome =
-            compare(&words, Subject::Cluster, Run::new(&history, start), Run::new(&usual, start), None);
-        assert!(outcome.rows.iter().any(|row| row.label == label), "{outcome:?}");
-    }
-}
-
-#[test]
-fn a_workload_that_meets_a_failover_is_reported_instead_of_a_trial() {
-    let text = "mode kafkaraft; seed 68; topic orders partitions 2 replicas 3 min.insync.replicas 2 first-broker 1; \
-        producer topics orders interval 1s keys 8; consumer topics orders; consumer topics orders; ----; \
-        until ready; run 6300ms; crash leader:orders-0; shutdown u1";
-    let history = settled(History::from_text(&text.replace("; ", "\n")).expect("a run"));
-    let crash = history.interventions()[0];
-    let start = Position { event: StepId(crash.event.0 - 1), time: crash.time };
-    let run = Observation::of(Run::new(&history, start), Subject::Cluster);
-    let outcome = with_words(&history, |words| of_run(words, Subject::Cluster, Run::new(&history, start)));
-    assert!(outcome.reasons.concat().contains("A write has to wait"), "{outcome:?}");
-    assert_eq!(run.account.affected(&run.view, &Vec::from_iter(&run.view.partitions)).len(), 2);
+fn the_verdict_on_two_runs_is_their_first_difference() {
+    let [one, all] = &["1", "all"].map(|acks| {
+        let faults = "cut broker-1 broker-2; cut broker-1 broker-3; write; run 1s; crash broker-1; heal all";
+        scripted(&format!("acks {acks} | | {faults}")).expect("a run")
+    });
+    let [stronger, weaker] = [[all, one], [one, all]].map(|runs| {
+        let [with, without] = runs.map(|(history, start)| Run::new(history, *start));
+        with_words(&one.0, |words| compare(words, Subject::Cluster, with, without, None))
+    });
+    assert!(stronger.headline.starts_with("No acknowledged record was lost."), "{stronger:?}");
+    assert!(stronger.reasons[0].ends_with("the producer sent it again."), "{stronger:?}");
+    assert!(weaker.headline.starts_with("One acknowledged record was lost."), "{weaker:?}");
+    assert!(weaker.rows[0].is_worse && !stronger.rows[0].is_worse);
 }

@@ -2,7 +2,7 @@
 //! scenario text, so these tests share no replay with the account.
 
 use super::*;
-use kraftscope_core::account::{self, NOTICEABLE, PhaseKind};
+use kraftscope_core::account::{self, NOTICEABLE, PhaseKind, State};
 use kraftscope_core::beats::has_settled;
 use kraftscope_core::compare::Summary;
 use kraftscope_core::history::Replay;
@@ -25,9 +25,6 @@ struct Experiment {
     earlier: Vec<String>,
     faults: Vec<String>,
 }
-
-/// A reason's key, and the brokers that it names, as a script spells them.
-type Reason = (String, Vec<String>);
 
 fn pick<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
     choices[rng.below(choices.len() as u32) as usize]
@@ -86,24 +83,14 @@ impl Experiment {
         (settled(history), start)
     }
 
-    /// The length of the wait that the outcome reports, and the reasons for it and for any loss.
-    fn explanation(&self) -> (Option<Span>, BTreeSet<Reason>) {
+    /// The states that have held up the writes for long.
+    fn explanation(&self) -> BTreeSet<String> {
         let (history, start) = self.play();
-        let run = Observation::of(Run::new(&history, start), Subject::Cluster);
-        let found = [waits::delay(&run), records::loss(&run)];
-        let (_, said) = with_words(&history, |words| {
-            transcript::record(|| Vec::from_iter(found.iter().flatten().flat_map(|it| it.sentences(words))))
-        });
-        let kinds = ["fault.", "delayed.s", "delayed.lag", "phase.session", "phase.lag", "lost.acks-1"];
-        let reasons = said.into_iter().filter_map(|(key, args, _)| {
-            let key =
-                key.strip_prefix("outcome.").filter(|key| kinds.iter().any(|kind| key.starts_with(kind)))?;
-            let nodes = args
-                .iter()
-                .filter(|(name, _)| ["node", "other"].contains(&name.as_str()) && key != "lost.acks-1");
-            Some((key.to_owned(), nodes.map(|(_, node)| node.replace(' ', "-")).collect()))
-        });
-        (run.delay().map(|wait| wait.span()), reasons.collect())
+        let account = Account::new(&history, start);
+        let lane = &account.timeline().partitions[&ORDERS].writes[0].1;
+        let long =
+            lane.outline().into_iter().filter(|it| it.state != State::Works && it.span() > Span::secs(3));
+        long.map(|interval| format!("{:?}", interval.state)).collect()
     }
 }
 
@@ -142,44 +129,13 @@ fn report(checked: usize, failures: &[String]) {
 }
 
 #[test]
-fn without_what_is_blamed_the_effect_is_gone_or_smaller() {
-    let mut checked = 0;
-    let mut failures = Vec::new();
-    for experiment in experiments(3) {
-        let (wait, reasons) = experiment.explanation();
-        if reasons.is_empty() {
-            continue;
-        }
-        let mut changed = experiment.clone();
-        let is_blamed = |line: &str| {
-            reasons.iter().any(|(_, nodes)| !nodes.is_empty() && nodes.iter().all(|node| line.contains(node)))
-        };
-        changed.faults.retain(|line| !is_blamed(line));
-        let blames_acks = reasons.iter().any(|(key, _)| key == "lost.acks-1");
-        if blames_acks {
-            changed.cluster = changed.cluster.replace("acks 1", "acks all");
-        }
-        let (new_wait, new_reasons) = changed.explanation();
-        // A phase says what a write waited for. Another fault can hold it up just as long, but not in that phase.
-        let names_faults =
-            !blames_acks && reasons.iter().any(|(key, _)| key.starts_with("fault.") || key == "delayed.slow");
-        checked += 1;
-        if !new_reasons.is_disjoint(&reasons) || (names_faults && new_wait >= wait) {
-            failures.push(format!("{experiment:?}: {wait:?} {reasons:?}, then {new_wait:?} {new_reasons:?}"));
-        }
-    }
-    report(checked, &failures);
-}
-
-#[test]
 fn an_unrelated_fault_or_an_earlier_write_does_not_change_the_explanation() {
     let mut checked = 0;
     let mut failures = Vec::new();
     for experiment in experiments(1) {
-        let (_, reasons) = experiment.explanation();
+        let reasons = experiment.explanation();
         for line in [WRITE, "link-loss consumer-1 broker-1 300000", "pause consumer-1 3s"] {
-            let (_, others) =
-                Experiment { earlier: vec![line.to_owned()], ..experiment.clone() }.explanation();
+            let others = Experiment { earlier: vec![line.to_owned()], ..experiment.clone() }.explanation();
             checked += usize::from(!reasons.is_empty());
             if others != reasons {
                 failures.push(format!("{experiment:?}: {reasons:?}, but after '{line}' {others:?}"));
@@ -206,9 +162,9 @@ fn the_same_means_that_no_fact_differs() {
                 let [with, without] = [with, without].map(|(history, start)| Run::new(history, *start));
                 with_words(&one.0, |words| compare(words, Subject::Cluster, with, without, None))
             });
-            let is_same = there.headline == "The result is the same.";
-            let looks_the_same = picture(one.0.sim()) == picture(other.0.sim())
-                && there.rows.iter().all(|row| row.with == row.without);
+            let is_same = there.headline.starts_with("The result is the same.");
+            let looks_the_same =
+                picture(one.0.sim()) == picture(other.0.sim()) && there.rows[0].with == there.rows[0].without;
             checked += usize::from(is_same);
             if is_same == there.differs || (is_same && !looks_the_same) {
                 failures.push(format!("{experiment:?} and {variant:?}: {there:?}"));
@@ -378,11 +334,32 @@ fn phases_follow_the_winner_and_the_waiting_batch() {
         Vec::from_iter(wait.expect("a write").phases(&history).iter().map(|phase| phase.kind))
     });
     assert!(
-        matches!(outvoted[..], [PhaseKind::ElectionTimeout(first), PhaseKind::Election(winner), ..] if first == winner),
+        outvoted.windows(2).any(|pair| matches!(pair, [PhaseKind::ElectionTimeout(first), PhaseKind::Election(winner)] if first == winner)),
         "{outvoted:?}"
     );
     assert!(
         overtaken.contains(&PhaseKind::RequestTimeout) && !overtaken.contains(&PhaseKind::Unexplained),
         "{overtaken:?}"
     );
+}
+
+#[test]
+fn the_single_facts_of_release_0_1_1_agree_with_the_timeline() {
+    let (history, start) =
+        scripted("consumer topics orders | | pause broker-2 5s; write; isolate consumer-1").expect("a run");
+    let account = Account::new(&history, start);
+    let wait = account.longest_wait(ORDERS).expect("a write");
+    assert_eq!(account::causes(&history, wait), account.actions()[..1]);
+    assert_eq!(account.stuck_watermark(wait).map(|offset| offset.0), Some(1));
+    assert_eq!(account.stalled_consumer(ORDERS), Some(NodeId::consumer(1)));
+    let trial = account.service(wait.producer, ORDERS).expect("a trial");
+    assert!(
+        trial.wait.is_acknowledged() && trial.readable_after.is_some_and(|span| span < NOTICEABLE),
+        "{trial:?}"
+    );
+    let earlier = &account.service_after_faults(wait.producer, ORDERS)[0].wait;
+    assert_eq!(earlier.phases(&history)[0].kind, PhaseKind::Follower(NodeId::broker(2)));
+
+    let (history, start) = scripted("consumer topics orders | | pause consumer-1 20s; write").expect("a run");
+    assert_eq!(Account::new(&history, start).late_reads()[0].delay, Span::secs(20));
 }

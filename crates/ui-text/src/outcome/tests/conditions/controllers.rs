@@ -32,29 +32,28 @@ impl Truth<'_> {
         let is_active = || self.has_controller() && active == Some(said.node("node"));
         Some(match name {
             "down" => said.nodes("nodes").iter().all(|node| !self.talk(*node, *node)),
-            "controller" => is_active(),
             "no-controller" | "no-controller.kafkaraft" => !self.has_controller(),
             "no-controller.why" | "no-controller.why.zookeeper" => {
                 is_majority() && said.number("n") == self.largest_group(&ids) && 2 * said.number("n") <= total
             }
-            "split" => {
-                2 * side.clone().count() as u64 > total
+            "sides" => {
+                is_active()
+                    && 2 * side.clone().count() as u64 > total
                     && all.iter().any(|it| it.health == Health::Up && side.clone().all(|node| node != it.id))
             }
-            "split.resigned" => named()?.role != QuorumRole::Leader && active == Some(said.node("other")),
-            "split.why" | "size.why" => is_majority(),
+            "split.why" | "size.why" | "vacancy.why" | "vacancy.why.zookeeper" => is_majority(),
             "size" => is_majority() && said.number("n") == (total - 1) / 2,
             "inflated" => {
                 u64::from(named()?.epoch.0) == said.number("n")
                     && !self.history.genesis().settings.features.pre_vote
             }
-            "stays" => {
+            "stays" | "stays.back" => {
                 is_active()
                     && Replay::after(self.history, self.start.event).sim().world().active_controller()
                         == active
             }
             "stays.refused" => was_refused(&[VoteRefusal::LeaderAlive, VoteRefusal::IsLeader]),
-            "elected" | "elected.late" => {
+            "elected.late" => {
                 is_active()
                     && self.since(|node, note| {
                         node == active
@@ -72,23 +71,18 @@ impl Truth<'_> {
                 };
                 2 * said.nodes("nodes").len() as u64 > total && said.nodes("nodes").iter().all(has_voted)
             }
-            "row.controller" => (said.text("n") == "yes") == self.has_controller(),
-            "row.tolerated" => said.number("n") == (total - 1) / 2,
             "elected.split" => {
                 let candidates = self.logs().filter(|log| matches!(log.note, Note::BecameCandidate { epoch } if u64::from(epoch.0) == said.number("n")));
                 candidates.count() > 1 && !self.logs().any(|log| matches!(log.note, Note::BecameQuorumLeader { epoch, .. } if u64::from(epoch.0) == said.number("n")))
             }
             "elected.behind" => was_refused(&[VoteRefusal::LogBehind]),
-            "elected.deposed" => named()?.role == QuorumRole::Follower,
-            "elected.resigned" => {
-                named()?.leader == active
-                    && self.since(|node, note| {
-                        node == Some(said.node("node")) && matches!(note, Note::BecameResigned { .. })
-                    })
-            }
             "support" => is_active() && is_majority() && side.clone().count() as u64 == said.number("n"),
             "no-spare-controller" => !survives(1),
             "spare-controllers" => survives(said.number("n")),
+            "no-controller.erased" => {
+                self.since(|_, note| matches!(note, Note::ClientDeclined { behind: true, .. }))
+            }
+            "vacancy" => self.has_controller() && self.start.time + said.span("span") <= self.view.now,
             _ => return None,
         })
     }

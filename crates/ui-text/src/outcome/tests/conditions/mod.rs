@@ -1,11 +1,10 @@
 //! The condition of each sentence. A claim about what would happen is tried on a copy of the cluster.
 
+mod cluster;
 mod consumers;
 mod controllers;
 mod records;
 mod replicas;
-mod waits;
-mod writes;
 
 use kraftscope_core::beats::Position;
 use kraftscope_core::config::Acks;
@@ -32,13 +31,6 @@ fn span(sentence: &Sentence) -> Span {
     sentence.span("span")
 }
 
-/// Whether a sentence names exactly these records, or there are too many to name.
-fn names<'a>(sentence: &Sentence, cells: impl Iterator<Item = &'a CellView>) -> bool {
-    let values: Vec<&str> = cells.map(|cell| cell.value.as_str()).collect();
-    values.len() > 3
-        || (!values.is_empty() && sentence.text("records").split(['“', '”']).skip(1).step_by(2).eq(values))
-}
-
 fn crashed(mut sim: Sim, nodes: impl IntoIterator<Item = NodeId>) -> Sim {
     for node in nodes {
         sim.apply(Action::Crash(node, Loss::Nothing)).expect("a running node");
@@ -48,9 +40,12 @@ fn crashed(mut sim: Sim, nodes: impl IntoIterator<Item = NodeId>) -> Sim {
     sim
 }
 
-/// Whether a new record is acknowledged within 70 s. With `acks=0`, it only has to be appended.
+/// Whether a new record with `acks=all` is acknowledged within 70 s.
 fn takes_writes(mut sim: Sim) -> bool {
-    let is_silent = sim.view(0).producers[0].acks == Acks::Zero;
+    sim.apply(Action::Call(PRODUCER, Command::SetAcks(Acks::All))).expect("a producer");
+    // The sentence is about the partition, so the producer starts without its earlier failures.
+    sim.apply(Action::Crash(PRODUCER, Loss::Nothing)).expect("a producer");
+    sim.apply(Action::Start(PRODUCER)).expect("a producer");
     let send = Command::Send {
         topic: TopicPartition::default().topic,
         partition: Some(0),
@@ -61,19 +56,7 @@ fn takes_writes(mut sim: Sim) -> bool {
     let end = sim.now() + Span::secs(70);
     let mut notes =
         std::iter::from_fn(|| sim.step()).take_while(|step| step.time < end).flat_map(|step| step.notes);
-    notes.any(|note| {
-        matches!(note, Note::ProduceAcknowledged { .. })
-            || (is_silent && matches!(note, Note::RecordsAppended { .. }))
-    })
-}
-
-/// Whether the partition's leader commits anything within 70 s after a write.
-fn commits(mut sim: Sim) -> bool {
-    sim.apply(Action::Call(PRODUCER, Command::SetRate { interval: Span::secs(5) })).expect("a producer");
-    let end = sim.now() + Span::secs(70);
-    let mut notes =
-        std::iter::from_fn(|| sim.step()).take_while(|step| step.time < end).flat_map(|step| step.notes);
-    notes.any(|note| matches!(note, Note::HighWatermarkAdvanced { .. } | Note::RaftCommitted { .. }))
+    notes.any(|note| matches!(note, Note::ProduceAcknowledged { .. }))
 }
 
 impl<'a> Truth<'a> {
@@ -88,14 +71,8 @@ impl<'a> Truth<'a> {
 
     pub(super) fn holds(&self, sentence: &Sentence) -> Option<bool> {
         let name = sentence.key.strip_prefix("outcome.")?;
-        let families = [
-            Truth::controllers,
-            Truth::consumers,
-            Truth::records,
-            Truth::writes,
-            Truth::waits,
-            Truth::replicas,
-        ];
+        let families =
+            [Truth::controllers, Truth::consumers, Truth::records, Truth::cluster, Truth::replicas];
         families.into_iter().find_map(|family| family(self, name, sentence))
     }
 
@@ -150,7 +127,8 @@ impl<'a> Truth<'a> {
             .chain(self.view.controllers.iter().map(|it| it.id))
             .collect();
         let active = self.history.sim().world().active_controller();
-        active.is_some_and(|node| servers.iter().any(|server| self.talk(node, *server)))
+        !self.since(|_, note| matches!(note, Note::ClientDeclined { behind: true, .. }))
+            && active.is_some_and(|node| servers.iter().any(|server| self.talk(node, *server)))
             && 2 * self.largest_group(&servers) > servers.len() as u64
     }
 }

@@ -1,0 +1,79 @@
+//! The conditions of the sentences about topics, processes and transactions.
+
+use super::Truth;
+use kraftscope_core::history::Replay;
+use kraftscope_core::note::Note;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::Health;
+use test_support::sentences::Sentence;
+
+impl Truth<'_> {
+    pub(super) fn cluster(&self, name: &str, said: &Sentence) -> Option<bool> {
+        let row = self.row();
+        Some(match name {
+            "transaction.open" => {
+                self.copy(row.leader?).log.last_stable?.0 == said.number("n")
+                    && self.view.transactions.iter().any(|it| it.times_out.is_some())
+            }
+            "transaction.aborted" => {
+                self.since(|_, note| matches!(note, Note::TransactionMarkerWritten { commit: false, .. }))
+            }
+            "transaction.timeout" => self.view.now.since(self.start.time) >= said.span("span"),
+            "start-failed" => {
+                let own = self.logs().filter(|log| log.node == Some(said.node("node")));
+                let last = own
+                    .filter(|log| matches!(log.note, Note::Started { .. } | Note::BrokerNodeCreated { .. }))
+                    .last()?;
+                self.copy(said.node("node")).health == Health::Down
+                    && matches!(last.note, Note::Started { .. })
+            }
+            "expired" => self.copy(row.leader?).log.start.0 == said.number("n"),
+            "throttled" => self
+                .history
+                .written_since(0)
+                .any(|(_, line)| line.contains("byte_rate") && line.contains(&said.node("node").to_string())),
+            "disrupted" => self.logs().any(|log| {
+                log.node == Some(said.node("other"))
+                    && matches!(log.note, Note::BecameFollower { .. })
+                    && Replay::before(self.history, log.event).sim().view(0).partitions[0].leader == log.node
+            }),
+
+            "moving.waits" => said
+                .nodes("nodes")
+                .iter()
+                .all(|node| row.replicas.contains(*node) && !row.isr.contains(*node)),
+            "moved" => said.nodes("nodes") == row.replicas.sorted().as_slice(),
+            "joined.several" => said
+                .nodes("nodes")
+                .iter()
+                .all(|node| row.isr.contains(*node) && self.since(|_, note| matches!(note, Note::IsrChanged { old, .. } if !old.contains(*node)))),
+            "deleted" => self.view.partitions.len() < self.before.partitions.len(),
+            "away" => {
+                let stop = self.history.interventions().iter().find(|done| {
+                    done.event > self.start.event
+                        && done.action.is_fault()
+                        && done.action.nodes() == [said.node("node")]
+                })?;
+                let (_, next) = self.history.steps(stop.event.next()..self.history.event()).find(|(_, step)| matches!(step.action, Action::Start(node) | Action::Resume(node) if node == said.node("node")))?;
+                next.time.since(stop.time) + Span::millis(50) >= said.span("span")
+            }
+            "start-failed.several" => {
+                let stopped = self.view.brokers.iter().filter(|broker| broker.health == Health::Down);
+                let failed = stopped.filter(|broker| {
+                    self.since(|node, note| {
+                        node == Some(broker.id) && matches!(note, Note::StartupFailed { .. })
+                    })
+                });
+                failed.count() as u64 == said.number("n")
+            }
+            "deleting" => self.history.written_since(0).any(|(_, line)| line.contains("delete-topic")),
+            "unclean" => self.leads(said.node("node")) && self.was_elected_uncleanly(),
+            "left" => said.nodes("nodes").iter().all(|node| !row.isr.contains(*node) && (self.before.partitions[0].isr.contains(*node) || self.since(|_, note| matches!(note, Note::IsrChanged { new, .. } if new.contains(*node))))),
+            "created" => self.view.partitions.len() - self.before.partitions.len() == said.number("n") as usize,
+            "unanswered" => self.since(|_, note| matches!(note, Note::AdminWaits { .. })),
+            "refused" => self.since(|_, note| matches!(note, Note::CommandRefused { error, .. } if said.text("error").contains(error.name()))),
+            _ => return None,
+        })
+    }
+}
