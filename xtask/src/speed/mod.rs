@@ -12,6 +12,7 @@
 //! replaced compatibly.
 mod commands;
 mod instructions;
+mod outcome;
 mod ratios;
 
 use anyhow::Result;
@@ -28,6 +29,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         let programs: Vec<String> = std::iter::from_fn(|| args.word()).collect();
         args.finish()?;
         return commands::run(&programs);
+    }
+    if let Some(program) = args.value("--outcome")? {
+        args.finish()?;
+        return outcome::run(&program);
     }
     let against = args.value("--against")?;
     args.finish()?;
