@@ -267,7 +267,8 @@ fn a_ledger_that_starts_late_says_so_and_finds_the_same_harm() {
     let history = run(cluster, "step 41000; crash u1; start u1; run 5s");
     let account = Account::new(&history, start);
     let late = account.ledger();
-    let whole = Ledger::of(&history, Position::default());
+    let mut whole = Ledger::of(&history, Position::default());
+    assert_eq!(whole.readers[0].prior.take(), Some(0), "only the whole run shows this");
     assert!(late.since.is_some() && whole.since.is_none() && late.readers[0].read_twice > 1000);
     assert_eq!((late.sent, &late.readers, &late.harms), (whole.sent, &whole.readers, &whole.harms));
 }

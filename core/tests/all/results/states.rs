@@ -340,6 +340,7 @@ fn a_state_is_the_first_obstacle_on_the_clients_own_path() {
     };
     assert_eq!(states("zombie-and-crashed-follower | ", 0), "works follower old-leader works");
     assert_eq!(states("busy-owner | ", 1), "busy rebalance works");
+    assert_eq!(states("manual-transaction | ", 2), "open-transaction works");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use kraftscope_core::account::{self, NOTICEABLE, State};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeList};
-use kraftscope_core::note::{ChangeReason, LeaderChoice};
+use kraftscope_core::note::{ChangeReason, LeaderChoice, Note};
 use kraftscope_core::quorum::majority;
 use kraftscope_core::record::Record;
 use kraftscope_core::view::{Health, ReplicaRole};
@@ -28,7 +28,7 @@ const PARTITION: [Line; 10] = [
     acks,
     spare_replicas,
 ];
-const CLIENTS: [Line; 4] = [group, transaction, quota, absence];
+const CLIENTS: [Line; 5] = [unreadable, group, transaction, quota, absence];
 const CLUSTER: [Line; 4] = [failed_start, deletion, creation, stopped];
 
 /// What the scene shows comes first.
@@ -203,6 +203,13 @@ fn spare_replicas(study: &Study<'_>) -> Option<Finding> {
     )
 }
 
+fn unreadable(study: &Study<'_>) -> Option<Finding> {
+    account::notes_after(study.run.history, study.run.start.event).find_map(|log| {
+        let Note::RecordUnreadable { offset, .. } = log.note else { return None };
+        Some(study.finding("unreadable", &[study.node(log.node?), count(offset)]).noticed(Notice::Stated))
+    })
+}
+
 fn group(study: &Study<'_>) -> Option<Finding> {
     let shown = study
         .view
@@ -278,7 +285,21 @@ fn deletion(study: &Study<'_>) -> Option<Finding> {
     if partitions.keys().any(|own| ensemble.is_some_and(|ensemble| ensemble.is_deleting(own.topic))) {
         return Some(study.finding("deleting", &[]));
     }
-    study.account.has_deleted_topic().then(|| study.finding("deleted", &[]))
+    let notes = || account::notes_after(study.run.history, study.run.start.event);
+    let (end, deleted) = notes().find_map(|log| match log.note {
+        Note::TopicDeleted { topic, .. } => Some((log.time, topic)),
+        _ => None,
+    })?;
+    let delay = notes().find_map(|log| match log.note {
+        Note::TopicDeletionWaits { topic, brokers } if topic == deleted && log.time + NOTICEABLE < end => {
+            Some([("nodes", study.words.list(brokers.as_slice())), study.span(end.since(log.time))])
+        }
+        _ => None,
+    });
+    Some(match delay {
+        Some(args) => study.finding("deleted.late", &args).noticed(Notice::Stated),
+        None => study.finding("deleted", &[]),
+    })
 }
 
 fn creation(study: &Study<'_>) -> Option<Finding> {

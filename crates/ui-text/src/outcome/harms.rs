@@ -3,7 +3,7 @@
 use super::HarmEntry;
 use super::finding::{Arg, Finding, Study, Topic, count};
 use crate::words::Word;
-use kraftscope_core::account::{Harm, HarmCause, HarmKind, Reader, RecordClass, Track};
+use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, Reader, RecordClass, Track};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
 
@@ -21,11 +21,30 @@ struct Group<'a> {
 
 fn groups<'a>(study: &'a Study<'_>) -> impl Iterator<Item = Group<'a>> {
     study.account.ledger().harms.chunk_by(|one, next| one.kind == next.kind).filter_map(|harms| {
-        let main = harms.iter().rev().max_by_key(|harm| harm.count)?;
-        let own = harms.iter().filter(|harm| harm.reader == main.reader);
+        let harms = harms.iter().filter(|harm| !is_discarded(study, harm));
+        let main = harms.clone().rev().max_by_key(|harm| harm.count)?;
+        let own = harms.filter(|harm| harm.reader == main.reader);
         let records = own.clone().flat_map(|harm| &harm.records).copied().take(MAX_NAMED).collect();
         Some(Group { kind: main.kind, count: own.map(|harm| harm.count).sum(), main, records })
     })
+}
+
+/// Whether the records ended with a transaction that was never committed, which is what a transaction promises.
+fn is_discarded(study: &Study<'_>, harm: &Harm) -> bool {
+    let genesis = study.run.history.genesis();
+    let mut producers = genesis.producer_ids().zip(&genesis.producers);
+    producers.any(|(producer, spec)| {
+        spec.transactional.is_some() && harm.cause == Some(HarmCause::ProducerCrashed { producer })
+    })
+}
+
+fn discarded(study: &Study<'_>) -> u64 {
+    study.account.ledger().harms.iter().filter(|harm| is_discarded(study, harm)).map(|harm| harm.count).sum()
+}
+
+/// The harm that a verdict leads with.
+pub(super) fn worst<'a>(study: &'a Study<'_>) -> Option<&'a Harm> {
+    groups(study).next().map(|group| group.main)
 }
 
 const fn name(kind: HarmKind) -> &'static str {
@@ -86,9 +105,17 @@ pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
 
 /// Whether the worst harm is only that writes have waited for too long. Their obstacle is then the reason.
 pub(super) fn is_timeout(study: &Study<'_>) -> bool {
-    groups(study).next().is_some_and(|group| {
-        matches!(group.main.cause, Some(HarmCause::DeliveryTimeout { .. } | HarmCause::BlockTimeout { .. }))
-    })
+    let Some(harm) = worst(study) else { return false };
+    let lanes = study
+        .account
+        .timeline()
+        .partitions
+        .iter()
+        .filter(|(id, _)| Some(id.topic) == harm.topic)
+        .flat_map(|(_, own)| &own.writes);
+    let mut states = lanes.filter_map(|(_, lane)| lane.at(harm.at.time));
+    matches!(harm.cause, Some(HarmCause::DeliveryTimeout { .. } | HarmCause::BlockTimeout { .. }))
+        && states.any(|interval| interval.state.flow() > Flow::Normal)
 }
 
 fn reason(study: &Study<'_>, group: &Group<'_>) -> Option<String> {
@@ -162,11 +189,15 @@ pub(super) fn counts(study: &Study<'_>) -> String {
     if ledger.stored != ledger.acknowledged {
         parts.push(part("stored", ledger.stored));
     }
-    let [lost, failed, _] = earlier(study);
+    let lost = ledger
+        .lost
+        .saturating_sub(ledger.harmed(HarmKind::Lost) + ledger.harmed(HarmKind::LostUnacknowledged));
+    let failed = ledger.failed.saturating_sub(ledger.harmed(HarmKind::Failed));
     let rare = [
         ("waiting", ledger.waiting),
         ("removed", ledger.removed),
         ("aborted", ledger.aborted),
+        ("discarded", discarded(study)),
         ("doubtful", ledger.failed_but_written),
         ("lost-earlier", lost),
         ("failed-earlier", failed),
@@ -201,16 +232,5 @@ pub(super) fn entries(study: &Study<'_>) -> Vec<HarmEntry> {
 /// Whether records were sent, and none is lost.
 pub(super) fn is_intact(study: &Study<'_>) -> bool {
     let ledger = study.account.ledger();
-    ledger.sent > 0 && ledger.lost == 0
-}
-
-/// The numbers of records that were lost, had failed, and were stored twice before the start.
-pub(super) fn earlier(study: &Study<'_>) -> [u64; 3] {
-    let ledger = study.account.ledger();
-    let lost = ledger.harmed(HarmKind::Lost) + ledger.harmed(HarmKind::LostUnacknowledged);
-    [
-        ledger.lost.saturating_sub(lost),
-        ledger.failed.saturating_sub(ledger.harmed(HarmKind::Failed)),
-        ledger.stored_twice.saturating_sub(ledger.harmed(HarmKind::StoredTwice)),
-    ]
+    ledger.sent > 0 && ledger.lost == discarded(study)
 }

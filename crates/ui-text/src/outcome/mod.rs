@@ -96,12 +96,6 @@ impl<'a> Run<'a> {
     pub const fn new(history: &'a History, start: Position) -> Run<'a> {
         Run { history, start }
     }
-
-    fn since_first_fault(self) -> Run<'a> {
-        let fault = self.history.interventions().iter().find(|done| done.action.is_fault());
-        let before = fault.map(|done| Position { event: StepId(done.event.0 - 1), time: done.time });
-        Run { start: self.start.min(before.unwrap_or_default()), ..self }
-    }
 }
 
 /// A copy of a run at this event, without its later actions.
@@ -123,12 +117,7 @@ pub fn compare(
     without: Run<'_>,
     setting: Option<Setting>,
 ) -> Outcome {
-    let mut studies = [with, without].map(|run| Study::of(words, subject, run));
-    // A setting applies to the whole run, so it can have made its difference before the start.
-    if setting.is_some() && harms::earlier(&studies[0]) != harms::earlier(&studies[1]) {
-        studies = [with, without].map(|run| Study::of(words, subject, run.since_first_fault()));
-    }
-    let [with, without] = &studies;
+    let [with, without] = &[with, without].map(|run| Study::of(words, subject, run));
     let verdict = verdict::of_difference(with, without, setting.unwrap_or_default());
     verdict.with(sheet::of(&[without, with]))
 }

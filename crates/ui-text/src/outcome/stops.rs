@@ -3,8 +3,9 @@
 use super::finding::{Finding, Notice, Study, Topic, count};
 use super::{harms, state_reason};
 use crate::caption::distinct;
-use kraftscope_core::account::{Flow, Interval, Lane, Reader, SHORT_WAIT, State};
+use kraftscope_core::account::{Flow, Interval, Lane, NOTICEABLE, Reader, SHORT_WAIT, State};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
 use std::cmp::Reverse;
@@ -69,11 +70,18 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
             }
         }
     }
+    let harm = harms::worst(study);
     all.sort_by_cached_key(|it| {
+        let is_harmed = harm.is_some_and(|harm| {
+            let producer = harm.records.first().map(|record| record.producer);
+            harm.partition == Some(it.partition)
+                && if topic == Topic::Writes { producer == it.producer } else { harm.reader == it.reader }
+        });
         let seconds = it.time(Flow::Stopped).max(it.time(Flow::Impaired)).0 / BRIEF.0;
         let is_felt = it.outline.iter().any(|part| part.has_records && part.state.flow() > Flow::Normal);
         let stopped = it.time(Flow::Stopped).0 / BRIEF.0;
         Reverse((
+            is_harmed && seconds > 0,
             is_felt && seconds > 0,
             stopped,
             seconds,
@@ -123,10 +131,13 @@ pub(super) fn continuity(study: &Study<'_>) -> Option<String> {
     }
     let stops =
         all.iter().flat_map(|it| it.stretches(Flow::Stopped)).filter(|stop| length(stop) >= SHORT_WAIT);
+    let are_waits_known = study.view.producers.iter().all(|producer| producer.acks != Acks::Zero);
     let waited = study.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default();
     Some(match stops.map(|stop| (stop.iter().any(|it| it.has_records), length(stop))).max() {
         None => study.say("flow.unbroken", &[]),
-        Some((false, span)) if waited < SHORT_WAIT => study.say("flow.brief.idle", &[study.span(span)]),
+        Some((is_felt, _)) if waited < SHORT_WAIT && (are_waits_known || !is_felt) => {
+            study.say("flow.brief.idle", &[])
+        }
         Some((_, span)) => study.say("flow.brief", &[study.span(span)]),
     })
 }
@@ -134,8 +145,8 @@ pub(super) fn continuity(study: &Study<'_>) -> Option<String> {
 /// Why writes have had a brief stop, if they have.
 pub(super) fn brief_reason(study: &Study<'_>) -> Option<String> {
     let all = services(study, Topic::Writes);
-    let worst = all.iter().max_by_key(|it| it.time(Flow::Stopped))?;
-    worst.reason(study, worst.stretches(Flow::Stopped).find(|stop| length(stop) >= SHORT_WAIT)?)
+    let worst = all.first()?;
+    worst.reason(study, worst.stretches(Flow::Stopped).find(|stop| length(stop) >= NOTICEABLE)?)
 }
 
 /// The sentence that counts the partitions whose writes have stopped, if there are several.
@@ -159,10 +170,20 @@ fn without_startups(study: &Study<'_>, outline: &[Interval]) -> Vec<Interval> {
                 | State::Rebalance
         )
     };
-    let mut counted = Vec::new();
+    let mut counted: Vec<Interval> = Vec::new();
     for life in outline.split_inclusive(|interval| interval.state == State::ClientDown) {
         let (startup, rest) = life.split_at(life.iter().take_while(is_starting).count());
-        counted.extend(if length(startup) < MAX_STARTUP && !is_inherited(study, life) { rest } else { life });
+        let kept = if length(startup) < MAX_STARTUP && !is_inherited(study, life) { rest } else { life };
+        // If the client comes back to an obstacle, its absence is part of that stop.
+        if let (Some(absence), Some(next)) = (counted.last_mut(), kept.first())
+            && next.state.flow() == Flow::Stopped
+        {
+            absence.state = next.state;
+            absence.remedy = next.remedy;
+            absence.client = next.client;
+            absence.expiry = next.expiry;
+        }
+        counted.extend(kept);
     }
     counted
 }
@@ -249,7 +270,9 @@ impl Service<'_> {
 
     fn slow(&self, study: &Study<'_>, wait: Span) -> Option<Finding> {
         let impaired = self.stretches(Flow::Impaired).flatten();
-        let slow = Vec::from_iter(impaired.filter(|it| !matches!(it.state, State::StaleLeader(_) | State::Rejected(_))).copied());
+        let slow = Vec::from_iter(
+            impaired.filter(|it| !matches!(it.state, State::StaleLeader(_) | State::Rejected(_))).copied(),
+        );
         let is_open = slow.last()?.end == study.run.history.now();
         let (key, span) = match is_open {
             _ if length(&slow) < BRIEF => return None,

@@ -25,7 +25,9 @@ pub(super) struct Comparison {
 pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
     let of_settings = with_old_settings(route, words);
     let has_old_settings = of_settings.is_some();
-    let (outcome, names) = of_settings.unwrap_or_else(|| without_assumptions(route, words));
+    let is_final = route.is_final && of_settings.as_ref().is_none_or(|(.., is_final)| *is_final);
+    let (outcome, names) =
+        of_settings.map_or_else(|| without_assumptions(route, words), |(outcome, names, _)| (outcome, names));
     let mut report = Report::of(outcome, &names);
     let either_way = words.tell("outcome.word.both", &[("text", String::new())]);
     if has_old_settings
@@ -38,7 +40,7 @@ pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
     if !has_old_settings && is_uneventful(&report.runs[0].sheet) {
         report.runs.remove(0);
     }
-    if !route.is_final {
+    if !is_final {
         report.remarks.push(words.tell("outcome.early", &[]));
     }
     if !route.run.skipped.is_empty() {
@@ -85,12 +87,13 @@ fn is_uneventful(sheet: &Sheet) -> bool {
         )
 }
 
+/// The flag says whether the run with the old settings has reached its end.
 /// `None` if no setting has changed, or if an assumption needs the new cluster.
-fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [String; 2])> {
+fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [String; 2], bool)> {
     let Route { run, choices, plan, .. } = route;
     let variation = *choices.variations.first()?;
     let mut usual = choices.baseline(plan).ok()?;
-    settle(&mut usual.history);
+    let is_final = settle(&mut usual.history);
     let line = route.first_line.min(run.script.first_assumption().unwrap_or(usize::MAX));
     let is_only = choices.variations.len() == 1;
     let rule =
@@ -118,7 +121,7 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
     {
         outcome = Some(from(earlier)).filter(differs_in_harm).unwrap_or(outcome);
     }
-    Some((outcome, columns))
+    Some((outcome, columns, is_final))
 }
 
 fn differs_in_harm(outcome: &Outcome) -> bool {

@@ -169,7 +169,7 @@ impl Form {
             let mut end = start + segment.span;
             // A result comes as soon as the cluster has settled, which would leave no room for its final state.
             if periods.peek().is_none() {
-                end = end + self.length;
+                end += self.length;
             }
             let end = self.offset(run, end).max(drawn);
             segments.push(Segment { span: Span(end.0 - drawn.0), ..segment });

@@ -257,6 +257,7 @@ impl Probe<'_> {
         Some(if consumer.reads_committed() { log.last_stable_offset(hw) } else { hw })
     }
 
+    /// Whether an open transaction is not just one of a workload, which commits at short intervals.
     fn has_long_transaction(&self, node: NodeId, partition: TopicPartition) -> bool {
         let Some(log) = self.log(node, partition) else {
             return false;
@@ -264,7 +265,8 @@ impl Probe<'_> {
         let first =
             log.producers.transactions().open().values().min().and_then(|offset| log.log.record(*offset));
         first.is_some_and(|entry| {
-            !self.is_up(entry.body.producer)
+            let is_manual = matches!(self.world.process(entry.body.producer), Some(Process::Producer(it)) if it.spec.interval == Span::ZERO && it.processor.is_none());
+is_manual || !self.is_up(entry.body.producer)
                 || Timestamp::of(self.world.now).since(entry.body.timestamp) > LONG_TRANSACTION
         })
     }

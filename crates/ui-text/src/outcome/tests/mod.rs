@@ -128,3 +128,18 @@ fn the_verdict_on_two_runs_is_their_first_difference() {
     assert!(weaker.headline.starts_with("One acknowledged record was lost."), "{weaker:?}");
     assert!(weaker.rows[0].is_worse && !stronger.rows[0].is_worse);
 }
+
+#[test]
+fn a_brief_obstacle_that_delays_no_write_is_no_stop() {
+    let restarts =
+        (1..=3).map(|n| format!("shutdown b{n}\nrun 5s\nstart b{n}\nrun 10s\n")).collect::<Vec<_>>().concat();
+    let text = format!(
+        "topic orders partitions 3 replicas 3 min.insync.replicas 2 first-broker 1\n\
+         producer topics orders interval 500ms\n----\nuntil ready\nrun 5s\n{restarts}"
+    );
+    let history = History::from_text(&text).expect("a run");
+    let first = history.interventions()[0];
+    let run = Run::new(&history, Position { event: StepId(first.event.0 - 1), time: first.time });
+    let outcome = with_words(&history, |words| of_run(words, Subject::Cluster, run));
+    assert!(outcome.headline.ends_with("No write had to wait."), "{outcome:?}");
+}

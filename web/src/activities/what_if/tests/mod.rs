@@ -313,7 +313,9 @@ fn five_controllers_survive_two_crashes_and_three_do_not() {
     choose(&mut model, "there are 5 controllers");
     let result = outcome(&mut model);
     assert!(
-        result.starts_with("With 5 controllers") && result.contains("[Controller: none → controller"),
+        result.starts_with("5 controllers survive 2 failures.")
+            && result.contains("3 of 5")
+            && result.contains("[Controller: none → controller"),
         "{result}"
     );
 }

@@ -48,7 +48,8 @@ impl Truth<'_> {
                 .nodes("nodes")
                 .iter()
                 .all(|node| row.isr.contains(*node) && self.since(|_, note| matches!(note, Note::IsrChanged { old, .. } if !old.contains(*node)))),
-            "deleted" => self.view.partitions.len() < self.before.partitions.len(),
+            "unreadable" => self.view.consumers[0].positions[0].1.0 == said.number("n"),
+            "deleted" | "deleted.late" => self.view.partitions.len() < self.before.partitions.len(),
             "away" => {
                 let stop = self.history.interventions().iter().find(|done| {
                     done.event > self.start.event
