@@ -111,6 +111,7 @@ struct Course {
     waits: Vec<Wait>,
     downtime: ControllerDowntime,
     timeline: Timeline,
+    requests: requests::Undelivered,
 }
 
 /// The retained notes after an event, up to the cursor.
@@ -167,7 +168,7 @@ impl<'a> Account<'a> {
         own.max_by_key(|wait| wait.span())
     }
 
-    /// The total time without a [`working_controller`].
+    /// The total time without a [`working_controller`], or in which it was loading or reconnecting.
     pub fn vacancy(&self) -> Span {
         self.course().downtime.total(self.start.time, self.history.now())
     }
@@ -186,12 +187,15 @@ impl<'a> Account<'a> {
             let mut replay = Replay::new(self.before().clone());
             let mut tracker = WaitTracker::new(replay.sim());
             let mut states = TimelineTracker::new(replay.sim(), self.start.time);
+            let mut requests = requests::Undelivered::default();
             while replay.event() < self.history.event() && replay.advance(self.history) {
+                requests.observe(replay.step());
                 states.observe(replay.sim(), replay.step());
                 tracker.observe(replay.sim(), replay.step());
             }
             Course {
                 waits: tracker.finish(Position::of(self.history)),
+                requests,
                 downtime: states.downtime.clone(),
                 timeline: states.finish(replay.sim(), self.history.now()),
             }

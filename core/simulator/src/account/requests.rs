@@ -1,13 +1,45 @@
 //! What has happened to the clients' requests, apart from waiting.
 
 use super::{Account, Wait, notes_back_from};
+use crate::sim::Step;
+use crate::world::action::Action;
+use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, NodeKind, TopicPartition};
+use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::Record;
-use kraftscope_protocol::time::Span;
+use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::ErrorCode;
 
+/// The admin requests that have neither reached a node nor timed out, and when they were made.
+#[derive(Debug, Default)]
+pub(super) struct Undelivered(Vec<(Command, Time)>);
+
+impl Undelivered {
+    pub(super) fn observe(&mut self, step: &Step) {
+        let is_timeout = |note: &Note| matches!(note, Note::AdminTimedOut { .. });
+        match step.action {
+            Some(Action::Ask(command)) if !step.notes.iter().any(is_timeout) => {
+                self.0.push((command, step.time))
+            }
+            Some(Action::Ask(command) | Action::Call(_, command)) => {
+                if let Some(index) = self.0.iter().position(|(asked, _)| *asked == command) {
+                    self.0.remove(index);
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
 impl Account<'_> {
+    /// The number of admin requests that have reached no node, and no longer wait for one.
+    pub fn lost_requests(&self) -> usize {
+        let sim = self.history.sim();
+        let overdue = self.course().requests.0.iter().filter(|(_, time)| *time < sim.now());
+        overdue.count().saturating_sub(sim.open_requests())
+    }
+
     /// Whether a broker has refused a write to this partition with this error.
     pub fn has_refused_write(&self, own: TopicPartition, wanted: ErrorCode) -> bool {
         self.notes().any(|log| {

@@ -3,9 +3,9 @@
 use super::Account;
 use super::state::leader;
 use crate::view::{ClusterView, PartitionView};
-use kraftscope_protocol::id::Offset;
+use kraftscope_protocol::id::{Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::time::Span;
+use kraftscope_protocol::time::{Span, Timestamp};
 
 /// A transaction of a steady workload is open for less than this.
 const LONG_OPEN: Span = Span::secs(10);
@@ -19,6 +19,14 @@ pub struct Abort {
 }
 
 impl Account<'_> {
+    /// How long the partition's oldest open transaction had been open at the start.
+    pub fn transaction_age(&self, partition: TopicPartition) -> Option<Span> {
+        let sim = self.before();
+        let replica = sim.world().slot(super::leader(sim, partition)?)?.logs().replicas.get(&partition)?;
+        let first = replica.log.record(*replica.producers.transactions().open().values().min()?)?;
+        Some(Timestamp::of(self.start.time).since(first.body.timestamp))
+    }
+
     /// The offset at which a transaction that has long been open stops `read_committed` consumers. `view` is the
     /// cluster at the cursor.
     pub fn blocked_offset(&self, view: &ClusterView, row: &PartitionView) -> Option<Offset> {

@@ -1,7 +1,8 @@
 //! Finds the periods without a controller that can change the metadata, for the meter and for a run's account.
 //!
-//! The controller is lost when it stops, resigns, or cannot reach a majority of the voters or of ZooKeeper. Its successor
-//! counts once it has loaded its state. Measurement starts with the first controller.
+//! The controller is lost when it stops, resigns, or cannot reach a majority of the voters or of ZooKeeper. A broker also
+//! needs its connection to ZooKeeper. A successor counts once it has loaded its state.
+//! Measurement starts with the first controller.
 
 use crate::world::action::Action;
 use crate::world::reach::Reach;
@@ -58,7 +59,9 @@ impl ControllerDowntime {
     pub(crate) fn observe(&mut self, reach: Reach<'_>, step: &Step) {
         let is_routine = matches!(step.action, Some(Action::Deliver(_) | Action::Fire(..)))
             && !step.notes.iter().any(may_change_controller);
-        if is_routine {
+        // No note tells that a broker has lost or regained its connection.
+        let is_outdated = |node| is_connected(reach, node) == Some(self.lost_since().is_some());
+        if is_routine && !(step.node == self.holder && self.holder.is_some_and(is_outdated)) {
             return;
         }
         let mut is_elected = false;
@@ -72,7 +75,9 @@ impl ControllerDowntime {
                 _ => {}
             }
         }
-        let working = reach.working_controller().filter(|node| Some(*node) != self.loading);
+        let working = reach
+            .working_controller()
+            .filter(|node| Some(*node) != self.loading && is_connected(reach, *node) != Some(false));
         self.update(working, is_elected, step.time);
     }
 
@@ -100,6 +105,11 @@ impl ControllerDowntime {
         self.vacancies.iter().fold(initial, |sum, vacancy| sum + vacancy.span(now))
     }
 
+    /// Whether the lost controller's successor is still reading the cluster's state.
+    pub(crate) const fn is_loading(&self) -> bool {
+        self.loading.is_some() && self.lost_since().is_some()
+    }
+
     /// The periods without a controller, in order.
     pub fn vacancies(&self) -> &[Vacancy] {
         &self.vacancies
@@ -122,6 +132,11 @@ impl ControllerDowntime {
             _ => None,
         }
     }
+}
+
+/// Whether a broker has a connection to ZooKeeper. `None` for a node without a ZooKeeper client.
+fn is_connected(reach: Reach<'_>, node: NodeId) -> Option<bool> {
+    Some(reach.world.process(node)?.broker()?.zookeeper()?.client.is_connected())
 }
 
 const fn may_change_controller(note: &Note) -> bool {

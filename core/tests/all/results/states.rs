@@ -4,7 +4,7 @@ use kraftscope_core::account::{
     self, Account, Flow, Interval, Lane, Position, Reader, Remedy, State, Timeline, position_after,
 };
 use kraftscope_core::config::Acks;
-use kraftscope_core::history::{History, NoteLog};
+use kraftscope_core::history::{History, NoteLog, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, StepId, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
@@ -156,6 +156,36 @@ impl Run {
         found
     }
 
+    /// An old leader has led, and a controller cannot act before ZooKeeper has accepted its connection.
+    fn false_roles(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for (path, lane) in lanes(&self.timeline) {
+            let (Path::Write(partition, _) | Path::Read(partition, _)) = path;
+            let own = &self.timeline.partitions[&partition];
+            for interval in &lane.intervals {
+                // The words for a Raft group, which has no ISR, do not claim it.
+                if let State::OldLeader(node) = interval.state
+                    && !own.isr.is_empty()
+                    && !own.leader.iter().any(|it| it.start <= interval.start && it.nodes.contains(node))
+                {
+                    found.push(format!("{}: it has never led", describe(path, interval)));
+                }
+            }
+        }
+        for log in account::notes_after(&self.history, self.start.event) {
+            let Note::SessionMoved { client, .. } = log.note else { continue };
+            let sim = Replay::after(&self.history, log.event).into_sim();
+            let plane = sim.world().process(client).and_then(|it| it.broker()?.zookeeper());
+            // A server can also accept an attempt that the broker has given up.
+            let is_awaited = plane.is_some_and(|it| !it.client.is_connected());
+            let tenure = self.timeline.controller.iter().rfind(|it| it.start.event <= log.event).unwrap();
+            if is_awaited && tenure.nodes.contains(client) {
+                found.push(format!("{client} is the controller before it reconnects at {}", log.time));
+            }
+        }
+        found
+    }
+
     /// Removes each obstacle in a copy of the run. Returns how many it removed, and those that stayed.
     fn removals(&self) -> (usize, Vec<String>) {
         let mut count = 0;
@@ -293,7 +323,7 @@ fn check(scripts: &[Script]) {
         let run = Run::of(&script.text);
         let (count, stayed) = run.removals();
         removed += count;
-        let found = [run.disagreements(), stayed, run.revisions()].concat();
+        let found = [run.disagreements(), run.false_roles(), stayed, run.revisions()].concat();
         failures.extend(found.iter().map(|fault| format!("{}: {fault}", script.name)));
         for interval in lanes(&run.timeline).iter().flat_map(|(_, lane)| &lane.intervals) {
             waiting += interval.span().0 * u64::from(interval.state.flow() > Flow::Normal);
@@ -360,4 +390,16 @@ fn each_check_finds_a_planted_fault() {
     assert!(!planted(frozen, State::Works).disagreements().is_empty());
     assert!(!planted(frozen, State::LeaderFrozen(NodeId::broker(2))).removals().1.is_empty());
     assert!(!planted(frozen, State::Discovery).revisions().is_empty());
+    assert!(!planted(frozen, State::OldLeader(NodeId::broker(3))).false_roles().is_empty());
+}
+
+#[test]
+fn a_controller_cannot_act_until_it_has_reconnected_to_zookeeper() {
+    let mut run = Run::of(
+        "mode zookeeper\n----\nuntil ready\nrun 5s\ncrash majority:metadata\nrun 40s\nstart down\nrun 5s",
+    );
+    assert_eq!(run.false_roles(), [""; 0]);
+    let restart = *run.history.interventions().last().unwrap();
+    run.timeline.controller.last_mut().unwrap().start = Position { event: restart.event, time: restart.time };
+    assert!(!run.false_roles().is_empty());
 }

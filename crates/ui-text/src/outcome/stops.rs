@@ -3,10 +3,11 @@
 use super::finding::{Finding, Notice, Study, Topic, count};
 use super::{harms, state_reason};
 use crate::caption::distinct;
-use kraftscope_core::account::{Flow, Interval, Lane, NOTICEABLE, Reader, SHORT_WAIT, State};
+use kraftscope_core::account::{Flow, Interval, Lane, NOTICEABLE, Reader, SHORT_WAIT, State, notes_after};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -49,7 +50,7 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
                 reader: None,
                 name: None,
                 lane,
-                counted: without_startups(study, &outline),
+                counted: without_startups(study, partition, &outline),
                 outline,
             }
         };
@@ -158,7 +159,7 @@ pub(super) fn extent(study: &Study<'_>) -> Option<String> {
 }
 
 /// The outline without the time that a client or a partition needs to start.
-fn without_startups(study: &Study<'_>, outline: &[Interval]) -> Vec<Interval> {
+fn without_startups(study: &Study<'_>, partition: TopicPartition, outline: &[Interval]) -> Vec<Interval> {
     let is_starting = |it: &&Interval| {
         matches!(
             it.state,
@@ -173,7 +174,8 @@ fn without_startups(study: &Study<'_>, outline: &[Interval]) -> Vec<Interval> {
     let mut counted: Vec<Interval> = Vec::new();
     for life in outline.split_inclusive(|interval| interval.state == State::ClientDown) {
         let (startup, rest) = life.split_at(life.iter().take_while(is_starting).count());
-        let kept = if length(startup) < MAX_STARTUP && !is_inherited(study, life) { rest } else { life };
+        let kept =
+            if length(startup) < MAX_STARTUP && !is_inherited(study, partition, life) { rest } else { life };
         // If the client comes back to an obstacle, its absence is part of that stop.
         if let (Some(absence), Some(next)) = (counted.last_mut(), kept.first())
             && next.state.flow() == Flow::Stopped
@@ -189,8 +191,16 @@ fn without_startups(study: &Study<'_>, outline: &[Interval]) -> Vec<Interval> {
 }
 
 /// Whether a stop had begun before the start, so that its length is unknown.
-fn is_inherited(study: &Study<'_>, stop: &[Interval]) -> bool {
-    stop[0].start == study.run.start && has_earlier_fault(study)
+fn is_inherited(study: &Study<'_>, partition: TopicPartition, stop: &[Interval]) -> bool {
+    let Interval { start, state, .. } = stop[0];
+    if start == study.run.start {
+        // A cluster that is only starting has neither of these states.
+        return matches!(state, State::OpenTransaction | State::ClientFailed) || has_earlier_fault(study);
+    }
+    // The wait for a workload's next commit is no obstacle, until an action prevents that commit.
+    state == State::OpenTransaction
+        && start.time == study.run.start.time
+        && study.account.transaction_age(partition) >= Some(BRIEF)
 }
 
 fn has_earlier_fault(study: &Study<'_>) -> bool {
@@ -229,7 +239,10 @@ impl Service<'_> {
         let felt = self.stretches(Flow::Stopped).filter(|stop| stop.iter().any(|it| it.has_records));
         let is_mostly_slow = wait > felt.map(length).fold(SHORT_WAIT, Span::max) * 2;
         let slow = self.slow(study, wait);
-        let is_inherited = self.stretches(Flow::Stopped).next().is_some_and(|stop| is_inherited(study, stop));
+        let is_inherited = self
+            .stretches(Flow::Stopped)
+            .next()
+            .is_some_and(|stop| is_inherited(study, self.partition, stop));
         if (self.time(Flow::Stopped) < BRIEF && !is_inherited)
             || (slow.is_some() && is_mostly_slow && self.outline.last()?.state.flow() != Flow::Stopped)
         {
@@ -244,7 +257,7 @@ impl Service<'_> {
         let last = *stops.last()?;
         let is_open = last.last()?.end == study.run.history.now()
             && length(last) >= LASTING.min(self.time(Flow::Stopped) / 2);
-        let is_old = is_inherited(study, last);
+        let is_old = is_inherited(study, self.partition, last);
         let told = if is_open { last.to_vec() } else { stops.concat() };
         // A reader without a leader has nothing to wait for, but it does poll.
         let is_real = told.iter().any(|it| it.has_records) || self.reader.is_some();
@@ -253,6 +266,7 @@ impl Service<'_> {
             (true, false) if is_misled => "flow.misled",
             (true, false) => "flow.open.idle",
             (true, true) if is_old => "flow.still",
+            (true, true) if self.has_delivered_since(study, &last[0]) => "flow.open.mostly",
             (true, true) => "flow.open",
             (false, _) if is_old && self.outline.last()?.state.flow() != Flow::Absent => "flow.resumed",
             (false, false) => "flow.stopped.idle",
@@ -266,6 +280,19 @@ impl Service<'_> {
         } else {
             length(&told)
         }))
+    }
+
+    /// Whether a record has got through after the onset of a stop, in a state too fleeting for the outline.
+    fn has_delivered_since(&self, study: &Study<'_>, onset: &Interval) -> bool {
+        notes_after(study.run.history, onset.start.event).any(|log| match (log.note, self.topic) {
+            (Note::ProduceAcknowledged { partition, .. }, Topic::Writes)
+            | (Note::RecordsConsumed { partition, .. }, Topic::Reads) => {
+                partition == self.partition
+                    && log.time > onset.start.time + SHORT_WAIT
+                    && self.lane.at(log.time).is_some_and(|interval| interval.client == log.node)
+            }
+            _ => false,
+        })
     }
 
     fn slow(&self, study: &Study<'_>, wait: Span) -> Option<Finding> {

@@ -141,7 +141,7 @@ fn has_absorbed_fault(study: &Study<'_>) -> bool {
         && victims.any(|node| row.replicas.contains(node) && Some(node) != row.leader)
 }
 
-/// The errors with which the user's requests were refused, or else that some have no answer yet.
+/// The errors with which the user's requests were refused, or else that some are lost or have no answer yet.
 fn refusal(study: &Study<'_>) -> Option<String> {
     let errors =
         Vec::from_iter(notes_after(study.run.history, study.run.start.event).filter_map(
@@ -152,6 +152,10 @@ fn refusal(study: &Study<'_>) -> Option<String> {
             },
         ));
     if errors.is_empty() {
+        let lost = study.account.lost_requests();
+        if lost > 0 {
+            return Some(study.say("undelivered", &[("n", lost.to_string())]));
+        }
         let open = study.sim().open_requests();
         return (open > 0).then(|| study.say("unanswered", &[("n", open.to_string())]));
     }

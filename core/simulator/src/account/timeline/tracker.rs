@@ -56,7 +56,9 @@ impl TimelineTracker {
 
     /// Adds one event. `sim` is the cluster after it.
     pub fn observe(&mut self, sim: &Sim, step: &Step) {
+        let lost_since = self.downtime.lost_since();
         self.downtime.observe(Reach { world: sim.world(), net: sim.net() }, step);
+        self.has_news |= self.downtime.lost_since() != lost_since;
         self.take_notes(sim, step);
         let is_action = !matches!(step.action, Some(Action::Deliver(_) | Action::Fire(..)));
         self.has_news |= is_action || !step.notes.iter().all(is_routine);
@@ -111,7 +113,7 @@ impl TimelineTracker {
         let at = Position { event: sim.event(), time };
         let mut probe = Probe::of(sim);
         probe.activation = self.activation;
-        probe.is_controller_loading = self.downtime.lost_since().is_some();
+        probe.is_controller_loading = self.downtime.is_loading();
         if self.has_news {
             self.add_lanes(sim, time);
             self.note_roles(&probe, at);

@@ -67,7 +67,7 @@ pub enum State {
     SlowLink(NodeId),
     /// The request to this broker or its response was lost.
     NoResponse(NodeId),
-    /// The client waits for this former leader, although it has a successor.
+    /// The client waits for this former leader, although it has a successor. In a Raft group, it may never have led.
     OldLeader(NodeId),
     /// New writes go to the new leader, but an earlier one still waits for this former leader.
     EarlierWrite(NodeId),

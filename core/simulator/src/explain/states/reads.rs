@@ -265,8 +265,12 @@ impl Probe<'_> {
         let first =
             log.producers.transactions().open().values().min().and_then(|offset| log.log.record(*offset));
         first.is_some_and(|entry| {
-            let is_manual = matches!(self.world.process(entry.body.producer), Some(Process::Producer(it)) if it.spec.interval == Span::ZERO && it.processor.is_none());
-is_manual || !self.is_up(entry.body.producer)
+            let is_manual = match self.world.process(entry.body.producer) {
+                Some(Process::Producer(it)) => it.spec.interval == Span::ZERO && it.processor.is_none(),
+                _ => false,
+            };
+            is_manual
+                || !self.is_up(entry.body.producer)
                 || Timestamp::of(self.world.now).since(entry.body.timestamp) > LONG_TRANSACTION
         })
     }

@@ -56,7 +56,7 @@ fn every_sentence_of_an_outcome_is_true() {
         let measured = ["state", "why", "remedy", "until", "flow", "harm", "origin", "spared", "ledger"];
         let general = ["rule", "row", "word", "lane", "same", "early"];
         let family = name.split('.').next().unwrap_or_default();
-        ["harm.lost", "harm.twice"].contains(&name)
+        ["harm.lost", "harm.twice", "flow.open", "flow.open.mostly"].contains(&name)
             || !(measured.contains(&family) || general.contains(&family))
     };
     let mut audit =

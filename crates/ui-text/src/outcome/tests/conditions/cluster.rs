@@ -2,6 +2,7 @@
 
 use super::Truth;
 use kraftscope_core::history::Replay;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
@@ -9,6 +10,23 @@ use kraftscope_core::view::Health;
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {
+    /// For each client that a sentence on a lasting stop can mean, whether a record has got through during that stop.
+    fn deliveries(&self, said: &Sentence) -> Vec<bool> {
+        let is_write = said.text("what").to_lowercase().contains("writes");
+        let kind = if is_write { NodeKind::Producer } else { NodeKind::Consumer };
+        let has_delivered = |client: NodeId| {
+            self.logs().any(|log| match log.note {
+                Note::ProduceAcknowledged { partition, .. } | Note::RecordsConsumed { partition, .. } => {
+                    log.node == Some(client)
+                        && partition == self.row().partition
+                        && log.time + said.span("span") > self.view.now + Span::millis(300)
+                }
+                _ => false,
+            })
+        };
+        self.history.sim().world().of_kind(kind).map(|slot| has_delivered(slot.id)).collect()
+    }
+
     pub(super) fn cluster(&self, name: &str, said: &Sentence) -> Option<bool> {
         let row = self.row();
         Some(match name {
@@ -72,6 +90,16 @@ impl Truth<'_> {
             "unclean" => self.leads(said.node("node")) && self.was_elected_uncleanly(),
             "left" => said.nodes("nodes").iter().all(|node| !row.isr.contains(*node) && (self.before.partitions[0].isr.contains(*node) || self.since(|_, note| matches!(note, Note::IsrChanged { new, .. } if new.contains(*node))))),
             "created" => self.view.partitions.len() - self.before.partitions.len() == said.number("n") as usize,
+            "undelivered" => {
+                let mut steps = self.history.steps(self.start.event.next()..self.history.event());
+                let asked = steps.find_map(|(_, step)| match step.action {
+                    Action::Ask(command) => Some(command),
+                    _ => None,
+                })?;
+                !steps.any(|(_, step)| matches!(step.action, Action::Call(_, command) if command == asked))
+            }
+            "flow.open" => self.deliveries(said).contains(&false),
+            "flow.open.mostly" => self.deliveries(said).contains(&true),
             "unanswered" => self.since(|_, note| matches!(note, Note::AdminWaits { .. })),
             "refused" => self.since(|_, note| matches!(note, Note::CommandRefused { error, .. } if said.text("error").contains(error.name()))),
             _ => return None,
