@@ -102,7 +102,9 @@ fn leader(study: &Study<'_>) -> Option<Finding> {
     // A deposed controller can choose leaders that never take over.
     leaders.truncate(leadership.changes as usize + 1);
     let args = [study.node(node), count(leaders.len().saturating_sub(1))];
+    let first = study.lanes()?.leader.first()?;
     let key = match leaders.len() {
+        ..=1 if first.start == study.run.start && first.nodes.is_empty() => "leader",
         ..=1 if is_reelected => "leader.again",
         ..=1 => return Some(study.finding("leader.stays", &args).noticed(Notice::Compared)),
         2 => "leader",
@@ -179,7 +181,7 @@ fn spare_replicas(study: &Study<'_>) -> Option<Finding> {
     let sim = study.sim();
     let row =
         study.row().filter(|row| account::partition_status(sim, row.partition).state == State::Works)?;
-    account::working_controller(sim)?;
+    let controller = account::working_controller(sim)?;
     if study
         .lanes()?
         .writes
@@ -193,8 +195,18 @@ fn spare_replicas(study: &Study<'_>) -> Option<Finding> {
     } else {
         (row.isr, row.min_isr)
     };
-    let copies = account::reached(sim, account::leader(sim, row.partition)?, members).len();
+    let holders = account::reached(sim, account::leader(sim, row.partition)?, members);
+    let copies = holders.len();
     let spare = copies.checked_sub(needed)?;
+    let is_linked = |node| account::reached(sim, node, holders) == holders;
+    // A count does not tell what happens with a broken link, or if a replica outside the ISR may take over.
+    let is_certain = match spare {
+        0 => !row.unclean_election || copies == row.replicas.len(),
+        _ => holders.iter().all(is_linked) && is_linked(controller),
+    };
+    if !is_certain {
+        return None;
+    }
     let finding = study.finding(if spare == 0 { "no-spare" } else { "spare" }, &[count(spare)]);
     Some(
         finding

@@ -62,10 +62,15 @@ impl Truth<'_> {
                 .iter()
                 .all(|node| row.replicas.contains(*node) && !row.isr.contains(*node)),
             "moved" => said.nodes("nodes") == row.replicas.sorted().as_slice(),
-            "joined.several" => said
-                .nodes("nodes")
-                .iter()
-                .all(|node| row.isr.contains(*node) && self.since(|_, note| matches!(note, Note::IsrChanged { old, .. } if !old.contains(*node)))),
+            "joined.several" => said.nodes("nodes").iter().all(|node| {
+                let has_left = self.since(|_, note| match note {
+                    Note::IsrChanged { new: isr, .. } | Note::IsrChangeAccepted { isr, .. } => {
+                        !isr.contains(*node)
+                    }
+                    _ => false,
+                });
+                row.isr.contains(*node) && (has_left || !self.before.partitions[0].isr.contains(*node))
+            }),
             "unreadable" => self.view.consumers[0].positions[0].1.0 == said.number("n"),
             "deleted" | "deleted.late" => self.view.partitions.len() < self.before.partitions.len(),
             "away" => {
@@ -88,8 +93,16 @@ impl Truth<'_> {
             }
             "deleting" => self.history.written_since(0).any(|(_, line)| line.contains("delete-topic")),
             "unclean" => self.leads(said.node("node")) && self.was_elected_uncleanly(),
-            "left" => said.nodes("nodes").iter().all(|node| !row.isr.contains(*node) && (self.before.partitions[0].isr.contains(*node) || self.since(|_, note| matches!(note, Note::IsrChanged { new, .. } if new.contains(*node))))),
-            "created" => self.view.partitions.len() - self.before.partitions.len() == said.number("n") as usize,
+            "left" => said.nodes("nodes").iter().all(|node| {
+                !row.isr.contains(*node)
+                    && (self.before.partitions[0].isr.contains(*node)
+                        || self.since(
+                            |_, note| matches!(note, Note::IsrChanged { new, .. } if new.contains(*node)),
+                        ))
+            }),
+            "created" => {
+                self.view.partitions.len() - self.before.partitions.len() == said.number("n") as usize
+            }
             "undelivered" => {
                 let mut steps = self.history.steps(self.start.event.next()..self.history.event());
                 let asked = steps.find_map(|(_, step)| match step.action {
@@ -100,8 +113,14 @@ impl Truth<'_> {
             }
             "flow.open" => self.deliveries(said).contains(&false),
             "flow.open.mostly" => self.deliveries(said).contains(&true),
-            "unanswered" => self.since(|_, note| matches!(note, Note::AdminWaits { .. })),
-            "refused" => self.since(|_, note| matches!(note, Note::CommandRefused { error, .. } if said.text("error").contains(error.name()))),
+            "unanswered" => self.logs().any(
+                |log| matches!(log.note, Note::AdminWaits { timeout } if log.time + timeout >= self.view.now),
+            ),
+            "refused" => self.since(|_, note| match note {
+                Note::CommandRefused { error, .. } => said.text("error").contains(error.name()),
+                Note::AdminTimedOut { .. } => said.text("error").contains("REQUEST_TIMED_OUT"),
+                _ => false,
+            }),
             _ => return None,
         })
     }

@@ -3,13 +3,15 @@
 use super::{PRODUCER, Truth};
 use kraftscope_core::config::Acks;
 use kraftscope_core::note::Note;
+use kraftscope_core::view::ReplicaRole;
 use std::collections::BTreeSet;
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {
     pub(super) fn records(&self, name: &str, said: &Sentence) -> Option<bool> {
-        let holders =
-            self.row().copies.iter().filter(|copy| copy.is_true_leader || self.row().leader.is_none());
+        // Until a crashed leader serves again, the others keep what it has lost.
+        let is_vacant = self.row().leader.is_none_or(|node| self.copy(node).role == ReplicaRole::Offline);
+        let holders = self.row().copies.iter().filter(|copy| copy.is_true_leader || is_vacant);
         let records = holders.flat_map(|copy| &copy.log.cells).filter_map(|cell| cell.record);
         let stored: Vec<u32> =
             records.filter(|record| record.producer == PRODUCER).map(|record| record.value).collect();
