@@ -7,7 +7,7 @@ use anyhow::Result;
 use std::path::Path;
 
 /// The crates whose layering is checked.
-const CRATES: [&str; 3] = ["core/protocol/src/", "core/simulator/src/", "web/src/"];
+const CRATES: [&str; 4] = ["core/protocol/src/", "core/simulator/src/", "crates/scenes/src/", "web/src/"];
 
 /// A crate's layers in order, each with the modules that it re-exports at the crate root.
 #[derive(Debug)]
@@ -35,6 +35,16 @@ fn layer_name(path: &str) -> &str {
     }
 }
 
+/// The path at the start of `text`, or each path of a list in braces.
+fn paths(text: &str) -> impl Iterator<Item = &str> {
+    let is_separator = |c: char| !c.is_alphanumeric() && c != '_' && c != ':';
+    let list = match text.strip_prefix('{') {
+        Some(list) => list.split(['{', '}']).next(),
+        None => text.split(is_separator).next(),
+    };
+    list.unwrap_or_default().split(is_separator).filter(|path| !path.is_empty())
+}
+
 impl Layers {
     /// Parses `mod layer;` and `pub use layer::{module, …};`.
     fn read(text: &str) -> Self {
@@ -48,10 +58,10 @@ impl Layers {
             if let Some(layer) = statement.strip_prefix("mod ") {
                 layers.push((layer.into(), Vec::new()));
             } else if let Some((layer, modules)) =
-                statement.strip_prefix("use ").and_then(|rest| rest.split_once("::{"))
+                statement.strip_prefix("use ").and_then(|rest| rest.split_once("::"))
                 && let Some((_, known)) = layers.iter_mut().find(|(name, _)| name == layer)
             {
-                known.extend(modules.trim_end_matches('}').split(',').map(|name| name.trim().to_string()));
+                known.extend(paths(modules.rsplit("::").next().unwrap_or_default()).map(String::from));
             }
         }
         Self(layers)
@@ -70,10 +80,10 @@ impl Layers {
         let code = source.product();
         for at in words(code, "crate") {
             let Some(rest) = code[at..].strip_prefix("crate::") else { continue };
-            let path = rest.split(|c: char| !c.is_alphanumeric() && c != '_' && c != ':').next();
-            let name = layer_name(path.unwrap_or_default());
+
             // Every layer re-exports its own former names.
-            if let Some(index) = self.index(name).filter(|index| *index > own && name != "deprecated") {
+            for name in paths(rest).map(layer_name).filter(|name| *name != "deprecated") {
+                let Some(index) = self.index(name).filter(|index| *index > own) else { continue };
                 let what = format!(
                     "`{name}` is used here, but the layer `{}` comes after `{}` in {folder}lib.rs: move the \
                         shared code to the earlier layer",
@@ -101,6 +111,7 @@ mod tests {
     fn a_layer_uses_only_earlier_layers() {
         assert_eq!(found("core/a/src/kraft/vote.rs", "use crate::id::NodeId;\nuse crate::kraft::Role;\n"), 0);
         assert_eq!(found("core/a/src/kraft/vote.rs", "fn f() { crate::sim::next(); }\n"), 1);
+        assert_eq!(found("core/a/src/values/id.rs", "use crate::{time, kraft, sim};\n"), 2);
         assert_eq!(found("core/a/src/values/id.rs", "use crate::kraft::Role;\n"), 1);
     }
 

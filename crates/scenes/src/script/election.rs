@@ -4,7 +4,7 @@ use super::writer::{Writer, row};
 use super::{Answer, Badge, Callout, Message, Phase};
 use crate::picture::Paint;
 use crate::place::Place;
-use crate::{Machine, links, metadata, wire};
+use crate::{Machine, metadata, network, wire};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
@@ -90,7 +90,7 @@ impl Writer<'_> {
         for flight in wire::flights(self.before, self.stage.subject) {
             let has_arrived = self.after.flights.iter().all(|other| other.id != flight.id);
             let is_own = flight.to == candidate && flight.partitions.first().copied() == self.partition();
-            if is_own && has_arrived && wire::verdict(flight) == Some(Badge::Yes) {
+            if is_own && has_arrived && wire::verdict(flight) == Some(true) {
                 let vote = Message::new(
                     self.place(flight.from),
                     self.place(candidate),
@@ -171,7 +171,7 @@ impl Writer<'_> {
     fn count(&mut self, ballot: Ballot) {
         let Ballot { voter, candidate, refusal, pre_vote, .. } = ballot;
         let answer = Answer { voter, candidate, is_yes: refusal.is_none(), is_pre_vote: pre_vote };
-        if !links::is_cut(self.after, voter, candidate) {
+        if !network::is_cut(self.after, voter, candidate) {
             self.script.ballots.push(answer);
         }
         if refusal == Some(VoteRefusal::LogBehind) {

@@ -5,8 +5,7 @@ use super::{Badge, Callout, Highlight, Message, Phase, Target};
 use crate::machine::Machine;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
-use crate::wire;
-use crate::{links, parts};
+use crate::{icons, network, partitions, servers, wire};
 use kraftscope_core::beats::{Fact, Kind, Part, Subject};
 use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -67,7 +66,7 @@ impl Writer<'_> {
         if self.beat.parts.iter().any(|other| other.kind.is_some_and(|kind| kind != Kind::Action)) {
             return;
         }
-        let (icon, _, _) = parts::payload(via.api, via.request);
+        let (icon, _, _) = icons::payload(via.api, via.request);
         let (icon, tone) = match action {
             Action::Drop(_) => (icon, Paint::Bad),
             Action::Delay(..) => (super::election::CLOCK, Paint::Lead),
@@ -76,7 +75,7 @@ impl Writer<'_> {
         // A message that rests on the wire is intercepted where it is drawn.
         let mut resting = wire::flights(self.before, self.stage.subject).into_iter();
         let flight =
-            resting.find(|flight| Some(flight.id) == action.message() && parts::is_about_records(flight.api));
+            resting.find(|flight| Some(flight.id) == action.message() && wire::is_about_records(flight.api));
         let partition = flight.and_then(|flight| flight.partitions.first().copied());
         self.script.partitions.extend(partition);
         let [from, to] = [via.from, receiver].map(|node| match partition {
@@ -136,7 +135,7 @@ impl Writer<'_> {
         self.label(Place::Scene, self.stage.text("healed"), Paint::Ok);
         let broken = self.before.links.iter().filter(|link| link.cut || link.loss > 0);
         for node in distinct(broken.clone().map(|link| link.from)) {
-            if links::is_isolated(self.before, node) {
+            if network::is_isolated(self.before, node) {
                 self.mark(node, self.stage.text("reconnected"), Paint::Ok);
             }
         }
@@ -281,7 +280,7 @@ impl Writer<'_> {
         self.label(Place::Scene, text.unwrap_or_default(), Paint::Bad);
         let is_in_zookeeper =
             self.beat.main().any(|part| part.node.is_some_and(|at| at.kind() == NodeKind::ZooKeeper));
-        if is_in_zookeeper && let Some(stale) = parts::stale_controller(self.after) {
+        if is_in_zookeeper && let Some(stale) = servers::stale_controller(self.after) {
             let write = Message::new(
                 Place::controller(stale.id),
                 Place::ZooKeeper,
@@ -313,7 +312,7 @@ impl Writer<'_> {
         }
         let cells = row(self.before, partition?)?.copies.iter().flat_map(|copy| &copy.log.cells);
         let committed = |offset| cells.clone().find(|cell| cell.offset == offset && cell.ever_committed);
-        let (first, second) = parts::record_lines(self.stage, committed(offset?)?);
+        let (first, second) = partitions::record_lines(self.stage, committed(offset?)?);
         let name = [second, first].into_iter().find(|name| !name.is_empty())?;
         let key = if committed(offset?.next()).is_some() { "gone.several" } else { "gone" };
         Some(self.stage.count(key, name))

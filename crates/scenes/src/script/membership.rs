@@ -2,9 +2,10 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Badge, Message, Phase};
-use crate::parts::{self, CROWN, HEART};
+use crate::icons::{CROWN, HEART};
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
+use crate::servers;
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::note::{LeaderChoice, Note};
@@ -133,7 +134,7 @@ impl Writer<'_> {
             return Place::ZooKeeper;
         }
         let active = self.after.controllers.iter().filter(|node| node.active).max_by_key(|node| node.epoch);
-        let controller = active.map(|node| node.id).or_else(|| parts::controller_broker(self.after));
+        let controller = active.map(|node| node.id).or_else(|| servers::controller_broker(self.after));
         controller.map_or(Place::Controllers, Place::controller)
     }
 
@@ -221,7 +222,7 @@ impl Writer<'_> {
 
     /// Whether this is a broker that acts as the controller although it has a successor.
     fn is_stale(&self, controller: Place) -> bool {
-        let current = parts::controller_broker(self.after);
+        let current = servers::controller_broker(self.after);
         matches!(controller, Place::ControllerRole(broker) if current.is_some_and(|current| current != broker))
     }
 

@@ -3,8 +3,8 @@
 
 use super::writer::Writer;
 use super::{Badge, Callout, Message, Phase};
-use crate::metadata::{SNAPSHOT, offsets, short_path};
-use crate::parts::{ENVELOPE, RECORD};
+use crate::icons::{ENVELOPE, RECORD, SNAPSHOT};
+use crate::metadata::{offsets, short_path};
 use crate::picture::Paint;
 use crate::place::Place;
 use kraftscope_core::beats::{Kind, Part, Subject};

@@ -3,6 +3,8 @@
 //! A script has no coordinates, and is the same at every size. `writer` derives it from the facts of a beat, with one
 //! module for each part of Kafka.
 
+pub mod arrow;
+
 mod election;
 mod faults;
 mod group;
@@ -19,7 +21,6 @@ use crate::arrow::{Arrow, ArrowId};
 use crate::metadata::{Metadata, NamedRecord};
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
-use crate::tracks::{Track, Trip};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::view::CellView;
 use std::sync::Arc;
@@ -356,4 +357,21 @@ impl Badge {
     const fn number(number: u64) -> Badge {
         if number < 100 { Badge::Number(number) } else { Badge::None }
     }
+}
+
+/// Which of the parallel tracks between two places is meant. A response does not hide its request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Track {
+    Request,
+    Response,
+    /// The connection itself, where it is drawn as cut.
+    Link,
+}
+
+/// The two ends of a message, as a script names them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Trip {
+    pub(crate) from: Place,
+    pub(crate) to: Place,
+    pub(crate) track: Track,
 }

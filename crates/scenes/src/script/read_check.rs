@@ -2,7 +2,7 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Badge, Message, Phase};
-use crate::links;
+use crate::network;
 use crate::picture::Paint;
 use crate::place::Replica;
 use kraftscope_core::beats::Part;
@@ -51,7 +51,7 @@ impl Writer<'_> {
             let id = follower.broker;
             let has_answered =
                 id == last || progress.iter().any(|known| known.broker == id && known.acked >= Some(asked));
-            let is_lost = !has_answered && links::is_cut(self.after, leader.broker, id);
+            let is_lost = !has_answered && network::is_cut(self.after, leader.broker, id);
             let question =
                 Message { is_lost, ..Message::new(leader, follower, Phase::Request, Paint::Blue, api) };
             self.ask(question, self.stage.text("raft.ask-leader"));

@@ -2,7 +2,7 @@
 
 use super::writer::{Writer, cell, copy, row};
 use super::{Badge, Callout, Load, Message, Phase, Target, Transfer};
-use crate::parts::{self, RECORD};
+use crate::icons::{self, RECORD};
 use crate::picture::Paint;
 use crate::place::{Records, Replica};
 use kraftscope_core::beats::{Kind, Part, Subject};
@@ -77,7 +77,7 @@ impl Writer<'_> {
             }
             Note::MessageDropped { from, to } => {
                 let api = part.via.map_or("", |via| via.api);
-                let (icon, _, name) = parts::payload(api, part.via.is_none_or(|via| via.request));
+                let (icon, _, name) = icons::payload(api, part.via.is_none_or(|via| via.request));
                 let message =
                     Message::new(from, to, Phase::Incoming, Paint::Bad, api).with(Badge::Icon(icon));
                 self.announce(Message { is_lost: true, ..message }, stage.count("lost", stage.text(name)));

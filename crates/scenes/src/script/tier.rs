@@ -2,7 +2,7 @@
 
 use super::writer::Writer;
 use super::{Badge, Highlight, Load, Message, Phase, Target};
-use crate::parts::ENVELOPE;
+use crate::icons::ENVELOPE;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use kraftscope_core::id::NodeId;

@@ -5,7 +5,7 @@ use crate::arrow::{Arrow, ArrowId};
 use crate::metadata::Metadata;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
-use crate::{Machine, Snapshot, Stage, links, wire};
+use crate::{Machine, Snapshot, Stage, network, wire};
 use kraftscope_core::beats::{Beat, Fact, Kind, Part, Subject};
 use kraftscope_core::explain::partition_of;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
@@ -251,7 +251,7 @@ impl Writer<'_> {
         if message.phase.is_outgoing()
             && let Some((from, to)) = message.trip.from.node().zip(message.trip.to.node())
         {
-            message.is_lost = links::is_cut(self.after, from, to) || self.is_down(to);
+            message.is_lost = network::is_cut(self.after, from, to) || self.is_down(to);
         }
         message.has_left = !message.phase.is_outgoing() && self.has_failed(message.trip.from);
         self.script.messages.push(message);

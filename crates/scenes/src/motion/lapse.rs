@@ -1,0 +1,281 @@
+//! The frames of a beat in which only time passes: the countdown and the routine traffic.
+
+use crate::arrow::{Arrow, ArrowId};
+use crate::canvas::{Canvas, Outline};
+use crate::geometry::Curve;
+use crate::handles::{self, Handles};
+use crate::icons::{self, ARROW, HEART, RECORD};
+use crate::layout::stroke;
+use crate::picture::{Form, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::{Callout, Track, Trip};
+use crate::stranded::resting_point;
+use crate::strobe::Strobe;
+use crate::timing::time_at;
+use crate::token::{ARROWHEAD, ICON};
+use crate::tracks::{Route, SIGN};
+use crate::{Stage, countdown, slots};
+use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::wire::Api;
+use kraftscope_words::caption::rounded;
+
+/// The part of a wait that one routine message is on its way for.
+const TRAVEL: f64 = 0.2;
+/// The part of a wait for which a session ring glows after a heartbeat has refilled it.
+const GLOW: f64 = 0.14;
+/// The part of its track that a blocked message covers. The cut is in the middle.
+const BLOCKED_REACH: f64 = 0.3;
+/// The width of the pipe of records at its wide end.
+const PIPE_WIDTH: f64 = 9.0;
+
+/// Routine messages of one kind between two places.
+pub(crate) struct Stream {
+    pub(crate) route: Route,
+    pub(crate) first: Pulse,
+    pub(crate) id: ArrowId,
+    /// The progress at which each arrives.
+    arrivals: Vec<f64>,
+}
+
+impl Stream {
+    /// Adds its button, which holds still where its messages start. A leader's heartbeats differ only in their ends.
+    pub(crate) fn add_button(&self, stage: &Stage<'_>, handles: &mut Handles) {
+        let is_fanned = stage.is_raft_group() && self.first.is_raft_heartbeat();
+        let along = if is_fanned { resting_point(self.route) } else { self.route.entry };
+        handles.sign(self.id, self.route.path.at(along));
+        handles.name(self.id, &handles::name(stage, &Arrow::of_pulse(self.first)));
+    }
+
+    /// How far along its way a message is, if one is travelling. The last frame shows one at its sender.
+    pub(crate) fn along(&self, progress: f64) -> Option<f64> {
+        let mut positions = self.arrivals.iter().map(|at| 1.0 - (at - progress) / TRAVEL);
+        if progress >= 1.0 { Some(0.0) } else { positions.find(|position| (0.0..1.0).contains(position)) }
+    }
+
+    /// How much of the glow after an arrival has passed, while there is one.
+    pub(crate) fn since_arrival(&self, progress: f64) -> Option<f64> {
+        let mut ages = self.arrivals.iter().map(|at| (progress - at) / GLOW);
+        ages.find(|age| (0.0..1.0).contains(age) && progress < 1.0)
+    }
+}
+
+/// Draws the countdown of a wait, or else the time that has passed.
+pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+    let now = time_at(beat, progress);
+    let passed = canvas.stage.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
+    let Some(timer) = beat.countdown else {
+        let text = Shape::text(canvas.footer.middle(), passed, canvas.fonts.text, Paint::Quiet);
+        return canvas.add_to_footer("later", vec![text.bold().centred()]);
+    };
+    let mut reading = countdown::read(canvas, timer, now);
+    // A timer can start in the middle of a wait, and until then only the clock moves.
+    let is_early = now <= timer.since && timer.timeout != Timeout::Cleaner;
+    // The Metadata scene has no beat for a failed election, so its wait can outlast the timer.
+    let is_over = timer.timeout == Timeout::RaftElection
+        && canvas.stage.subject == Subject::METADATA
+        && now > timer.due();
+    if is_early || is_over {
+        reading.title = passed;
+    }
+    countdown::show(canvas, timer, reading, now);
+}
+
+/// Draws the routine messages of a close-up.
+pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
+    let streams = streams(beat, |pulse| route_of(canvas, pulse));
+    let mut handles = Handles::default();
+    for (index, stream) in streams.iter().enumerate() {
+        let pulse = stream.first;
+        let Route { path, entry, exit } = stream.route;
+        if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.from) {
+            // Nothing leaves its outline, and its label says so.
+            continue;
+        }
+        let (icon, tone) = look(pulse);
+        stream.add_button(canvas.stage, &mut handles);
+        let mut reach = exit - entry;
+        if pulse.cargo == Cargo::Blocked {
+            reach *= BLOCKED_REACH;
+        } else {
+            canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
+            handles.line(stream.id, path);
+        }
+        if let Some(along) = stream.along(progress) {
+            let is_resting = progress >= 1.0 && pulse.is_raft_heartbeat();
+            let at = path.at(if is_resting { resting_point(stream.route) } else { entry + along * reach });
+            handles.sign(stream.id, at);
+            let icon = Shape::icon(icon, at, ICON, tone);
+            // In a crowded ring, a chord grazes other voters, and the message passes behind them.
+            let mut circles = canvas.anchors.iter().filter(|anchor| anchor.outline == Outline::Circle);
+            let is_grazing =
+                circles.any(|circle| at.distance(circle.area.middle()) < circle.area.w.midpoint(SIGN));
+            let layer = if is_grazing { Layer::Wire } else { Layer::Cargo };
+            canvas.add(format!("pulse {index}"), layer, None, vec![icon]);
+        }
+        if pulse.cargo == Cargo::Heartbeat
+            && let Some(since) = stream.since_arrival(progress)
+        {
+            if pulse.is_raft_heartbeat() {
+                restart(canvas, pulse.to, since);
+            } else {
+                refill(canvas, pulse.from, since);
+            }
+        }
+    }
+    handles.add_to(&mut canvas.picture);
+    label(canvas, &streams);
+}
+
+/// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
+pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
+    let mut pulses: Vec<(Pulse, ArrowId)> = streams.iter().map(|stream| (stream.first, stream.id)).collect();
+    pulses.sort_by_key(|(pulse, _)| (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name()));
+    let mut callouts: Vec<Callout> = Vec::new();
+    let causes = pulses.iter().filter_map(|&(pulse, id)| Some((callout(canvas, pulse)?, id)));
+    let effects = pulses.iter().filter_map(|&(pulse, id)| Some((restart_callout(canvas, pulse)?, id)));
+    for (mut callout, id) in causes.chain(effects) {
+        callout.arrow = Some(id);
+        if canvas.slot(callout.subject).is_some()
+            && callouts.iter().all(|other| other.subject != callout.subject)
+        {
+            callouts.push(callout);
+        }
+    }
+    show_labels(canvas, &callouts);
+}
+
+/// Adds labels to a picture that has no script.
+pub(crate) fn show_labels(canvas: &mut Canvas<'_>, callouts: &[Callout]) {
+    // The clock has the footer, so a label that is too long for its slot goes below it.
+    canvas.footer.cut_top(canvas.footer.h);
+    for label in slots::fill(canvas, callouts.iter()) {
+        canvas.picture.vacate_slot(label.place, label.area, 1.0);
+        canvas.picture.height = canvas.picture.height.max(label.area.bottom());
+        canvas.picture.items.push(label.item);
+        if let Some(id) = label.arrow {
+            canvas.target(id.hit(), label.area, String::new());
+        }
+    }
+}
+
+fn callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
+    let (_, tone) = look(pulse);
+    let callout = match (pulse.cargo, pulse.from.kind(), pulse.to.kind()) {
+        (Cargo::Blocked, sender, _) => {
+            let (_, _, name) = icons::payload(pulse.api, sender == NodeKind::Producer);
+            Callout::new(pulse.from, canvas.stage.count("blocked", canvas.stage.text(name)), Paint::Bad)
+        }
+        // The sender cannot know that they arrive.
+        (Cargo::Heartbeat, ..) if canvas.belief.as_ref().is_some_and(|belief| belief.node == pulse.from) => {
+            Callout::new(pulse.from, canvas.stage.text("heartbeats.sends"), tone)
+        }
+        (Cargo::Heartbeat, NodeKind::Broker, NodeKind::Broker) => {
+            Callout::new(pulse.from, canvas.stage.text("heartbeats.sends"), tone)
+        }
+        (Cargo::Heartbeat, _, NodeKind::ZooKeeper) => {
+            Callout::new(Place::ZooKeeper, canvas.stage.text("heartbeats.receives"), tone)
+        }
+        (Cargo::Heartbeat, ..) => Callout::new(pulse.to, canvas.stage.text("heartbeats.receives"), tone),
+        (Cargo::Fetch, ..) => Callout::new(pulse.from, canvas.stage.text("fetching"), tone),
+        // The logs and the clients' counts show these.
+        (Cargo::Records, ..) => return None,
+    };
+    Some(callout.outlined())
+}
+
+/// The label of a follower that receives its leader's heartbeats.
+fn restart_callout(canvas: &Canvas<'_>, pulse: Pulse) -> Option<Callout> {
+    let is_known = canvas.belief.as_ref().is_none_or(|belief| belief.node == pulse.to);
+    (is_known && canvas.stage.is_raft_group() && pulse.is_raft_heartbeat())
+        .then(|| Callout::new(pulse.to, canvas.stage.text("raft.restarts"), Paint::Blue).outlined())
+}
+
+/// The line that routine messages follow. For records, it is a pipe that narrows towards a broker whose bandwidth is
+/// limited.
+fn wire(canvas: &Canvas<'_>, pulse: Pulse, path: Curve, tone: Paint) -> Vec<Shape> {
+    if pulse.is_raft_heartbeat() {
+        let head = Shape::new(Form::Icon(ARROW, path.end(), ARROWHEAD, path.heading()), tone);
+        return vec![Shape::curve(path, tone, stroke::THIN), head];
+    }
+    let limited = [pulse.from, pulse.to].map(|end| canvas.bottlenecks.contains(&end));
+    if pulse.cargo != Cargo::Records || limited == [false; 2] {
+        return vec![Shape::curve(path, tone, stroke::MEDIUM).dotted()];
+    }
+    let from_free_end = if limited[1] { path } else { path.reversed() };
+    let wide = Shape::curve(from_free_end.until(0.5), tone, PIPE_WIDTH);
+    vec![Shape::curve(path, tone, stroke::THIN), wide.faded(if limited == [true; 2] { 0.0 } else { 0.5 })]
+}
+
+/// The icon and colour of a routine message.
+pub(crate) fn look(pulse: Pulse) -> (&'static str, Paint) {
+    match pulse.cargo {
+        Cargo::Records => (RECORD, Paint::Producer),
+        Cargo::Heartbeat if pulse.is_raft_heartbeat() => (HEART, Paint::Blue),
+        Cargo::Heartbeat => (HEART, Paint::Heart),
+        Cargo::Blocked | Cargo::Fetch => {
+            let (icon, tone, _) = icons::payload(pulse.api, pulse.from.kind() == NodeKind::Producer);
+            (icon, tone)
+        }
+    }
+}
+
+/// A ripple around the session ring of a process whose heartbeat has just arrived. `since` runs from 0 to 1.
+pub(crate) fn refill(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
+    let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
+    let shapes = vec![
+        Shape::arc(centre, radius, 1.0, Paint::Heart, radius * 0.36).faded(1.0 - since * since),
+        Shape::arc(centre, radius * (1.15 + 0.2 * since), 1.0, Paint::Heart, 2.0).faded(1.0 - since),
+    ];
+    canvas.add(format!("refill {node}"), Layer::Front, Some(node), shapes);
+}
+
+/// The same around an election timer. It leaves the timer's new length visible.
+fn restart(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
+    let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
+    let ripple = Shape::arc(centre, radius * (1.05 + 0.2 * since), 1.0, Paint::Blue, stroke::THICK);
+    canvas.add(format!("restart {node}"), Layer::Front, Some(node), vec![ripple.faded(1.0 - since)]);
+}
+
+/// The route of a routine message in a close-up, if the scene shows it.
+fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
+    let track = match pulse.cargo {
+        _ if !canvas.stage.shows_pulse(pulse) => return None,
+        // The Group scene draws a broker only as the coordinator, which records do not come from.
+        Cargo::Records if matches!(canvas.stage.subject, Subject::Group(_)) => return None,
+        Cargo::Records => Track::Response,
+        Cargo::Blocked => Track::Link,
+        Cargo::Heartbeat | Cargo::Fetch => Track::Request,
+    };
+    let route = canvas.route(Trip { from: pulse.from.into(), to: pulse.to.into(), track })?;
+    if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.to) {
+        // The outline of the isolated process says so once for all senders.
+        return None;
+    }
+    Some(route)
+}
+
+/// Groups the routine messages of a beat by the route that `route_of` gives them.
+pub(crate) fn streams(beat: &Beat, route_of: impl Fn(&Pulse) -> Option<Route>) -> Vec<Stream> {
+    let length = beat.to.time.since(beat.from.time).0.max(1) as f64;
+    let strobe = Strobe::of(beat);
+    let mut streams: Vec<Stream> = Vec::new();
+    for (index, pulse) in beat.pulses.iter().enumerate() {
+        let Some(route) = route_of(pulse) else { continue };
+        let arrival = match &strobe {
+            Some(strobe) => strobe.arrival(pulse.time),
+            None => pulse.time.since(beat.from.time).0 as f64 / length,
+        };
+        match streams.iter_mut().find(|stream| stream.route == route && stream.first.cargo == pulse.cargo) {
+            Some(stream) if stream.arrivals.last().is_some_and(|last| arrival - last < TRAVEL) => {}
+            Some(stream) => stream.arrivals.push(arrival),
+            None => streams.push(Stream {
+                route,
+                first: *pulse,
+                id: ArrowId::new(index),
+                arrivals: vec![arrival],
+            }),
+        }
+    }
+    streams
+}

@@ -1,0 +1,180 @@
+//! The card of a process that has no log on the stage: its name, some facts and a slot.
+
+use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::facts::{self, Fact};
+use crate::geometry::Rect;
+use crate::layout::{Fonts, line_height, space};
+use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::slots::Align;
+use crate::text::{bold_width_of, fit_bold};
+use crate::{network, parts, sites};
+use kraftscope_core::view::Health;
+use kraftscope_core::znode::Path;
+
+/// The width that a tall card needs.
+pub(crate) const TALL_WIDTH: f64 = 172.0;
+/// The space left of a card's text.
+const PADDING: f64 = 10.0;
+const BAR_HEIGHT: f64 = 4.0;
+/// The width of the longest label on one line, in ems.
+const LABEL_EMS: f64 = 14.16;
+/// The same for a client's usual labels, `write` and `read`.
+const USUAL_LABEL_EMS: f64 = 4.3;
+
+/// How a card is arranged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum CardForm {
+    /// The name, this many lines of facts, and a slot of two lines that shows further facts while it is empty.
+    Tall(usize),
+    /// A row with the name and the slot, above a line of facts.
+    TwoLines,
+    /// A row with the name and the facts, of which the last ones share their space with the slot.
+    OneLine,
+}
+
+/// What a card shows.
+#[derive(Clone, Debug)]
+pub(crate) struct Card {
+    pub(crate) place: Place,
+    pub(crate) health: Health,
+    pub(crate) title: String,
+    pub(crate) tone: Paint,
+    /// The most important first. The card itself adds `down`, `frozen`, `cut off` and the site.
+    pub(crate) facts: Vec<Fact>,
+    /// The filled fraction and the colour of a bar along its bottom edge.
+    pub(crate) progress: Option<(f64, Paint)>,
+}
+
+/// The areas of a card.
+pub(crate) struct Areas {
+    pub(crate) title: Rect,
+    /// It is one line high, except in a tall card.
+    pub(crate) facts: Rect,
+    pub(crate) slot: Rect,
+}
+
+/// The width of a slot in which every label fits on one line.
+pub(crate) fn slot_width(fonts: Fonts) -> f64 {
+    (fonts.small * LABEL_EMS).ceil()
+}
+
+fn fact_pitch(fonts: Fonts) -> f64 {
+    line_height(fonts.small) + space::HAIR
+}
+
+impl CardForm {
+    pub(crate) fn height(self, fonts: Fonts) -> f64 {
+        match self {
+            CardForm::Tall(lines) => {
+                let text = line_height(fonts.name) + lines as f64 * fact_pitch(fonts);
+                text + fonts.label_height(2) + 2.0 * space::SNUG
+            }
+            CardForm::TwoLines => fonts.label_height(1) + line_height(fonts.small) + space::SNUG,
+            CardForm::OneLine => fonts.label_height(1) + space::HAIR,
+        }
+    }
+
+    fn arrange(self, area: Rect, fonts: Fonts, title_width: f64) -> Areas {
+        if let CardForm::Tall(_) = self {
+            let mut inner = area.inset(space::TIGHT, space::SNUG);
+            // The slot is low enough for a fact to stay above a label of one line.
+            let slot = area.inset(space::TIGHT, space::TIGHT).cut_bottom(fonts.label_height(2));
+            inner.cut_left(PADDING - space::TIGHT);
+            return Areas { title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
+        }
+        let second_line = if self == CardForm::TwoLines { line_height(fonts.small) } else { 0.0 };
+        let mut inner = Rect::around(area.middle(), area.w, fonts.label_height(1) + second_line);
+        inner.cut_left(space::NORMAL);
+        inner.cut_right(space::HAIR);
+        let mut line = inner.cut_top(fonts.label_height(1));
+        let title = line.cut_left(title_width + space::NORMAL);
+        if self == CardForm::TwoLines {
+            return Areas { title, facts: inner, slot: line };
+        }
+        Areas { title, facts: line, slot: line.cut_right(slot_width(fonts).min(line.w)) }
+    }
+}
+
+impl Card {
+    pub(crate) fn new(place: impl Into<Place>, health: Health, title: String, tone: Paint) -> Card {
+        Card { place: place.into(), health, title, tone, facts: Vec::new(), progress: None }
+    }
+
+    /// Draws it with its anchor, target and slot. The caller connects it to a track.
+    pub(crate) fn draw(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, form: CardForm) {
+        let title_width = bold_width_of(&self.title, canvas.fonts.text).min(area.w - PADDING - space::LOOSE);
+        let areas = form.arrange(area, canvas.fonts, title_width);
+        self.fill(scene, canvas, area, areas, form);
+    }
+
+    /// The same for a tall card that the caller has arranged.
+    pub(crate) fn draw_in(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, areas: Areas) {
+        self.fill(scene, canvas, area, areas, CardForm::Tall(0));
+    }
+
+    fn fill(
+        self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        mut areas: Areas,
+        form: CardForm,
+    ) {
+        let fonts = canvas.fonts;
+        let node = self.place.node();
+        let is_tall = matches!(form, CardForm::Tall(_));
+        let size = if is_tall { fonts.name } else { fonts.text };
+        let title = fit_bold(&self.title, areas.title.w, size);
+        let title_width = bold_width_of(&title, size);
+        let (health, fault) = parts::condition(canvas, node, self.health);
+        let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
+        canvas.add(format!("card {}", self.place), Layer::Front, node, vec![parts::body(area, health), name]);
+
+        let mut facts = Vec::from_iter(fault.map(Fact::from));
+        if node.is_some_and(|node| network::is_isolated(scene.view, node)) {
+            facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
+        }
+        facts.extend_from_slice(&self.facts);
+        if let Place::Node(node) = self.place {
+            let line = if form == CardForm::TwoLines { &mut areas.facts } else { &mut areas.title };
+            facts.extend(sites::tag_or_fact(canvas, scene.view, node, line));
+        }
+        let texts = if is_tall {
+            facts::in_column(&facts, areas.facts, fonts.small, fact_pitch(fonts))
+        } else if form == CardForm::OneLine && node.is_some_and(|node| node.is_client()) {
+            facts::in_shared_line(&facts, areas.facts, fonts.small, fonts.small * USUAL_LABEL_EMS)
+        } else {
+            facts::in_line(&facts, areas.facts, fonts.small)
+        };
+        facts::add(canvas, self.place, areas.slot, texts);
+        canvas.reserve_slot(self.place, areas.slot, if is_tall { Align::Bottom } else { Align::Right });
+        anchor(canvas, self.place, area, &facts);
+        if let Some((fraction, paint)) = self.progress {
+            let track = Rect::around(area.at(0.5, 1.0), area.w - 2.0 * PADDING, BAR_HEIGHT);
+            bar(canvas, self.place, track, fraction, paint);
+        }
+    }
+}
+
+/// Makes a place reachable for messages and, if it is a process or a part of one, for the user.
+pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &[Fact]) {
+    canvas.anchors.push(Anchor { place, area, outline: Outline::Card });
+    if let Some(node) = place.node() {
+        let label = facts.iter().fold(canvas.name(node), |label, fact| format!("{label}, {}", fact.text));
+        canvas.target(Hit::Node(node), area, label);
+    } else if let (Place::ZooKeeper, Some(partition)) = (place, canvas.stage.subject.partition()) {
+        let label =
+            facts.iter().fold("ZooKeeper".to_owned(), |label, fact| format!("{label}, {}", fact.text));
+        canvas.target(Hit::Znode(Path::PartitionState(partition)), area, label);
+    }
+}
+
+/// A progress bar that fills this fraction of `track`.
+pub(crate) fn bar(canvas: &mut Canvas<'_>, place: Place, track: Rect, fraction: f64, paint: Paint) {
+    let shapes = vec![
+        Shape::rect(track, space::HAIR, Paint::Line),
+        Shape::rect(Rect { w: track.w * fraction, ..track }, space::HAIR, paint),
+    ];
+    canvas.add(format!("{GAUGE_KEY} {place}"), Layer::Front, place.node(), shapes);
+}

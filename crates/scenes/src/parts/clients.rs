@@ -1,0 +1,283 @@
+//! The cards of clients, and what limits do to them: a throttle, a slow batch, and a record that cannot be read.
+
+use crate::canvas::{Canvas, Scene};
+use crate::card::{self, Card};
+use crate::facts::Fact;
+use crate::gauges::severity;
+use crate::geometry::Rect;
+use crate::icons::CROSS;
+use crate::layout::space;
+use crate::partitions::{crowned, high_watermark};
+use crate::parts;
+use crate::picture::{Layer, Paint, Shape};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::config::Acks;
+use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::time::Span;
+use kraftscope_core::view::{ConsumerView, Health, ProducerView};
+use kraftscope_core::wire::Api;
+use kraftscope_tutorials::Sign;
+use kraftscope_words::caption::rounded;
+
+/// The diameter of the sign on an unreadable record, and the scale of its cross.
+const BADGE: f64 = 18.0;
+const BADGE_ICON: f64 = 0.6;
+
+/// What holds a client up.
+#[derive(Clone, Debug)]
+pub(crate) struct Holdup {
+    pub(crate) line: (String, Paint),
+    /// How much of the bar under the client is filled, if it has one.
+    progress: Option<f64>,
+}
+
+/// What holds this client up at the moment, if it is running.
+pub(crate) fn holdup(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    id: NodeId,
+    health: Health,
+) -> Option<Holdup> {
+    if health != Health::Up {
+        return None;
+    }
+    let machine = scene.machine(id)?;
+    let throttle = rounded(machine.throttled_until.since(scene.time));
+    let (text, paint, progress) = match (machine.stuck_at, machine.task) {
+        (Some((_, offset)), _) => (canvas.stage.count("stuck", offset), Paint::Bad, None),
+        _ if throttle > Span::ZERO => (
+            canvas.stage.count("throttled", canvas.stage.words.span(throttle)),
+            Paint::Lead,
+            Some(severity(throttle)),
+        ),
+        (_, Some((since, end))) => {
+            let done = 1.0 - parts::remaining(since, end, scene.time);
+            (canvas.stage.text("processing"), Paint::Consumer, Some(done))
+        }
+        _ => return None,
+    };
+    Some(Holdup { line: (text, paint), progress })
+}
+
+/// Whether a consumer is working through a batch, as opposed to being blocked.
+pub(crate) fn is_processing(scene: &Scene<'_, '_>, id: NodeId) -> bool {
+    scene.machine(id).is_some_and(|machine| machine.task.is_some() && machine.stuck_at.is_none())
+}
+
+/// A bar on the bottom edge of a client's `card`.
+pub(crate) fn bar(canvas: &mut Canvas<'_>, id: NodeId, card: Rect, holdup: Option<&Holdup>) {
+    let Some(&Holdup { line: (_, paint), progress: Some(progress) }) = holdup else { return };
+    let track = Rect::around(card.at(0.5, 1.0), card.w - space::WIDE, space::SNUG);
+    card::bar(canvas, id.into(), track, progress, paint);
+}
+
+/// A client's card with its name and what holds it up.
+pub(crate) fn client(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, id: NodeId, health: Health) -> Card {
+    let mut card = Card::new(id, health, canvas.name(id), parts::tone(id));
+    if scene.is_peer(id) {
+        card.facts.push(scene.contact(id));
+    } else if scene.belief.is_some()
+        && scene.stage.subject.partitions(scene.view).all(|row| row.leader.is_none())
+    {
+        card.facts.push(Fact::new(canvas.stage.text("row.leader-unknown"), Paint::Bad));
+    }
+    if let Some(holdup) = holdup(scene, canvas, id, health) {
+        card.progress = holdup.progress.map(|fraction| (fraction, holdup.line.1));
+        card.facts.push(holdup.line.into());
+    }
+    card
+}
+
+/// A producer's card.
+pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &ProducerView) -> Card {
+    let mut card = client(scene, canvas, producer.id, producer.health);
+    if scene.is_peer(producer.id) {
+        return card;
+    }
+    if let Some(name) = producer.outside.filter(|name| !name.is_empty()) {
+        card.title = name.to_string();
+    }
+    if scene.shows(Sign::Acks) {
+        card.facts.push(Fact::new(canvas.stage.acks(producer.acks), Paint::Quiet));
+    }
+    let insight = scene.insight(producer.id);
+    let mut count = if producer.acks == Acks::Zero && scene.belief.is_none() {
+        Fact::new(canvas.stage.count("sent", insight.created.saturating_sub(producer.queued)), Paint::Ink)
+    } else {
+        acknowledged(scene, canvas, producer.acknowledged)
+    };
+    let losses = insight.lost;
+    if losses > 0 {
+        count.paint = Paint::Ink;
+    }
+    // A stopped producer has no counts and no transaction.
+    let is_running = producer.health != Health::Down;
+    card.facts.extend(is_running.then_some(count));
+    if losses > 0 {
+        // A producer that has restarted counts its acknowledgements from zero.
+        let key = if losses <= producer.acknowledged { "acked.lost" } else { "acked.lost.brief" };
+        let lost = Fact::new(canvas.stage.count(key, losses), Paint::Bad);
+        card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", losses)));
+    }
+    card.facts.extend(parts::transaction(canvas, producer).filter(|_| is_running).map(Fact::from));
+    let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
+    if waiting > 0 {
+        // Followers can copy a record before its acknowledgement arrives, which would look like `acks=all`.
+        let mut responses = scene.view.flights.iter().filter(|flight| flight.to == producer.id);
+        let is_answered =
+            producer.acks != Acks::All && responses.any(|flight| flight.api == Api::Produce.name());
+        let text = canvas.stage.count(if is_answered { "waiting.answered" } else { "waiting" }, waiting);
+        card.facts.push(Fact::new(text, Paint::Producer).or_brief(canvas.stage.count("waiting", waiting)));
+    }
+    card.facts
+        .extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
+    if producer.failed > 0 {
+        card.facts.push(Fact::new(canvas.stage.count("failed", producer.failed), Paint::Bad));
+    }
+    card
+}
+
+fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact {
+    // This scene has no beat for an acknowledgement, and a first lesson has not explained it.
+    if scene.stage.subject == Subject::Logs && !scene.shows(Sign::Acks) {
+        return Fact::new(canvas.stage.count("written", count), Paint::Ink);
+    }
+    let [key, brief] = if counts_other_partitions(scene) {
+        ["acked.total", "acked.total.brief"]
+    } else {
+        ["acknowledged", "acked"]
+    };
+    Fact::new(canvas.stage.count(key, count), Paint::Ok).or_brief(canvas.stage.count(brief, count))
+}
+
+/// Whether the counts of clients can include partitions that the scene does not show.
+fn counts_other_partitions(scene: &Scene<'_, '_>) -> bool {
+    let shown = scene.stage.subject.partition();
+    shown.is_some() && Subject::Logs.partitions(scene.view).any(|row| Some(row.partition) != shown)
+}
+
+/// The leader in a producer's metadata, if another broker has taken over.
+fn outdated_leader(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    producer: NodeId,
+    cached: NodeId,
+) -> Option<Fact> {
+    let leader = crowned(scene.stage.subject.partitions(scene.view).next()?)?;
+    // A producer whose write goes to the new leader in this beat has learned of it.
+    let mut ends =
+        scene.script.messages.iter().map(|message| [message.trip.from.node(), message.trip.to.node()]);
+    let has_learned = ends.any(|ends| ends == [Some(producer), Some(leader)]);
+    if leader == cached || has_learned || !scene.shows(Sign::Acks) {
+        return None;
+    }
+    let fact = Fact::new(canvas.stage.count("cached-leader", canvas.stage.words.node(cached)), Paint::Bad);
+    Some(fact.or_brief(canvas.stage.count("cached-leader.brief", cached.number())))
+}
+
+/// A consumer's card, with its position in `partition`.
+pub(crate) fn consumer(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    consumer: &ConsumerView,
+    partition: Option<TopicPartition>,
+) -> Card {
+    let mut card = client(scene, canvas, consumer.id, consumer.health);
+    if scene.is_peer(consumer.id) {
+        return card;
+    }
+    if scene.machine(consumer.id).is_some()
+        && let Some(lag) = lag(scene, consumer)
+    {
+        card.facts
+            .push(Fact::new(canvas.stage.count("lag", lag), if lag > 0 { Paint::Bad } else { Paint::Quiet }));
+    }
+    // A label covers the last line, and what sets this consumer apart should stay in view.
+    if consumer.reads_committed {
+        card.facts.push(Fact::new("read_committed", Paint::Quiet));
+    }
+    card.facts.extend(
+        consumer.rack_name.map(|rack| Fact::new(canvas.stage.count("cluster.rack", rack), Paint::Quiet)),
+    );
+    let count = if counts_other_partitions(scene) {
+        Fact::new(canvas.stage.count("has-read.total", consumer.consumed), Paint::Ink)
+            .or_brief(canvas.stage.count("has-read", consumer.consumed))
+    } else {
+        Fact::new(canvas.stage.count("has-read", consumer.consumed), Paint::Ink)
+    };
+    card.facts.extend(since_start(scene, canvas, consumer, count));
+    let skipped = scene.insight(consumer.id).skipped_count(partition);
+    if skipped > 0 {
+        let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::Lead);
+        card.facts.push(fact.or_brief(canvas.stage.count("has-skipped", skipped)));
+    }
+    if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {
+        let mark = if scene.shows(Sign::Readers) { "▼ " } else { "" };
+        let [text, brief] = ["next-offset", "next-offset.brief"]
+            .map(|key| format!("{mark}{}", canvas.stage.count(key, offset)));
+        card.facts.push(Fact::new(text, Paint::Consumer).or_brief(brief));
+    } else if consumer.health == Health::Down {
+        let offsets = scene.view.groups.iter().filter(|group| Some(group.group) == consumer.group);
+        let saved = offsets.flat_map(|group| &group.offsets).find(|entry| Some(entry.0) == partition);
+        card.facts.extend(
+            saved.map(|entry| Fact::new(canvas.stage.count("saved-offset", entry.1), Paint::Consumer)),
+        );
+    } else if let Some(partition) = partition
+        && consumer.membership.as_ref().is_some_and(|membership| !membership.owned.contains(&partition))
+    {
+        card.facts.push(Fact::new(canvas.stage.text("not-assigned"), Paint::Quiet));
+    }
+    card
+}
+
+/// A consumer's `count` of records, which is in its memory: a stopped one has none, and once any has restarted, all
+/// say so.
+pub(crate) fn since_start(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    consumer: &ConsumerView,
+    count: Fact,
+) -> Option<Fact> {
+    if consumer.health == Health::Down {
+        return None;
+    }
+    if !scene.machines.iter().any(|machine| machine.insight.has_restarted) {
+        return Some(count);
+    }
+    let fact = Fact::new(canvas.stage.count("has-read.restarted", consumer.consumed), count.paint);
+    Some(fact.or_brief(canvas.stage.count("has-read.restarted.brief", consumer.consumed)))
+}
+
+/// A consumer's lag in those partitions of the scene that it reads. As in the Group scene, it is counted from the
+/// committed offset, or from the position if there is none.
+fn lag(scene: &Scene<'_, '_>, consumer: &ConsumerView) -> Option<u64> {
+    let group = scene.view.groups.iter().rfind(|group| Some(group.group) == consumer.group);
+    let lags = scene.stage.subject.partitions(scene.view).filter_map(|row| {
+        let position = consumer.positions.iter().find(|entry| entry.0 == row.partition)?;
+        let committed = group.and_then(|group| group.offsets.iter().find(|entry| entry.0 == row.partition));
+        Some(high_watermark(row).0.saturating_sub(committed.unwrap_or(position).1.0))
+    });
+    lags.reduce(|sum, lag| sum + lag)
+}
+
+/// Frames each record that a consumer is stuck on, if it is on the stage.
+pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
+    for machine in scene.machines {
+        let slot = machine.stuck_at.and_then(|(partition, offset)| {
+            let row = scene.view.partitions.iter().find(|row| row.partition == partition)?;
+            let replica = crate::place::Replica { partition, broker: row.shown()?.broker };
+            canvas.cells.iter().copied().find(|cell| cell.replica == replica && cell.offset == offset)
+        });
+        let Some(slot) = slot else { continue };
+        let side = BADGE.min(slot.area.h / 2.0);
+        // In the Log scene, a record has its age along its top edge.
+        let lift = if matches!(scene.stage.subject, Subject::Log(_)) { side / 2.0 - 1.0 } else { 0.0 };
+        let corner = slot.area.at(1.0, 0.0).by(0.0, -lift);
+        let shapes = vec![
+            Shape::rect(slot.area, 7.0, Paint::None).edged(Paint::Bad, 3.5),
+            Shape::rect(Rect::around(corner, side, side), side / 2.0, Paint::Bad),
+            Shape::icon(CROSS, corner, BADGE_ICON * side / BADGE, Paint::Panel),
+        ];
+        canvas.add(format!("unreadable {}", machine.node), Layer::Marker, Some(slot.replica.broker), shapes);
+    }
+}

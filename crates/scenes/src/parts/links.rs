@@ -1,0 +1,116 @@
+//! Broken links in a close-up.
+
+use crate::canvas::{Canvas, Outline};
+use crate::geometry::{Point, Rect};
+use crate::icons::CROSS;
+use crate::layout::{radius, space, stroke};
+use crate::network::{is_cut, is_isolated, servers};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::script::{Message, Script, Track, Trip};
+use crate::tracks::{Route, SIGN};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::view::ClusterView;
+use kraftscope_words::caption::distinct;
+
+/// The loss rate, in parts per million, of a link that delivers nothing.
+const TOTAL_LOSS: u32 = 1_000_000;
+const CROSS_SCALE: f64 = 0.8;
+
+/// A gap in a line with a cross in it. A refusal is a filled disc instead.
+pub(crate) fn cut_sign(at: Point) -> Vec<Shape> {
+    vec![
+        Shape::rect(Rect::around(at, SIGN, SIGN), SIGN / 2.0, Paint::Paper),
+        Shape::icon(CROSS, at, CROSS_SCALE, Paint::Bad),
+    ]
+}
+
+/// Where the link between two visible processes is drawn.
+pub(crate) fn route(canvas: &Canvas<'_>, a: NodeId, b: NodeId) -> Option<Route> {
+    canvas.route(Trip { from: a.into(), to: b.into(), track: Track::Link })
+}
+
+/// Draws the links between visible processes that are cut or lose every message.
+pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script) {
+    for node in distinct(canvas.anchors.iter().filter_map(|anchor| anchor.place.node())) {
+        if is_isolated(view, node) {
+            outline_isolated(canvas, node);
+        }
+    }
+    let mut drawn = Vec::new();
+    for link in view.links.iter().filter(|link| link.cut || link.loss >= TOTAL_LOSS) {
+        let a = link.from.min(link.to);
+        let b = link.from.max(link.to);
+        if canvas
+            .sides
+            .as_ref()
+            .is_some_and(|sides| sides.separates(a, b) || !is_cut_from_card(canvas, view, a, b))
+        {
+            continue;
+        }
+        let Some(route) = route(canvas, a, b) else { continue };
+        if drawn.contains(&route) || is_isolated(view, a) || is_isolated(view, b) {
+            continue;
+        }
+        // The arrow of a lost message shows the same.
+        let is_lost_here = |message: &Message| {
+            message.is_lost
+                && [message.trip.from, message.trip.to].map(Place::node) == [link.from, link.to].map(Some)
+        };
+        if !link.cut && script.messages.iter().any(is_lost_here) {
+            continue;
+        }
+        drawn.push(route);
+        let cross = cross_position(canvas, route, [a, b]);
+        let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
+        shapes.extend(cut_sign(cross));
+        canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
+        let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
+        canvas.target(Hit::Link(a, b), Rect::around(cross, SIGN, SIGN).grow(space::TIGHT), label);
+    }
+}
+
+/// One card can stand for all controllers or for the ensemble, and a split cuts every broker off from some of those.
+/// A broker has lost that card only if it cannot reach a majority.
+fn is_cut_from_card(canvas: &Canvas<'_>, view: &ClusterView, a: NodeId, b: NodeId) -> bool {
+    let is_pooled = |node: NodeId| {
+        node.kind() == NodeKind::ZooKeeper
+            || (node.kind() == NodeKind::Controller && canvas.own(node).is_none())
+    };
+    let Some((server, other)) = [(a, b), (b, a)].into_iter().find(|ends| is_pooled(ends.0)) else {
+        return true;
+    };
+    let peers = servers(view).filter(|peer| peer.kind() == server.kind());
+    2 * peers.clone().filter(|peer| is_cut(view, other, *peer)).count() >= peers.count()
+}
+
+/// The middle of a link. If that is beside the lane of a third broker, the cross moves down to the next gap between
+/// lanes, where it hides no message either.
+fn cross_position(canvas: &Canvas<'_>, route: Route, ends: [NodeId; 2]) -> Point {
+    let middle = route.path.at(f64::midpoint(route.entry, route.exit));
+    if !matches!(canvas.stage.subject, Subject::Partition(_)) {
+        return middle;
+    }
+    let lower_end = route.path.at(0.0).y.max(route.path.end().y);
+    let is_bystander = |node: NodeId| node.kind() == NodeKind::Broker && !ends.contains(&node);
+    let lanes = canvas.anchors.iter().filter(|anchor| anchor.place.node().is_some_and(is_bystander));
+    let gaps = lanes.map(|lane| lane.area.bottom()).filter(|y| (middle.y..lower_end).contains(y));
+    let is_between_brokers = ends.iter().all(|node| node.kind() == NodeKind::Broker);
+    match gaps.reduce(f64::max) {
+        Some(y) if is_between_brokers => Point::new(middle.x, y),
+        _ => middle,
+    }
+}
+
+/// An isolated process gets one outline, because a line for each of its links would hide the scene.
+fn outline_isolated(canvas: &mut Canvas<'_>, node: NodeId) {
+    canvas.isolated.push(node);
+    let anchors = canvas.anchors.iter().filter(|anchor| anchor.place.node() == Some(node));
+    let outlines = anchors.map(|anchor| match anchor.outline {
+        Outline::Circle => Shape::rect(anchor.area.grow(space::NORMAL), anchor.area.w, Paint::None),
+        Outline::Card => Shape::rect(anchor.area.grow(1.0), radius::CARD, Paint::None),
+    });
+    let shapes = outlines.map(|outline| outline.edged(Paint::Bad, stroke::THICK).dashed()).collect();
+    canvas.add(format!("cut off {node}"), Layer::Marker, Some(node), shapes);
+}

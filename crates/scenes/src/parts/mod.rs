@@ -1,0 +1,355 @@
+//! What several scenes draw: icons, records, pills and session rings.
+
+pub(crate) mod canvas;
+pub(crate) mod card;
+pub(crate) mod clients;
+#[doc(hidden)]
+pub mod controls;
+pub(crate) mod countdown;
+pub(crate) mod election;
+pub(crate) mod facts;
+pub(crate) mod gauges;
+pub(crate) mod handles;
+pub(crate) mod hearsay;
+pub(crate) mod landmarks;
+pub(crate) mod links;
+pub(crate) mod phases;
+pub(crate) mod sites;
+pub(crate) mod slots;
+pub(crate) mod small_record;
+pub(crate) mod split;
+pub(crate) mod stranded;
+pub(crate) mod tally;
+pub(crate) mod tier;
+pub(crate) mod token;
+pub(crate) mod tracks;
+pub(crate) mod voter;
+
+use crate::canvas::{Canvas, Outline, Scene};
+use crate::committed::is_committed;
+use crate::geometry::{Point, Rect};
+use crate::icons::{CROSS, HEART, PAUSE, POWER};
+use crate::layout::{line_height, radius, space, stroke};
+use crate::partitions::record_lines;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::{Place, Replica};
+use crate::text::{bold_width_of, fit_number, width_of};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::client::transactional::Phase;
+use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
+use kraftscope_core::time::Time;
+use kraftscope_core::view::{CellView, Health, PartitionView, ProducerView, ReplicaView, TransactionFate};
+use kraftscope_tutorials::Sign;
+use std::ops::RangeInclusive;
+
+/// The colour of a process, which its name also has in captions.
+pub(crate) const fn tone(node: NodeId) -> Paint {
+    match node.kind() {
+        NodeKind::Producer => Paint::Producer,
+        NodeKind::Consumer => Paint::Consumer,
+        NodeKind::Controller | NodeKind::ZooKeeper => Paint::Heart,
+        NodeKind::Broker => Paint::Blue,
+    }
+}
+
+/// The body of a process.
+pub(crate) fn body(area: Rect, health: Health) -> Shape {
+    let corner = radius::CARD.min(area.h / 3.0);
+    match health {
+        Health::Up => Shape::rect(area, corner, Paint::Panel).edged(Paint::Line, stroke::THIN),
+        Health::Paused => Shape::rect(area, corner, Paint::Bed).edged(Paint::Quiet, stroke::THIN),
+        Health::Down => Shape::rect(area, corner, Paint::Bed).edged(Paint::Bad, stroke::THIN),
+    }
+}
+
+/// `down` or `frozen`, for a process that does not run.
+pub(crate) fn fault_label(canvas: &Canvas<'_>, health: Health) -> Option<(String, Paint)> {
+    match health {
+        Health::Up => None,
+        Health::Paused => Some((canvas.stage.text("frozen"), Paint::Quiet)),
+        Health::Down => Some((canvas.stage.text("down"), Paint::Bad)),
+    }
+}
+
+/// A broker's [`fault_label`], or `shutting down`.
+pub(crate) fn broker_label(canvas: &Canvas<'_>, broker: NodeId, health: Health) -> Option<(String, Paint)> {
+    if canvas.stopping.contains(&broker) {
+        return Some((canvas.stage.text("cluster.stopping"), Paint::Lead));
+    }
+    fault_label(canvas, health)
+}
+
+/// How a process is drawn, and what ails it. In an incident, an application that is not running is idle, not broken.
+pub(crate) fn condition(
+    canvas: &Canvas<'_>,
+    node: Option<NodeId>,
+    health: Health,
+) -> (Health, Option<(String, Paint)>) {
+    let is_application = canvas.stage.viewer.applications.iter().any(|(client, _)| Some(*client) == node);
+    match health {
+        Health::Down if is_application => {
+            (Health::Paused, Some((canvas.stage.text("not-running"), Paint::Quiet)))
+        }
+        _ => (health, fault_label(canvas, health)),
+    }
+}
+
+/// A ring that shows how much of a session is left, around a sign of the process's health.
+pub(crate) fn vitals(
+    canvas: &mut Canvas<'_>,
+    node: NodeId,
+    health: Health,
+    centre: Point,
+    radius: f64,
+    left: Option<f64>,
+) -> Vec<Shape> {
+    if let Some(belief) = &canvas.belief
+        && !belief.has_sessions
+        && health == Health::Up
+    {
+        let icon = if node == belief.node { HEART } else { hearsay::QUESTION };
+        return vec![Shape::icon(icon, centre, radius.min(12.0) / 14.0, Paint::Heart)];
+    }
+    canvas.rings.extend(left.map(|_| (node, centre, radius)));
+    let width = if radius < 12.0 { 3.5 } else { 6.0 };
+    let is_stopping = canvas.stopping.contains(&node);
+    let (icon, paint) = match health {
+        Health::Up if is_stopping => (POWER, Paint::Lead),
+        Health::Up if left == Some(0.0) => (HEART, Paint::Line),
+        Health::Up => (HEART, Paint::Heart),
+        Health::Paused => (PAUSE, Paint::Quiet),
+        Health::Down => (CROSS, Paint::Bad),
+    };
+    let ring = match left {
+        Some(..0.4) => Paint::Bad,
+        _ if is_stopping => Paint::Amber,
+        _ => Paint::Heart,
+    };
+    let shown = f64::from(u8::from(left.is_some()));
+    vec![
+        Shape::arc(centre, radius, 1.0, Paint::Line, width).faded(shown),
+        Shape::arc(centre, radius, left.unwrap_or(0.0), ring, width).faded(shown),
+        Shape::icon(icon, centre, radius / 24.0, paint).faded(if health == Health::Up { shown } else { 1.0 }),
+    ]
+}
+
+/// The fraction of the time from `since` to `due` that is left at `now`.
+pub(crate) fn remaining(since: Time, due: Time, now: Time) -> f64 {
+    due.since(now.max(since)).0 as f64 / due.since(since).0.max(1) as f64
+}
+
+/// The fraction of a broker's session that is left, while it has one.
+pub(crate) fn session_left(scene: &Scene<'_, '_>, id: NodeId) -> Option<f64> {
+    let broker = scene.view.brokers.iter().find(|broker| broker.id == id)?;
+    if broker.fenced && broker.health != Health::Up {
+        return None;
+    }
+    let session = broker.session?;
+    Some(remaining(session.last_contact, session.expires, scene.time))
+}
+
+/// How a record is drawn.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Look {
+    pub(crate) committed: bool,
+    /// The leader's log has something else at its offset.
+    pub(crate) diverged: bool,
+    /// Its broker is down, or its log directory is offline.
+    pub(crate) offline: bool,
+}
+
+/// The pale colour of a key.
+pub(crate) fn key_paint(key: Text) -> Paint {
+    Paint::Record((key.as_str().bytes().map(u32::from).sum::<u32>() % 6) as u8)
+}
+
+/// The pale colour of a leader epoch. A lesson that hides epochs has not explained a second colour.
+pub(crate) fn epoch_paint(canvas: &Canvas<'_>, epoch: u32) -> Paint {
+    Paint::Record(if canvas.stage.hidden.contains(&Sign::Epochs) { 0 } else { canvas.palette.colour(epoch) })
+}
+
+/// A record has two lines of text from this height, in ems.
+const TWO_LINE_EMS: f64 = 2.2;
+/// A record that is taller than this has larger text: a part of its width, within these sizes.
+const LARGE_HEIGHT: f64 = 70.0;
+const LARGE_TEXT_SHARE: f64 = 0.2;
+const LARGE_TEXT: RangeInclusive<f64> = 18.0..=24.0;
+
+/// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
+pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
+    if canvas.stage.subject == Subject::Cluster {
+        return small_record::record(area, cell, canvas.palette.colour(cell.epoch.0), look);
+    }
+    let key = cell.record.map(|record| record.key).unwrap_or_default();
+    let colour =
+        if canvas.by_key && !key.is_empty() { key_paint(key) } else { epoch_paint(canvas, cell.epoch.0) };
+    let outline = if look.committed { Paint::None } else { Paint::Blue };
+    let edge = Shape::rect(area, radius::RECORD, Paint::None).edged(outline, stroke::THIN);
+    let (fill, ink, edge) = match (cell.marker, cell.transaction) {
+        _ if cell.removed => (Paint::None, Paint::Quiet, edge.edged(Paint::Faint, stroke::MEDIUM).dotted()),
+        _ if look.diverged => (colour, Paint::Ink, edge.edged(Paint::Bad, stroke::THICK)),
+        (Some(_), _) if !look.committed => (colour, Paint::Ink, edge),
+        (Some(TransactionFate::Committed), _) => (Paint::Ok, Paint::Panel, edge),
+        (Some(_), _) => (Paint::Bad, Paint::Panel, edge),
+        (None, Some(TransactionFate::Open)) => {
+            (Paint::LeadBed, Paint::Ink, edge.edged(Paint::Lead, stroke::THIN).dashed())
+        }
+        (None, Some(TransactionFate::Aborted)) => {
+            (Paint::BadBed, Paint::Ink, edge.edged(Paint::Bad, stroke::THIN))
+        }
+        _ if look.offline && !canvas.is_drawn => (Paint::Line, Paint::Ink, edge),
+        _ => (colour, Paint::Ink, edge),
+    };
+    let is_hatched = !look.committed && !cell.removed;
+    let hatch = Shape::rect(area, radius::RECORD, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+    let [first, second] = record_texts(canvas, area, cell, ink);
+    vec![Shape::rect(area, radius::RECORD, fill), hatch, edge, first, second]
+}
+
+/// The two lines of a record of this size. Either can be empty.
+fn record_wording(canvas: &Canvas<'_>, area: Rect, cell: &CellView) -> [String; 2] {
+    let size = canvas.fonts.text;
+    if cell.removed {
+        let text = canvas.stage.text("removed");
+        let fits = width_of(&text, canvas.fonts.small) + space::TIGHT <= area.w;
+        return [String::new(), if fits { text } else { "✕".to_owned() }];
+    }
+    if canvas.is_drawn {
+        let name = format!("e{}", cell.epoch);
+        let fits = width_of(&name, canvas.fonts.small) + space::HAIR <= area.w;
+        return [if fits { name } else { cell.epoch.to_string() }, String::new()];
+    }
+    let (first, second) = record_lines(canvas.stage, cell);
+    let has_two_lines = area.h >= TWO_LINE_EMS * size;
+    if !second.is_empty() {
+        // If there is space for one line only, the value says more than the key.
+        let keeps_key = has_two_lines && (canvas.by_key || width_of(&first, size) <= area.w);
+        return if keeps_key { [first, second] } else { [second, String::new()] };
+    }
+    match cell.transaction {
+        _ if cell.marker.is_some() || !has_two_lines => [first, second],
+        Some(TransactionFate::Open) => [first, canvas.stage.text("open")],
+        Some(TransactionFate::Aborted) => [first, canvas.stage.text("aborted")],
+        _ => [first, second],
+    }
+}
+
+fn record_texts(canvas: &Canvas<'_>, area: Rect, cell: &CellView, ink: Paint) -> [Shape; 2] {
+    let fonts = canvas.fonts;
+    let width = area.w - space::HAIR;
+    let [first, second] = record_wording(canvas, area, cell).map(|text| fit_number(&text, width, fonts.text));
+    let large = (area.w * LARGE_TEXT_SHARE).clamp(*LARGE_TEXT.start(), *LARGE_TEXT.end()).round();
+    let size = if area.h > LARGE_HEIGHT && !cell.removed { large } else { fonts.text };
+    let apart = if first.is_empty() || second.is_empty() {
+        0.0
+    } else {
+        line_height(size).min(area.h / 2.0 - 1.0) / 2.0
+    };
+    let line = |text: &str, dy: f64| {
+        let size = if width_of(text, size) <= width { size } else { fonts.small };
+        Shape::text(area.middle().by(0.0, dy), text, size, ink).centred().fitted(area.w)
+    };
+    let title = line(&first, -apart);
+    [if bold_width_of(&first, size) <= width { title.bold() } else { title }, line(&second, apart)]
+}
+
+/// Draws a record in a log and makes it clickable.
+pub(crate) fn stored(
+    canvas: &mut Canvas<'_>,
+    partition: TopicPartition,
+    broker: NodeId,
+    area: Rect,
+    cell: &CellView,
+    look: Look,
+) {
+    if canvas.removed.contains(&(Replica { partition, broker }, cell.offset)) {
+        return;
+    }
+    let key = format!(
+        "record {}-{} {broker} {} {}",
+        partition.topic.0, partition.partition, cell.offset, cell.epoch
+    );
+    canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
+    canvas.target(Hit::Record(partition, broker, cell.offset), area, record_label(canvas, cell, look));
+}
+
+/// Three dots, one above the other.
+pub(crate) fn ellipsis(centre: Point) -> Vec<Shape> {
+    const DOT: f64 = 3.0;
+    let dot = |row: f64| Rect::around(centre.by(0.0, row * 2.0 * DOT), DOT, DOT);
+    [-1.0, 0.0, 1.0].map(|row| Shape::rect(dot(row), DOT / 2.0, Paint::Quiet)).into()
+}
+
+/// Shows that a log continues to the left of its `first` cell, with three dots. A line would look like an offset.
+pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
+    let shapes = ellipsis(first.at(0.0, 0.5).by(-space::TIGHT, 0.0));
+    canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
+}
+
+/// A record in words.
+pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> String {
+    let (mut first, second) = record_lines(canvas.stage, cell);
+    if canvas.is_drawn {
+        first = canvas.stage.count("epoch", cell.epoch);
+    }
+    let state = if cell.removed {
+        "removed"
+    } else if look.committed {
+        "committed"
+    } else {
+        "uncommitted"
+    };
+    format!("{}: {first} {second}, {}", canvas.stage.count("offset-n", cell.offset), canvas.stage.text(state))
+}
+
+/// The state of a producer's transaction.
+pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Option<(String, Paint)> {
+    let (key, paint) = match producer.transaction.as_ref()?.phase {
+        Phase::InTransaction => ("transaction.open", Paint::Lead),
+        Phase::Committing => ("transaction.committing", Paint::Ok),
+        Phase::Aborting => ("transaction.aborting", Paint::Bad),
+        Phase::AbortableError | Phase::FatalError => ("transaction.failed", Paint::Bad),
+        Phase::Initializing | Phase::Ready => ("transaction.none", Paint::Quiet),
+    };
+    Some((canvas.stage.text(key), paint))
+}
+
+/// A small triangle around `at`, in front of the next offset that a consumer will read.
+pub(crate) fn reader_mark(
+    canvas: &mut Canvas<'_>,
+    consumer: NodeId,
+    partition: TopicPartition,
+    offset: Offset,
+    at: Point,
+) {
+    // The offset is part of the key, because a triangle that slid along the ruler would cover its numbers.
+    let key = format!("reader {consumer} {}-{} {offset}", partition.topic.0, partition.partition);
+    let mark = Shape::icon("M0 11-11-9H11Z", at, 0.6, Paint::Consumer).edged(Paint::Panel, 1.0);
+    canvas.add(key, Layer::Front, Some(consumer), vec![mark]);
+}
+
+/// A frame that draws the eye to a process.
+pub(crate) fn halo(area: Rect, outline: Outline, paint: Paint) -> Shape {
+    let (gap, radius) =
+        if outline == Outline::Circle { (9.0, area.w) } else { (0.5, (area.h / 3.0).min(12.0)) };
+    Shape::rect(area.grow(gap), radius, Paint::None).edged(paint, 3.5)
+}
+
+/// The scene of something that does not exist yet, or not any more.
+pub(crate) fn absent<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
+    let mut canvas = Canvas::new(scene, 200.0);
+    let text = Shape::text(canvas.area.middle(), canvas.stage.text("absent"), 18.0, Paint::Quiet).centred();
+    canvas.add("absent", Layer::Body, None, vec![text]);
+    canvas
+}
+
+/// How a record of a replica is drawn.
+pub(crate) fn look(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView, cell: &CellView) -> Look {
+    let diverged = copy.log.diverges_at.is_some_and(|at| cell.offset >= at);
+    let committed = is_committed(&copy.log, cell.offset, row.copies.iter().map(|other| &other.log));
+    // A follower also truncates records that it shares with the leader, if they come after a difference.
+    let mut leader_cells =
+        row.copies.iter().filter(|other| other.is_true_leader).flat_map(|leader| &leader.log.cells);
+    let diverged = diverged && !leader_cells.any(|own| (own.offset, own.epoch) == (cell.offset, cell.epoch));
+    Look { committed, diverged, offline: scene.health(row.partition, copy) == Health::Down }
+}

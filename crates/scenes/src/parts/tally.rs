@@ -1,0 +1,251 @@
+//! The count of a majority: the votes for a candidate, or the confirmations that a leader collects.
+
+use super::voter::Voter;
+use crate::canvas::{Canvas, Scene};
+use crate::election::Step;
+use crate::geometry::Rect;
+use crate::landmarks::Landmark;
+use crate::layout::{Viewport, extent, space, stroke};
+use crate::picture::{Layer, Paint, Shape};
+use crate::script::Answer;
+use crate::text::bold_width_of;
+use kraftscope_core::id::{NodeId, NodeList, Offset};
+use kraftscope_core::note::Note;
+use kraftscope_core::view::{Health, QuorumRole};
+
+const CHIP_WIDTH: f64 = 56.0;
+const LINE_CHIP_WIDTH: f64 = 44.0;
+const MIN_CHIP_WIDTH: f64 = 34.0;
+/// The width of the short title, which shares a line with the chips.
+const TITLE_WIDTH: f64 = 194.0;
+
+/// What the voters say yes to.
+#[derive(Clone, Copy)]
+pub(crate) enum Question {
+    Election,
+    /// Whether they have the entry at this offset.
+    Entry(Offset),
+    /// Whether the leader still leads, so that it can serve a read.
+    Read,
+}
+
+pub(crate) struct Tally {
+    /// The voter that asks.
+    pub(crate) candidate: NodeId,
+    pub(crate) step: Step,
+    question: Question,
+    /// Each voter, and whether it said yes once its answer has arrived.
+    answers: Vec<(NodeId, Option<bool>)>,
+}
+
+fn is_one_line(viewport: Viewport, count: usize) -> bool {
+    viewport.is_narrow
+        && TITLE_WIDTH + extent(count, MIN_CHIP_WIDTH, space::TIGHT) <= viewport.content_width()
+}
+
+pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
+    let line = viewport.fonts.label_height(1);
+    if is_one_line(viewport, count) { line } else { 2.0 * line + space::TIGHT }
+}
+
+/// The step of a voter that collects votes, or has won and not yet used its win.
+fn campaign(voter: &Voter<'_>) -> Option<Step> {
+    match voter.role {
+        _ if voter.health != Health::Up => None,
+        QuorumRole::Prospective => Some(Step::PreVote),
+        QuorumRole::Candidate => Some(Step::Vote),
+        QuorumRole::Leader if !voter.is_active => Some(Step::Leader),
+        _ => None,
+    }
+}
+
+impl Tally {
+    /// The votes for the one candidate that the beat is about.
+    pub(crate) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Tally> {
+        let (candidate, step) =
+            choose(scene, voters).filter(|(candidate, _)| !scene.is_peer(candidate.id))?;
+        Some(Tally::count(scene, voters, candidate, step))
+    }
+
+    /// The votes of a candidate, or those that a leader was elected with.
+    pub(crate) fn of_voter(scene: &Scene<'_, '_>, voters: &[Voter<'_>], voter: &Voter<'_>) -> Option<Tally> {
+        let is_in_office = voter.is_active && voter.health == Health::Up;
+        let step = campaign(voter).or(is_in_office.then_some(Step::Leader))?;
+        (!scene.is_peer(voter.id)).then(|| Tally::count(scene, voters, voter, step))
+    }
+
+    fn count(scene: &Scene<'_, '_>, voters: &[Voter<'_>], candidate: &Voter<'_>, step: Step) -> Tally {
+        let electorate = voters.iter().filter(|voter| !voter.is_observer);
+        let answers = electorate.map(|voter| (voter.id, answer(scene, candidate, step, voter))).collect();
+        Tally { candidate: candidate.id, step, question: Question::Election, answers }
+    }
+
+    /// The voters that have confirmed something to their leader, which counts itself too.
+    pub(crate) fn of_leader(
+        leader: NodeId,
+        question: Question,
+        voters: &[Voter<'_>],
+        confirmed: NodeList,
+    ) -> Tally {
+        let answers = voters
+            .iter()
+            .map(|voter| (voter.id, (voter.id == leader || confirmed.contains(voter.id)).then_some(true)));
+        Tally { candidate: leader, step: Step::Active, question, answers: answers.collect() }
+    }
+
+    /// The same votes, long after their election.
+    pub(crate) fn in_retrospect(self) -> Tally {
+        Tally { step: Step::Active, ..self }
+    }
+
+    /// How many voters have said yes.
+    pub(crate) fn granted(&self) -> usize {
+        self.answers.iter().filter(|(_, answer)| *answer == Some(true)).count()
+    }
+
+    pub(crate) fn majority(&self) -> usize {
+        self.answers.len() / 2 + 1
+    }
+
+    /// The least width in which it fits on one line.
+    pub(crate) fn line_width(&self, canvas: &Canvas<'_>) -> f64 {
+        self.heading_width(canvas, &format!("#{}", self.candidate.number())) + self.chips_width(canvas)
+    }
+
+    /// The room for the title on that line. It stays the same when the candidate wins, so that the chips hold still.
+    fn heading_width(&self, canvas: &Canvas<'_>, name: &str) -> f64 {
+        let titles = [self.step, Step::Vote, Step::Leader].map(|step| self.title(canvas, step, name));
+        titles.iter().map(|title| bold_width_of(title, canvas.fonts.small)).fold(0.0, f64::max)
+            + space::NORMAL
+    }
+
+    /// The width of the chips on one line with the title.
+    fn chips_width(&self, canvas: &Canvas<'_>) -> f64 {
+        extent(self.answers.len(), if canvas.narrow { MIN_CHIP_WIDTH } else { LINE_CHIP_WIDTH }, space::TIGHT)
+    }
+
+    pub(crate) fn draw(&self, canvas: &mut Canvas<'_>, mut area: Rect) {
+        let size = canvas.fonts.small;
+        let line = canvas.fonts.label_height(1);
+        let count = self.answers.len();
+        let mut name = canvas.stage.words.node(self.candidate);
+        let is_one_line = area.h < 2.0 * line;
+        let chips_width = if is_one_line { self.chips_width(canvas) } else { 0.0 };
+        if self.heading_width(canvas, &name) + chips_width > area.w {
+            name = format!("#{}", self.candidate.number());
+        }
+        let title = self.title(canvas, self.step, &name);
+        let heading = if is_one_line {
+            let width = self.heading_width(canvas, &name);
+            area = Rect::around(area.middle(), width + chips_width, area.h);
+            area.cut_left(width)
+        } else {
+            area.cut_top(line)
+        };
+        let title_area = Rect::around(heading.middle(), bold_width_of(&title, size), heading.h);
+        self.add_landmark(canvas, self.candidate, title_area);
+        // On one line, another title moves the chips, so the tally fades instead of sliding.
+        let key = format!("tally {} {:.0}", self.candidate, area.x);
+        let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
+        let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
+        for (&(voter, answer), chip) in self.answers.iter().zip(chips.columns(count, space::TIGHT)) {
+            self.add_landmark(canvas, if answer.is_some() { voter } else { self.candidate }, chip);
+            let (sign, tone, bed) = match answer {
+                Some(true) => (" ✓", Paint::Ok, Paint::OkBed),
+                Some(false) => (" ✕", Paint::Bad, Paint::BadBed),
+                None => ("", Paint::Quiet, Paint::Panel),
+            };
+            // As in the labels, only a binding answer is filled.
+            let is_filled = answer.is_some() && self.step != Step::PreVote;
+            let ink = if is_filled { Paint::Panel } else { tone };
+            shapes.push(
+                Shape::rect(chip, chip.h / 2.0, if is_filled { tone } else { bed }).edged(tone, stroke::THIN),
+            );
+            shapes.push(
+                Shape::text(chip.middle(), format!("{}{sign}", voter.number()), size, ink).bold().centred(),
+            );
+        }
+        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+    }
+
+    /// Lets a click on a voter's answer ask why. The candidate's own stands for the whole count.
+    fn add_landmark(&self, canvas: &mut Canvas<'_>, voter: NodeId, area: Rect) {
+        let partition = canvas.stage.subject.partition();
+        let landmark = match (self.question, partition) {
+            (Question::Election, _) if voter == self.candidate => Landmark::Tally(partition, voter),
+            (Question::Election, _) => Landmark::Ballot(partition, voter),
+            (Question::Entry(_), Some(partition)) => Landmark::HighWatermark(partition),
+            (Question::Entry(_) | Question::Read, _) => return,
+        };
+        canvas.landmark(landmark, area);
+    }
+
+    fn title(&self, canvas: &Canvas<'_>, step: Step, name: &str) -> String {
+        let mut args = vec![("node", name.to_owned()), ("n", self.majority().to_string())];
+        let key = match (self.question, step) {
+            (Question::Entry(offset), _) => {
+                args.push(("offset", offset.to_string()));
+                "tally.entry"
+            }
+            (Question::Read, _) => "tally.read",
+            (Question::Election, Step::PreVote) => "tally.pre-vote",
+            (Question::Election, Step::Leader) => "tally.won",
+            (Question::Election, Step::Active) => "tally.earlier",
+            (Question::Election, Step::Timeout | Step::Vote) => "tally",
+        };
+        canvas.stage.fill(key, &args)
+    }
+}
+
+/// Several attempts can be under way. The one that the beat is about counts, or else the most advanced.
+fn choose<'q, 'v>(scene: &Scene<'_, '_>, voters: &'q [Voter<'v>]) -> Option<(&'q Voter<'v>, Step)> {
+    let find = |id| voters.iter().find(|voter| voter.id == id);
+    let campaigning = |voter: &'q Voter<'v>| Some((voter, campaign(voter)?));
+    if let Some(ballot) = scene.script.ballots.first() {
+        let candidate = find(ballot.candidate)?;
+        // A candidate that gives up within the beat keeps its tally, which says why.
+        let step = if ballot.is_pre_vote { Step::PreVote } else { Step::Vote };
+        return campaigning(candidate).or(scene.is_after.then_some((candidate, step)));
+    }
+    // The answer to a late request would seem to count in any other tally.
+    if scene.script.has_late_request {
+        return None;
+    }
+    let mut cast = scene.script.cast.iter().filter_map(|id| find(*id));
+    if let Some(actor) =
+        cast.find(|voter| campaign(voter).is_some() || (voter.is_active && !voter.is_outdated))
+    {
+        return campaigning(actor);
+    }
+    let current = voters.iter().filter(|voter| !voter.is_outdated);
+    current.filter_map(campaigning).max_by_key(|(_, step)| *step)
+}
+
+fn answer(scene: &Scene<'_, '_>, candidate: &Voter<'_>, step: Step, voter: &Voter<'_>) -> Option<bool> {
+    let is_counted =
+        |ballot: &Answer| ballot.candidate == candidate.id && ballot.is_pre_vote == (step == Step::PreVote);
+    let is_own = |ballot: &Answer| is_counted(ballot) && ballot.voter == voter.id;
+    if let Some(arrived) = scene.answers.iter().find(|ballot| is_own(ballot)) {
+        return Some(arrived.is_yes);
+    }
+    if scene.script.ballots.iter().any(is_own) {
+        return None;
+    }
+    // Votes that are cast together are shown together, although the first one decides.
+    let is_deciding =
+        step == Step::Vote && scene.answers.iter().any(|ballot| is_counted(ballot) && ballot.is_yes);
+    let has_voted = voter.epoch == candidate.epoch && voter.voted == Some(candidate.id);
+    let is_implied = has_voted && (step == Step::Leader || is_deciding);
+    // A voter that has crashed since no longer shows its vote.
+    let names_voter = |(at, note): (NodeId, Note)| {
+        at == candidate.id
+            && matches!(note, Note::RaftLeaderElected { votes, .. } if votes.contains(voter.id))
+    };
+    if step == Step::Leader && scene.beat.is_some_and(|beat| beat.notes().any(names_voter)) {
+        return Some(true);
+    }
+    if voter.id == candidate.id || candidate.granted.contains(voter.id) || is_implied {
+        return Some(true);
+    }
+    candidate.refused.contains(voter.id).then_some(false)
+}

@@ -1,0 +1,129 @@
+//! The tracks that a layout keeps free for messages and records.
+
+use crate::canvas::Canvas;
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
+use crate::picture::{Paint, Shape};
+use crate::place::Place;
+use crate::script::{Load, Replacement, Track, Trip};
+use std::fmt::Debug;
+
+/// The diameter of the sign that a message carries.
+pub(crate) const SIGN: f64 = 20.0;
+
+/// The path of a message. Between the fractions `entry` and `exit` of it, a sign touches no process.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Route {
+    pub(crate) path: Curve,
+    /// Where a tick, a cross or a number stays. No other sender's sign is there.
+    pub(crate) entry: f64,
+    /// Where an icon ends its journey, and where a lost message stops.
+    pub(crate) exit: f64,
+}
+
+/// A record's trip. An end that is a log has the area of the record there.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Shipment {
+    pub(crate) trip: Trip,
+    pub(crate) from_cell: Option<Rect>,
+    pub(crate) to_cell: Option<Rect>,
+}
+
+/// The path of a record's centre.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Delivery {
+    pub(crate) path: Curve,
+    /// The record's area around the origin, or `None` if the track has room only for an icon.
+    pub(crate) size: Option<Rect>,
+}
+
+/// The tracks of one scene.
+pub(crate) trait Tracks: Debug {
+    /// The route of a message, if the scene draws both of its ends.
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route>;
+
+    /// The path of a record, if the scene shows it travelling.
+    fn delivery(&self, _canvas: &Canvas<'_>, _shipment: Shipment) -> Option<Delivery> {
+        None
+    }
+
+    /// What a load looks like in this area, if the scene has a look of its own for it.
+    fn load(&self, _canvas: &Canvas<'_>, _load: &Load, _area: Rect, _tone: Paint) -> Option<Vec<Shape>> {
+        None
+    }
+
+    /// The path from a compacted record to its replacement, if the scene has a track between records.
+    fn replacement(&self, _canvas: &Canvas<'_>, _replacement: Replacement) -> Option<Curve> {
+        None
+    }
+}
+
+impl Route {
+    /// A route whose signs keep their own size away from both ends.
+    pub(crate) fn along(path: Curve) -> Route {
+        let margin = (SIGN / path.length().max(1.0)).min(0.5);
+        Route { path, entry: margin, exit: 1.0 - margin }
+    }
+}
+
+/// A vertical strip that is free of text, with processes on either side of it.
+#[derive(Clone, Debug)]
+pub(crate) struct Gutter {
+    area: Rect,
+    /// The point on each place's edge at which its messages leave and arrive.
+    ports: Vec<(Place, Point)>,
+}
+
+impl Gutter {
+    /// The least width: two tracks, each with a sign.
+    pub(crate) const MIN_WIDTH: f64 = SIGN + space::NORMAL;
+
+    pub(crate) const fn new(area: Rect) -> Gutter {
+        Gutter { area, ports: Vec::new() }
+    }
+
+    /// Connects a place at the middle of the side of `body` that faces the gutter.
+    pub(crate) fn connect(&mut self, place: impl Into<Place>, body: Rect) {
+        let side = if body.middle().x < self.area.middle().x { 1.0 } else { 0.0 };
+        self.ports.push((place.into(), body.at(side, 0.5)));
+    }
+
+    fn ends(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<[Point; 2]> {
+        let port = |place| canvas.resolve(place, |place| self.ports.iter().find(|port| port.0 == place));
+        let from = port(trip.from)?.1;
+        let to = port(trip.to)?.1;
+        (from != to).then_some([from, to])
+    }
+
+    fn path(&self, from: Point, to: Point, offset: f64) -> Curve {
+        let x = self.area.middle().x + offset;
+        Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])
+    }
+}
+
+/// A message takes the first gutter that both of its ends are connected to.
+impl Tracks for Vec<Gutter> {
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        let (gutter, [from, to]) =
+            self.iter().find_map(|gutter| Some((gutter, gutter.ends(canvas, trip)?)))?;
+        let side = match trip.track {
+            Track::Request => -1.0,
+            Track::Link => 0.0,
+            Track::Response => 1.0,
+        };
+        let offset = side * ((gutter.area.w - SIGN) / 2.0).min(space::NORMAL);
+        let path = gutter.path(from.by(0.0, side * space::NORMAL), to.by(0.0, side * space::NORMAL), offset);
+        let to_track = |port: Point| (gutter.area.middle().x + offset - port.x).abs() / path.length();
+        Some(Route { path, entry: to_track(from), exit: 1.0 - to_track(to) })
+    }
+
+    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
+        let (gutter, [from, to]) =
+            self.iter().find_map(|gutter| Some((gutter, gutter.ends(canvas, shipment.trip)?)))?;
+        let from = shipment.from_cell.map_or(from, |cell| cell.middle());
+        let to = shipment.to_cell.map_or(to, |cell| cell.middle());
+        let cell = shipment.to_cell.or(shipment.from_cell).filter(|cell| cell.w <= gutter.area.w);
+        let size = cell.map(|cell| Rect::around(Point::default(), cell.w, cell.h));
+        Some(Delivery { path: gutter.path(from, to, 0.0), size })
+    }
+}

@@ -1,0 +1,177 @@
+//! Rows, columns, spacings and font sizes.
+//!
+//! A scene measures its parts, chooses a density at which they fit the [`Viewport`], and then cuts its area into
+//! pieces. Text is never scaled down: a scene that does not fit at its lowest density is taller than the stage, which
+//! then scrolls.
+//!
+//! A density is one of a scene's increasingly compact arrangements. Layout knows the width of text without a browser,
+//! because the page bundles its typeface (`static/font/subset.py`).
+
+use crate::geometry::Rect;
+
+/// The distances between things, from the smallest to the largest.
+pub(crate) mod space {
+    pub(crate) const HAIR: f64 = 2.0;
+    pub(crate) const TIGHT: f64 = 4.0;
+    pub(crate) const SNUG: f64 = 6.0;
+    pub(crate) const NORMAL: f64 = 8.0;
+    pub(crate) const LOOSE: f64 = 12.0;
+    pub(crate) const WIDE: f64 = 20.0;
+}
+
+/// The widths of lines.
+pub(crate) mod stroke {
+    pub(crate) const THIN: f64 = 1.5;
+    pub(crate) const MEDIUM: f64 = 2.5;
+    pub(crate) const THICK: f64 = 3.0;
+}
+
+/// The radii of corners.
+pub(crate) mod radius {
+    pub(crate) const RECORD: f64 = 7.0;
+    pub(crate) const CARD: f64 = 12.0;
+}
+
+/// From this width in CSS pixels, a close-up puts its parts side by side.
+pub const SIDE_BY_SIDE: f64 = 850.0;
+/// From this width, a wide layout has space for cards on both sides of the logs.
+pub const THREE_COLUMNS: f64 = 900.0;
+/// Below this height, a wide layout is compact unless it has the usual width.
+const COMPACT_HEIGHT: f64 = 480.0;
+/// The least width of a layout, and the width of a usual phone.
+const MIN_WIDTH: f64 = 320.0;
+const PHONE_WIDTH: f64 = 390.0;
+/// A close-up is enlarged on a stage that is both wider and taller than this.
+pub(crate) const USUAL_WIDTH: f64 = 1200.0;
+const USUAL_HEIGHT: f64 = 560.0;
+/// The greatest width that a close-up uses.
+const MAX_WIDTH: f64 = 1400.0;
+
+/// The font sizes of a layout.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Fonts {
+    /// The names of processes.
+    pub(crate) name: f64,
+    pub(crate) text: f64,
+    /// Labels and small print. No text is smaller.
+    pub(crate) small: f64,
+}
+
+impl Fonts {
+    pub(crate) const NARROW: Fonts = Fonts { name: 15.0, text: 14.0, small: 13.0 };
+    pub(crate) const WIDE: Fonts = Fonts { name: 18.0, text: 16.0, small: 15.0 };
+
+    /// The height of a label with this many lines.
+    pub(crate) fn label_height(self, lines: usize) -> f64 {
+        lines as f64 * line_height(self.small) + space::SNUG
+    }
+}
+
+/// The distance between two lines of text of this size.
+pub(crate) fn line_height(size: f64) -> f64 {
+    (size * 1.2).round()
+}
+
+/// The stage of a close-up, in the picture's units.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Viewport {
+    pub(crate) width: f64,
+    pub(crate) height: f64,
+    /// CSS pixels per unit.
+    pub(crate) scale: f64,
+    /// Whether the scene is a single column.
+    pub(crate) is_narrow: bool,
+    /// Whether it is wide but small, as on a projector. It then has less detail and less empty space.
+    pub(crate) is_compact: bool,
+    pub(crate) fonts: Fonts,
+    pub(crate) margin: f64,
+}
+
+impl Viewport {
+    pub(crate) fn new(room: (f64, f64)) -> Viewport {
+        let width = room.0.max(1.0);
+        let height = room.1;
+        let is_narrow = width < SIDE_BY_SIDE;
+        let scale = if is_narrow {
+            // A column that is wider than a phone grows until its text is as large as in the wide layout.
+            let enlarged = (width / PHONE_WIDTH).clamp(1.0, Fonts::WIDE.small / Fonts::NARROW.small);
+            enlarged.min(width / MIN_WIDTH)
+        } else {
+            (width / USUAL_WIDTH).min(height / USUAL_HEIGHT).max(1.0)
+        };
+        let is_small = width < THREE_COLUMNS || (width < USUAL_WIDTH && height < COMPACT_HEIGHT);
+        Viewport {
+            width: width / scale,
+            height: height / scale,
+            scale,
+            is_narrow,
+            is_compact: is_small && !is_narrow,
+            fonts: if is_narrow { Fonts::NARROW } else { Fonts::WIDE },
+            margin: if is_narrow { space::TIGHT } else { space::LOOSE },
+        }
+    }
+
+    /// The height of the footer, which holds a countdown or two lines of labels.
+    pub(crate) fn footer_height(self) -> f64 {
+        2.0 * self.fonts.label_height(1) + space::HAIR
+    }
+
+    pub(crate) fn content_width(self) -> f64 {
+        self.width.min(MAX_WIDTH) - 2.0 * self.margin
+    }
+
+    /// The height that a scene can have without scrolling.
+    pub(crate) fn content_height(self) -> f64 {
+        let margin = if self.is_compact { space::TIGHT } else { self.margin };
+        self.height - 2.0 * margin - self.footer_height() - space::HAIR
+    }
+}
+
+impl Rect {
+    /// Removes a piece of this height from the top, and returns it.
+    pub(crate) fn cut_top(&mut self, height: f64) -> Rect {
+        let piece = Rect { h: height, ..*self };
+        self.y += height;
+        self.h -= height;
+        piece
+    }
+
+    pub(crate) fn cut_bottom(&mut self, height: f64) -> Rect {
+        self.h -= height;
+        Rect { y: self.bottom(), h: height, ..*self }
+    }
+
+    pub(crate) fn cut_left(&mut self, width: f64) -> Rect {
+        let piece = Rect { w: width, ..*self };
+        self.x += width;
+        self.w -= width;
+        piece
+    }
+
+    pub(crate) fn cut_right(&mut self, width: f64) -> Rect {
+        self.w -= width;
+        Rect { x: self.right(), w: width, ..*self }
+    }
+
+    /// What is left inside this padding.
+    pub(crate) fn inset(self, horizontal: f64, vertical: f64) -> Rect {
+        Rect::around(self.middle(), self.w - 2.0 * horizontal, self.h - 2.0 * vertical)
+    }
+
+    /// `count` rows of this height, centred in it.
+    pub(crate) fn rows(self, count: usize, height: f64, gap: f64) -> impl Iterator<Item = Rect> {
+        let top = self.middle().y - extent(count, height, gap) / 2.0;
+        (0..count).map(move |index| Rect { y: top + index as f64 * (height + gap), h: height, ..self })
+    }
+
+    /// `count` columns that share its width.
+    pub(crate) fn columns(self, count: usize, gap: f64) -> impl Iterator<Item = Rect> {
+        let width = (self.w + gap) / count.max(1) as f64 - gap;
+        (0..count).map(move |index| Rect { x: self.x + index as f64 * (width + gap), w: width, ..self })
+    }
+}
+
+/// The length of `count` things of this size, with gaps between them.
+pub(crate) fn extent(count: usize, size: f64, gap: f64) -> f64 {
+    (count as f64 * (size + gap) - gap).max(0.0)
+}

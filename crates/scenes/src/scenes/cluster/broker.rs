@@ -1,0 +1,292 @@
+//! A broker as the header of a column or as a tile: its session, its name, its status and its limits.
+
+use super::legend::Entry;
+use super::phrase::{Phrase, advance, align_right};
+use super::state::State;
+use super::{Drawing, LINE, NAME, describe, links, slot, squares};
+use crate::canvas::Canvas;
+use crate::geometry::{Point, Rect};
+use crate::layout::{space, stroke};
+use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
+use crate::slots::Align;
+use crate::text::bold_width_of;
+use crate::{gauges, parts, servers, sites};
+use kraftscope_core::time::Span;
+use kraftscope_core::view::{BrokerPhase, BrokerView, Health};
+
+/// The height of a header, and what a gauge adds to it.
+const HEADER: f64 = 50.0;
+const GAUGE: f64 = 2.0 * LINE + space::SNUG;
+/// From this width a header has a large ring beside its two lines.
+const WIDE_HEADER: f64 = 184.0;
+/// The radii of session rings.
+const LARGE_RING: f64 = 15.0;
+const RING: f64 = 8.5;
+const SMALL_RING: f64 = 7.0;
+const MIN_DIAL_WIDTH: f64 = 28.0;
+const MAX_DIAL_WIDTH: f64 = 96.0;
+const DIAL_HEIGHT: f64 = 12.0;
+/// The height of the line with a tile's name, and the same in a small tile.
+pub(super) const TILE_TITLE: f64 = 30.0;
+const SMALL_TILE_TITLE: f64 = 24.0;
+/// A tile that is narrower or lower than this is small.
+const USUAL_TILE_WIDTH: f64 = 116.0;
+const USUAL_TILE_HEIGHT: f64 = 64.0;
+/// The least width of a tile's status.
+const MIN_STATUS_WIDTH: f64 = 70.0;
+
+/// What all tiles keep free below their names.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct TileContent {
+    pub(super) squares_height: f64,
+    pub(super) slot_height: Option<f64>,
+}
+
+pub(super) fn header_height(state: &State<'_>) -> f64 {
+    let has_gauges = state.view.brokers.iter().any(|broker| state.scene.has_gauges(broker.id));
+    HEADER + if has_gauges { GAUGE } else { 0.0 }
+}
+
+/// A time with a fixed number of decimals, so that its width holds still while it counts.
+fn seconds(span: Span) -> String {
+    format!("{:.1} s", span.0 as f64 / Span::secs(1).0 as f64)
+}
+
+/// What is wrong with a broker, if anything is.
+fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
+    let is_recovering = state.scene.machine(broker.id).is_some_and(|machine| machine.task.is_some());
+    let cause = match (broker.health, broker.phase) {
+        _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::Lead)),
+        (Health::Down, BrokerPhase::Starting) => {
+            return Some(Phrase::new([canvas.stage.text("cluster.starting")], Paint::Lead));
+        }
+        (Health::Down, _) => Some(canvas.stage.text("down")),
+        (Health::Paused, _) => Some(canvas.stage.text("frozen")),
+        _ if state.is_isolated(broker.id) => Some(canvas.stage.text("no-network")),
+        _ if state.is_cut_from_control(broker.id) => Some(canvas.stage.text("cluster.link.cut")),
+        _ => None,
+    };
+    let effect = match broker.session {
+        _ if broker.fenced && state.view.ensemble.is_some() => Some(canvas.stage.text("cluster.no-session")),
+        _ if broker.fenced => Some(canvas.stage.text("fenced")),
+        Some(session) if cause.is_some() => {
+            Some(canvas.stage.count("cluster.silent", seconds(state.scene.time.since(session.last_contact))))
+        }
+        _ => None,
+    };
+    let mut texts = match (cause, effect) {
+        (Some(cause), Some(effect)) => {
+            let both = canvas.stage.fill("cluster.both", &[("a", cause.clone()), ("b", effect.clone())]);
+            // "Fenced" can be shown alone, but readers mistake a lone time for the time since the crash.
+            let fenced = (broker.fenced && broker.health != Health::Up).then_some(effect);
+            [both].into_iter().chain(fenced).chain([cause]).collect()
+        }
+        (Some(text), None) | (None, Some(text)) => vec![text],
+        _ if servers::is_shutting_down(broker) => {
+            return Some(Phrase::new(
+                [canvas.stage.text("cluster.stopping"), canvas.stage.text("cluster.stopping.short")],
+                Paint::Lead,
+            ));
+        }
+        _ if state.stale_leaders.contains(&broker.id) => {
+            vec![canvas.stage.text("stale-leader"), canvas.stage.text("row.stale")]
+        }
+        _ if broker.slowed.0 > 0 => vec![canvas.stage.text("slow")],
+        _ => return links::fault_of(state, canvas, broker.id),
+    };
+    texts.extend(state.is_isolated(broker.id).then(|| canvas.stage.text("row.cut-off")));
+    Some(Phrase::new(texts, Paint::Bad))
+}
+
+fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+    let mut phrase = problem(state, canvas, broker).unwrap_or_else(|| {
+        if state.scene.is_peer(broker.id) {
+            return Phrase::contact(state.scene, broker.id);
+        }
+        let leads = state.leaderships(broker.id);
+        Phrase::new(
+            [canvas.stage.count("cluster.leads.long", leads), canvas.stage.count("cluster.leads", leads)],
+            Paint::Quiet,
+        )
+    });
+    if broker.controller_epoch.is_some() {
+        let is_stale = servers::controller_broker(state.view) != Some(broker.id);
+        let role = canvas.stage.text(if is_stale { "stale-controller" } else { "controller" });
+        let both =
+            |text: &String| canvas.stage.fill("cluster.both", &[("a", role.clone()), ("b", text.clone())]);
+        // "Controller, leads 0" would read as a partition's number.
+        let kept = if phrase.paint == Paint::Quiet { 1 } else { usize::MAX };
+        let mut texts: Vec<String> = phrase.texts.iter().take(kept).map(both).collect();
+        if phrase.paint == Paint::Quiet || is_stale {
+            texts.push(role.clone());
+            phrase.paint = if is_stale { Paint::Bad } else { Paint::Heart };
+        }
+        phrase.texts.splice(0..0, texts);
+    }
+    phrase
+}
+
+/// Makes the broker a target, and returns its frame.
+fn body(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    broker: &BrokerView,
+    status: &Phrase,
+    area: Rect,
+) -> Shape {
+    // A highlight hides the dashed edge.
+    if broker.fenced && !state.scene.script.frames(broker.id.into()) {
+        drawing.legend.note(Entry::Dashed(match state.view.ensemble {
+            Some(_) => "legend.no-session",
+            // A Raft group elects its leader whatever the controller thinks.
+            None if state.is_raft() => "fenced",
+            None => "legend.fenced",
+        }));
+    }
+    let gauges = gauges::describe(state.scene, &drawing.canvas, None, broker.id);
+    let description = describe::broker(&drawing.canvas, broker, &[status.whole(), &gauges]);
+    drawing.target(broker.id, Hit::Node(broker.id), area, description);
+    let frame = parts::body(area, broker.health);
+    match broker.health {
+        _ if broker.fenced => frame.edged(Paint::Bad, stroke::THIN).dashed(),
+        _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, stroke::THIN),
+        Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, stroke::MEDIUM),
+        _ => frame,
+    }
+}
+
+/// Removes a ring and the gap after it from the start of `line`, and returns the ring's centre.
+fn cut_ring(line: &mut Rect, radius: f64) -> Point {
+    let centre = line.cut_left(2.0 * radius + space::HAIR).middle();
+    line.cut_left(radius / 2.0 + 1.0);
+    centre
+}
+
+fn ring(
+    state: &State<'_>,
+    canvas: &mut Canvas<'_>,
+    broker: &BrokerView,
+    centre: Point,
+    radius: f64,
+) -> Vec<Shape> {
+    // While no controller keeps the sessions, a ring is empty although its session has not expired.
+    let without_session = if broker.fenced { 0.0 } else { f64::EPSILON };
+    let left = parts::session_left(state.scene, broker.id).unwrap_or(without_session);
+    parts::vitals(canvas, broker.id, broker.health, centre, radius, Some(left))
+}
+
+/// The broker's name, which is removed from the start of `line`.
+fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect) -> Shape {
+    let paint = if broker.health == Health::Up { Paint::Ink } else { Paint::Quiet };
+    let name = Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], paint).title(*line);
+    advance(line, &name, space::NORMAL);
+    name
+}
+
+/// The header of a column, with a port above its ring.
+pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &BrokerView, area: Rect) {
+    let status = status(state, &drawing.canvas, broker);
+    let mut shapes = vec![body(state, drawing, broker, &status, area)];
+    let canvas = &mut drawing.canvas;
+    let mut rest = area.inset(space::SNUG, 0.0);
+    rest.cut_left(space::HAIR);
+    let mut lines = rest.cut_top(HEADER).inset(0.0, space::TIGHT);
+    let large_ring = (area.w >= WIDE_HEADER).then(|| cut_ring(&mut lines, LARGE_RING));
+    let mut title = lines.cut_top(LINE + space::HAIR);
+    let centre = large_ring.unwrap_or_else(|| cut_ring(&mut title, RING));
+    drawing.grid.ports.push((broker.id, Point::new(centre.x, area.y)));
+    shapes.extend(ring(state, canvas, broker, centre, if large_ring.is_some() { LARGE_RING } else { RING }));
+    shapes.push(name(canvas, broker, &mut title));
+    if let Some(rack) = sites::other_rack(state.view, broker.id) {
+        let texts = [rack.to_string(), sites::short(state.view, rack)]
+            .map(|name| canvas.stage.count("site.rack", name));
+        shapes.push(align_right(Phrase::new(texts, Paint::Lead).optional().regular(title), title));
+    }
+    shapes.push(status.status(lines.cut_top(LINE)));
+    canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
+    gauge(state, canvas, broker, rest);
+}
+
+fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
+    if let Some(disks) = gauges::two_disks(state.scene, canvas, broker.id) {
+        let shapes = disks.map(|disk| {
+            let paint = if disk.paint == Paint::Bad { Paint::Bad } else { Paint::Quiet };
+            Phrase::new(disk.texts, paint).status(area.cut_top(LINE))
+        });
+        return canvas.add(
+            format!("{GAUGE_KEY} {} disks", broker.id),
+            Layer::Record,
+            Some(broker.id),
+            shapes.into(),
+        );
+    }
+    let Some(gauge) = gauges::most_urgent(state.scene, canvas, broker.id) else { return };
+    let mut line = area.cut_top(LINE);
+    let name = Phrase::new([gauge.key.clone()], Paint::Quiet).regular(line);
+    advance(&mut line, &name, space::SNUG);
+    let dial = Rect { w: line.w.min(MAX_DIAL_WIDTH), ..Rect::around(line.middle(), line.w, DIAL_HEIGHT) };
+    let paint = if gauge.paint == Paint::Bad { Paint::Bad } else { Paint::Ink };
+    let mut shapes = if dial.w >= MIN_DIAL_WIDTH { gauge.dial(dial) } else { Vec::new() };
+    shapes.extend([name, Phrase::new(gauge.values.clone(), paint).status(area.cut_top(LINE))]);
+    canvas.add(format!("{GAUGE_KEY} {} {}", broker.id, gauge.key), Layer::Record, Some(broker.id), shapes);
+}
+
+/// A tile has no gauge, so its status reports a limit that it is close to.
+fn tile_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
+    let status = status(state, canvas, broker);
+    match gauges::most_urgent(state.scene, canvas, broker.id) {
+        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::Lead) => {
+            Phrase::new(gauge.texts, gauge.paint)
+        }
+        _ => status,
+    }
+}
+
+/// A tile with as much of the name and the status as fits. Returns the area that is left for its replicas.
+pub(super) fn tile(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    broker: &BrokerView,
+    area: Rect,
+    content: TileContent,
+) -> Rect {
+    let status = tile_status(state, &drawing.canvas, broker).optional();
+    let mut shapes = vec![body(state, drawing, broker, &status, area)];
+    let is_small = area.w < USUAL_TILE_WIDTH || area.h < USUAL_TILE_HEIGHT;
+    let radius = if is_small { SMALL_RING } else { RING };
+    let mut rest = area.inset(if is_small { space::TIGHT } else { space::NORMAL }, 0.0);
+    let mut title = rest.cut_top(if is_small { SMALL_TILE_TITLE.min(area.h) } else { TILE_TITLE });
+    let mut after_ring = title;
+    let centre = cut_ring(&mut after_ring, radius);
+    if after_ring.w >= bold_width_of(&broker.id.number().to_string(), NAME) {
+        shapes.extend(ring(state, &mut drawing.canvas, broker, centre, radius));
+        title = after_ring;
+    }
+    shapes.push(name(&drawing.canvas, broker, &mut title));
+    rest.cut_bottom(space::TIGHT);
+    let slot = content.slot_height.map(|height| rest.cut_bottom(height));
+    if let Some(slot) = slot {
+        drawing.canvas.reserve_slot(
+            broker.id,
+            Rect::around(slot.middle(), area.w - space::TIGHT, slot.h),
+            Align::Centre,
+        );
+    }
+    if rest.w >= MIN_STATUS_WIDTH && rest.h >= LINE + content.squares_height {
+        shapes.push(status.status(rest.cut_top(LINE).cut_top(NAME)));
+    } else if let Some(mut slot) = slot {
+        drawing.canvas.add_idle(broker.id, vec![status.status(slot.cut_top(LINE + space::TIGHT))]);
+        let beside = squares::free_end(state, rest);
+        slot::keep_problem(
+            state,
+            drawing,
+            broker.id,
+            &status,
+            if beside.w > title.w { beside } else { title },
+        );
+    } else if title.w >= MIN_STATUS_WIDTH || status.paint == Paint::Bad {
+        shapes.push(align_right(status.status(title), title));
+    }
+    drawing.canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
+    rest
+}

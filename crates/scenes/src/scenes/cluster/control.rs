@@ -1,0 +1,208 @@
+//! The band at the top: the KRaft controllers, or the ZooKeeper servers and their znodes.
+
+use super::frame::{Frame, Slots};
+use super::phrase::{Phrase, advance};
+use super::state::State;
+use super::{Drawing, FONTS, LINE, describe, rack, server};
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::hearsay;
+use crate::layout::{extent, space};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::slots::Align;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::{EnsembleView, Health};
+use kraftscope_core::znode::Path;
+
+const PADDING: f64 = space::TIGHT;
+const MAX_SERVER_WIDTH: f64 = 250.0;
+const OPACITY: f64 = 0.11;
+
+/// The measured band. Its rectangles have their final x and width.
+#[derive(Debug)]
+pub(super) struct Band {
+    area: Rect,
+    /// The space for the title left of the band, which has no width on a phone.
+    title: Rect,
+    /// The line above the servers, which has the znodes, and the title on a phone.
+    heading_height: f64,
+    server_height: f64,
+    servers: Vec<(NodeId, Rect)>,
+}
+
+impl Band {
+    /// `sites` has the columns of each site, if the cluster has any.
+    pub(super) fn measure(state: &State<'_>, frame: Frame, area: Rect, title: Rect, sites: &[Rect]) -> Band {
+        let mut servers = Vec::new();
+        let mut spread = |mut nodes: Vec<NodeId>, span: Rect| {
+            if let Some(sides) = state.sorted_sides() {
+                nodes.sort_by_key(|node| (sides.larger.contains(node), *node));
+            }
+            let width = extent(nodes.len(), MAX_SERVER_WIDTH, PADDING).min(span.w);
+            let cards = Rect::around(span.middle(), width, span.h).columns(nodes.len(), PADDING);
+            servers.extend(nodes.into_iter().zip(cards));
+        };
+        for (site, span) in state.view.sites.iter().zip(sites) {
+            spread(state.servers().filter(|node| site.nodes.contains(node)).collect(), *span);
+        }
+        spread(
+            state.servers().filter(|node| state.view.site_of(*node).is_none()).collect(),
+            area.inset(PADDING, 0.0),
+        );
+        let tear = servers.windows(2).position(|pair| state.is_torn(pair[0].0, pair[1].0));
+        if let Some(left) = tear.filter(|_| !frame.is_narrow && state.sorted_sides().is_some()) {
+            servers[left].1.cut_right(space::SNUG);
+            servers[left + 1].1.cut_left(space::SNUG);
+        }
+        let server_height = servers.iter().map(|(_, card)| server::height(frame, card.w)).fold(0.0, f64::max);
+        // Where height is scarcest, the servers' own names do for a title.
+        let needs_title =
+            frame.slots != Slots::None || servers.iter().any(|(_, card)| card.w < server::NAME_WIDTH);
+        let has_heading = state.view.ensemble.is_some() || (frame.is_narrow && needs_title);
+        Band { area, title, heading_height: if has_heading { LINE } else { 0.0 }, server_height, servers }
+    }
+
+    pub(super) fn height(&self) -> f64 {
+        self.heading_height + self.server_height + 2.0 * PADDING
+    }
+
+    /// The cards of the servers in a band that starts at `top`, from left to right.
+    pub(super) fn cards(&self, top: f64) -> Vec<(NodeId, Rect)> {
+        let y = top + PADDING + self.heading_height;
+        self.servers.iter().map(|(node, card)| (*node, Rect { y, h: self.server_height, ..*card })).collect()
+    }
+
+    pub(super) fn draw(&self, state: &State<'_>, drawing: &mut Drawing<'_>, top: f64) {
+        let area = Rect { y: top, h: self.height(), ..self.area };
+        let mut shapes = Vec::new();
+        if self.heading_height > 0.0 {
+            // The edges of the sites' panels pass behind the heading.
+            shapes.push(Shape::rect(area, rack::RADIUS, Paint::Paper));
+        }
+        shapes.push(Shape::rect(area, rack::RADIUS, Paint::Heart).faded(OPACITY));
+        drawing.canvas.add("band", Layer::Ground, None, shapes);
+        drawing
+            .anchor(if state.view.ensemble.is_some() { Place::ZooKeeper } else { Place::Controllers }, area);
+        let mut heading = area.inset(space::LOOSE, space::HAIR).cut_top(LINE);
+        if !drawing.frame.is_narrow {
+            title_beside(state, drawing, Rect { y: top, h: area.h, ..self.title });
+        } else if self.heading_height > 0.0 {
+            let shapes = title(state, &drawing.canvas).map(|phrase| {
+                let text = phrase.bold(heading);
+                advance(&mut heading, &text, space::LOOSE);
+                text
+            });
+            drawing.canvas.add("band title", Layer::Body, None, shapes.into());
+        }
+        if let Some(ensemble) = &state.view.ensemble
+            && !state.scene.is_seen_by_client()
+        {
+            draw_znodes(state, &mut drawing.canvas, ensemble, heading);
+        }
+        for (node, card) in self.cards(top) {
+            server::draw(state, drawing, node, card);
+        }
+    }
+}
+
+/// The name of the control plane, and whether a majority is left.
+fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
+    let view = state.view;
+    let voters =
+        view.controllers.iter().filter(|server| server.voter).map(|server| (server.id, server.health));
+    let voters = voters.chain(view.zookeepers.iter().map(|server| (server.id, server.health)));
+    let count = voters.clone().count();
+    let up = voters.filter(|(_, health)| *health == Health::Up).map(|(id, _)| id);
+    // The most votes that any one of them can collect.
+    let running =
+        up.clone().map(|id| up.clone().filter(|other| !state.is_cut(id, *other)).count()).max().unwrap_or(0);
+    let args = [("n", running.to_string()), ("of", count.to_string())];
+    let majority = match running {
+        _ if running == count || state.scene.belief.is_some() => Phrase::new([], Paint::Ok),
+        // The title is next to the smaller side of a split.
+        _ if 2 * running > count && state.sorted_sides().is_some() => Phrase::new([], Paint::Ok),
+        _ if 2 * running > count => Phrase::new([canvas.stage.fill("cluster.majority", &args)], Paint::Ok),
+        _ => Phrase::new(
+            [canvas.stage.fill("row.no-majority", &args), canvas.stage.text("no-majority")],
+            Paint::Bad,
+        ),
+    };
+    let name =
+        if view.ensemble.is_some() { "ZooKeeper".to_owned() } else { canvas.stage.text("controllers") };
+    [Phrase::new([name], Paint::Heart), majority]
+}
+
+fn title_beside(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect) {
+    let canvas = &mut drawing.canvas;
+    let [name, majority] = title(state, canvas);
+    area.cut_left(space::TIGHT);
+    area.cut_right(space::LOOSE);
+    // ZooKeeper also acts as a whole, and its label is below its name.
+    if state.view.ensemble.is_some() && drawing.frame.slots != Slots::None {
+        let slot = Rect { y: area.y + 2.0 * LINE, h: FONTS.label_height(2), ..area };
+        canvas.reserve_slot(Place::ZooKeeper, slot, Align::Left);
+        area.h = 2.0 * LINE;
+    }
+    let height = if majority.texts.is_empty() { LINE } else { 2.0 * LINE };
+    let mut lines = Rect::around(area.middle(), area.w, height);
+    let name = name.title(lines.cut_top(LINE));
+    canvas.add("band title", Layer::Body, None, vec![name, majority.status(lines.cut_top(LINE))]);
+}
+
+/// The controller's znode, the brokers', and with details those that ask for work.
+fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Vec<(Path, Phrase)> {
+    let paths = || ensemble.znodes.iter().map(|znode| znode.path);
+    let registered = paths().filter(|path| matches!(path, Path::Broker(_))).count();
+    let count = state.view.brokers.len();
+    let is_unaware = |owner: NodeId| {
+        state.view.brokers.iter().any(|broker| {
+            broker.id == owner
+                && broker.health == Health::Up
+                && !broker.fenced
+                && broker.controller_epoch.is_none()
+        })
+    };
+    let owner = match ensemble.controller() {
+        // The race for the znode is shown when its winner learns of it.
+        Some(owner) if is_unaware(owner) => {
+            Phrase::new([canvas.stage.text("cluster.contested")], Paint::Lead)
+        }
+        Some(owner) => Phrase::new([canvas.stage.words.node(owner)], Paint::Heart),
+        None if state.scene.belief.is_some() => Phrase::new([hearsay::UNKNOWN.to_owned()], Paint::Heart),
+        None => Phrase::new([canvas.stage.text("vacant")], Paint::Bad),
+    };
+    let brokers = Phrase::new(
+        [canvas.stage.fill("cluster.n-of", &[("n", registered.to_string()), ("of", count.to_string())])],
+        if registered < count { Paint::Bad } else { Paint::Quiet },
+    );
+    let mut znodes = vec![(Path::Controller, owner), (Path::BrokerIds, brokers)];
+    if state.has_details() {
+        let requests = paths()
+            .filter(|path| matches!(path, Path::IsrChange(_) | Path::Reassignment | Path::PreferredElection));
+        znodes.extend(requests.map(|path| (path, Phrase::new([], Paint::Quiet))));
+    }
+    znodes
+}
+
+/// Draws as many znodes as fit on this line.
+fn draw_znodes(state: &State<'_>, canvas: &mut Canvas<'_>, ensemble: &EnsembleView, mut line: Rect) {
+    for (path, value) in znodes(state, canvas, ensemble) {
+        let text = match value.whole() {
+            "" => path.to_string(),
+            value => canvas.stage.fill("named", &[("node", path.to_string()), ("label", value.to_owned())]),
+        };
+        let text = Phrase::new([text], value.paint).optional().regular(line);
+        if text.text_area().is_none() {
+            return;
+        }
+        let area = advance(&mut line, &text, space::WIDE);
+        // The position is part of the key, so that a znode does not slide over its neighbour.
+        canvas.add(format!("znode {path} {}", area.x), Layer::Body, None, vec![text]);
+        canvas.target(
+            Hit::Znode(path),
+            area.grow(space::HAIR),
+            describe::znode(canvas, ensemble, path, value.whole()),
+        );
+    }
+}

@@ -1,0 +1,139 @@
+//! The broker's body, and what is above its records: the title, the slot, the gauges and the flags.
+
+use super::Log;
+use super::grid::Grid;
+use super::layout::LogAreas;
+use crate::canvas::{Canvas, Outline, Scene};
+use crate::facts::{self, Fact};
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::{radius, space, stroke};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::{Place, Replica};
+use crate::slots::Align;
+use crate::text::{bold_width_of, fit_bold};
+use crate::{card, gauges, network, parts, sites};
+
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    log: Log<'_>,
+    grid: Grid,
+    areas: &LogAreas,
+) {
+    let Replica { partition, broker } = log.replica();
+    let words = canvas.stage.words;
+    let fonts = canvas.fonts;
+    canvas.add(
+        "log",
+        Layer::Ground,
+        Some(broker),
+        vec![parts::body(areas.body, scene.health(partition, log.copy))],
+    );
+    canvas.reserve_slot(broker, areas.slot, Align::Right);
+    canvas.alias(Place::Partition(partition), broker);
+    gauges::draw(scene, canvas, partition, broker, areas.gauges);
+
+    let title = canvas
+        .stage
+        .fill("log-of", &[("partition", words.partition(partition)), ("node", words.node(broker))]);
+    let status = status(scene, canvas, log);
+    let limits = gauges::describe(scene, canvas, Some(partition), broker);
+    let mut description = vec![title.as_str()];
+    description.extend(status.iter().map(|fact| fact.text.as_str()));
+    description.push(&limits);
+    canvas.anchor(broker, areas.body, Outline::Card, &description);
+
+    let mut line = areas.title;
+    if !canvas.narrow {
+        flags(canvas, log, grid, areas.flags);
+    } else if log.copy.log.clean_until.is_some() {
+        let area = line.cut_right(flag_width(canvas, "cleaner"));
+        flag(canvas, "cleaner", area, Paint::Bad, None);
+        card::anchor(canvas, Place::Cleaner, area, &[]);
+    }
+    let title = fit_bold(&title, line.w, fonts.name);
+    let area = line.cut_left(bold_width_of(&title, fonts.name) + space::NORMAL);
+    canvas.target(Hit::Partition(partition), area.grow(space::TIGHT), words.partition(partition));
+    let title = Shape::text(area.at(0.0, 0.5), title, fonts.name, Paint::Ink).bold();
+    canvas.add("title", Layer::Front, Some(broker), vec![title]);
+
+    line.cut_right(space::TIGHT);
+    let mut facts = [status, details(canvas, log, grid)].concat();
+    facts.extend(sites::tag_or_fact(canvas, scene.view, broker, &mut line));
+    let mut texts = facts::in_line(&facts, line, fonts.small);
+    let rest = facts.split_off(texts.len());
+    texts.extend(facts::in_line(&rest, areas.slot, fonts.small));
+    facts::add(canvas, broker.into(), areas.slot, texts);
+}
+
+/// What is wrong with the replica, and its size.
+fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, log: Log<'_>) -> Vec<Fact> {
+    let Replica { partition, broker } = log.replica();
+    let mut facts = Vec::from_iter(
+        gauges::fault_label(scene, canvas, partition, broker, log.copy.health).map(Fact::from),
+    );
+    if network::is_isolated(scene.view, broker) {
+        facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
+    }
+    let segments = &log.copy.log.segments;
+    if log.has_sizes() && !segments.is_empty() {
+        let bytes = segments.iter().map(|segment| segment.bytes).sum();
+        facts.push(Fact::new(canvas.stage.words.bytes(bytes), Paint::Ink));
+        if let Some(limit) = scene.insight(broker).retention_bytes {
+            let limit = canvas.stage.count("limit", canvas.stage.words.bytes(limit));
+            facts.push(Fact::new(limit, Paint::Quiet));
+        }
+    }
+    facts
+}
+
+/// What the records and flags do not show.
+fn details(canvas: &Canvas<'_>, log: Log<'_>, grid: Grid) -> Vec<Fact> {
+    let mut facts = Vec::new();
+    if let Some(stable) = log.last_stable()
+        && (canvas.narrow || !grid.contains(stable))
+    {
+        facts.push(Fact::new(format!("{} {stable}", canvas.stage.text("lso")), Paint::Lead));
+    }
+    let start = log.copy.log.start;
+    if grid.first > start {
+        facts.push(Fact::new(canvas.stage.count("earlier", grid.first.0 - start.0), Paint::Quiet));
+    }
+    facts
+}
+
+/// The cleaner at the end of what it has been through, and the last stable offset, which it never passes.
+fn flags(canvas: &mut Canvas<'_>, log: Log<'_>, grid: Grid, mut area: Rect) {
+    let mut line = area.cut_top(canvas.fonts.label_height(1));
+    let stable = log.last_stable().filter(|stable| grid.contains(*stable));
+    let stable_width = stable.map_or(0.0, |_| flag_width(canvas, "lso"));
+    if let Some(until) = log.copy.log.clean_until {
+        let foot = grid.column(until.max(log.copy.log.start)).at(0.0, 0.0);
+        let area = cut_above(&mut line, foot, flag_width(canvas, "cleaner"), stable_width);
+        flag(canvas, "cleaner", area, Paint::Bad, Some(foot));
+        card::anchor(canvas, Place::Cleaner, area, &[]);
+    }
+    if let Some(stable) = stable {
+        let foot = grid.column(stable).at(0.0, 0.0);
+        flag(canvas, "lso", cut_above(&mut line, foot, stable_width, 0.0), Paint::Lead, Some(foot));
+    }
+}
+
+/// Cuts off the piece of `line` that is nearest to `foot`, and leaves at least `reserved` after it.
+fn cut_above(line: &mut Rect, foot: Point, width: f64, reserved: f64) -> Rect {
+    line.cut_left((foot.x - width / 2.0 - line.x).min(line.w - width - reserved).max(0.0));
+    line.cut_left(width)
+}
+
+fn flag_width(canvas: &Canvas<'_>, key: &str) -> f64 {
+    bold_width_of(&canvas.stage.text(key), canvas.fonts.small) + 2.0 * space::NORMAL
+}
+
+fn flag(canvas: &mut Canvas<'_>, key: &str, area: Rect, tone: Paint, foot: Option<Point>) {
+    let stem = foot.map(|foot| Curve::line(area.inset(radius::RECORD, 0.0).nearest(foot), foot));
+    let mut shapes = Vec::from_iter(stem.map(|stem| Shape::curve(stem, tone, stroke::THICK)));
+    shapes.push(Shape::rect(area, radius::RECORD, Paint::Panel).edged(tone, stroke::THIN));
+    shapes
+        .push(Shape::text(area.middle(), canvas.stage.text(key), canvas.fonts.small, tone).bold().centred());
+    canvas.add(format!("{key} flag"), Layer::Note, None, shapes);
+}

@@ -1,0 +1,240 @@
+//! The sizes of the scene's parts, and their areas.
+//!
+//! The wide layout has the clients below the log, with the remote tier or the reader's table between them. The narrow
+//! one is a column next to a gutter. In both, all small print is above the records, so arrows reach them from below.
+
+use super::grid::Lines;
+use super::{Log, table};
+use crate::canvas::Scene;
+use crate::card::{CardForm, TALL_WIDTH};
+use crate::geometry::Rect;
+use crate::layout::{Viewport, line_height, space};
+use crate::tracks::Gutter;
+use crate::{gauges, partitions, tier};
+use kraftscope_tutorials::Sign;
+
+#[derive(Clone, Copy, Debug)]
+struct Density {
+    /// The most lines of records.
+    lines: u64,
+    /// The least height of a record. Records grow into the height that is left.
+    record: f64,
+    cards: CardForm,
+    gap: f64,
+    has_table: bool,
+}
+
+const WIDE: [Density; 2] = [
+    Density { lines: 1, record: 100.0, cards: CardForm::Tall(2), gap: space::NORMAL, has_table: true },
+    Density { lines: 1, record: 48.0, cards: CardForm::Tall(1), gap: space::TIGHT, has_table: true },
+];
+const NARROW: [Density; 5] = [
+    Density { lines: 2, record: 44.0, cards: CardForm::TwoLines, gap: space::TIGHT, has_table: true },
+    Density { lines: 2, record: 36.0, cards: CardForm::OneLine, gap: space::TIGHT, has_table: true },
+    Density { lines: 2, record: 34.0, cards: CardForm::OneLine, gap: 1.0, has_table: false },
+    Density { lines: 1, record: 36.0, cards: CardForm::OneLine, gap: space::HAIR, has_table: true },
+    Density { lines: 1, record: 34.0, cards: CardForm::OneLine, gap: space::HAIR, has_table: false },
+];
+
+/// The sizes that depend only on whether the layout is wide or narrow.
+struct Sizes {
+    min_pitch: f64,
+    max_record: f64,
+    /// Between a record and its segment's frame.
+    padding: f64,
+    /// The track below each line of a compacted log.
+    arrows: f64,
+}
+
+const WIDE_SIZES: Sizes = Sizes { min_pitch: 68.0, max_record: 116.0, padding: space::SNUG, arrows: 28.0 };
+const NARROW_SIZES: Sizes = Sizes { min_pitch: 48.0, max_record: 76.0, padding: space::HAIR, arrows: 12.0 };
+
+/// The slot's share of the title's line in the wide layout. The cleaner can have three labels.
+const SLOT_SHARE: f64 = 0.54;
+/// The height of the track between the log and the clients.
+const BUS_HEIGHT: f64 = 46.0;
+/// The space between the clients and what is between them.
+pub(super) const AISLE: f64 = 32.0;
+/// The least width at which the tier or the table has two clients on either side.
+const FOUR_CLIENTS_WIDTH: f64 = 1300.0;
+/// From this width, a narrow layout has all records on one line.
+const ONE_LINE_WIDTH: f64 = 620.0;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Layout {
+    viewport: Viewport,
+    density: Density,
+    producers: usize,
+    consumers: usize,
+    pub(super) has_segments: bool,
+    is_compacted: bool,
+    is_tiered: bool,
+    has_gauges: bool,
+    has_flags: bool,
+}
+
+pub(super) struct Areas {
+    pub(super) log: LogAreas,
+    /// The bus below the log, or the gutter next to it.
+    pub(super) track: Rect,
+    pub(super) producers: Vec<Rect>,
+    pub(super) consumers: Vec<Rect>,
+    pub(super) tier: Option<Rect>,
+    pub(super) table: Option<Rect>,
+}
+
+pub(super) struct LogAreas {
+    pub(super) body: Rect,
+    pub(super) title: Rect,
+    pub(super) slot: Rect,
+    pub(super) gauges: Rect,
+    /// The line for the cleaner and the last stable offset, in the wide layout.
+    pub(super) flags: Rect,
+    pub(super) records: Rect,
+}
+
+impl Layout {
+    /// The most spacious layout that fits the stage.
+    pub(super) fn choose(scene: &Scene<'_, '_>, log: Log<'_>) -> Layout {
+        let viewport = Viewport::of(scene.stage);
+        let densities: &[Density] = if viewport.is_narrow { &NARROW } else { &WIDE };
+        let copies = &log.row.copies;
+        // A log can get its first segment with a record, whose destination must not move while it travels.
+        let framed = &partitions::framed(scene.framing, log.row).copies;
+        let is_compacted = copies.iter().any(|copy| copy.log.clean_until.is_some());
+        let is_tiered = log.row.remote.is_some();
+        let is_crowded = (is_compacted || is_tiered) && viewport.content_width() < FOUR_CLIENTS_WIDTH;
+        let max_clients = if viewport.is_narrow || is_crowded { 1 } else { 2 };
+        let has_transactions = log.last_stable().is_some()
+            || scene.view.producers.iter().any(|producer| producer.transaction.is_some());
+        let mut layout = Layout {
+            viewport,
+            density: densities[0],
+            producers: scene.view.producers.len().min(max_clients),
+            consumers: scene.consumers().count().min(max_clients),
+            has_segments: scene.shows(Sign::Segments)
+                && copies.iter().chain(framed).any(|copy| !copy.log.segments.is_empty()),
+            is_compacted,
+            is_tiered,
+            has_gauges: copies.iter().any(|copy| scene.has_gauges(copy.broker)),
+            has_flags: !viewport.is_narrow && (is_compacted || has_transactions),
+        };
+        for density in densities {
+            layout.density = *density;
+            let spare = viewport.content_height() - layout.height();
+            if spare >= 0.0 {
+                let record = density.record + (spare / layout.lines().count as f64).floor();
+                layout.density.record = record.min(layout.sizes().max_record);
+                break;
+            }
+        }
+        layout
+    }
+
+    const fn sizes(&self) -> Sizes {
+        if self.viewport.is_narrow { NARROW_SIZES } else { WIDE_SIZES }
+    }
+
+    pub(super) const fn cards(&self) -> CardForm {
+        self.density.cards
+    }
+
+    pub(super) fn lines(&self) -> Lines {
+        let sizes = self.sizes();
+        let text = line_height(self.viewport.fonts.small) + sizes.padding - space::HAIR;
+        Lines {
+            count: if self.viewport.content_width() >= ONE_LINE_WIDTH { 1 } else { self.density.lines },
+            min_pitch: sizes.min_pitch,
+            name: if self.has_segments { text } else { 0.0 },
+            offsets: text,
+            record: self.density.record,
+            padding: sizes.padding,
+            below: if self.is_compacted { sizes.arrows } else { self.density.gap },
+        }
+    }
+
+    fn title_height(&self) -> f64 {
+        let fonts = self.viewport.fonts;
+        fonts.label_height(1) + if self.viewport.is_narrow { line_height(fonts.name) } else { space::TIGHT }
+    }
+
+    fn gauges_height(&self) -> f64 {
+        if self.has_gauges { gauges::height(self.viewport.fonts) + self.density.gap } else { 0.0 }
+    }
+
+    fn flags_height(&self) -> f64 {
+        if self.has_flags { self.viewport.fonts.label_height(1) + space::SNUG } else { 0.0 }
+    }
+
+    fn log_height(&self) -> f64 {
+        let lines = self.lines();
+        let heading = self.title_height() + self.gauges_height() + self.flags_height();
+        heading + lines.count as f64 * lines.height() + 2.0 * self.density.gap
+    }
+
+    fn tier_height(&self) -> Option<f64> {
+        self.is_tiered.then(|| tier::height(self.viewport.is_narrow))
+    }
+
+    fn table_height(&self) -> Option<f64> {
+        (self.is_compacted && self.density.has_table).then(|| table::height(self.viewport))
+    }
+
+    fn card_height(&self) -> f64 {
+        self.cards().height(self.viewport.fonts)
+    }
+
+    pub(super) fn height(&self) -> f64 {
+        let gap = self.density.gap;
+        let extras: f64 =
+            self.tier_height().into_iter().chain(self.table_height()).map(|height| height + gap).sum();
+        if self.viewport.is_narrow {
+            self.log_height() + extras + (self.producers + self.consumers) as f64 * (self.card_height() + gap)
+        } else {
+            self.log_height() + BUS_HEIGHT + self.card_height().max(extras - gap)
+        }
+    }
+
+    pub(super) fn arrange(&self, area: Rect) -> Areas {
+        if self.viewport.is_narrow { self.arrange_column(area) } else { self.arrange_wide(area) }
+    }
+
+    fn arrange_column(&self, mut area: Rect) -> Areas {
+        let track = area.cut_left(Gutter::MIN_WIDTH);
+        let mut next = |height: f64| area.cut_top(height + self.density.gap).cut_top(height);
+        let producers = (0..self.producers).map(|_| next(self.card_height())).collect();
+        let log = self.arrange_log(next(self.log_height()));
+        let tier = self.tier_height().map(&mut next);
+        let consumers = (0..self.consumers).map(|_| next(self.card_height())).collect();
+        Areas { log, track, producers, consumers, tier, table: self.table_height().map(next) }
+    }
+
+    fn arrange_wide(&self, mut area: Rect) -> Areas {
+        let log = self.arrange_log(area.cut_top(self.log_height()));
+        let track = area.cut_top(BUS_HEIGHT);
+        area.h = self.card_height();
+        let pitch = TALL_WIDTH + space::LOOSE;
+        let producers = (0..self.producers).map(|_| area.cut_left(pitch).cut_left(TALL_WIDTH)).collect();
+        let mut right = area.cut_right(self.consumers as f64 * pitch);
+        let consumers = (0..self.consumers).map(|_| right.cut_left(pitch).cut_right(TALL_WIDTH)).collect();
+        let mut middle = area.inset(AISLE, 0.0);
+        let mut next = |height: f64| middle.cut_top(height + self.density.gap).cut_top(height);
+        let tier = self.tier_height().map(&mut next);
+        Areas { log, track, producers, consumers, tier, table: self.table_height().map(next) }
+    }
+
+    fn arrange_log(&self, body: Rect) -> LogAreas {
+        let fonts = self.viewport.fonts;
+        let mut inner = body.inset(self.sizes().padding + space::HAIR, 0.0);
+        let mut title =
+            inner.cut_top(self.title_height() + 2.0 * self.density.gap).inset(space::TIGHT, self.density.gap);
+        let slot = if self.viewport.is_narrow {
+            title.cut_bottom(fonts.label_height(1))
+        } else {
+            title.cut_right(title.w * SLOT_SHARE)
+        };
+        let gauges = inner.cut_top(self.gauges_height()).cut_top(gauges::height(fonts));
+        let flags = inner.cut_top(self.flags_height());
+        LogAreas { body, title, slot, gauges, flags, records: inner }
+    }
+}

@@ -1,0 +1,127 @@
+//! Chooses the lines of the log that fit, and folds the stretches between them.
+
+use crate::metadata::state::LogStore;
+use kraftscope_core::id::Offset;
+use kraftscope_core::record::MetadataRecord;
+use std::ops::Range;
+
+/// Up to this many partitions that change together have a line each.
+const MAX_SEPARATE: usize = 3;
+/// More lines than any stage has room for.
+const MAX_LINES: usize = 20;
+/// The snapshot is less important than so many of the latest lines.
+const BEFORE_SNAPSHOT: usize = 2;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Line {
+    pub(super) offsets: Range<Offset>,
+    pub(super) content: Content,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Content {
+    Snapshot,
+    /// One record, or consecutive records of one kind.
+    Records,
+    /// No-ops, and any records that there is no room for.
+    Fold,
+}
+
+/// The heights of the lines, with the gap below each.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Heights {
+    pub(super) record: f64,
+    pub(super) fold: f64,
+    pub(super) snapshot: f64,
+}
+
+impl Heights {
+    pub(super) fn of(self, line: &Line) -> f64 {
+        match line.content {
+            Content::Snapshot => self.snapshot,
+            Content::Records => self.record,
+            Content::Fold => self.fold,
+        }
+    }
+}
+
+/// Lines that cover the whole log within `room`. The `selected` offset comes first, and then the latest records.
+pub(super) fn choose(log: &LogStore, selected: Option<Offset>, heights: Heights, room: f64) -> Vec<Line> {
+    let selected = selected.filter(|offset| *offset < log.start || log.changes.contains(offset));
+    let mut candidates = latest(log, selected);
+    if log.start > Offset(0) {
+        let rank = if selected.is_some_and(|offset| offset < log.start) { 0 } else { BEFORE_SNAPSHOT };
+        candidates.insert(
+            rank.min(candidates.len()),
+            Line { offsets: Offset(0)..log.start, content: Content::Snapshot },
+        );
+    }
+    let fitting = (0..=candidates.len()).rev().map(|count| with_folds(log, &candidates[..count]));
+    fitting
+        .into_iter()
+        .find(|lines| lines.iter().map(|line| heights.of(line)).sum::<f64>() <= room)
+        .unwrap_or_default()
+}
+
+/// The selected record, and then the latest lines of records, the newest first.
+fn latest(log: &LogStore, selected: Option<Offset>) -> Vec<Line> {
+    let line =
+        |run: &[Offset]| Line { offsets: run[0]..run[run.len() - 1].next(), content: Content::Records };
+    let is_joined = |a: &Offset, b: &Offset| {
+        a.next() == *b
+            && *b != log.committed
+            && selected != Some(*a)
+            && selected != Some(*b)
+            && are_alike(log.record(*a), log.record(*b))
+    };
+    let mut lines =
+        Vec::from_iter(selected.filter(|offset| *offset >= log.start).map(|offset| line(&[offset])));
+    for run in log.changes.chunk_by(is_joined).rev().filter(|run| Some(run[0]) != selected).take(MAX_LINES) {
+        match log.record(run[0]) {
+            MetadataRecord::RegisterBroker { .. } | MetadataRecord::BrokerRegistrationChange { .. } => {
+                lines.push(line(run))
+            }
+            _ if run.len() <= MAX_SEPARATE => lines.extend(run.chunks(1).rev().map(line)),
+            _ => lines.extend([line(&run[..1]), line(&run[1..])]),
+        }
+    }
+    lines.truncate(MAX_LINES);
+    lines
+}
+
+const fn are_alike(one: &MetadataRecord, other: &MetadataRecord) -> bool {
+    use MetadataRecord::{BrokerRegistrationChange, Partition, PartitionChange, RegisterBroker};
+    matches!(
+        (one, other),
+        (RegisterBroker { .. }, RegisterBroker { .. })
+            | (
+                BrokerRegistrationChange { fenced: Some(false), .. },
+                BrokerRegistrationChange { fenced: Some(false), .. }
+            )
+            | (Partition { .. }, Partition { .. })
+            | (PartitionChange { .. }, PartitionChange { .. })
+    )
+}
+
+/// These lines in the order of the log, with a fold in each gap.
+fn with_folds(log: &LogStore, kept: &[Line]) -> Vec<Line> {
+    let mut kept = kept.to_vec();
+    kept.sort_by_key(|line| line.offsets.start);
+    let fold =
+        |offsets: Range<Offset>| (!offsets.is_empty()).then_some(Line { offsets, content: Content::Fold });
+    let mut lines = Vec::new();
+    let mut next = Offset(0);
+    for line in kept {
+        // An uncommitted change must not be folded into a line above the high watermark.
+        if next < log.committed && !log.changes_in(&(log.committed..line.offsets.start)).is_empty() {
+            lines.extend(fold(next..log.committed));
+            next = log.committed;
+        }
+        lines.extend(fold(next..line.offsets.start));
+        next = line.offsets.end;
+        lines.push(line);
+    }
+    // The line for the next no-ops is always there, so that the first of them does not scroll the log.
+    lines.push(Line { offsets: next..log.disk.log.end(), content: Content::Fold });
+    lines
+}

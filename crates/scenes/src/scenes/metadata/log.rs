@@ -1,0 +1,323 @@
+//! KRaft's store: the records of the metadata log, and how far they are committed.
+
+use super::lines::{self, Content, Heights, Line};
+use super::plan::Plan;
+use super::{Context, GROUND, bars, draw_title};
+use crate::Stage;
+use crate::canvas::Canvas;
+use crate::facts::{self, Fact};
+use crate::geometry::{Curve, Point, Rect};
+use crate::icons::SNAPSHOT;
+use crate::layout::{line_height, radius, space, stroke};
+use crate::metadata::state::{LogReplica, LogStore};
+use crate::metadata::wording;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::slots::Align;
+use crate::text::{bold_width_of, width_of};
+use kraftscope_core::beats::{Kind, METADATA_PARTITION};
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::record::MetadataRecord;
+use kraftscope_core::view::QuorumRole;
+use kraftscope_core::view::records::record_type_in;
+use kraftscope_words::capital;
+use kraftscope_words::words::Words;
+use std::ops::Range;
+
+const WIDE: Heights = Heights { record: 46.0, fold: 21.0, snapshot: 82.0 };
+const NARROW: Heights = Heights { record: 34.0, fold: 16.0, snapshot: 62.0 };
+/// From this width, the header also names the column of offsets.
+const RULER_TITLE_FROM: f64 = 400.0;
+const TOPIC: &str = "__cluster_metadata";
+
+struct Panel<'p> {
+    context: &'p Context<'p>,
+    log: &'p LogStore,
+    /// The width of the column of offsets.
+    ruler: f64,
+}
+
+/// What the box of a line shows.
+struct Entry {
+    title: String,
+    /// One line, or several for a snapshot.
+    subtitle: String,
+    is_committed: bool,
+    edge: Paint,
+}
+
+/// Draws the log, and returns where the controllers' messages start.
+pub(super) fn draw(
+    context: &Context<'_>,
+    canvas: &mut Canvas<'_>,
+    log: &LogStore,
+    plan: &Plan,
+) -> Vec<(NodeId, Point)> {
+    let stage = &context.stage;
+    let size = canvas.fonts.small;
+    let (heights, padding, extra) =
+        if canvas.narrow { (NARROW, space::TIGHT, 0.0) } else { (WIDE, space::LOOSE, space::SNUG) };
+    let mut title = plan.store_title;
+    let legend = stage.text("meta.on-controller");
+    let at = title.cut_right(width_of(&legend, size) + 2.0 * padding).middle();
+    canvas.add("bars title", Layer::Note, None, vec![Shape::text(at, legend, size, Paint::Quiet).centred()]);
+    draw_title(canvas, title, stage.text("metadata-log"), TOPIC, Paint::Quiet);
+
+    let mut inner = plan.store.inset(padding, space::HAIR);
+    let band = canvas.fonts.label_height(1) + extra;
+    let mut columns = inner.cut_right(bars::width(log, inner.w));
+    columns.cut_bottom(band);
+    inner.cut_right(padding);
+    let widest = log.replicas.iter().map(|replica| replica.end.0).fold(10, u64::max);
+    let panel = Panel { context, log, ruler: width_of(&format!("{widest}–{widest}"), size) + padding };
+    panel.draw_header(canvas, inner.cut_top(band));
+    let mut verdict = inner.cut_bottom(band);
+    if canvas.narrow {
+        verdict.w = columns.right() - verdict.x;
+    }
+    panel.draw_verdict(canvas, verdict);
+
+    let divergent = log.replicas.iter().filter(|replica| replica.shared_end < replica.end);
+    let divergent = divergent.max_by_key(|replica| replica.orphan.is_some());
+    let room = inner.h - divergent.map_or(0.0, |_| heights.record);
+    let selected = match stage.viewer.selected {
+        _ if context.scene.beat.is_some_and(|beat| beat.kind == Kind::Snapshot) && log.start > Offset(0) => {
+            Some(Offset(0))
+        }
+        Some(Hit::Record(METADATA_PARTITION, _, offset)) => Some(offset),
+        _ => None,
+    };
+    let mut rows = Vec::new();
+    for line in lines::choose(log, selected, heights, room) {
+        let row = inner.cut_top(heights.of(&line));
+        panel.draw_line(canvas, &line, row);
+        rows.push((line.offsets, row));
+    }
+    panel.draw_watermark(canvas, &rows, columns.right());
+    let tail = divergent.map(|replica| {
+        let row = inner.cut_top(heights.record);
+        panel.draw_tail(canvas, replica, row);
+        (replica.node, row)
+    });
+    bars::Bars { context, log, rows: &rows, tail }.draw(canvas, columns, band)
+}
+
+impl Panel<'_> {
+    /// Says whose log this is. The controllers' labels take its place.
+    fn draw_header(&self, canvas: &mut Canvas<'_>, mut line: Rect) {
+        let stage = &self.context.stage;
+        if line.w >= RULER_TITLE_FROM {
+            let at = line.cut_left(self.ruler + space::NORMAL).at(0.0, 0.5);
+            canvas.add(
+                "ruler",
+                Layer::Note,
+                None,
+                vec![Shape::text(at, stage.text("offset"), canvas.fonts.small, Paint::Quiet)],
+            );
+        }
+        let owner = stage.words.node(self.log.owner);
+        let mut controllers = self.context.scene.view.controllers.iter();
+        let fact = if controllers.any(|controller| controller.id == self.log.owner && controller.active) {
+            Fact::new(stage.count("meta.owner.active", &owner), Paint::Quiet)
+        } else {
+            Fact::new(stage.count("meta.owner.inactive", &owner), Paint::Bad)
+        };
+        let fact = fact.or_brief(stage.count("meta.owner", &owner));
+        let slot = line.inset(0.0, (line.h - canvas.fonts.label_height(1)) / 2.0);
+        canvas.reserve_slot(Place::Controllers, slot, Align::Right);
+        facts::add(canvas, Place::Controllers, slot, facts::in_line(&[fact], line, canvas.fonts.small));
+    }
+
+    fn draw_line(&self, canvas: &mut Canvas<'_>, line: &Line, row: Rect) {
+        let stage = &self.context.stage;
+        let Line { offsets, content } = line;
+        let focus = &self.context.focus.offsets;
+        let is_focused = offsets.start < focus.end && focus.start < offsets.end;
+        let edge = if is_focused { Paint::Heart } else { Paint::None };
+        match content {
+            Content::Fold => {
+                self.draw_fold(canvas, offsets, row);
+            }
+            Content::Snapshot => {
+                let records = self.log.disk.snapshots.latest().map_or(&[][..], |snapshot| &snapshot.records);
+                let title = stage.count("meta.snapshot", wording::last(offsets.end));
+                let entry = Entry {
+                    title,
+                    subtitle: wording::snapshot(stage, records),
+                    is_committed: true,
+                    edge: Paint::Quiet,
+                };
+                let icon = Shape::icon(
+                    SNAPSHOT,
+                    row.at(1.0, 0.18).by(-space::LOOSE - space::HAIR, 0.0),
+                    0.7,
+                    Paint::Heart,
+                );
+                let (area, label) = self.draw_entry(canvas, "record snapshot", offsets, row, entry);
+                canvas.add("record icon", Layer::Record, None, vec![icon]);
+                canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, Offset(0)), area, label);
+            }
+            Content::Records => {
+                let (title, subtitle) = self.describe(offsets);
+                let entry = Entry { title, subtitle, is_committed: offsets.end <= self.log.committed, edge };
+                let (area, label) = self.draw_entry(canvas, "record line", offsets, row, entry);
+                canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, offsets.start), area, label);
+            }
+        }
+    }
+
+    /// What these records say, and their type.
+    fn describe(&self, offsets: &Range<Offset>) -> (String, String) {
+        let stage = &self.context.stage;
+        let first = self.log.record(offsets.start);
+        let kind = record_type_in(self.context.scene.view.release, first);
+        let changes = self.log.changes_in(offsets);
+        if changes.len() == 1 {
+            return (wording::record(stage, first), kind.to_owned());
+        }
+        let brokers = changes.iter().map_while(|offset| match *self.log.record(*offset) {
+            MetadataRecord::RegisterBroker { broker, .. }
+            | MetadataRecord::BrokerRegistrationChange { broker, .. } => Some(broker),
+            _ => None,
+        });
+        let brokers = wording::numbers(&kraftscope_words::caption::distinct(brokers));
+        let title = match first {
+            MetadataRecord::RegisterBroker { .. } => stage.count("meta.registered", brokers),
+            MetadataRecord::BrokerRegistrationChange { .. } => stage.count("meta.unfenced", brokers),
+            _ => stage.count("meta.more-partitions", changes.len()),
+        };
+        (title, format!("{kind} × {}", changes.len()))
+    }
+
+    /// A fold that hides records leads to the latest of them.
+    fn draw_fold(&self, canvas: &mut Canvas<'_>, offsets: &Range<Offset>, row: Rect) {
+        if offsets.is_empty() {
+            return;
+        }
+        let stage = &self.context.stage;
+        let hidden = self.log.changes_in(offsets);
+        let text = match hidden.len() {
+            _ if offsets.start < self.log.start => stage.text("meta.fold.snapshot"),
+            0 => stage.text("meta.fold.empty"),
+            count => stage.count("meta.fold.records", count),
+        };
+        if let Some(latest) = hidden.last() {
+            canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, *latest), row, text.clone());
+        }
+        let at = row.at(0.0, 0.45);
+        let indent = self.ruler + space::NORMAL;
+        let shapes = vec![
+            Shape::text(at, wording::offsets(offsets), canvas.fonts.small, Paint::Quiet),
+            Shape::text(at.by(indent, 0.0), text, canvas.fonts.small, Paint::Quiet).fitted(row.w - indent),
+        ];
+        canvas.add(format!("record fold {}", offsets.start), Layer::Record, None, shapes);
+    }
+
+    /// The records that a controller has instead of those in the drawn log.
+    fn draw_tail(&self, canvas: &mut Canvas<'_>, replica: &LogReplica, row: Rect) {
+        let stage = &self.context.stage;
+        let (offset, title) = match &replica.orphan {
+            Some((offset, record, names)) => (
+                *offset,
+                wording::record(&Stage { words: Words { topics: names, ..stage.words }, ..*stage }, record),
+            ),
+            None => (replica.shared_end, stage.text("meta.fold.empty")),
+        };
+        let subtitle = capital(&stage.count("meta.diverged", stage.words.node(replica.node)));
+        let entry = Entry { title, subtitle, is_committed: false, edge: Paint::Bad };
+        let (area, label) =
+            self.draw_entry(canvas, "record tail", &(replica.shared_end..replica.end), row, entry);
+        canvas.target(Hit::Record(METADATA_PARTITION, replica.node, offset), area, label);
+    }
+
+    /// Returns the area of the box, and what a screen reader says about it.
+    fn draw_entry(
+        &self,
+        canvas: &mut Canvas<'_>,
+        key: &str,
+        offsets: &Range<Offset>,
+        mut row: Rect,
+        entry: Entry,
+    ) -> (Rect, String) {
+        let stage = &self.context.stage;
+        let fonts = canvas.fonts;
+        let Entry { title, subtitle, is_committed, edge } = entry;
+        let state = stage.text(if is_committed { "committed" } else { "uncommitted" });
+        let label =
+            format!("{}: {title}, {subtitle}, {state}", stage.words.offsets(offsets.start, offsets.end));
+        let ruler = row.cut_left(self.ruler);
+        let area = row.inset(0.0, if canvas.narrow { 1.5 } else { 2.5 });
+        let text = area.inset(if canvas.narrow { space::TIGHT } else { space::NORMAL }, 0.0);
+        let pitch = line_height(fonts.small) - if canvas.narrow { space::HAIR } else { 0.0 };
+        let top = text.at(0.0, 0.5).by(0.0, -pitch * subtitle.lines().count() as f64 / 2.0);
+        let size = if bold_width_of(&title, fonts.text) <= text.w { fonts.text } else { fonts.small };
+        let (ground, ink) =
+            if edge == Paint::Bad { (Paint::BadBed, Paint::Bad) } else { (GROUND, Paint::Quiet) };
+        let mut shapes = vec![
+            Shape::rect(area, radius::RECORD, ground).faded(if is_committed { 0.6 } else { 0.8 }),
+            Shape::rect(area, radius::RECORD, Paint::Hatch)
+                .edged(Paint::Faint, 1.0)
+                .faded(f64::from(u8::from(!is_committed))),
+            Shape::rect(area, radius::RECORD, Paint::None)
+                .edged(edge, if canvas.narrow { stroke::THIN } else { stroke::MEDIUM }),
+            Shape::text(ruler.at(0.0, 0.5), wording::offsets(offsets), fonts.small, Paint::Quiet),
+            Shape::text(top, wording::abridged(title, text.w, size), size, Paint::Ink).bold().fitted(text.w),
+        ];
+        for (index, line) in (1..).zip(subtitle.lines()) {
+            let line = wording::abridged(line.to_owned(), text.w, fonts.small);
+            shapes.push(
+                Shape::text(top.by(0.0, f64::from(index) * pitch), line, fonts.small, ink).fitted(text.w),
+            );
+        }
+        canvas.add(format!("{key} {}", offsets.start), Layer::Record, None, shapes);
+        (area, label)
+    }
+
+    /// The line below the committed records.
+    fn draw_watermark(&self, canvas: &mut Canvas<'_>, rows: &[(Range<Offset>, Rect)], right: f64) {
+        let Some((_, row)) = rows.iter().rfind(|(offsets, _)| offsets.start < self.log.committed) else {
+            return;
+        };
+        let line = Curve::line(row.at(0.0, 1.0), Point::new(right, row.bottom()));
+        canvas.add("watermark", Layer::Body, None, vec![Shape::curve(line, Paint::Ink, stroke::MEDIUM)]);
+    }
+
+    /// Says whether the latest change is committed, and how many voters have it.
+    fn draw_verdict(&self, canvas: &mut Canvas<'_>, mut line: Rect) {
+        let Some(&latest) = self.log.changes.last() else { return };
+        let stage = &self.context.stage;
+        let controllers = &self.context.scene.view.controllers;
+        let voters = self
+            .log
+            .replicas
+            .iter()
+            .filter(|replica| controllers.iter().any(|it| it.id == replica.node && it.voter));
+        let has_leader =
+            controllers.iter().any(|it| it.id == self.log.owner && it.role == QuorumRole::Leader);
+        let holders = voters.clone().filter(|replica| latest < replica.shared_end).count();
+        let (key, ground, ink) = match (latest < self.log.committed, has_leader) {
+            (true, _) => ("meta.committed", Paint::Ink, Paint::Panel),
+            // The leader learns what a follower has only from its next Fetch.
+            (false, true) if 2 * holders > voters.clone().count() => {
+                ("meta.unacknowledged", Paint::LeadBed, Paint::Ink)
+            }
+            (false, true) => ("meta.uncommitted", Paint::LeadBed, Paint::Ink),
+            (false, false) => ("meta.unconfirmed", Paint::LeadBed, Paint::Ink),
+        };
+
+        let count =
+            stage.fill("meta.holders", &[("n", holders.to_string()), ("all", voters.count().to_string())]);
+        let size = canvas.fonts.small;
+        let text = wording::abridged(
+            [stage.count(key, latest), count].join(wording::SEPARATOR),
+            line.w - space::WIDE,
+            size,
+        );
+        let area = line.cut_right(bold_width_of(&text, size) + space::WIDE).inset(0.0, space::HAIR);
+        let shapes = vec![
+            Shape::rect(area, area.h / 2.0, ground),
+            Shape::text(area.middle(), text, size, ink).bold().centred(),
+        ];
+        canvas.add("verdict", Layer::Note, None, shapes);
+    }
+}

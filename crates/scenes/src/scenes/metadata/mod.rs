@@ -1,0 +1,82 @@
+//! The Metadata scene: the store on the left, and each broker's own copy on the right.
+//!
+//! `focus` finds what a beat concerns, and `plan` divides the stage. The store is KRaft's `log`, with its `lines` and
+//! the controllers' `bars`, or ZooKeeper's `tree`, with its `rows`.
+
+mod bars;
+mod brokers;
+mod focus;
+mod lines;
+mod log;
+mod plan;
+mod routes;
+mod rows;
+mod status;
+mod steps;
+mod tree;
+
+use crate::Stage;
+use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::geometry::Rect;
+use crate::layout::{radius, space, stroke};
+use crate::metadata::state::{Metadata, Store};
+use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
+use crate::text::{bold_width_of, width_of};
+use focus::Focus;
+use kraftscope_words::words::Words;
+use plan::Plan;
+use std::rc::Rc;
+
+/// The ground of a record or a znode: the pale form of the control plane's colour.
+const GROUND: Paint = Paint::Record(3);
+
+/// What the parts of the scene draw from.
+struct Context<'c> {
+    scene: &'c Scene<'c, 'c>,
+    /// The scene's stage, with the names of topics that are still being created.
+    stage: Stage<'c>,
+    metadata: &'c Metadata,
+    /// The metadata at the end of the beat, which decides what is on screen throughout it.
+    outcome: &'c Metadata,
+    focus: Focus,
+}
+
+pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
+    let Some(metadata) = Metadata::among(scene.machines) else { return crate::parts::absent(scene) };
+    let outcome = scene.script.metadata.as_ref().map_or(metadata, |(_, after)| after);
+    let names = if outcome.names.0.len() >= scene.stage.words.topics.0.len() {
+        &outcome.names
+    } else {
+        scene.stage.words.topics
+    };
+    let stage = Stage { words: Words { topics: names, ..scene.stage.words }, ..*scene.stage };
+    let context = Context { scene, stage, metadata, outcome, focus: Focus::of(scene, outcome) };
+    let (mut canvas, plan) = Plan::new(scene);
+
+    steps::draw(scene, &mut canvas, plan.steps);
+    let panel = Shape::rect(plan.store, radius::CARD, Paint::Panel).edged(Paint::Heart, stroke::THIN);
+    canvas.add("store", Layer::Ground, None, vec![panel]);
+    let (place, voters) = match &metadata.store {
+        Store::Log(log) => (Place::Controllers, log::draw(&context, &mut canvas, log, &plan)),
+        Store::Tree(tree) => {
+            tree::draw(&context, &mut canvas, tree, &plan);
+            (Place::ZooKeeper, Vec::new())
+        }
+    };
+    canvas.anchors.push(Anchor { place, area: plan.store, outline: Outline::Card });
+    let cards = brokers::draw(&context, &mut canvas, &plan);
+    canvas.tracks = Rc::new(routes::Routes::new(&context, &plan, cards, voters));
+    canvas
+}
+
+/// The store's name, followed by a remark if that fits.
+fn draw_title(canvas: &mut Canvas<'_>, mut line: Rect, title: String, remark: &str, tone: Paint) {
+    let fonts = canvas.fonts;
+    let name = line.cut_left(bold_width_of(&title, fonts.name) + space::NORMAL);
+    let mut shapes = vec![Shape::text(name.at(0.0, 0.5), title, fonts.name, Paint::Heart).bold()];
+    if width_of(remark, fonts.small) <= line.w {
+        shapes.push(Shape::text(line.at(0.0, 0.5), remark, fonts.small, tone));
+    }
+    canvas.add("store title", Layer::Note, None, shapes);
+}

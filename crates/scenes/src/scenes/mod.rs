@@ -1,0 +1,147 @@
+//! The scenes. Each lays out its nodes and wires on a canvas, and this module chooses between them.
+
+#[doc(hidden)]
+pub mod chart;
+pub(crate) mod cluster;
+pub(crate) mod group;
+pub(crate) mod journey;
+pub(crate) mod log;
+pub(crate) mod metadata;
+pub(crate) mod partition;
+pub(crate) mod quorum;
+pub mod sequence;
+pub(crate) mod zookeeper;
+
+use crate::canvas::{self, Canvas, Cues, Sheet};
+use crate::lapse::{draw_clock, draw_traffic};
+use crate::script::Script;
+use crate::{
+    Landmarks, Picture, Snapshot, Stage, clients, countdown, handles, hearsay, links, parts, stranded,
+    time_at,
+};
+use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::time::Time;
+use kraftscope_core::view::ClusterView;
+
+/// The layout of a frame of a wait, without its clock and its messages. A large cluster takes milliseconds to lay out,
+/// so the page uses one for several frames.
+#[doc(hidden)]
+#[derive(Clone, Debug)]
+pub struct Backdrop(Sheet<()>);
+
+impl Stage<'_> {
+    /// The picture of a moment between beats.
+    pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
+        let mut canvas = self.lay_out_at_rest(None, snapshot, time);
+        countdown::draw(&mut canvas, snapshot.overdue(time), time);
+        if self.subject == Subject::Cluster {
+            cluster::traffic::flights(&mut canvas, &snapshot.view, time);
+        }
+        canvas.picture
+    }
+
+    /// What can be asked about in [`Stage::still`], or in a frame of [`Stage::lapse`].
+    pub fn landmarks(&self, lapse: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Landmarks {
+        let lapse = lapse.map(|beat| snapshot.witnessed(beat));
+        Landmarks::of(&self.lay_out_at_rest(lapse.as_deref(), snapshot, time))
+    }
+
+    /// A frame of a beat in which only time passes. `now` is the cluster at the time that `progress` stands for.
+    pub fn lapse(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        let beat = &*now.witnessed(beat);
+        draw_lapse(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)), beat, now, progress)
+    }
+
+    /// The layout of that frame.
+    #[doc(hidden)]
+    pub fn backdrop(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Backdrop {
+        let beat = &*now.witnessed(beat);
+        Backdrop(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)).with_stage(()))
+    }
+
+    /// Like [`Stage::lapse`], with the layout of another frame of the same beat, cluster and stage.
+    #[doc(hidden)]
+    pub fn lapse_over(&self, backdrop: Backdrop, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        draw_lapse(backdrop.0.with_stage(self), &now.witnessed(beat), now, progress)
+    }
+
+    /// Draws a moment between beats, or within a beat in which only time passes.
+    pub(crate) fn lay_out_at_rest(&self, beat: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Canvas<'_> {
+        let mut script = Script::default();
+        if let Some(beat) = beat {
+            script.cast.extend(beat.countdown.map(|timer| timer.node));
+        } else if self.viewer.is_paused {
+            script
+                .partitions
+                .extend(self.viewer.note.as_ref().and_then(kraftscope_core::explain::partition_of));
+        }
+        self.lay_out(
+            snapshot,
+            &snapshot.view,
+            time,
+            Cues { beat, script: &script, answers: &[], is_after: true },
+        )
+    }
+
+    /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
+    pub(crate) fn lay_out(
+        &self,
+        shown: &Snapshot,
+        framing: &ClusterView,
+        time: Time,
+        cues: Cues<'_>,
+    ) -> Canvas<'_> {
+        let view = &*shown.view;
+        let machines = &shown.machines;
+        let belief = shown.belief();
+        let Cues { beat, script, answers, is_after } = cues;
+        let scene = canvas::Scene {
+            stage: self,
+            view,
+            machines,
+            belief,
+            framing,
+            time,
+            beat,
+            script,
+            answers,
+            is_after,
+        };
+        if let Some(canvas) = hearsay::ignorance(&scene) {
+            return canvas;
+        }
+        let mut canvas = match self.subject {
+            _ if !self.subject.exists(view) => parts::absent(&scene),
+            Subject::Cluster => cluster::draw(&scene),
+            Subject::Partition(_) | Subject::Logs => partition::draw(&scene),
+            Subject::Quorum if !view.zookeepers.is_empty() => zookeeper::draw(&scene),
+            Subject::Quorum | Subject::Voters(_) => quorum::draw(&scene),
+            Subject::METADATA => metadata::draw(&scene),
+            Subject::Log(partition) => log::draw(&scene, partition),
+            Subject::Group(group) => group::draw(&scene, group),
+        };
+        handles::rings(&scene, &mut canvas);
+        clients::unreadable_records(&scene, &mut canvas);
+        hearsay::mark_peers(&scene, &mut canvas);
+        if self.subject != Subject::Cluster {
+            links::draw(&mut canvas, view, script);
+        }
+        let has_clock = match beat {
+            Some(beat) => beat.is_lapse() || (!is_after && shown.overdue(time).is_some()),
+            None => shown.overdue(time).is_some(),
+        };
+        stranded::draw(&mut canvas, view, script, !has_clock);
+        canvas
+    }
+}
+
+/// Adds the clock and the messages to a layout. `beat` has only what the point of view has witnessed.
+fn draw_lapse(mut canvas: Canvas<'_>, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+    draw_clock(&mut canvas, beat, progress);
+    if canvas.stage.subject == Subject::Cluster {
+        cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
+    } else {
+        draw_traffic(&mut canvas, beat, progress);
+    }
+    canvas.picture
+}

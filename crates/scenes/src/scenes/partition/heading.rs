@@ -1,0 +1,201 @@
+//! What is above the replicas: the partition's name and slot, the high watermark, the ruler and the title of the ISR.
+
+use super::density::Density;
+use super::lane::Lane;
+use super::records::{self, Window};
+use super::{marks, shows_isr};
+use crate::canvas::{Canvas, Scene};
+use crate::controls::CARET_WIDTH;
+use crate::geometry::{Point, Rect};
+use crate::landmarks::Landmark;
+use crate::layout::{Viewport, line_height, radius, space, stroke};
+use crate::partitions::high_watermark;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::slots::Align;
+use crate::text::{bold_width_of, fit_partition};
+use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::view::{Health, PartitionView};
+use kraftscope_tutorials::Sign;
+
+/// The most of its line that the partition's name takes in a single column.
+const NAME_SHARE: f64 = 0.35;
+
+/// The heading of one partition.
+pub(super) struct Heading<'h> {
+    pub(super) row: &'h PartitionView,
+    pub(super) density: Density,
+    pub(super) window: Window,
+    pub(super) area: Rect,
+    /// The lanes of the ISR, or all lanes if it is not shown.
+    pub(super) in_sync: &'h [Lane],
+}
+
+pub(super) fn height(scene: &Scene<'_, '_>, density: Density) -> f64 {
+    let viewport = Viewport::of(scene.stage);
+    let title = if viewport.is_narrow || shows_isr(scene) { viewport.fonts.label_height(1) } else { 0.0 };
+    title + density.pill + density.ruler
+}
+
+impl Heading<'_> {
+    pub(super) fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
+        if canvas.narrow { self.draw_narrow(scene, canvas) } else { self.draw_wide(scene, canvas) }
+    }
+
+    /// Names are above the heads of the lanes, so the high watermark is one line from its pill to the last lane.
+    fn draw_wide(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
+        let fonts = canvas.fonts;
+        let head_width = self.window.left() - self.area.x - space::LOOSE;
+        let mut area = self.area;
+        let mut top = area.cut_top(self.density.pill);
+        let mut ruler = area.cut_top(self.density.ruler);
+        canvas.reserve_slot(Place::Partition(self.row.partition), top.cut_left(head_width), Align::Left);
+        self.name(canvas, &mut ruler, head_width, fonts.name);
+        records::ruler(scene, canvas, self.row, self.window, ruler);
+        if shows_isr(scene) {
+            self.frame(canvas, area.y);
+            area.cut_left(space::TIGHT);
+            let title = self.isr_title(scene, canvas, area.cut_left(head_width));
+            canvas.add("isr title", Layer::Note, None, Vec::from_iter(title));
+        }
+        if let Some(text) = self.watermark_text(scene, canvas) {
+            let x = self.window.boundary(high_watermark(self.row));
+            let mut shapes = vec![marks::vertical(x, ruler.y - space::LOOSE, self.bottom(), Paint::Ink)];
+            shapes.extend(pill(
+                self.row,
+                canvas,
+                &text,
+                x,
+                top.cut_bottom(fonts.label_height(1) + space::HAIR),
+            ));
+            canvas.add("hw", Layer::Marker, None, shapes);
+        }
+    }
+
+    /// Names are above the records, so each lane has its own piece of the high watermark.
+    fn draw_narrow(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
+        let fonts = canvas.fonts;
+        let place = Place::Partition(self.row.partition);
+        let mut area = self.area;
+        let mut line = area.cut_top(fonts.label_height(1)).inset(space::TIGHT, 0.0);
+        let pill_line = area.cut_top(self.density.pill);
+        self.name(canvas, &mut line, area.w * NAME_SHARE, fonts.text);
+        canvas.reserve_slot(place, line, Align::Left);
+        records::ruler(scene, canvas, self.row, self.window, area);
+        let mut idle = Vec::new();
+        if let Some(text) = self.watermark_text(scene, canvas) {
+            let x = self.window.boundary(high_watermark(self.row));
+            let mut shapes = vec![marks::vertical(x, area.y, area.bottom(), Paint::Ink)];
+            if self.density.pill > 0.0 {
+                shapes.extend(pill(self.row, canvas, &text, x, pill_line));
+            } else {
+                let end = line.cut_right(pill_width(canvas, &text));
+                idle.extend(pill(
+                    self.row,
+                    canvas,
+                    &text,
+                    x,
+                    Rect::around(end.middle(), end.w, line_height(fonts.text)),
+                ));
+                line.cut_right(space::TIGHT);
+            }
+            canvas.add("hw", Layer::Marker, None, shapes);
+            let members = self.row.copies.iter().filter(|copy| copy.in_isr || !shows_isr(scene));
+            for (copy, lane) in members.zip(self.in_sync) {
+                let piece = marks::vertical(x, lane.records.y, lane.records.bottom(), Paint::Ink);
+                canvas.add(format!("hw {}", copy.broker), Layer::Marker, Some(copy.broker), vec![piece]);
+            }
+        }
+        if shows_isr(scene) {
+            self.frame(canvas, self.area.y);
+            idle.extend(self.isr_title(scene, canvas, line));
+        }
+        canvas.add_idle(place, idle);
+    }
+
+    /// The lower edge of the lanes that are in sync.
+    fn bottom(&self) -> f64 {
+        self.in_sync.last().map_or(self.area.bottom() - self.density.gap, |lane| lane.body.bottom())
+    }
+
+    /// Writes the partition's name at the start of `line`, and removes that part from it.
+    fn name(&self, canvas: &mut Canvas<'_>, line: &mut Rect, max_width: f64, size: f64) {
+        let name = canvas.stage.words.partition(self.row.partition);
+        let text = fit_partition(&name, max_width, size);
+        let area = line.cut_left(bold_width_of(&text, size));
+        line.cut_left(space::NORMAL);
+        canvas.target(Hit::Partition(self.row.partition), area.grow(space::HAIR), name);
+        canvas.add(
+            "title",
+            Layer::Note,
+            None,
+            vec![Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()],
+        );
+    }
+
+    /// The frame around the ISR.
+    fn frame(&self, canvas: &mut Canvas<'_>, top: f64) {
+        let padding = self.density.frame;
+        let corner = Point::new(self.area.right() + padding, self.bottom() + padding);
+        let area = Rect::spanning(Point::new(self.area.x - padding, top), corner);
+        let frame =
+            Shape::rect(area, radius::CARD + padding / 2.0, Paint::OkBed).edged(Paint::Ok, stroke::THIN);
+        canvas.add("isr", Layer::Ground, None, vec![frame]);
+    }
+
+    /// The longest title that fits. It has the minimum once `acks` is known.
+    fn isr_title(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Rect) -> Option<Shape> {
+        let size = canvas.fonts.small;
+        let is_too_small = self.row.isr.len() < self.row.min_isr;
+        // A minimum of one would mislead a reader who does not know yet what a commit waits for.
+        let is_minimum_notable =
+            self.row.min_isr > 1 || (self.row.replicas.len() > 1 && scene.shows(Sign::HighWatermark));
+        let keys = if is_too_small {
+            ["isr.short", "isr.minimum.brief"]
+        } else if scene.belief.is_some_and(|belief| !belief.has_sessions) {
+            ["belief.isr", "belief.isr.brief"]
+        } else if is_minimum_notable && scene.shows(Sign::Acks) {
+            ["isr.minimum", "isr.minimum.brief"]
+        } else {
+            ["isr", "isr.brief"]
+        };
+        let mut titles =
+            keys.into_iter().map(|key| canvas.stage.count(key, self.row.min_isr)).chain(["ISR".to_owned()]);
+        let caret = if keys[1] == "isr.minimum.brief" { CARET_WIDTH - space::TIGHT } else { 0.0 };
+        let title = titles.find(|title| bold_width_of(title, size) + caret <= line.w)?;
+        canvas.landmark(Landmark::Isr(self.row.partition), Rect { w: bold_width_of(&title, size), ..line });
+        Some(
+            Shape::text(line.at(0.0, 0.5), title, size, if is_too_small { Paint::Bad } else { Paint::Ok })
+                .bold(),
+        )
+    }
+
+    fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Option<String> {
+        let is_running =
+            self.row.copies.iter().any(|copy| copy.health != Health::Down && copy.log.hw.is_some());
+        let hw = high_watermark(self.row);
+        // A new leader starts with the high watermark that it had as a follower.
+        let mut cells = self.row.shown().into_iter().flat_map(|copy| &copy.log.cells);
+        let key = match scene.view.mode.replication() {
+            ReplicationPlane::Isr if cells.any(|cell| cell.ever_committed && cell.offset >= hw) => {
+                "hw.lagging"
+            }
+            ReplicationPlane::Isr => "hw",
+            ReplicationPlane::Raft => "commit-index",
+        };
+        (is_running && scene.shows(Sign::HighWatermark)).then(|| canvas.stage.count(key, hw))
+    }
+}
+
+fn pill_width(canvas: &Canvas<'_>, text: &str) -> f64 {
+    bold_width_of(text, canvas.fonts.small) + canvas.fonts.text
+}
+
+/// The high watermark's pill, as near to `x` as `line` allows.
+fn pill(row: &PartitionView, canvas: &mut Canvas<'_>, text: &str, x: f64, line: Rect) -> [Shape; 2] {
+    let width = pill_width(canvas, text);
+    let area = Rect { x: (x - width / 2.0).min(line.right() - width).max(line.x), w: width, ..line };
+    canvas.landmark(Landmark::HighWatermark(row.partition), area);
+    let text = Shape::text(area.middle(), text, canvas.fonts.small, Paint::Panel);
+    [Shape::rect(area, area.h / 2.0, Paint::Ink), text.bold().centred()]
+}

@@ -1,0 +1,96 @@
+//! The lanes of the Logs scene.
+
+use super::lane::{Head, Lane};
+use super::marks;
+use super::plan::Plan;
+use super::records::{self, Window};
+use super::routes::Routes;
+use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::facts::Fact;
+use crate::geometry::{Point, Rect};
+use crate::layout::space;
+use crate::partitions::framed;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::text::bold_width_of;
+use crate::{gauges, network, parts, sites};
+use kraftscope_core::view::{PartitionView, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+/// The leader's log of each partition.
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    routes: &mut Routes,
+    plan: &Plan<'_>,
+    rows: &[&PartitionView],
+    mut area: Rect,
+) {
+    for row in rows {
+        let ruler = area.cut_top(plan.density.ruler);
+        let lane = plan.lane.arrange(area.cut_top(plan.lane.height), true);
+        area.cut_top(plan.density.gap);
+        let Some(copy) = row.shown() else { continue };
+        let place = Place::replica(row.partition, copy.broker);
+        let log = &framed(scene.framing, row).shown().unwrap_or(copy).log;
+        let window = Window::new(canvas, lane.records, log.start, log.end);
+        canvas.alias(Place::Partition(row.partition), place);
+        canvas.alias(copy.broker, place);
+        routes.connect(place, Rect { x: lane.body.x, w: lane.body.w, ..lane.records });
+        head(scene, canvas, row, copy, &lane);
+        records::ruler(scene, canvas, row, window, ruler);
+        records::draw(scene, canvas, row, copy, &lane, window);
+        if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
+            last_stable_offset(canvas, place, &lane, window.boundary(stable));
+        }
+        gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
+    }
+}
+
+fn head(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    lane: &Lane,
+) {
+    let place = Place::replica(row.partition, copy.broker);
+    let name = canvas.stage.words.partition(row.partition);
+    let health = scene.health(row.partition, copy);
+    let mut facts = Vec::new();
+    if let Some((fault, paint)) = gauges::fault_label(scene, canvas, row.partition, copy.broker, copy.health)
+    {
+        let fault = gauges::brief(canvas, fault);
+        facts.push(Fact::new(format!("{} {fault}", canvas.name(copy.broker)), paint).or_brief(fault));
+    } else if scene.shows(Sign::Brokers) {
+        facts.push(Fact::new(canvas.stage.count("on", canvas.stage.words.node(copy.broker)), Paint::Quiet));
+    }
+    if network::is_isolated(scene.view, copy.broker) {
+        facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
+    }
+    facts.extend(sites::fact(canvas, scene.view, copy.broker));
+    let limits = gauges::describe(scene, canvas, Some(row.partition), copy.broker);
+    let mut description = vec![name.as_str()];
+    description.extend(facts.iter().map(|fact| fact.text.as_str()));
+    description.push(&limits);
+    canvas.anchor(copy.broker, lane.body, Outline::Card, &description);
+    canvas.anchors.push(Anchor { place, area: lane.body, outline: Outline::Card });
+    canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(lane.body, health)]);
+    let areas =
+        lane.draw_head(scene, canvas, Head { place, health, name: name.clone(), badge_width: 0.0, facts });
+    canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
+}
+
+fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64) {
+    let mut shapes =
+        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::Lead)];
+    if let Some(line) = lane.notes {
+        let size = canvas.fonts.small;
+        let text = canvas.stage.text("lso");
+        let left = x.min(line.right() - bold_width_of(&text, size) - space::TIGHT);
+        shapes.push(
+            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::Lead).bold(),
+        );
+    }
+    canvas.add(format!("lso {place}"), Layer::Front, None, shapes);
+}

@@ -1,0 +1,203 @@
+//! The records of a lane, and the ruler above them.
+
+use super::lane::Lane;
+use crate::canvas::{Canvas, Cell, Scene};
+use crate::geometry::{Point, Rect};
+use crate::layout::{Viewport, radius, space, stroke};
+use crate::partitions::{framed, high_watermark};
+use crate::parts::{self, look};
+use crate::picture::{Layer, Paint, Shape};
+use crate::place::{Place, Replica};
+use crate::text::{fit_number, width_of};
+use crate::{CELLS, hearsay, tier};
+use kraftscope_core::id::Offset;
+use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+const GAP: f64 = space::SNUG;
+/// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.
+const USUAL_PITCH: f64 = 4.9;
+const MIN_PITCH: f64 = 3.68;
+const MIN_COMPACT_PITCH: f64 = 3.45;
+/// The same for the records of a drawing, which show only their epochs.
+const MIN_DRAWN_PITCH: f64 = 2.25;
+/// A lane has narrow records from the start if it would otherwise show fewer than these.
+const USUAL_COUNT: u64 = 6;
+/// The narrowest lanes squeeze their records to show this many.
+const MIN_COUNT: u64 = 5;
+/// The lanes of a drawing gain this many cells at a time, so that the records rarely move.
+const DRAWN_GROWTH: u64 = 5;
+
+/// The offsets that a lane shows.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Window {
+    first: u64,
+    count: u64,
+    x: f64,
+    pitch: f64,
+}
+
+impl Window {
+    /// The window across `area` that ends one free cell after `end`.
+    pub(super) fn new(canvas: &Canvas<'_>, area: Rect, start: Offset, end: Offset) -> Window {
+        let em = canvas.fonts.small;
+        let fitting = |pitch: f64| ((area.w / (pitch * em)) as u64).clamp(2, u64::from(CELLS));
+        let usual = fitting(USUAL_PITCH);
+        let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
+        let min_pitch = if Viewport::of(canvas.stage).is_compact { MIN_COMPACT_PITCH } else { MIN_PITCH };
+        let mut count = if needed > usual { fitting(min_pitch).max(MIN_COUNT) } else { usual };
+        if canvas.is_drawn && needed > count {
+            let most = ((area.w / (MIN_DRAWN_PITCH * em)) as u64).min(u64::from(CELLS) + 1);
+            count = most.min(needed.next_multiple_of(DRAWN_GROWTH)).max(count);
+        }
+        let first = (end.0 + 1).saturating_sub(count).max(start.0.min(end.0));
+        Window { first, count, x: area.x, pitch: area.w / count as f64 }
+    }
+
+    /// The left edge of the first record.
+    pub(super) const fn left(self) -> f64 {
+        self.x
+    }
+
+    /// The middle of the gap before an offset, or before the nearest one that is shown.
+    pub(super) fn boundary(self, offset: Offset) -> f64 {
+        self.x + offset.0.saturating_sub(self.first).min(self.count) as f64 * self.pitch - GAP / 2.0
+    }
+
+    /// The part of `line` that belongs to an offset.
+    pub(super) fn cell(self, offset: Offset, line: Rect) -> Rect {
+        Rect { x: self.boundary(offset) + GAP / 2.0, w: self.pitch - GAP, ..line }
+    }
+
+    pub(super) fn shows(self, offset: Offset) -> bool {
+        (self.first..self.first + self.count).contains(&offset.0)
+    }
+
+    fn offsets(self) -> impl Iterator<Item = Offset> {
+        (self.first..self.first + self.count).map(Offset)
+    }
+}
+
+/// The numbers of the offsets, and a triangle in front of the next offset that each consumer will read. The ruler is
+/// named if `line` starts far enough left of the records.
+pub(super) fn ruler(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    window: Window,
+    line: Rect,
+) {
+    if line.h <= 0.0 || !row.copies.iter().any(|copy| hearsay::is_known(&copy.log)) {
+        return;
+    }
+    // The frame of a highlighted lane needs a little of the line.
+    let line = Rect { h: line.h - stroke::THICK, ..line };
+    let place = Place::Partition(row.partition);
+    let size = canvas.fonts.small;
+    for offset in window.offsets() {
+        let cell = window.cell(offset, line);
+        let number = fit_number(&offset.to_string(), cell.w - space::NORMAL, size);
+        let text = Shape::text(cell.middle(), number, size, Paint::Quiet).centred();
+        canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![text]);
+    }
+    let name = canvas.stage.text("offset");
+    let start = Point::new(window.x - space::WIDE - width_of(&name, size), line.middle().y);
+    if start.x >= line.x {
+        canvas.add(
+            format!("offset {place}"),
+            Layer::Note,
+            None,
+            vec![Shape::text(start, name, size, Paint::Quiet)],
+        );
+    }
+    if !scene.shows(Sign::Readers) {
+        return;
+    }
+    for consumer in &scene.view.consumers {
+        if let Some(&(partition, offset)) =
+            consumer.positions.iter().find(|position| position.0 == row.partition)
+        {
+            parts::reader_mark(
+                canvas,
+                consumer.id,
+                partition,
+                offset,
+                Point::new(window.boundary(offset), line.middle().y),
+            );
+        }
+    }
+}
+
+/// The records of one replica.
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    lane: &Lane,
+    window: Window,
+) {
+    let replica = Replica { partition: row.partition, broker: copy.broker };
+    let name = Place::Replica(replica).to_string();
+    let owner = Some(copy.broker);
+    let log = &copy.log;
+    for offset in window.offsets() {
+        let area = window.cell(offset, lane.records);
+        canvas.cells.push(Cell { replica, offset, area });
+        if let Some(cell) = log.cells.iter().find(|cell| cell.offset == offset) {
+            parts::stored(canvas, row.partition, copy.broker, area, cell, look(scene, row, copy, cell));
+        } else if scene.is_peer(copy.broker) {
+            if offset.0 <= log.end.0.max(window.first) && !canvas.removed.contains(&(replica, offset)) {
+                hearsay::unknown_records(canvas, replica, area);
+            }
+        } else if !tier::placeholder(canvas, &name, log, offset, area) && offset == log.end {
+            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, stroke::THIN);
+            canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
+        }
+    }
+    let start = log.log_start();
+    if window.first > start.0 && log.end > start {
+        parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
+    }
+    // A log that is about to receive these records is not behind.
+    let framed_copy = framed(scene.framing, row).copies.iter().find(|other| other.broker == copy.broker);
+    if log.end.max(framed_copy.unwrap_or(copy).log.end).0 < window.first
+        && !scene.is_peer(copy.broker)
+        && canvas.removed.iter().all(|removed| removed.0 != replica)
+    {
+        let start = lane.records.at(0.0, 0.5).by(space::NORMAL, 0.0);
+        let text = Shape::text(start, canvas.stage.count("behind", log.end), canvas.fonts.small, Paint::Bad);
+        let ground = parts::body(
+            text.text_area().unwrap_or_default().grow(space::HAIR),
+            scene.health(row.partition, copy),
+        );
+        canvas.add(format!("behind {name}"), Layer::Front, owner, vec![ground.edged(Paint::None, 0.0), text]);
+    }
+}
+
+/// Names the epoch above the first visible record of each. A name ends before the next one and the high watermark.
+pub(super) fn epochs(
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    line: Rect,
+    window: Window,
+) {
+    let size = canvas.fonts.small;
+    let mut firsts: Vec<&CellView> = copy.log.cells.iter().filter(|cell| window.shows(cell.offset)).collect();
+    firsts.dedup_by_key(|cell| cell.epoch);
+    for cell in &firsts {
+        let area = window.cell(cell.offset, line);
+        let next = cell.offset.next();
+        let is_confined = !window.shows(next)
+            || next == high_watermark(row)
+            || firsts.iter().any(|other| other.offset == next);
+        let mut name = canvas.stage.count("epoch", cell.epoch);
+        if is_confined && width_of(&name, size) > area.w {
+            name = format!("e{}", cell.epoch);
+        }
+        let text = Shape::text(area.at(0.0, 0.5).by(1.0, -space::HAIR), name, size, Paint::Quiet);
+        let key = format!("epoch {} {} {} {is_confined}", copy.broker, cell.epoch, cell.offset);
+        canvas.add(key, Layer::Front, Some(copy.broker), vec![text]);
+    }
+}

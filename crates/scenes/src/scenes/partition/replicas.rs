@@ -1,0 +1,248 @@
+//! The lanes of the Partition scene: the replicas in the ISR, and below them the others.
+
+use super::heading::{self, Heading};
+use super::lane::{Head, Lane};
+use super::plan::Plan;
+use super::records::{self, Window};
+use super::routes::Routes;
+use super::timer::Member;
+use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
+use crate::canvas::{Canvas, Outline, Scene};
+use crate::facts::{self, Fact};
+use crate::geometry::Rect;
+use crate::icons::CROWN;
+use crate::landmarks::Landmark;
+use crate::layout::{Viewport, line_height, space, stroke};
+use crate::partitions::{crowned, framed};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
+use crate::text::bold_width_of;
+use crate::voter::{self, Voter};
+use crate::{election, gauges, hearsay, parts, split, tier};
+use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+/// The width of an election's steps. They are above the lanes' heads, clear of the commit's pill.
+const STEPS_WIDTH: f64 = 270.0;
+const ELR: &str = "ELR";
+/// The width of the crown's symbol.
+const CROWN_WIDTH: f64 = 24.0;
+/// The radius of a session ring, as a part of its square. The rest is for the width of its line.
+const RING_RADIUS: f64 = 0.42;
+
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    routes: &mut Routes,
+    plan: &Plan<'_>,
+    row: &PartitionView,
+    mut area: Rect,
+) {
+    let density = plan.density;
+    let voters = if shows_election(scene) { voters(scene, row) } else { Vec::new() };
+    if density.steps > 0.0 {
+        let mut line = area.cut_top(density.steps);
+        let strip = if canvas.narrow { line } else { line.cut_left(STEPS_WIDTH) };
+        election::draw_steps(scene, canvas, &voters, strip);
+    }
+    let heading = area.cut_top(heading::height(scene, density));
+    let key = area.cut_bottom(density.key);
+    let mut cells = framed(scene.framing, row).copies.iter().flat_map(|copy| &copy.log.cells);
+    let has_epochs = names_epochs(scene) && cells.any(|cell| cell.epoch.0 > 0);
+    let (inside, outside): (Vec<&ReplicaView>, Vec<&ReplicaView>) =
+        row.copies.iter().partition(|copy| !is_outside(scene, copy));
+    let mut lanes = Vec::new();
+    for index in 0..row.copies.len() {
+        if index == inside.len() {
+            area.cut_top(density.frame);
+            outside_heading(scene, canvas, row, area.cut_top(density.outside_heading));
+        }
+        lanes.push(plan.lane.arrange(area.cut_top(plan.lane.height), has_epochs));
+        area.cut_top(density.gap);
+    }
+    let Some(first) = lanes.first() else { return };
+    let window = window(scene, canvas, row, first);
+    Heading { row, density, window, area: heading, in_sync: &lanes[..inside.len()] }.draw(scene, canvas);
+
+    let followers = if density.key > 0.0 { marks::awaited_followers(scene, row) } else { Vec::new() };
+    let stack: Vec<_> =
+        inside.iter().chain(&outside).zip(&lanes).map(|(copy, lane)| (copy.broker, lane.body)).collect();
+    split::tear_stack(canvas, scene.view, &stack, density.gap);
+    for (copy, lane) in inside.into_iter().chain(outside).zip(&lanes) {
+        let mut facts = status::facts(scene, canvas, row, copy);
+        let member = Member::of(scene, &voters, copy);
+        let mut description: Vec<String> = facts.iter().map(|fact| fact.text.clone()).collect();
+        description.extend(member.into_iter().flat_map(|member| member.description(scene)));
+        body(scene, canvas, row, copy, lane, &description);
+        // The head says what the density has no line for.
+        if has_epochs
+            && lane.notes.is_none()
+            && !scene.is_peer(copy.broker)
+            && let Some(last) = copy.log.cells.last()
+            && copy.raft.as_ref().is_none_or(|raft| raft.epoch != last.epoch)
+        {
+            let fact = Fact::new(canvas.stage.count("last-epoch.long", last.epoch), Paint::Quiet);
+            facts.insert(1, fact.or_brief(canvas.stage.count("last-epoch", last.epoch)));
+        }
+        if is_outside(scene, copy) && density.outside_heading <= 0.0 {
+            facts.push(Fact::new(canvas.stage.text("outside"), Paint::Bad));
+        }
+        head(scene, canvas, row, copy, *lane, facts, member);
+        routes.connect(copy.broker.into(), lane.body);
+        records::draw(scene, canvas, row, copy, lane, window);
+        if let Some(line) = lane.notes {
+            records::epochs(canvas, row, copy, line, window);
+        }
+        marks::draw(scene, canvas, row, copy, lane, window);
+        if let Some(follower) = followers.iter().find(|follower| follower.broker == copy.broker) {
+            marks::known_position(canvas, follower, lane, window);
+        }
+        gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
+    }
+    if !followers.is_empty() {
+        marks::key(canvas, key);
+    }
+    if shows_election(scene) {
+        let line = area.cut_bottom(majority::height(Viewport::of(scene.stage), row.copies.len()));
+        majority::draw(scene, canvas, row, &voters, line);
+    }
+    if row.remote.is_some() {
+        let store = area.cut_bottom(tier::height(canvas.narrow));
+        tier::draw(scene, canvas, row, store);
+        routes.connect(Place::Store, store);
+    }
+}
+
+/// The members of a Raft group. One whose log directory is offline takes no part.
+fn voters<'v>(scene: &Scene<'_, 'v>, row: &PartitionView) -> Vec<Voter<'v>> {
+    let mut voters = voter::all(scene.view, Some(row.partition));
+    for voter in &mut voters {
+        let copy = row.copies.iter().find(|copy| copy.broker == voter.id);
+        voter.health = copy.map_or(voter.health, |copy| scene.health(row.partition, copy));
+        // As with the crown, only a successor makes a leader stale, and a candidate does not.
+        voter.is_outdated &= crowned(row) != Some(voter.id);
+    }
+    voters
+}
+
+fn is_outside(scene: &Scene<'_, '_>, copy: &ReplicaView) -> bool {
+    shows_isr(scene) && !copy.in_isr
+}
+
+fn is_eligible(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView) -> bool {
+    is_outside(scene, copy) && scene.shows(Sign::Elr) && row.elr.contains(copy.broker)
+}
+
+/// The offsets that all lanes show.
+fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &Lane) -> Window {
+    let logs =
+        framed(scene.framing, row).copies.iter().map(|copy| &copy.log).filter(|log| hearsay::is_known(log));
+    let start = logs.clone().map(|log| log.log_start()).min();
+    let end = logs.map(|log| log.end).max();
+    Window::new(canvas, lane.records, start.unwrap_or_default(), end.unwrap_or_default())
+}
+
+fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, line: Rect) {
+    if line.h <= 0.0 {
+        return;
+    }
+    let mut facts = vec![Fact::new(canvas.stage.text("outside"), Paint::Bad)];
+    if row.copies.iter().any(|copy| is_eligible(scene, row, copy)) {
+        facts.push(Fact::new(canvas.stage.text("elr.meaning"), Paint::Lead));
+    }
+    let line = Rect { y: line.y - space::HAIR, ..line.inset(space::TIGHT, 0.0) };
+    let texts = facts::in_line(&facts, line, canvas.fonts.small);
+    for area in texts.iter().filter_map(Shape::text_area) {
+        canvas.landmark(Landmark::Isr(row.partition), area);
+    }
+    // With the size of the ISR in its key, it fades instead of sliding over a lane.
+    canvas.add(format!("outside {}", row.isr.len()), Layer::Front, None, texts);
+}
+
+/// A lane's outline and targets.
+fn body(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    lane: &Lane,
+    facts: &[String],
+) {
+    let mut shape = parts::body(lane.body, scene.health(row.partition, copy));
+    let mut membership = String::new();
+    if is_eligible(scene, row, copy) {
+        shape = shape.edged(Paint::Lead, stroke::MEDIUM);
+        membership = canvas.stage.text("eligible");
+    } else if is_outside(scene, copy) {
+        membership = canvas.stage.text("outside");
+    }
+    canvas.add(format!("lane {}", copy.broker), Layer::Body, Some(copy.broker), vec![shape]);
+    let end = if scene.is_peer(copy.broker) {
+        hearsay::describe_log(canvas, &copy.log)
+    } else {
+        canvas.stage.count("log-end", copy.log.end)
+    };
+    let limits = gauges::describe(scene, canvas, Some(row.partition), copy.broker);
+    let description: Vec<&str> =
+        facts.iter().chain([&membership, &end, &limits]).map(String::as_str).collect();
+    canvas.anchor(copy.broker, lane.body, Outline::Card, &description);
+    canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
+}
+
+/// A broker's session or election timer, name and facts, with a crown or the tag of the ELR.
+fn head(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    copy: &ReplicaView,
+    mut lane: Lane,
+    mut facts: Vec<Fact>,
+    member: Option<Member<'_>>,
+) {
+    let fonts = canvas.fonts;
+    let id = copy.broker;
+    let health = scene.health(row.partition, copy);
+    let leads = crowned(row) == Some(id);
+    let has_crown = leads || copy.role == ReplicaRole::Leader;
+    let has_tag = is_eligible(scene, row, copy);
+    let has_ring = scene.shows(Sign::Sessions) && scene.belief.is_none_or(|belief| belief.has_sessions);
+    let ring = if has_ring || member.is_some() { lane.cut_ring(fonts) } else { None };
+    if let Some(member) = member {
+        member.add_facts(scene, canvas, ring, &mut facts);
+    }
+    // Without a ring, the sign of a crash or a freeze follows the name.
+    let has_sign = ring.is_none() && copy.health != Health::Up;
+    let badge_width = match (has_tag, has_crown || has_sign) {
+        (true, _) => bold_width_of(ELR, fonts.small) + space::SNUG,
+        (false, true) => line_height(fonts.name),
+        (false, false) => 0.0,
+    };
+    let head = Head { place: id.into(), health, name: canvas.name(id), badge_width, facts };
+    let badge = lane.draw_head(scene, canvas, head).badge;
+    if has_tag {
+        let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::Panel).bold().centred();
+        let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Lead);
+        canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
+        canvas.landmark(Landmark::Membership(row.partition, id), badge);
+    } else if has_crown {
+        let paint = match health {
+            Health::Up if leads => Paint::Lead,
+            Health::Up => Paint::Bad,
+            Health::Down | Health::Paused => Paint::Faint,
+        };
+        let crown = Shape::icon(CROWN, badge.middle(), badge.w / CROWN_WIDTH, paint);
+        canvas.add(format!("crown {id}"), Layer::Front, Some(id), vec![crown]);
+        canvas.landmark(Landmark::Crown(Some(row.partition), id), badge);
+    } else if has_sign {
+        let shapes = parts::vitals(canvas, id, copy.health, badge.middle(), fonts.name, None);
+        canvas.add(format!("health {id}"), Layer::Front, Some(id), shapes);
+    }
+    if let Some((member, ring)) = member.zip(ring) {
+        member.draw_ring(scene, canvas, ring);
+    } else if let Some(ring) = ring {
+        let is_fenced = scene.view.brokers.iter().any(|broker| broker.id == id && broker.fenced);
+        let left = parts::session_left(scene, id).or(is_fenced.then_some(0.0));
+        let shapes = parts::vitals(canvas, id, copy.health, ring.middle(), ring.w * RING_RADIUS, left);
+        canvas.add(format!("session {id}"), Layer::Front, Some(id), shapes);
+    }
+}

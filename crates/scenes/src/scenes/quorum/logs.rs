@@ -1,0 +1,178 @@
+//! The voters' logs, aligned by offset. A record shows its epoch, because that is what an election compares.
+
+use super::columns::{self, Column, Widths};
+use super::notes::Focus;
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::{Point, Rect};
+use crate::landmarks::Landmark;
+use crate::layout::{radius, space, stroke};
+use crate::parts::{self, Look};
+use crate::picture::{Hit, Item, Layer, Paint, Shape};
+use crate::text::{bold_width_of, fit_number, width_of};
+use crate::voter::{self, Voter};
+use crate::{hearsay, metadata};
+use kraftscope_core::id::Offset;
+use kraftscope_words::caption::distinct;
+
+/// The width of a record's column, in small font sizes.
+const RECORD_WIDTH: f64 = 3.5;
+/// Three dots, and their width.
+const DOTS: &str = "M-6-1h2v2h-2zM-1-1h2v2h-2zM4-1h2v2h-2z";
+const DOTS_WIDTH: f64 = 12.0;
+
+pub(super) struct Logs<'l> {
+    pub(super) scene: &'l Scene<'l, 'l>,
+    pub(super) voters: &'l [Voter<'l>],
+    pub(super) focus: &'l Focus,
+}
+
+impl Logs<'_> {
+    /// Draws each voter's log in its line, and the offsets in `ruler`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, ruler: Rect, lines: &[Rect]) {
+        let Some(first_line) = lines.first() else { return };
+        // After a truncation, the framing still has the records that it removed.
+        let framing = if self.scene.is_after { self.scene.framing } else { self.scene.view };
+        let earlier = voter::all(framing, self.scene.stage.subject.partition());
+        let size = canvas.fonts.small;
+        let newest = self.voters.iter().map(|voter| voter.epoch).max().unwrap_or_default();
+        let padding = if self.is_drawn() { space::SNUG } else { space::LOOSE };
+        let min_record = bold_width_of(&format!("e{newest}"), size).ceil() + padding;
+        let unknown_width = if self.scene.belief.is_some() { space::WIDE } else { 0.0 };
+        let widths = Widths {
+            total: first_line.w - unknown_width,
+            record: min_record.max(RECORD_WIDTH * size),
+            min_record,
+        };
+        let columns = columns::choose(&self.required_offsets(&earlier), widths);
+        draw_ruler(canvas, &columns, Rect { x: first_line.x, ..ruler });
+        for (voter, &line) in self.voters.iter().zip(lines) {
+            let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
+            for column in &columns {
+                self.draw_column(canvas, voter, former, column, column.within(line));
+            }
+            if self.scene.is_peer(voter.id) {
+                let last = columns.iter().rfind(|column| column.offsets.start < voter.log.end.0);
+                let x = last.map_or(line.x, |column| column.within(line).right());
+                hearsay::unknown_records(canvas, voter.id, Rect { x, w: unknown_width, ..line });
+            } else if voter.log.end.0 == 0 && former.log.end.0 == 0 {
+                let text =
+                    Shape::text(line.at(0.0, 0.5), canvas.stage.text("quorum.empty"), size, Paint::Quiet);
+                canvas.add(format!("empty {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
+            }
+        }
+    }
+
+    fn is_drawn(&self) -> bool {
+        self.scene.is_drawn() && self.scene.stage.subject.partition().is_some()
+    }
+
+    /// The framed records, each log's last record and each point of divergence, and then the rest of a drawing.
+    fn required_offsets(&self, earlier: &[Voter<'_>]) -> Vec<u64> {
+        let mut offsets = Vec::new();
+        for voters in [self.voters, earlier] {
+            offsets.extend(voters.iter().filter_map(|voter| voter.log.end.0.checked_sub(1)));
+            for (index, voter) in voters.iter().enumerate() {
+                offsets.extend(voters[..index].iter().filter_map(|other| voter.divergence_from(other)));
+            }
+        }
+        offsets.extend(self.focus.records.iter().map(|(_, offset)| *offset));
+        if self.is_drawn() {
+            let end = self.voters.iter().map(|voter| voter.log.end.0).max().unwrap_or_default();
+            offsets.extend((0..end).rev().take(crate::CELLS as usize + 1));
+        }
+        distinct(offsets)
+    }
+
+    fn draw_column(
+        &self,
+        canvas: &mut Canvas<'_>,
+        voter: &Voter<'_>,
+        former: &Voter<'_>,
+        column: &Column,
+        area: Rect,
+    ) {
+        let id = voter.id;
+        let offset = column.offsets.start;
+        let is_removed = offset >= voter.log.end.0;
+        let holder = if is_removed && !self.scene.is_peer(id) { former } else { voter };
+        if offset >= holder.log.end.0 {
+            return;
+        }
+        // Records that a snapshot has replaced look like folded ones.
+        let epoch = if column.is_fold { None } else { holder.epoch_at(offset) };
+        let Some(epoch) = epoch else {
+            let paint = if is_removed { Paint::Bad } else { Paint::Quiet };
+            let dots = Shape::icon(DOTS, area.middle(), (area.w / DOTS_WIDTH).min(1.0), paint);
+            return canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), vec![dots]);
+        };
+        let area = area.inset(space::HAIR, 0.0);
+        let is_committed = !is_removed && voter.has_committed(offset, self.voters);
+        let mut shapes = record_box(area, canvas.palette.colour(epoch), is_committed);
+        if is_removed {
+            shapes[0].fill = Paint::BadBed;
+            shapes[1] =
+                Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Bad, stroke::THIN).dashed();
+        } else if is_committed && self.scene.belief.is_none() && voter.is_overruled(offset, self.voters) {
+            shapes[0].stroke = (Paint::Bad, stroke::MEDIUM);
+        }
+        let ink = if is_removed { Paint::Bad } else { Paint::Ink };
+        let cell = voter.cell(offset);
+        let name = Shape::text(area.middle(), format!("e{epoch}"), canvas.fonts.small, ink).centred();
+        let is_metadata = self.scene.stage.subject.partition().is_none();
+        let mut changes =
+            metadata::changes(self.scene.stage, self.scene.machines, id, Offset(offset)..Offset(offset + 1));
+        let is_decision = is_metadata && !is_removed && changes.next().is_some();
+        shapes.push(if is_metadata && !is_decision { name } else { name.bold() });
+        shapes.push(
+            decision_mark(area.at(1.0, 0.0).by(-space::TIGHT, space::HAIR))
+                .faded(f64::from(u8::from(is_decision))),
+        );
+        canvas.landmark(Landmark::Record(self.scene.stage.subject.partition(), id, Offset(offset)), area);
+        canvas.picture.items.push(Item {
+            title: cell.and_then(|cell| cell.metadata).unwrap_or_default(),
+            ..Item::new(format!("record {id} {offset} {epoch}"), Layer::Record, Some(id), shapes)
+        });
+        if let Some((partition, cell)) = self.scene.stage.subject.partition().zip(cell) {
+            let label =
+                parts::record_label(canvas, cell, Look { committed: is_committed, ..Look::default() });
+            canvas.target(Hit::Record(partition, id, cell.offset), area, label);
+        }
+        if self.focus.records.contains(&(id, offset)) {
+            let frame = Shape::rect(area.grow(1.0), radius::RECORD, Paint::None)
+                .edged(self.focus.tone, stroke::THICK);
+            canvas.add(format!("focus {id} {offset}"), Layer::Marker, Some(id), vec![frame]);
+        }
+    }
+}
+
+/// The diamond that sets a metadata record with a decision apart from the empty ones.
+pub(super) fn decision_mark(at: Point) -> Shape {
+    Shape::icon("M0-10 10 0 0 10-10 0Z", at, 0.65, Paint::Heart).edged(Paint::Panel, stroke::THIN)
+}
+
+/// A record's ground and its hatching, which fades when the record is committed.
+pub(super) fn record_box(area: Rect, colour: u8, is_committed: bool) -> Vec<Shape> {
+    let hatching = Shape::rect(area, radius::RECORD, Paint::Hatch).edged(Paint::Quiet, 1.0);
+    vec![
+        Shape::rect(area, radius::RECORD, Paint::Record(colour)),
+        hatching.faded(if is_committed { 0.0 } else { 1.0 }),
+    ]
+}
+
+fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], line: Rect) {
+    let size = canvas.fonts.small;
+    for column in columns {
+        let area = column.within(line).inset(1.0, 0.0);
+        let first = column.offsets.start;
+        let last = column.offsets.end - 1;
+        let text = if first == last {
+            fit_number(&first.to_string(), area.w, size)
+        } else {
+            format!("{first}–{last}")
+        };
+        if width_of(&text, size) <= area.w {
+            let number = Shape::text(area.middle(), text, size, Paint::Quiet).centred();
+            canvas.add(format!("ruler {first} {last}"), Layer::Note, None, vec![number]);
+        }
+    }
+}

@@ -1,0 +1,390 @@
+//! Draws a sequence. Every label has a line of its own, and lifelines are interrupted where they would cross one.
+
+use super::plan::{
+    BADGE, FONT, LINE_HEIGHT, MARGIN, MAX_LABEL_WIDTH, PADDING, Plan, TEXT_HEIGHT, Title, height_of, widest,
+};
+use super::{Arrow, Lifeline, Line, Mark, Sequence, legend};
+use crate::geometry::{Curve, Point, Rect};
+use crate::icons::CROSS;
+use crate::layout::{radius, space, stroke};
+use crate::text::{bold_width_of, fit_bold};
+use crate::{Hit, Item, Layer, Paint, Picture, Shape, Target, parts};
+
+const PILL_HEIGHT: f64 = 22.0;
+/// The width of the loop of a message within one column.
+const LOOP: f64 = 36.0;
+
+/// How a sequence is shown.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Options {
+    /// The highlighted row.
+    pub current: Option<usize>,
+    /// The first row whose values are hidden, in the table and in labels. The later ones are hidden too.
+    pub hidden_from: Option<usize>,
+    /// Whether hidden values are blanks to write in, instead of question marks.
+    pub is_worksheet: bool,
+}
+
+/// Something that can be clicked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[allow(missing_docs, reason = "the fields are indexes")]
+pub enum Spot {
+    /// The row at this index.
+    Row(usize),
+    /// One of a row's [messages](super::Row::messages).
+    Message { row: usize, index: usize },
+    /// One of a row's [cells](super::Row::cells), which has changed and is not hidden.
+    Value { row: usize, index: usize },
+}
+
+/// A sequence as a picture, in CSS pixels.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Diagram {
+    /// Its targets are the cards of single nodes. Text is never scaled down, so it can be larger than the stage. If it
+    /// is wider, as on a phone, show [`Sequence::entries`] instead.
+    pub picture: Picture,
+    /// The height of the part that should stay in view while the rows scroll. Its items' keys start with `header`.
+    pub header_height: f64,
+    /// Later spots lie above earlier ones.
+    pub spots: Vec<(Spot, Rect)>,
+}
+
+impl Options {
+    pub(super) fn hides(self, row: usize) -> bool {
+        self.hidden_from.is_some_and(|first| row >= first)
+    }
+
+    pub(super) const fn blank(self) -> &'static str {
+        if self.is_worksheet { "" } else { "?" }
+    }
+}
+
+impl Diagram {
+    /// The topmost spot at this point.
+    pub fn hit(&self, at: Point) -> Option<Spot> {
+        self.spots.iter().rfind(|(_, area)| area.contains(at)).map(|(spot, _)| *spot)
+    }
+
+    /// Where a spot is, for scrolling to it or opening a menu beside it.
+    pub fn area(&self, spot: Spot) -> Option<Rect> {
+        self.spots.iter().rfind(|(other, _)| *other == spot).map(|(_, area)| *area)
+    }
+}
+
+impl Sequence {
+    /// The width and the height of the picture that [`Sequence::draw`] would make.
+    pub fn measure(&self, room: (f64, f64)) -> (f64, f64) {
+        let plan = Plan::new(self, room);
+        (plan.width, plan.height)
+    }
+
+    /// The picture for a stage of this width and height.
+    pub fn draw(&self, room: (f64, f64), options: Options) -> Diagram {
+        let plan = &Plan::new(self, room);
+        let picture = Picture { width: plan.width, height: plan.height, scale: 1.0, ..Picture::default() };
+        let mut painter =
+            Painter { sequence: self, plan, options, picture, spots: Vec::new(), labels: Vec::new() };
+        painter.remarks();
+        painter.cards();
+        painter.headings();
+        for row in 0..self.rows.len() {
+            painter.gutter(row);
+            painter.lines(row);
+            painter.cells(row);
+        }
+        for column in 0..self.columns.len() {
+            painter.lifeline(column);
+        }
+        Diagram {
+            picture: painter.picture,
+            header_height: plan.header.bottom() + space::HAIR,
+            spots: painter.spots,
+        }
+    }
+}
+
+struct Painter<'a> {
+    sequence: &'a Sequence,
+    plan: &'a Plan,
+    options: Options,
+    picture: Picture,
+    spots: Vec<(Spot, Rect)>,
+    /// The areas of the arrows' labels, from top to bottom.
+    labels: Vec<Rect>,
+}
+
+fn text_lines(lines: &[String], at: Point, paint: Paint) -> impl Iterator<Item = Shape> {
+    let line = move |(index, text): (usize, &String)| {
+        Shape::text(at.by(0.0, (index as f64 + 0.5) * TEXT_HEIGHT), text, FONT, paint)
+    };
+    lines.iter().enumerate().map(line)
+}
+
+fn title_lines(title: &Title, top: f64, paint: Paint) -> impl Iterator<Item = Shape> {
+    text_lines(&title.lines, Point::new(title.centre(), top), paint).map(Shape::centred)
+}
+
+fn vertical(x: f64, top: f64, bottom: f64) -> Curve {
+    Curve::bends(&[Point::new(x, top), Point::new(x, bottom)])
+}
+
+impl Painter<'_> {
+    fn add(&mut self, key: impl Into<String>, layer: Layer, shapes: Vec<Shape>) {
+        self.picture.items.push(Item::new(key, layer, None, shapes));
+    }
+
+    fn remarks(&mut self) {
+        let plan = self.plan;
+        self.add(
+            "header premise",
+            Layer::Note,
+            text_lines(&plan.premise, Point::new(MARGIN, space::TIGHT), Paint::Ink).collect(),
+        );
+        let corner = Point::new(MARGIN, plan.bottom() + space::NORMAL);
+        self.add("legend", Layer::Note, plan.legend.shapes(corner));
+        let corner = corner.by(plan.legend.end.x, plan.legend.end.y);
+        self.add("footnote", Layer::Note, text_lines(&plan.footnote, corner, Paint::Quiet).collect());
+    }
+
+    fn cards(&mut self) {
+        let plan = self.plan;
+        let height = height_of(&plan.columns) + space::LOOSE;
+        for (column, title) in self.sequence.columns.iter().zip(&plan.columns) {
+            let paint = parts::tone(column.nodes[0]);
+            let width = (widest(&title.lines) + 4.0 * PADDING).min(title.width - space::NORMAL);
+            let area =
+                Rect::around(Point::new(title.centre(), plan.header.bottom() - height / 2.0), width, height);
+            let top = area.middle().y - title.lines.len() as f64 * TEXT_HEIGHT / 2.0;
+            let mut shapes = vec![Shape::rect(area, PADDING, Paint::Panel).edged(paint, stroke::THIN)];
+            shapes.extend(title_lines(title, top, paint).map(Shape::bold));
+            self.add(format!("header {}", column.nodes[0]), Layer::Front, shapes);
+            if let [node] = column.nodes[..] {
+                self.picture.targets.push(Target { hit: Hit::Node(node), area, label: column.title.clone() });
+            }
+        }
+    }
+
+    fn headings(&mut self) {
+        let plan = self.plan;
+        let top = plan.header.bottom() - height_of(&plan.headings);
+        let groups = plan
+            .groups
+            .iter()
+            .flat_map(|group| title_lines(group, plan.header.y, Paint::Ink))
+            .map(Shape::bold);
+        let headings = plan.headings.iter().flat_map(|heading| title_lines(heading, top, Paint::Quiet));
+        self.add("header table", Layer::Front, groups.chain(headings).collect());
+        let rule = |group: &Title| {
+            Shape::curve(vertical(group.left, plan.header.y, plan.bottom()), Paint::Line, 1.0)
+        };
+        self.add("rules", Layer::Wire, plan.groups.iter().skip(1).map(rule).collect());
+    }
+
+    /// A row's background, number and time.
+    fn gutter(&mut self, row: usize) {
+        let area = self.plan.rows[row];
+        let is_current = self.options.current == Some(row);
+        if is_current {
+            self.add("current", Layer::Ground, vec![Shape::rect(area, PADDING, Paint::Blue).faded(0.1)]);
+        } else if row % 2 == 1 {
+            self.add(
+                format!("band {row}"),
+                Layer::Ground,
+                vec![Shape::rect(area, PADDING, Paint::Bed).faded(0.4)],
+            );
+        }
+        let (fill, ink) = if is_current { (Paint::Ink, Paint::Panel) } else { (Paint::Bed, Paint::Ink) };
+        let centre = Point::new(MARGIN + BADGE / 2.0, area.middle().y);
+        let shapes = vec![
+            Shape::rect(Rect::around(centre, BADGE, BADGE), BADGE / 2.0, fill),
+            Shape::text(centre, (self.sequence.first_number + row).to_string(), FONT, ink).bold().centred(),
+            Shape::text(
+                centre.by(BADGE / 2.0 + space::NORMAL, 0.0),
+                &self.sequence.rows[row].time,
+                FONT,
+                Paint::Quiet,
+            ),
+        ];
+        self.add(format!("row {row}"), Layer::Note, shapes);
+        self.spots.push((Spot::Row(row), area));
+    }
+
+    /// The area of each line of a row.
+    fn slots(&self, row: usize) -> Vec<Rect> {
+        self.plan.rows[row].rows(self.sequence.rows[row].lines.len(), LINE_HEIGHT, 0.0).collect()
+    }
+
+    fn lines(&mut self, row: usize) {
+        let mut first_message = 0;
+        for (index, (line, slot)) in self.sequence.rows[row].lines.iter().zip(self.slots(row)).enumerate() {
+            let label =
+                fit_bold(&self.sequence.drawn_label(line, self.options.hides(row)), MAX_LABEL_WIDTH, FONT);
+            match line {
+                Line::Mark(mark) => {
+                    self.add(format!("pill {row} {index}"), Layer::Label, self.mark(mark, label, slot))
+                }
+                Line::Arrow(arrow) => {
+                    let shapes = self.arrow(arrow, label, slot, |index| Spot::Message {
+                        row,
+                        index: first_message + index,
+                    });
+                    let item = Item::new(format!("message {row} {index} trail"), Layer::Trail, None, shapes);
+                    self.picture.items.push(Item { title: arrow.messages[0].packet.api(), ..item });
+                    first_message += arrow.messages.len();
+                }
+            }
+        }
+    }
+
+    /// An area around `centre`, moved sideways to stay within the diagram.
+    fn confined(&self, centre: Point, width: f64, height: f64) -> Rect {
+        let area = Rect::around(centre, width, height);
+        Rect { x: area.x.min(self.plan.header.right() - width).max(self.plan.header.x), ..area }
+    }
+
+    fn mark(&self, mark: &Mark, label: String, slot: Rect) -> Vec<Shape> {
+        let column = mark.node.map(|node| &self.plan.columns[self.sequence.column_of(node)]);
+        let centre =
+            Point::new(column.map_or(self.plan.header.middle().x, Title::centre), slot.middle().y + 1.5);
+        let (width, fill, ink) = match column {
+            Some(_) => (bold_width_of(&label, FONT) + 2.0 * PADDING, mark.paint, Paint::Panel),
+            None => (self.plan.header.w, Paint::Bed, mark.paint),
+        };
+        let area = self.confined(centre, width, PILL_HEIGHT);
+        vec![
+            Shape::rect(area, PILL_HEIGHT / 2.0, fill),
+            Shape::text(area.middle(), label, FONT, ink).bold().centred(),
+        ]
+    }
+
+    /// One shaft with a head at each receiver. If it has several legs, a dot marks each sender.
+    fn arrow(
+        &mut self,
+        arrow: &Arrow,
+        label: String,
+        slot: Rect,
+        spot: impl Fn(usize) -> Spot,
+    ) -> Vec<Shape> {
+        let y = slot.bottom() - space::TIGHT;
+        let centres =
+            |(index, ends): (usize, [usize; 2])| (index, ends.map(|end| self.plan.columns[end].centre()));
+        let mut legs: Vec<(usize, [f64; 2])> = self.sequence.legs(arrow).into_iter().map(centres).collect();
+        // A shorter leg lies above the longer ones, so each can be clicked.
+        legs.sort_by_key(|(_, [from, to])| -((to - from).abs() as i32));
+        let left = legs.iter().flat_map(|leg| leg.1).fold(f64::MAX, f64::min);
+        let right = legs.iter().flat_map(|leg| leg.1).fold(f64::MIN, f64::max);
+        let area = self.label_area(&label, [left, right], legs[0].1[0], slot.y + TEXT_HEIGHT / 2.0 + 1.0);
+        self.labels.push(area);
+        self.spots.push((spot(0), area));
+
+        let is_shared = legs.len() > 1;
+        let is_loop = left == right;
+        let start = Point::new(left + space::TIGHT, y);
+        let points = if is_loop {
+            [(0.0, -2.0), (LOOP, -2.0), (LOOP, 5.0), (0.0, 5.0)].map(|(dx, dy)| start.by(dx, dy)).to_vec()
+        } else if let [(_, [from, to])] = legs[..] {
+            vec![Point::new(from, y), Point::new(to - (to - from).signum() * space::TIGHT, y)]
+        } else {
+            vec![start, Point::new(right - space::TIGHT, y)]
+        };
+        let mut shapes = vec![legend::shaft(&points, arrow.is_request(), arrow.paint)];
+        for (index, [from, to]) in legs {
+            let direction = if to > from { 1.0 } else { -1.0 };
+            let tip = Point::new(to - direction * space::TIGHT, points[points.len() - 1].y);
+            shapes.extend(is_shared.then(|| legend::dot(Point::new(from, y), arrow.paint)));
+            if from != to || is_loop {
+                shapes.push(match arrow.messages[index].delivery() {
+                    Some(_) => legend::head(tip, direction, arrow.paint),
+                    None => Shape::icon(CROSS, tip.by(-direction * space::TIGHT, 0.0), 0.7, arrow.paint),
+                });
+            }
+            let end = if from == to { to + LOOP } else { to };
+            let reach = Rect::spanning(Point::new(from, slot.y + 1.0), Point::new(end, slot.bottom()));
+            self.spots.push((spot(index), reach));
+        }
+        shapes.push(Shape::text(area.middle(), label, FONT, arrow.paint).bold().centred());
+        shapes
+    }
+
+    /// A label lies between its sender and the next lifeline if it fits there, and otherwise at the arrow's middle.
+    fn label_area(&self, label: &str, [left, right]: [f64; 2], sender: f64, y: f64) -> Rect {
+        let width = bold_width_of(label, FONT) + space::NORMAL;
+        let mut gaps = self
+            .plan
+            .columns
+            .windows(2)
+            .map(|pair| (pair[0].centre(), pair[1].centre()))
+            .filter(|&(start, end)| start == sender || end == sender);
+        let gap =
+            gaps.find(|&(start, end)| start >= left && end <= right && end - start > width + space::NORMAL);
+        let (start, end) = gap.unwrap_or((left, right));
+        self.confined(Point::new(f64::midpoint(start, end), y), width, TEXT_HEIGHT)
+    }
+
+    fn cells(&mut self, row: usize) {
+        let mut shapes = Vec::new();
+        for (index, (cell, heading)) in
+            self.sequence.rows[row].cells.iter().zip(&self.plan.headings).enumerate()
+        {
+            let centre = Point::new(heading.centre(), self.plan.rows[row].middle().y);
+            if self.options.hides(row) {
+                let area = Rect::around(centre, heading.width - space::LOOSE, LINE_HEIGHT);
+                shapes.push(Shape {
+                    dashes: "3 4",
+                    ..Shape::rect(area, radius::RECORD, Paint::Panel).edged(Paint::Faint, stroke::THIN)
+                });
+                shapes.push(Shape::text(centre, self.options.blank(), FONT, Paint::Quiet).centred());
+            } else if cell.is_changed {
+                let area = Rect::around(centre, bold_width_of(&cell.text, FONT) + 2.0 * PADDING, LINE_HEIGHT);
+                shapes.push(legend::frame(area));
+                shapes.push(Shape::text(centre, &cell.text, FONT, Paint::Ink).bold().centred());
+                self.spots.push((Spot::Value { row, index }, area));
+            } else {
+                shapes.push(Shape::text(centre, &cell.text, FONT, Paint::Quiet).centred());
+            }
+        }
+        self.add(format!("values {row}"), Layer::Body, shapes);
+    }
+
+    fn lifeline(&mut self, index: usize) {
+        let column = &self.sequence.columns[index];
+        let x = self.plan.columns[index].centre();
+        let mut shapes = Vec::new();
+        let mut state = column.lifeline(&self.sequence.initial);
+        let mut top = self.plan.header.bottom();
+        for (number, row) in self.sequence.rows.iter().enumerate() {
+            let next = match column.lifeline(&row.values) {
+                // The bar would give the new leader away.
+                Lifeline::Leading if state != Lifeline::Leading && self.options.hides(number) => Lifeline::Up,
+                next => next,
+            };
+            if next != state {
+                let line = row
+                    .lines
+                    .iter()
+                    .rposition(|line| line.nodes().iter().any(|node| column.nodes.contains(node)));
+                let bottom = self.slots(number)[line.unwrap_or(0)].bottom() - space::TIGHT;
+                shapes.extend(self.stretch(x, top, bottom, state));
+                state = next;
+                top = bottom;
+            }
+        }
+        shapes.extend(self.stretch(x, top, self.plan.bottom(), state));
+        self.add(format!("lifeline {index}"), Layer::Wire, shapes);
+    }
+
+    /// A part of a lifeline, without the pieces behind labels.
+    fn stretch(&self, x: f64, mut top: f64, bottom: f64, state: Lifeline) -> Vec<Shape> {
+        let mut pieces = Vec::new();
+        for label in self.labels.iter().filter(|label| (label.x..label.right()).contains(&x)) {
+            pieces.push((top, (label.y - space::HAIR).min(bottom)));
+            top = top.max(label.bottom() + space::HAIR);
+        }
+        pieces.push((top, bottom));
+        let curves = pieces
+            .into_iter()
+            .filter(|(top, bottom)| top < bottom)
+            .map(|(top, bottom)| vertical(x, top, bottom));
+        curves.map(|curve| legend::lifeline(curve, state)).collect()
+    }
+}
