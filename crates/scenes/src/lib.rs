@@ -69,7 +69,7 @@ pub use state::servers::is_shutting_down;
 pub use state::snapshot::Snapshot;
 pub use state::stage::{Reply, Stage, Viewer, caption};
 
-use motion::{highlights, lapse, travel};
+use motion::{highlights, lapse};
 use parts::{
     canvas, card, clients, countdown, election, facts, gauges, handles, hearsay, landmarks, links, phases,
     sites, slots, split, stranded, tally, tier, token, tracks, voter,

@@ -1,14 +1,17 @@
 //! The frames of a beat in which only time passes: the countdown and the routine traffic.
 
+use super::words::{LitWire, WireLabels};
 use crate::arrow::{Arrow, ArrowId};
 use crate::canvas::{Canvas, Outline};
-use crate::geometry::Curve;
+use crate::geometry::{Curve, Point, Rect};
 use crate::handles::{self, Handles};
 use crate::icons::{self, ARROW, HEART, RECORD};
 use crate::layout::stroke;
+use crate::links;
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Callout, Track, Trip};
+use crate::slots::Label;
 use crate::stranded::resting_point;
 use crate::strobe::Strobe;
 use crate::timing::time_at;
@@ -24,8 +27,6 @@ use kraftscope_words::caption::rounded;
 const TRAVEL: f64 = 0.2;
 /// The part of a wait for which a session ring glows after a heartbeat has refilled it.
 const GLOW: f64 = 0.14;
-/// The part of its track that a blocked message covers. The cut is in the middle.
-const BLOCKED_REACH: f64 = 0.3;
 /// The width of the pipe of records at its wide end.
 const PIPE_WIDTH: f64 = 9.0;
 
@@ -96,7 +97,8 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
         stream.add_button(canvas.stage, &mut handles);
         let mut reach = exit - entry;
         if pulse.cargo == Cargo::Blocked {
-            reach *= BLOCKED_REACH;
+            let cross = links::fault_point(canvas, stream.route, [pulse.from, pulse.to]);
+            reach = (path.nearest(cross) - SIGN / path.length().max(1.0) - entry).max(0.0);
         } else {
             canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
             handles.line(stream.id, path);
@@ -124,7 +126,41 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
         }
     }
     handles.add_to(&mut canvas.picture);
-    label(canvas, &streams);
+    let timer = beat.countdown.and_then(|timer| canvas.tracks.timer_area(canvas, timer));
+    let unlabelled = label_wires(canvas, streams, timer);
+    label(canvas, &unlabelled);
+}
+
+/// Names routine messages beside their wires, and returns those for which the scene has no room there.
+fn label_wires(canvas: &mut Canvas<'_>, streams: Vec<Stream>, timer: Option<Rect>) -> Vec<Stream> {
+    let words = |stream: &Stream| {
+        let mut callout = callout(canvas, stream.first)?;
+        callout.arrow = Some(stream.id);
+        if stream.first.cargo == Cargo::Heartbeat {
+            callout.text = canvas.stage.text("heartbeat");
+        }
+        Some(callout)
+    };
+    let callouts: Vec<Option<Callout>> = streams.iter().map(words).collect();
+    let mut wires = Vec::new();
+    for (index, (stream, callout)) in streams.iter().zip(&callouts).enumerate() {
+        let token = Rect::around(Point::default(), SIGN, SIGN);
+        wires.push(LitWire {
+            index,
+            trip: trip_of(&stream.first),
+            path: stream.route.path,
+            token,
+            label: callout.as_ref(),
+        });
+    }
+    let beside = WireLabels::place(canvas, &wires, timer);
+    let rest = streams
+        .into_iter()
+        .zip(&callouts)
+        .filter(|(_, callout)| !callout.as_ref().is_some_and(|callout| beside.shows(callout)));
+    let rest = rest.map(|(stream, _)| stream).collect();
+    add_labels(canvas, beside.0.into_iter().map(|(_, label)| label));
+    rest
 }
 
 /// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
@@ -149,8 +185,14 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
 pub(crate) fn show_labels(canvas: &mut Canvas<'_>, callouts: &[Callout]) {
     // The clock has the footer, so a label that is too long for its slot goes below it.
     canvas.footer.cut_top(canvas.footer.h);
-    for label in slots::fill(canvas, callouts.iter()) {
-        canvas.picture.vacate_slot(label.place, label.area, 1.0);
+    add_labels(canvas, slots::fill(canvas, callouts.iter()));
+}
+
+fn add_labels(canvas: &mut Canvas<'_>, labels: impl IntoIterator<Item = Label>) {
+    for label in labels {
+        if let Some(place) = label.place {
+            canvas.picture.vacate_slot(place, label.area, 1.0);
+        }
         canvas.picture.height = canvas.picture.height.max(label.area.bottom());
         canvas.picture.items.push(label.item);
         if let Some(id) = label.arrow {
@@ -239,20 +281,26 @@ fn restart(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
 
 /// The route of a routine message in a close-up, if the scene shows it.
 fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
-    let track = match pulse.cargo {
-        _ if !canvas.stage.shows_pulse(pulse) => return None,
-        // The Group scene draws a broker only as the coordinator, which records do not come from.
-        Cargo::Records if matches!(canvas.stage.subject, Subject::Group(_)) => return None,
-        Cargo::Records => Track::Response,
-        Cargo::Blocked => Track::Link,
-        Cargo::Heartbeat | Cargo::Fetch => Track::Request,
-    };
-    let route = canvas.route(Trip { from: pulse.from.into(), to: pulse.to.into(), track })?;
+    // The Group scene draws a broker only as the coordinator, which records do not come from.
+    let is_misplaced = pulse.cargo == Cargo::Records && matches!(canvas.stage.subject, Subject::Group(_));
+    if is_misplaced || !canvas.stage.shows_pulse(pulse) {
+        return None;
+    }
+    let route = canvas.route(trip_of(pulse))?;
     if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.to) {
         // The outline of the isolated process says so once for all senders.
         return None;
     }
     Some(route)
+}
+
+fn trip_of(pulse: &Pulse) -> Trip {
+    let track = match pulse.cargo {
+        Cargo::Records => Track::Response,
+        Cargo::Blocked => Track::Link,
+        Cargo::Heartbeat | Cargo::Fetch => Track::Request,
+    };
+    Trip { from: pulse.from.into(), to: pulse.to.into(), track }
 }
 
 /// Groups the routine messages of a beat by the route that `route_of` gives them.

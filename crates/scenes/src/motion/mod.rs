@@ -3,6 +3,8 @@
 pub(crate) mod highlights;
 pub(crate) mod lapse;
 pub(crate) mod travel;
+mod turns;
+mod words;
 
 use crate::arrow::ArrowId;
 use crate::canvas::{Canvas, Cues};
@@ -13,14 +15,16 @@ use crate::landmarks::{Landmark, Landmarks};
 use crate::layout::space;
 use crate::picture::{Item, Layer, MOVE, Picture};
 use crate::place::Place;
+use crate::script::Callout;
 use crate::script::{Phase, Schedule, Script};
 use crate::slots::{self, Label};
 use crate::timing::{ease, time_at, within};
-use crate::travel::{Flight, Parcel};
 use crate::{Snapshot, Stage, countdown, hearsay};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
+use travel::{Flight, Moment};
+use words::WireLabels;
 
 /// The part of a beat in which logs scroll to make room.
 const SCROLL: (f64, f64) = (0.0, 0.14);
@@ -48,7 +52,6 @@ pub struct Take {
     counted: Option<Picture>,
     schedule: Schedule,
     flights: Vec<Flight>,
-    parcels: Vec<Parcel>,
     marks: Vec<Mark>,
     /// The marks that are shown before the change.
     warnings: Vec<Mark>,
@@ -74,48 +77,55 @@ impl Stage<'_> {
         let lay_out_end = |answers| {
             self.lay_out(after, &framing.view, beat.to.time, Cues { answers, is_after: true, ..cues })
         };
-        let end = lay_out_end(&[]);
-        let (warnings, callouts): (Vec<_>, Vec<_>) =
-            script.callouts.iter().partition(|callout| callout.phase == Phase::Warning);
-        let mut labels = slots::fill(&end, warnings.into_iter());
-        let split = script.split.iter().filter(|_| !crate::split::is_drawn(&end));
-        labels.extend(slots::fill(&end, callouts.into_iter().chain(split)));
-        // Only a timer that this beat ends is drawn, because any other would distract from the beat.
-        // An acknowledgement in time is not about its timeout.
-        let is_ended = |timer: &_| beat.kind != Kind::Acknowledge && !after.countdowns.contains(timer);
-        let ended = before.overdue(beat.from.time).filter(is_ended);
-        let is_footer_free = labels.iter().all(|label| label.place != Place::Scene);
+        let mut end = lay_out_end(&[]);
         let lay_out_start = |framing: &Snapshot| {
             let cues = Cues { answers: &script.decisive_ballots, ..cues };
-            let mut canvas = self.lay_out(before, &framing.view, beat.from.time, cues);
-            if is_footer_free {
-                countdown::draw(&mut canvas, ended, beat.from.time);
-            }
-            canvas
+            self.lay_out(before, &framing.view, beat.from.time, cues)
         };
         let mut start = lay_out_start(framing);
+        let mut flights = travel::flights(&script, &start, &end);
+        turns::stagger(&mut flights);
+        let (labels, texts) = labels(&script, &flights, &start, &end);
         hearsay::drop_outdated_notice(&mut start.picture, &end.picture);
         // Laying out a large cluster once more is not worth one row's scrolling.
         let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
+        let mut first = if is_large { start.clone() } else { lay_out_start(before) };
+        if let Some(timer) = before.overdue(beat.from.time) {
+            let is_running = after.countdowns.contains(&timer);
+            // In the footer, only a timer that this beat ends is drawn, because any other would distract from the beat.
+            // An acknowledgement in time is not about its timeout.
+            let is_wanted = |area: Option<Rect>| match area {
+                Some(area) => is_undisturbed(area, &labels, &flights),
+                None => !is_running && beat.kind != Kind::Acknowledge,
+            };
+            let is_footer_free = labels.iter().all(|label| label.place != Some(Place::Scene));
+            if is_footer_free && is_wanted(start.tracks.timer_area(&start, timer)) {
+                countdown::draw(&mut first, Some(timer), beat.from.time);
+                countdown::draw(&mut start, Some(timer), beat.from.time);
+                if is_running
+                    && moves(&start, &end).is_empty()
+                    && end.tracks.timer_area(&end, timer).is_some()
+                {
+                    countdown::draw(&mut end, Some(timer), beat.to.time);
+                }
+            }
+        }
         let has_tally = self.subject == Subject::Quorum || self.is_raft_group();
         let moves = moves(&start, &end);
-        let flights = travel::flights(&script, &start, &end);
-        let parcels = travel::parcels(&script, &start, &end);
         let counted = (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
             origin: None,
             landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
-            first: if is_large { start.picture.clone() } else { lay_out_start(before).picture },
+            first: first.picture,
             counted: counted.map(|canvas| canvas.picture),
-            schedule: script.schedule(!flights.is_empty() || !parcels.is_empty()),
+            schedule: script.schedule(!flights.is_empty()),
             flights,
-            parcels,
             marks: highlights::draw(&end, &script.highlights, "mark"),
             warnings: highlights::draw(&start, &script.warnings, "warning"),
             labels,
             lifted: lifted(&moves),
             moves,
-            texts: script.texts(),
+            texts,
             message_names: script
                 .messages
                 .iter()
@@ -176,12 +186,60 @@ impl Stage<'_> {
     }
 }
 
+/// The labels of a beat, and what those of its last frame say.
+fn labels(
+    script: &Script,
+    flights: &[Flight],
+    start: &Canvas<'_>,
+    end: &Canvas<'_>,
+) -> (Vec<Label>, Vec<String>) {
+    let wires: Vec<_> = flights.iter().enumerate().map(|(index, flight)| flight.wire(index)).collect();
+    let mut labels = Vec::new();
+    // The words of a message whose wire then moves are shown at both of its places, one after the other.
+    let has_moving_wire = flights.iter().any(Flight::has_moving_wire);
+    if has_moving_wire {
+        let mut initial: Vec<_> =
+            flights.iter().enumerate().map(|(index, flight)| flight.initial_wire(index)).collect();
+        initial.retain(|wire| wire.label.is_some_and(|label| !label.phase.is_outgoing()));
+        for (_, mut label) in WireLabels::place(start, &initial, None).0 {
+            label.item.key = label.item.key.replace(" label", " initial label");
+            labels.push(Label { until: label.until.or(Some(Phase::Result)), ..label });
+        }
+    }
+    let beside = WireLabels::place(end, &wires, None);
+    let others = script.labels().into_iter().filter(|callout| !beside.shows(callout));
+    let (warnings, mut callouts): (Vec<&Callout>, Vec<&Callout>) =
+        others.partition(|callout| callout.phase == Phase::Warning);
+    if !crate::split::is_drawn(end) {
+        callouts.extend(&script.split);
+    }
+    labels.extend(slots::fill(end, warnings.into_iter()));
+    labels.extend(slots::fill(end, callouts.into_iter()));
+    let mut texts = script.texts();
+    texts.retain(|text| !beside.is_replaced(text));
+    for (_, mut label) in beside.0 {
+        if has_moving_wire && !label.phase.is_outgoing() {
+            label.phase = Phase::Result;
+        }
+        labels.push(label);
+    }
+    (labels, texts)
+}
+
+/// Whether no label and no token touches an area.
+fn is_undisturbed(area: Rect, labels: &[Label], flights: &[Flight]) -> bool {
+    labels.iter().all(|label| !label.area.overlaps(&area))
+        && flights.iter().all(|flight| flight.initial_wire(0).avoids(area))
+}
+
 /// The landmarks of a beat's last frame, in which a voter's label is its ballot.
 fn landmarks(end: &Canvas<'_>, beat: &Beat, script: &Script, labels: &[Label]) -> Landmarks {
     let mut landmarks = Landmarks::of(end);
     for ballot in &script.ballots {
         let partition = beat.main().find_map(|part| part.partition());
-        for label in labels.iter().filter(|label| label.place.node() == Some(ballot.voter)) {
+        for label in
+            labels.iter().filter(|label| label.item.owner == Some(ballot.voter) && label.until.is_none())
+        {
             landmarks.add(Landmark::Ballot(partition, ballot.voter), label.area);
         }
     }
@@ -244,12 +302,14 @@ impl Take {
             _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
         };
         let mut handles = Handles::default();
+        let mut tokens = Vec::new();
         for (index, flight) in self.flights.iter().enumerate() {
-            picture.items.extend(flight.items(index, progress, moved, &mut handles));
-        }
-        for (index, parcel) in self.parcels.iter().enumerate() {
-            let opacity = 1.0 - within(changed, (0.5, 1.0));
-            picture.items.extend(parcel.item(index, progress, &mut handles).map(|item| item.faded(opacity)));
+            picture.items.extend(flight.items(
+                index,
+                Moment { progress, changed, moved },
+                &mut tokens,
+                &mut handles,
+            ));
         }
         let warned = self.opacity(Phase::Warning, progress);
         picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
@@ -258,13 +318,24 @@ impl Take {
             picture.items.push(item.faded(self.opacity(Phase::Result, progress)));
         }
         for label in &self.labels {
-            let opacity = self.opacity(label.phase, progress);
-            let mut item = self.follow(&label.item, label.place, moved);
+            let opacity = match (label.place, label.phase, label.until) {
+                // Beside a wire that moves, a label goes before the move and comes back after it.
+                (None, Phase::Result, None) => within(changed, (MOVE.1, 1.0)),
+                (None, _, Some(Phase::Result)) => {
+                    self.opacity(label.phase, progress) - within(changed, (0.0, MOVE.0))
+                }
+                _ => self.opacity(label.phase, progress) * travel::opacity_until(label.until, progress),
+            };
+            let mut item = label
+                .place
+                .map_or_else(|| label.item.clone(), |place| self.follow(&label.item, place, moved));
             // A label was fitted at its final position, and may not fit where its place comes from.
             let (room_left, room_right) = (label.area.x, picture.width - label.area.right());
             item.shift.x = item.shift.x.clamp(-room_left.max(0.0), room_right.max(0.0));
             let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
-            picture.vacate_slot(label.place, area, opacity);
+            if let Some(place) = label.place {
+                picture.vacate_slot(place, area, opacity);
+            }
             picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
             if let Some(id) = label.arrow
                 && opacity > 0.5

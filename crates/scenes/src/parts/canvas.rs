@@ -2,7 +2,7 @@
 
 use crate::Stage;
 use crate::belief::Belief;
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Curve, Point, Rect};
 use crate::insight::Insight;
 use crate::landmarks::Landmark;
 use crate::layout::{Fonts, Viewport, space};
@@ -180,6 +180,10 @@ pub(crate) struct Sheet<S> {
     pub(crate) footer: Rect,
     pub(crate) slots: Vec<Slot>,
     pub(crate) tracks: Rc<dyn Tracks>,
+    /// The wires that are drawn whether or not a message uses them. No label covers one.
+    pub(crate) wires: Vec<Curve>,
+    /// The links that are drawn as cut, each with the position of its cross.
+    pub(crate) cuts: Vec<([NodeId; 2], Point)>,
     /// Places that are not drawn themselves, each with the place that represents it.
     aliases: Vec<(Place, Place)>,
     /// The records that the beat has removed. Their highlights take their cells.
@@ -219,6 +223,8 @@ impl<S> Sheet<S> {
             footer: self.footer,
             slots: self.slots,
             tracks: self.tracks,
+            wires: self.wires,
+            cuts: self.cuts,
             aliases: self.aliases,
             removed: self.removed,
             isolated: self.isolated,
@@ -270,6 +276,8 @@ impl<'a> Canvas<'a> {
             anchors: Vec::new(),
             slots: Vec::new(),
             tracks: Rc::new(Vec::<Gutter>::new()),
+            wires: Vec::new(),
+            cuts: Vec::new(),
             aliases: Vec::new(),
             removed: removed.collect(),
             isolated: Vec::new(),

@@ -15,9 +15,6 @@ use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, LogView};
 
 pub(crate) const UNKNOWN: &str = "?";
-/// The same as an icon.
-pub(crate) const QUESTION: &str =
-    "M-7-4C-7-13 7-13 7-4 7 1 2 0 2 4H-2C-2-2 3-1 3-4 3-8-3-8-3-4ZM-2 6.5H2V10.5H-2Z";
 /// The opacity of the colour of a record in another node's log.
 const RECORD_OPACITY: f64 = 0.45;
 const MAX_NOTICE_WIDTH: f64 = 440.0;

@@ -9,7 +9,6 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Message, Script, Track, Trip};
 use crate::tracks::{Route, SIGN};
-use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::distinct;
@@ -62,7 +61,9 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
             continue;
         }
         drawn.push(route);
-        let cross = cross_position(canvas, route, [a, b]);
+        let cross = fault_point(canvas, route, [a, b]);
+        canvas.cuts.push(([a, b], cross));
+        canvas.wires.push(route.path);
         let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
         shapes.extend(cut_sign(cross));
         canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
@@ -85,22 +86,10 @@ fn is_cut_from_card(canvas: &Canvas<'_>, view: &ClusterView, a: NodeId, b: NodeI
     2 * peers.clone().filter(|peer| is_cut(view, other, *peer)).count() >= peers.count()
 }
 
-/// The middle of a link. If that is beside the lane of a third broker, the cross moves down to the next gap between
-/// lanes, where it hides no message either.
-fn cross_position(canvas: &Canvas<'_>, route: Route, ends: [NodeId; 2]) -> Point {
-    let middle = route.path.at(f64::midpoint(route.entry, route.exit));
-    if !matches!(canvas.stage.subject, Subject::Partition(_)) {
-        return middle;
-    }
-    let lower_end = route.path.at(0.0).y.max(route.path.end().y);
-    let is_bystander = |node: NodeId| node.kind() == NodeKind::Broker && !ends.contains(&node);
-    let lanes = canvas.anchors.iter().filter(|anchor| anchor.place.node().is_some_and(is_bystander));
-    let gaps = lanes.map(|lane| lane.area.bottom()).filter(|y| (middle.y..lower_end).contains(y));
-    let is_between_brokers = ends.iter().all(|node| node.kind() == NodeKind::Broker);
-    match gaps.reduce(f64::max) {
-        Some(y) if is_between_brokers => Point::new(middle.x, y),
-        _ => middle,
-    }
+/// Where the fault of a link is drawn.
+pub(crate) fn fault_point(canvas: &Canvas<'_>, route: Route, [a, b]: [NodeId; 2]) -> Point {
+    let own = canvas.tracks.fault_point(canvas, Trip { from: a.into(), to: b.into(), track: Track::Link });
+    own.unwrap_or_else(|| route.path.at(f64::midpoint(route.entry, route.exit)))
 }
 
 /// An isolated process gets one outline, because a line for each of its links would hide the scene.

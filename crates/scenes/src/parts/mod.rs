@@ -107,7 +107,7 @@ pub(crate) fn vitals(
         && !belief.has_sessions
         && health == Health::Up
     {
-        let icon = if node == belief.node { HEART } else { hearsay::QUESTION };
+        let icon = if node == belief.node { HEART } else { crate::icons::QUESTION };
         return vec![Shape::icon(icon, centre, radius.min(12.0) / 14.0, Paint::Heart)];
     }
     canvas.rings.extend(left.map(|_| (node, centre, radius)));

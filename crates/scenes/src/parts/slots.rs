@@ -1,4 +1,4 @@
-//! Puts each label of a beat into the slot that the layout has reserved for its subject.
+//! Puts a label into the slot that the layout has reserved for its subject.
 //!
 //! Nothing here looks for free space. A label whose subject is not drawn, or whose slot is full, goes into the footer
 //! with the subject's name, and the footer grows if it has to. So no label is dropped or shortened.
@@ -43,9 +43,11 @@ pub(crate) enum Align {
 /// A label in its slot.
 #[derive(Clone, Debug)]
 pub(crate) struct Label {
-    /// The owner of the slot.
-    pub(crate) place: Place,
+    /// The owner of the slot, or `None` beside a wire.
+    pub(crate) place: Option<Place>,
     pub(crate) phase: Phase,
+    /// The phase of the response that takes its place.
+    pub(crate) until: Option<Phase>,
     pub(crate) area: Rect,
     pub(crate) item: Item,
     /// The message that it speaks for.
@@ -58,11 +60,11 @@ struct Group<'c> {
 }
 
 /// A label that is measured, but has no position yet.
-struct Pill<'c> {
+pub(crate) struct Pill<'c> {
     callout: &'c Callout,
     lines: Vec<String>,
-    width: f64,
-    height: f64,
+    pub(crate) width: f64,
+    pub(crate) height: f64,
 }
 
 /// The labels for these callouts, of which the first is the most important.
@@ -225,7 +227,7 @@ fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
 }
 
 impl<'c> Pill<'c> {
-    fn measure(canvas: &Canvas<'_>, callout: &'c Callout, text: &str, max_width: f64) -> Pill<'c> {
+    pub(crate) fn measure(canvas: &Canvas<'_>, callout: &'c Callout, text: &str, max_width: f64) -> Pill<'c> {
         let size = canvas.fonts.small;
         // A tight slot takes some of the padding before it breaks the line.
         let lines = wrap_bold(text, max_width - PADDING, size);
@@ -234,7 +236,7 @@ impl<'c> Pill<'c> {
         Pill { callout, width: text_width + padding, height: canvas.fonts.label_height(lines.len()), lines }
     }
 
-    fn shapes(&self, area: Rect, size: f64) -> Vec<Shape> {
+    pub(crate) fn shapes(&self, area: Rect, size: f64) -> Vec<Shape> {
         let tone = self.callout.tone;
         let ground = if self.callout.is_filled { tone } else { Paint::Panel };
         let ink = if self.callout.is_filled { Paint::Panel } else { tone };
@@ -301,7 +303,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
             let Callout { subject, phase, arrow, .. } = *pill.callout;
             let key = format!("{} {}-{} label", slot.place, phase as u8, labels.len());
             let item = Item::new(key, Layer::Label, subject.node(), pill.shapes(area, canvas.fonts.small));
-            labels.push(Label { place: slot.place, phase, area, item, arrow });
+            labels.push(Label { place: Some(slot.place), phase, until: None, area, item, arrow });
         }
     }
     labels

@@ -1,33 +1,39 @@
-//! The signs that messages carry.
+//! The tokens that travel along wires.
 
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::icons::{CROSS, TICK};
+use crate::icons::{CROSS, ENVELOPE, QUESTION, RECORD, TICK};
 use crate::layout::{radius, space, stroke};
+use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
-use crate::script::Badge;
+use crate::script::{Load, Token};
 use crate::text::bold_width_of;
+use crate::tier;
 use crate::tracks::SIGN;
 
 /// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
 pub(crate) const ARROWHEAD: f64 = 0.8;
 pub(crate) const ICON: f64 = 0.85;
 const SIGN_ICON: f64 = 0.6;
+/// How much of the lower record in a pile can be seen.
+const PILE: f64 = 4.0;
 
 /// A sign around the origin.
-pub(crate) fn badge(canvas: &Canvas<'_>, badge: Badge, tone: Paint) -> Vec<Shape> {
+pub(crate) fn sign(canvas: &Canvas<'_>, token: Token, tone: Paint) -> Vec<Shape> {
     let centre = Point::default();
-    let content = match badge {
-        Badge::None => return Vec::new(),
-        Badge::Icon(icon) => return vec![Shape::icon(icon, centre, ICON, tone)],
-        Badge::Yes => Shape::icon(TICK, centre, SIGN_ICON, Paint::Panel),
-        Badge::No => Shape::icon(CROSS, centre, SIGN_ICON, Paint::Panel),
-        Badge::Number(number) => {
+    let content = match token {
+        Token::Load(_) => return vec![Shape::icon(RECORD, centre, ICON, tone)],
+        Token::Plain => Shape::icon(ENVELOPE, centre, SIGN_ICON, Paint::Panel),
+        Token::Question => Shape::icon(QUESTION, centre, SIGN_ICON, Paint::Panel),
+        Token::Icon(icon) => return vec![Shape::icon(icon, centre, ICON, tone)],
+        Token::Yes => Shape::icon(TICK, centre, SIGN_ICON, Paint::Panel),
+        Token::No => Shape::icon(CROSS, centre, SIGN_ICON, Paint::Panel),
+        Token::Number(number) => {
             Shape::text(centre, number.to_string(), canvas.fonts.small, Paint::Panel).bold().centred()
         }
     };
-    let (width, corner) = match badge {
-        Badge::Number(number) => {
+    let (width, corner) = match token {
+        Token::Number(number) => {
             (SIGN.max(bold_width_of(&number.to_string(), canvas.fonts.small) + space::TIGHT), SIGN / 4.0)
         }
         _ => (SIGN, SIGN / 2.0),
@@ -35,7 +41,27 @@ pub(crate) fn badge(canvas: &Canvas<'_>, badge: Badge, tone: Paint) -> Vec<Shape
     vec![Shape::rect(Rect::around(centre, width, SIGN), corner, tone), content]
 }
 
-/// An edge sets a travelling record apart from those that it passes.
+/// The data of a message, in this area around the origin.
+pub(crate) fn load(canvas: &Canvas<'_>, load: Load, mut area: Rect, tone: Paint) -> Vec<Shape> {
+    let mut shapes = Vec::new();
+    if let Load::Record { count: 2.., .. } = load {
+        let below = Rect { h: area.h - PILE, ..area };
+        shapes.push(Shape::rect(below, radius::RECORD, Paint::Panel).edged(tone, stroke::THIN));
+        area.cut_top(PILE);
+    }
+    shapes.extend(match load {
+        _ if let Some(own) = canvas.tracks.load(canvas, &load, area, tone) => own,
+        Load::Record { cell, is_committed, .. } => {
+            let look = Look { committed: is_committed, ..Look::default() };
+            outlined(parts::record(canvas, area, &cell, look), area, tone)
+        }
+        Load::Segment(records) => tier::parcel(canvas, records, area),
+        Load::Partition(_) => sign(canvas, Token::Plain, tone),
+    });
+    shapes
+}
+
+/// An edge sets a travelling record apart from those that are stored.
 pub(crate) fn outlined(mut shapes: Vec<Shape>, area: Rect, tone: Paint) -> Vec<Shape> {
     shapes.push(Shape::rect(area, radius::RECORD, Paint::None).edged(tone, stroke::THIN));
     shapes

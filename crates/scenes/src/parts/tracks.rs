@@ -6,6 +6,7 @@ use crate::layout::space;
 use crate::picture::{Paint, Shape};
 use crate::place::Place;
 use crate::script::{Load, Replacement, Track, Trip};
+use kraftscope_core::beats::Countdown;
 use std::fmt::Debug;
 
 /// The diameter of the sign that a message carries.
@@ -15,9 +16,9 @@ pub(crate) const SIGN: f64 = 20.0;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Route {
     pub(crate) path: Curve,
-    /// Where a tick, a cross or a number stays. No other sender's sign is there.
+    /// Where a token appears.
     pub(crate) entry: f64,
-    /// Where an icon ends its journey, and where a lost message stops.
+    /// Where a token ends its journey, and where a lost message stops.
     pub(crate) exit: f64,
 }
 
@@ -37,10 +38,33 @@ pub(crate) struct Delivery {
     pub(crate) size: Option<Rect>,
 }
 
+/// An area beside a wire that has no process and no text in it.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct LabelArea {
+    pub(crate) area: Rect,
+    /// A label is as near to this point as the area allows.
+    pub(crate) focus: Point,
+}
+
 /// The tracks of one scene.
 pub(crate) trait Tracks: Debug {
     /// The route of a message, if the scene draws both of its ends.
     fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route>;
+
+    /// The areas beside a message's wire that the layout keeps free for its words, the best first.
+    fn label_areas(&self, _canvas: &Canvas<'_>, _trip: Trip) -> Vec<LabelArea> {
+        Vec::new()
+    }
+
+    /// The point on a link at which its fault is drawn, if that is not its middle.
+    fn fault_point(&self, _canvas: &Canvas<'_>, _trip: Trip) -> Option<Point> {
+        None
+    }
+
+    /// The area around the wire that a timer watches, if the scene draws the timer there.
+    fn timer_area(&self, _canvas: &Canvas<'_>, _countdown: Countdown) -> Option<Rect> {
+        None
+    }
 
     /// The path of a record, if the scene shows it travelling.
     fn delivery(&self, _canvas: &Canvas<'_>, _shipment: Shipment) -> Option<Delivery> {

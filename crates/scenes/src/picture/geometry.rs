@@ -112,6 +112,13 @@ impl Rect {
 }
 
 impl Point {
+    /// The fraction of the line from `from` to `to` at which that is nearest.
+    fn projected(self, from: Point, to: Point) -> f64 {
+        let line = to.by(-from.x, -from.y);
+        let along = (self.x - from.x) * line.x + (self.y - from.y) * line.y;
+        (along / (line.x * line.x + line.y * line.y).max(f64::EPSILON)).clamp(0.0, 1.0)
+    }
+
     /// The point so far to the right and down.
     #[must_use]
     pub fn by(self, dx: f64, dy: f64) -> Point {
@@ -225,6 +232,49 @@ impl Curve {
                 Curve::Bends(points)
             }
         }
+    }
+
+    /// The fraction of it at which it is nearest to `point`.
+    pub(crate) fn nearest(&self, point: Point) -> f64 {
+        let mut least = f64::MAX;
+        let mut found = 0.0;
+        let mut covered = 0.0;
+        for (from, to) in self.legs() {
+            let t = point.projected(from, to);
+            let distance = from.towards(to, t).distance(point);
+            // The legs of a smooth curve are equal steps of its parameter.
+            let length = if let Curve::Smooth(_) = self { 1.0 } else { from.distance(to) };
+            if distance < least {
+                least = distance;
+                found = covered + t * length;
+            }
+            covered += length;
+        }
+        found / f64::max(covered, 1.0)
+    }
+
+    /// The least distance between it and an area.
+    pub(crate) fn distance_to(&self, area: Rect) -> f64 {
+        let corners = [area.at(0.0, 0.0), area.at(1.0, 0.0), area.at(1.0, 1.0), area.at(0.0, 1.0)];
+        let of_leg = |(from, to): (Point, Point)| {
+            let sides =
+                corners.map(|at| (to.x - from.x) * (at.y - from.y) < (to.y - from.y) * (at.x - from.x));
+            if Rect::spanning(from, to).overlaps(&area) && sides.contains(&true) && sides.contains(&false) {
+                return 0.0;
+            }
+            let feet = corners.map(|corner| from.towards(to, corner.projected(from, to)));
+            feet.into_iter()
+                .chain([from, to])
+                .map(|at| area.nearest(at).distance(at))
+                .fold(f64::MAX, f64::min)
+        };
+        self.legs().map(of_leg).fold(f64::MAX, f64::min)
+    }
+
+    /// Whether it runs between the same two points as `other`, in either direction.
+    pub(crate) fn has_ends_of(&self, other: &Curve) -> bool {
+        let ends = [self.at(0.0), self.end()];
+        ends.contains(&other.at(0.0)) && ends.contains(&other.end())
     }
 
     /// The same curve in the other direction.

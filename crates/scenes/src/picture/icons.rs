@@ -9,6 +9,9 @@ pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0
 pub const CROWN: &str = "M-10 8-12-6-5 0 0-9 5 0 12-6 10 8Z";
 /// A triangle that points at the position which a leader knows of a follower.
 pub(crate) const POSITION: &str = "M0-8 10 8H-10Z";
+/// The same as an icon.
+pub(crate) const QUESTION: &str =
+    "M-7-4C-7-13 7-13 7-4 7 1 2 0 2 4H-2C-2-2 3-1 3-4 3-8-3-8-3-4ZM-2 6.5H2V10.5H-2Z";
 pub(crate) const CROSS: &str = "M-8-5-5-8 0-3 5-8 8-5 3 0 8 5 5 8 0 3-5 8-8 5-3 0Z";
 pub(crate) const PAUSE: &str = "M-7-8H-2V8H-7ZM2-8H7V8H2Z";
 /// The symbol of a power button.

@@ -6,7 +6,7 @@
 use crate::packet::{self, Packet, SEARCH_SPANS};
 use crate::picture::Hit;
 use crate::place::Place;
-use crate::script::{self, Badge, Phase, Script, Track};
+use crate::script::{self, Phase, Script, Token, Track};
 use crate::{Snapshot, Stage};
 use kraftscope_core::beats::{Beat, Cargo, Part, Position, Pulse};
 use kraftscope_core::history::History;
@@ -245,7 +245,7 @@ impl Arrow {
 fn kind_of(message: &script::Message) -> (&'static str, bool) {
     let is_request = message.trip.track != Track::Response;
     let is_from_broker = message.trip.from.node().is_some_and(|node| node.kind() == NodeKind::Broker);
-    let is_ballot = matches!(message.badge, Badge::Yes | Badge::No);
+    let is_ballot = matches!(message.token, Token::Yes | Token::No);
     let (api, is_request) = match (message.trip.from, message.trip.to, Api::from_name(message.api)) {
         (Place::ZooKeeper, ..) if message.phase == Phase::Outgoing => (Api::ZkWatch, true),
         (Place::ZooKeeper, ..) => (Api::ZkRequest, false),

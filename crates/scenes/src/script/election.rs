@@ -1,7 +1,7 @@
 //! The choreography of an election: among the voters of a Raft quorum, or through ZooKeeper.
 
 use super::writer::{Writer, row};
-use super::{Answer, Badge, Callout, Message, Phase};
+use super::{Answer, Callout, Message, Phase, Token};
 use crate::picture::Paint;
 use crate::place::Place;
 use crate::{Machine, metadata, network, wire};
@@ -76,8 +76,8 @@ impl Writer<'_> {
                     self.announce(response.responding(), stage.count("differs-at", from.min(to)));
                 }
             }
-            Note::ControllerElected { .. } => self.race(node, Badge::Yes, "first", Paint::Ok),
-            Note::ControllerElectionLost { .. } => self.race(node, Badge::No, "too-late", Paint::Bad),
+            Note::ControllerElected { .. } => self.race(node, Token::Yes, "first", Paint::Ok),
+            Note::ControllerElectionLost { .. } => self.race(node, Token::No, "too-late", Paint::Bad),
             Note::ZnodeCreated { .. } if self.beat.main().count() > 1 => {}
             Note::ZnodeCreated { .. } => self.mark(Place::ZooKeeper, stage.text("create"), Paint::Heart),
             _ => return false,
@@ -98,7 +98,7 @@ impl Writer<'_> {
                     Paint::Ok,
                     flight.api,
                 );
-                self.announce(vote.responding().with(Badge::Yes), self.stage.text("vote.earlier"));
+                self.announce(vote.responding().with(Token::Yes), self.stage.text("vote.earlier"));
             }
         }
     }
@@ -197,9 +197,9 @@ impl Writer<'_> {
     }
 
     /// A broker's attempt to create `/controller`.
-    fn race(&mut self, node: NodeId, badge: Badge, key: &str, tone: Paint) {
-        self.send(Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create").with(badge));
-        if badge == Badge::Yes {
+    fn race(&mut self, node: NodeId, token: Token, key: &str, tone: Paint) {
+        self.send(Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create").with(token));
+        if token == Token::Yes {
             self.mark(node, self.stage.text(key), tone);
         } else {
             self.add(Callout::new(node, self.stage.text(key), tone).outlined());
@@ -221,11 +221,15 @@ impl Writer<'_> {
         let is_rival = self.has_one_election()
             && self.script.candidates.first().is_some_and(|first| *first != candidate);
         let tone = if is_rival { Paint::Heart } else { Paint::Blue };
-        for voter in voters.into_iter().filter(|voter| *voter != candidate) {
-            let request = Message::new(from, self.place(voter), phase, tone, Api::Vote.name());
-            self.send(if is_rival && !is_answered { request.responding() } else { request });
+        let label = Callout { is_filled: is_binding, ..Callout::new(from, text, tone) };
+        if voters.iter().all(|voter| *voter == candidate) {
+            self.add(label.clone());
         }
-        self.add(Callout { phase, is_filled: is_binding, ..Callout::new(from, text, tone) });
+        for voter in voters.into_iter().filter(|voter| *voter != candidate) {
+            let request =
+                Message::new(from, self.place(voter), phase, tone, Api::Vote.name()).with(Token::Question);
+            self.say(if is_rival && !is_answered { request.responding() } else { request }, label.clone());
+        }
         if !self.script.candidates.contains(&candidate) {
             self.script.candidates.push(candidate);
         }
@@ -233,12 +237,12 @@ impl Writer<'_> {
 
     fn answer(&mut self, ballot: Ballot, api: &'static str) {
         let is_late = self.is_late(ballot);
-        let (key, tone, badge) = match ballot.refusal {
-            Some(VoteRefusal::LogBehind) if is_late => ("late.log-behind".to_owned(), Paint::Bad, Badge::No),
-            None if is_late => ("late.yes".to_owned(), Paint::Ok, Badge::Yes),
-            Some(reason) => (format!("refusal.{}", reason.key()), Paint::Bad, Badge::No),
-            None if ballot.pre_vote => ("would".to_owned(), Paint::Ok, Badge::Yes),
-            None => ("yes".to_owned(), Paint::Ok, Badge::Yes),
+        let (key, tone, token) = match ballot.refusal {
+            Some(VoteRefusal::LogBehind) if is_late => ("late.log-behind".to_owned(), Paint::Bad, Token::No),
+            None if is_late => ("late.yes".to_owned(), Paint::Ok, Token::Yes),
+            Some(reason) => (format!("refusal.{}", reason.key()), Paint::Bad, Token::No),
+            None if ballot.pre_vote => ("would".to_owned(), Paint::Ok, Token::Yes),
+            None => ("yes".to_owned(), Paint::Ok, Token::Yes),
         };
         // A failed candidate counts nothing, and its request continues from the wire.
         let is_orphaned = self.has_failed(ballot.candidate.into());
@@ -249,7 +253,7 @@ impl Writer<'_> {
         };
         let voter = self.place(ballot.voter);
         let message =
-            Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(badge);
+            Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(token);
         let message = Message { is_delayed: is_orphaned, ..message };
         let mut text = self.stage.text(&key);
         if ballot.pre_vote
@@ -276,12 +280,13 @@ impl Writer<'_> {
             self.announce(message, text);
         }
         if is_orphaned {
-            let request = Message::new(message.trip.to, voter, Phase::Request, Paint::Blue, api);
+            let request = Message::new(self.place(ballot.candidate), voter, Phase::Request, Paint::Blue, api);
             self.ask(request, self.stage.text("vote.earlier"));
             self.script.has_late_request |= is_late;
         } else if is_late {
-            let request = Message::new(message.trip.to, voter, Phase::Question, Paint::Quiet, api);
-            self.ask(request.with(Badge::Icon(CLOCK)), self.stage.text("late.request"));
+            let request =
+                Message::new(self.place(ballot.candidate), voter, Phase::Question, Paint::Quiet, api);
+            self.ask(request.with(Token::Icon(CLOCK)), self.stage.text("late.request"));
             self.script.has_late_request = true;
         } else {
             self.count(ballot);

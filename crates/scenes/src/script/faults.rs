@@ -1,7 +1,7 @@
 //! The choreography of what a user, a script or chance does, and of the harm that follows.
 
 use super::writer::{Writer, copy, row};
-use super::{Badge, Callout, Highlight, Message, Phase, Target};
+use super::{Callout, Highlight, Message, Phase, Target, Token};
 use crate::machine::Machine;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
@@ -82,7 +82,7 @@ impl Writer<'_> {
             Some(partition) if node.kind() == NodeKind::Broker => Place::replica(partition, node),
             _ => Place::Node(node),
         });
-        let mut message = Message::new(from, to, Phase::Incoming, tone, via.api).with(Badge::Icon(icon));
+        let mut message = Message::new(from, to, Phase::Incoming, tone, via.api).with(Token::Icon(icon));
         message.is_lost = matches!(action, Action::Drop(_));
         message.is_delayed = matches!(action, Action::Delay(..));
         let text = actions::label(&self.stage.words, &action);

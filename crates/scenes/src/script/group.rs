@@ -1,7 +1,7 @@
 //! The choreography of a consumer group: its members, their partitions and their committed offsets.
 
 use super::writer::Writer;
-use super::{Badge, Load, Message, Phase, Target};
+use super::{Load, Message, Phase, Target, Token};
 use crate::picture::Paint;
 use crate::place::Place;
 use kraftscope_core::beats::{Part, Subject};
@@ -55,9 +55,9 @@ impl Writer<'_> {
                     Api::OffsetCommit.name(),
                 );
                 let is_single = self.partitions_with(node, note) == 1;
-                let badge = if is_single { Badge::number(offset.0) } else { Badge::None };
+                let token = if is_single { Token::number(offset.0) } else { Token::Plain };
                 self.announce(
-                    commit.with(badge),
+                    commit.with(token),
                     self.summary(node, note, "commit-offset", offset.to_string()),
                 );
                 self.highlight(Target::Place(Place::Partition(partition)), Paint::Consumer);
@@ -94,8 +94,7 @@ impl Writer<'_> {
         if self.is_group_scene() {
             self.highlight(Target::Place(Place::Partition(partition)), tone);
             let arrow = Message::new(from, to, Phase::Incoming, tone, "");
-            self.send(arrow);
-            self.load(arrow, Load::Partition(partition), 0);
+            self.send(arrow.with(Token::Load(Load::Partition(partition))));
         }
     }
 

@@ -1,7 +1,7 @@
 //! The choreography within one log: segments, markers, and records that are truncated, deleted or compacted away.
 
 use super::writer::{Writer, cell, copy};
-use super::{Badge, Message, Phase, Replacement, Target};
+use super::{Message, Phase, Replacement, Target, Token};
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
 use kraftscope_core::beats::Part;
@@ -63,7 +63,7 @@ impl Writer<'_> {
         }
         let follower = records.replica;
         let leader = Replica { broker: via.from, ..follower };
-        self.send(Message::new(follower, leader, Phase::Request, Paint::Blue, via.api));
+        self.send(Message::new(follower, leader, Phase::Request, Paint::Blue, via.api).with(Token::Question));
         let last_epoch = cell(self.before, follower, records.last()).map(|cell| cell.epoch);
         // The leader answers with its latest epoch that is not newer than the follower's last one.
         let cells = copy(self.after, leader).into_iter().flat_map(|copy| &copy.log.cells);
@@ -78,7 +78,7 @@ impl Writer<'_> {
         };
         let end = epoch_end.map_or(records.from, |(_, end)| end);
         let answer = Message::new(leader, follower, Phase::Response, Paint::Lead, via.api);
-        self.announce(answer.with(Badge::number(end.0)), text);
+        self.announce(answer.with(Token::number(end.0)), text);
     }
 
     /// Shows these records as removed, and labels their replica.

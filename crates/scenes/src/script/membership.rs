@@ -1,7 +1,7 @@
 //! The choreography of who belongs and who leads: sessions, the ISR, the ELR and partition leaders.
 
 use super::writer::{Writer, copy, row};
-use super::{Badge, Message, Phase};
+use super::{Message, Phase, Token};
 use crate::icons::{CROWN, HEART};
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
@@ -49,7 +49,7 @@ impl Writer<'_> {
             Note::BrokerUnfenced { broker } => {
                 let heartbeat =
                     Message::new(broker, node, Phase::Incoming, Paint::Heart, Api::BrokerHeartbeat.name());
-                self.send(heartbeat.with(Badge::Icon(HEART)));
+                self.send(heartbeat.with(Token::Icon(HEART)));
                 self.mark(broker, stage.text("unfenced"), Paint::Ok);
             }
             Note::BrokerStarted { broker, .. } => self.mark(broker, stage.text("registered"), Paint::Ok),
@@ -262,7 +262,7 @@ impl Writer<'_> {
         }
         if let Some(sender) = sender {
             let tone = if self.is_stale(sender) { Paint::Bad } else { Paint::Lead };
-            let order = Message::new(sender, leader, Phase::Incoming, tone, api).with(Badge::Icon(CROWN));
+            let order = Message::new(sender, leader, Phase::Incoming, tone, api).with(Token::Icon(CROWN));
             self.order(order, stage.count("elects", stage.words.node(leader.broker)));
         }
         self.complete_reassignment(leader.partition);

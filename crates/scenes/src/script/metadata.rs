@@ -2,7 +2,7 @@
 //! arrows and a push has one.
 
 use super::writer::Writer;
-use super::{Badge, Callout, Message, Phase};
+use super::{Callout, Message, Phase, Token};
 use crate::icons::{ENVELOPE, RECORD, SNAPSHOT};
 use crate::metadata::{offsets, short_path};
 use crate::picture::Paint;
@@ -54,9 +54,9 @@ impl Writer<'_> {
 
     /// Adds a message with its words beside it. Only a message that carries metadata has a filled label.
     fn send_labelled(&mut self, message: Message, place: Place, text: String) {
-        self.send(message);
-        let is_filled = matches!(message.badge, Badge::Icon(_)) || message.tone == Paint::Bad;
-        self.add(Callout { phase: message.phase, is_filled, ..Callout::new(place, text, message.tone) });
+        let is_filled = matches!(message.token, Token::Icon(_)) || message.tone == Paint::Bad;
+        let label = Callout { is_filled, ..Callout::new(place, text, message.tone) };
+        self.say(message, label);
     }
 
     /// A request to the store, and its response. Between controllers, there is no room for their words.
@@ -65,7 +65,7 @@ impl Writer<'_> {
         node: NodeId,
         server: NodeId,
         api: Api,
-        badge: Badge,
+        token: Token,
         [question, answer]: [String; 2],
     ) {
         let request = Message::new(node, server, Phase::Request, TONE, api.name());
@@ -78,7 +78,7 @@ impl Writer<'_> {
             (false, false) => self.send(request),
         }
         if is_broker {
-            self.send_labelled(response.with(badge), Place::BelowWire(node), answer);
+            self.send_labelled(response.with(token), Place::BelowWire(node), answer);
         } else {
             self.send(response);
             if self.beat.main().filter_map(actor).all(|node| node.kind() != NodeKind::Broker) {
@@ -141,7 +141,7 @@ impl Writer<'_> {
                     Api::FetchSnapshot.name().to_owned(),
                     stage.count("meta.snapshot.sent", end.0.saturating_sub(1)),
                 ];
-                self.pull(node, leader, Api::FetchSnapshot, Badge::Icon(SNAPSHOT), texts);
+                self.pull(node, leader, Api::FetchSnapshot, Token::Icon(SNAPSHOT), texts);
             }
             _ => self.mark(node, stage.text("meta.renounces"), Paint::Bad),
         }
@@ -166,11 +166,11 @@ impl Writer<'_> {
                 };
                 let mut steps = self.beat.parts.iter();
                 let fetched = steps.find(|step| step.at == part.at && step.kind == Some(Kind::LogFetch));
-                let (badge, answer) = match fetched.and_then(Part::metadata_offsets) {
-                    Some(records) => (Badge::Icon(RECORD), stage.words.offsets(records.start, records.end)),
-                    None => (Badge::None, stage.count("meta.committed", range.end.0.saturating_sub(1))),
+                let (token, answer) = match fetched.and_then(Part::metadata_offsets) {
+                    Some(records) => (Token::Icon(RECORD), stage.words.offsets(records.start, records.end)),
+                    None => (Token::Plain, stage.count("meta.committed", range.end.0.saturating_sub(1))),
                 };
-                self.pull(node, via.from, Api::Fetch, badge, [question, answer]);
+                self.pull(node, via.from, Api::Fetch, token, [question, answer]);
             }
             (_, None) => self.label(node, stage.count("meta.applies", offsets(&range)), TONE),
         }
@@ -209,7 +209,7 @@ impl Writer<'_> {
                 client,
                 server,
                 Api::ZkRequest,
-                Badge::Icon(RECORD),
+                Token::Icon(RECORD),
                 [question, stage.text("meta.data")],
             );
         }
@@ -224,7 +224,7 @@ impl Writer<'_> {
         };
         let api = Api::ZkRequest.name();
         let write =
-            Message::new(client, Place::ZooKeeper, Phase::Incoming, TONE, api).with(Badge::Icon(RECORD));
+            Message::new(client, Place::ZooKeeper, Phase::Incoming, TONE, api).with(Token::Icon(RECORD));
         self.send_labelled(write, Place::AboveWire(client), text);
         if let Note::ZnodeWriteRefused { error: ZooKeeperError::SessionExpired, .. } = note {
             self.label(Place::BelowWire(client), stage.text("meta.ignored"), Paint::Bad);
@@ -241,7 +241,7 @@ impl Writer<'_> {
         match kind {
             Kind::Watch => self.send_labelled(message, Place::AboveWire(node), stage.text("meta.watch")),
             Kind::Apply => {
-                let response = message.responding().with(Badge::Icon(RECORD));
+                let response = message.responding().with(Token::Icon(RECORD));
                 self.send_labelled(response, Place::BelowWire(node), stage.text("meta.settings"));
             }
             _ if via.from == node => {
@@ -259,7 +259,7 @@ impl Writer<'_> {
                 };
                 // The label lies on the arrow, which comes from the controller's card.
                 let place = if via.from < node { Place::AboveWire(node) } else { Place::BelowWire(node) };
-                self.send_labelled(message.with(Badge::Icon(ENVELOPE)), place, text);
+                self.send_labelled(message.with(Token::Icon(ENVELOPE)), place, text);
             }
         }
     }

@@ -10,6 +10,7 @@ mod faults;
 mod group;
 mod log;
 mod membership;
+mod message;
 mod metadata;
 mod read_check;
 mod records;
@@ -17,7 +18,9 @@ mod tier;
 mod viewpoint;
 mod writer;
 
-use crate::arrow::{Arrow, ArrowId};
+pub(crate) use message::{Load, Message, Token, Track, Trip};
+
+use crate::arrow::ArrowId;
 use crate::metadata::{Metadata, NamedRecord};
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
@@ -28,12 +31,11 @@ use std::sync::Arc;
 /// The description of one beat.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Script {
-    /// The labels, the most important first.
+    /// What happens to things. A message has its own words.
     pub(crate) callouts: Vec<Callout>,
     /// The label of a beat that splits the network, for a scene that draws no tear. Its links have none of their own.
     pub(crate) split: Option<Callout>,
     pub(crate) messages: Vec<Message>,
-    pub(crate) transfers: Vec<Transfer>,
     pub(crate) replacements: Vec<Replacement>,
     pub(crate) highlights: Vec<Highlight>,
     /// The highlights before the change, which disappear with it.
@@ -62,7 +64,7 @@ pub(crate) struct Script {
 }
 
 /// When something is shown, relative to the beat's change of state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Phase {
     /// Until the change.
     Warning,
@@ -91,61 +93,10 @@ pub(crate) struct Callout {
     pub(crate) phase: Phase,
     /// The message that it speaks for.
     pub(crate) arrow: Option<ArrowId>,
+    /// Its place among the labels of the beat, of which the first is the most important.
+    rank: usize,
     /// The key of the note that it reports, and that note's partition.
     fact: Option<(&'static str, TopicPartition)>,
-}
-
-/// An arrow. Its words are a callout of the sender.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) struct Message {
-    pub(crate) trip: Trip,
-    pub(crate) phase: Phase,
-    pub(crate) tone: Paint,
-    pub(crate) badge: Badge,
-    pub(crate) is_lost: bool,
-    /// Whether it is still on its way when the beat ends.
-    pub(crate) is_delayed: bool,
-    /// Whether it was on the wire before the beat, because its sender has failed since.
-    pub(crate) has_left: bool,
-    /// Kafka's name for it.
-    pub(crate) api: &'static str,
-    /// How to find it in the run.
-    pub(crate) arrow: Option<Arrow>,
-}
-
-/// The sign on a message.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Badge {
-    None,
-    Yes,
-    No,
-    /// A number of at most two digits.
-    Number(u64),
-    Icon(&'static str),
-}
-
-/// Data that travels with a message.
-#[derive(Clone, Debug)]
-pub(crate) struct Transfer {
-    pub(crate) trip: Trip,
-    pub(crate) phase: Phase,
-    pub(crate) tone: Paint,
-    pub(crate) load: Load,
-    /// The number of records that follow it in the same message.
-    pub(crate) followers: usize,
-}
-
-/// What a transfer carries.
-#[derive(Clone, Debug)]
-pub(crate) enum Load {
-    Record {
-        cell: CellView,
-        is_committed: bool,
-    },
-    /// Records on their way to or from the remote tier.
-    Segment(Records),
-    /// The ownership of a partition, on its way to or from a member of a group.
-    Partition(TopicPartition),
 }
 
 /// An arrow from a record that the cleaner removes to the newer one with its key.
@@ -219,11 +170,12 @@ impl Script {
         }
     }
 
-    /// The id of the first message on this trip, if it can be opened.
-    pub(crate) fn arrow_on(&self, trip: Trip, phase: Phase) -> Option<ArrowId> {
-        let is_same =
-            |message: &Message| message.trip == trip && message.phase == phase && message.arrow.is_some();
-        self.messages.iter().position(is_same).map(ArrowId::new)
+    /// The callouts and the words of the messages, the most important first.
+    pub(crate) fn labels(&self) -> Vec<&Callout> {
+        let words = self.messages.iter().filter_map(|message| message.label.as_ref());
+        let mut labels: Vec<&Callout> = words.chain(&self.callouts).collect();
+        labels.sort_by_key(|label| label.rank);
+        labels
     }
 
     /// Whether a highlight frames this place.
@@ -236,7 +188,7 @@ impl Script {
     /// The texts of the callouts that stay until the end, without repetitions.
     pub(crate) fn texts(&self) -> Vec<String> {
         let mut kept: Vec<&Callout> = Vec::new();
-        let lasting = self.callouts.iter().filter(|callout| callout.phase != Phase::Warning);
+        let lasting = self.labels().into_iter().filter(|callout| callout.phase != Phase::Warning);
         for (index, callout) in lasting.clone().enumerate() {
             // A process's report about one more partition is only counted in its first label.
             let is_counted = || {
@@ -254,13 +206,18 @@ impl Phase {
     /// The part of a beat in which a message of this phase travels.
     pub(crate) const fn span(self) -> (f64, f64) {
         match self {
-            Phase::Request => (0.02, 0.3),
-            Phase::Response => (0.3, 0.76),
+            Phase::Request => (0.02, 0.32),
+            Phase::Response => (0.36, 0.78),
             Phase::Warning | Phase::Incoming => (0.08, 0.68),
             Phase::Result | Phase::Outgoing => (0.35, 0.95),
             Phase::Question => (0.12, 0.52),
             Phase::Answer => (0.55, 0.95),
         }
+    }
+
+    /// Whether a message of this phase is the second half of an exchange.
+    pub(crate) const fn is_reply(self) -> bool {
+        matches!(self, Phase::Response | Phase::Answer)
     }
 
     /// Whether a message of this phase is sent in the beat, so that its fate is not yet known.
@@ -278,6 +235,7 @@ impl Callout {
             is_filled: true,
             phase: Phase::Result,
             arrow: None,
+            rank: usize::MAX,
             fact: None,
         }
     }
@@ -299,79 +257,9 @@ impl Callout {
     }
 }
 
-impl Message {
-    fn new(
-        from: impl Into<Place>,
-        to: impl Into<Place>,
-        phase: Phase,
-        tone: Paint,
-        api: &'static str,
-    ) -> Message {
-        let track =
-            if matches!(phase, Phase::Response | Phase::Answer) { Track::Response } else { Track::Request };
-        let trip = Trip { from: from.into(), to: to.into(), track };
-        Message {
-            trip,
-            phase,
-            tone,
-            badge: Badge::None,
-            is_lost: false,
-            is_delayed: false,
-            has_left: false,
-            api,
-            arrow: None,
-        }
-    }
-
-    const fn with(self, badge: Badge) -> Message {
-        Message { badge, ..self }
-    }
-
-    /// The same as a response to a request of an earlier beat.
-    const fn responding(mut self) -> Message {
-        self.trip.track = Track::Response;
-        self
-    }
-}
-
-impl Load {
-    /// The offset of its first record, if it has records.
-    pub(crate) const fn offset(&self) -> Option<Offset> {
-        match self {
-            Load::Record { cell, .. } => Some(cell.offset),
-            Load::Segment(records) => Some(records.from),
-            Load::Partition(_) => None,
-        }
-    }
-}
-
 impl Replacement {
     /// The look and the timing of its arrow.
     pub(crate) fn arrow(self) -> Message {
         Message::new(self.replica, self.replica, Phase::Incoming, Paint::Blue, "")
     }
-}
-
-impl Badge {
-    /// A longer number is only in the sender's label.
-    const fn number(number: u64) -> Badge {
-        if number < 100 { Badge::Number(number) } else { Badge::None }
-    }
-}
-
-/// Which of the parallel tracks between two places is meant. A response does not hide its request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Track {
-    Request,
-    Response,
-    /// The connection itself, where it is drawn as cut.
-    Link,
-}
-
-/// The two ends of a message, as a script names them.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Trip {
-    pub(crate) from: Place,
-    pub(crate) to: Place,
-    pub(crate) track: Track,
 }

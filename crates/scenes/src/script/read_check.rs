@@ -1,7 +1,7 @@
 //! The choreography of what a Raft leader does before it answers a consumer.
 
 use super::writer::{Writer, copy, row};
-use super::{Badge, Message, Phase};
+use super::{Message, Phase, Token};
 use crate::network;
 use crate::picture::Paint;
 use crate::place::Replica;
@@ -57,7 +57,7 @@ impl Writer<'_> {
             self.ask(question, self.stage.text("raft.ask-leader"));
             if has_answered {
                 let answer = Message::new(follower, leader, Phase::Response, Paint::Ok, api);
-                self.announce(answer.with(Badge::Yes), self.stage.text("raft.confirms"));
+                self.announce(answer.with(Token::Yes), self.stage.text("raft.confirms"));
                 self.script.confirmers = self.script.confirmers.with(id);
             }
         }

@@ -1,7 +1,7 @@
 //! The choreography of records: on their way into a log, between logs and to a consumer.
 
 use super::writer::{Writer, cell, copy, row};
-use super::{Badge, Callout, Load, Message, Phase, Target, Transfer};
+use super::{Callout, Load, Message, Phase, Target, Token};
 use crate::icons::{self, RECORD};
 use crate::picture::Paint;
 use crate::place::{Records, Replica};
@@ -15,8 +15,6 @@ use kraftscope_tutorials::Sign;
 
 const PRODUCE: &str = Api::Produce.name();
 const FETCH: &str = Api::Fetch.name();
-/// The most records of one batch that are seen travelling in a close-up.
-const MAX_RECORDS: usize = 4;
 
 fn stored(view: &ClusterView, records: Records) -> Vec<&CellView> {
     let cells = records.offsets().filter_map(|offset| cell(view, records.replica, offset));
@@ -54,13 +52,15 @@ impl Writer<'_> {
             }
             Note::ProduceAcknowledged { partition, base, count, .. } => {
                 let replica = Replica { partition, broker: sender };
-                self.highlight(
-                    Target::Records(Records { replica, ..batch(partition, base, count) }),
-                    Paint::Ok,
-                );
+                let records = Records { replica, ..batch(partition, base, count) };
+                self.highlight(Target::Records(records), Paint::Ok);
                 let ack = Message::new(self.place(sender), node, Phase::Incoming, Paint::Ok, PRODUCE);
-                let key = if self.has_failed(sender.into()) { "sent-earlier" } else { "ack" };
-                self.announce(ack.responding().with(Badge::Yes), stage.text(key));
+                let text = match copy(self.after, replica) {
+                    _ if self.has_failed(sender.into()) => stage.text("sent-earlier"),
+                    Some(copy) if copy.log.end > records.to => self.naming("ack.offset", records),
+                    _ => stage.text("ack"),
+                };
+                self.announce(ack.responding().with(Token::Yes), text);
             }
             Note::RecordsConsumed { partition, from, to } => {
                 self.read(node, Replica { partition, broker: sender }.records(from, to));
@@ -68,7 +68,7 @@ impl Writer<'_> {
             Note::ProduceRefused { producer, error, .. } => self.refuse(producer, node, error),
             Note::DuplicateBatch { partition, base, count, sequence, .. } => {
                 let retry = Message::new(sender, self.place(node), Phase::Incoming, Paint::Producer, PRODUCE);
-                self.announce(retry.with(Badge::Icon(RECORD)), stage.count("again", sequence));
+                self.announce(retry.with(Token::Icon(RECORD)), stage.count("again", sequence));
                 self.mark_records(
                     batch(partition, base, count),
                     stage.count("duplicate", sequence),
@@ -79,7 +79,7 @@ impl Writer<'_> {
                 let api = part.via.map_or("", |via| via.api);
                 let (icon, _, name) = icons::payload(api, part.via.is_none_or(|via| via.request));
                 let message =
-                    Message::new(from, to, Phase::Incoming, Paint::Bad, api).with(Badge::Icon(icon));
+                    Message::new(from, to, Phase::Incoming, Paint::Bad, api).with(Token::Icon(icon));
                 self.announce(Message { is_lost: true, ..message }, stage.count("lost", stage.text(name)));
             }
             Note::ProduceRetried { partition, .. } if self.beat.kind == Kind::Retry => {
@@ -111,19 +111,19 @@ impl Writer<'_> {
         (stamp.producer_id != ProducerId::NONE).then_some(stamp.sequence)
     }
 
-    /// Lets the last of these records travel with a message.
-    fn carry(&mut self, message: Message, cells: &[&CellView]) {
-        let limit = if self.stage.subject == Subject::Cluster { 1 } else { MAX_RECORDS };
-        for (followers, &cell) in cells.iter().rev().take(limit).enumerate().rev() {
-            let is_read = message.tone == Paint::Consumer;
-            let is_committed = (cell.ever_committed || is_read) && self.beat.kind != Kind::Append;
-            self.load(message, Load::Record { cell: *cell, is_committed }, followers);
-        }
+    /// The token of a message that carries these records.
+    fn pile(&self, cells: &[&CellView], is_read: bool) -> Token {
+        let Some(&&cell) = cells.last() else { return Token::Icon(RECORD) };
+        let is_committed = (cell.ever_committed || is_read) && self.beat.kind != Kind::Append;
+        Token::Load(Load::Record { cell, count: cells.len(), is_committed })
     }
 
-    pub(super) fn load(&mut self, message: Message, load: Load, followers: usize) {
-        let Message { trip, phase, tone, .. } = message;
-        self.script.transfers.push(Transfer { trip, phase, tone, load, followers });
+    /// The text under `key` with the offsets of these records.
+    fn naming(&self, key: &str, records: Records) -> String {
+        if records.from >= records.last() {
+            return self.stage.count(key, records.last());
+        }
+        self.stage.count(&format!("{key}.several"), format!("{}–{}", records.from, records.last()))
     }
 
     fn append(&mut self, sender: NodeId, records: Records) {
@@ -131,9 +131,16 @@ impl Writer<'_> {
         let written = cell(self.after, records.replica, records.from).and_then(|cell| cell.record);
         let producer = written.map_or(sender, |record| record.producer);
         let write = Message::new(producer, records.replica, Phase::Incoming, Paint::Producer, PRODUCE);
-        let key = if self.beat.parts.iter().any(Part::is_resend) { "resent" } else { "write" };
-        self.announce(write, self.stage.text(key));
-        self.carry(write, &stored(self.after, records));
+        let count = records.to.0 - records.from.0;
+        let key = match count {
+            _ if self.beat.parts.iter().any(Part::is_resend) => "resent",
+            0 | 1 => "write",
+            _ => "write.several",
+        };
+        self.announce(
+            write.with(self.pile(&stored(self.after, records), false)),
+            self.stage.count(key, count),
+        );
         // In the Group scene, a label would take the place of the high watermark, from which the lag is counted.
         let is_read_here = |consumer: &ConsumerView| {
             consumer.group.map(Subject::Group) == Some(self.stage.subject)
@@ -159,16 +166,16 @@ impl Writer<'_> {
         };
         let replica = self.place(broker);
         let write = Message::new(producer, replica, Phase::Request, Paint::Producer, PRODUCE);
-        self.announce(write, self.stage.text("write"));
+        self.announce(write.with(Token::Icon(RECORD)), self.stage.text("write"));
         let refusal = Message::new(replica, producer, Phase::Response, Paint::Bad, PRODUCE);
-        self.announce(refusal.with(Badge::No), self.stage.text(key));
+        self.announce(refusal.with(Token::No), self.stage.text(key));
     }
 
     pub(super) fn fetch(&mut self, follower: Replica, leader: Replica, offset: Offset, phase: Phase) {
         let fetch = Message::new(follower, leader, phase, Paint::Blue, FETCH);
         // A request can outlive its sender.
         let key = if self.is_down(follower.broker) { "fetch.earlier" } else { "fetch" };
-        self.ask(fetch.with(Badge::number(offset.0)), self.stage.count(key, offset));
+        self.ask(fetch.with(Token::number(offset.0)), self.stage.count(key, offset));
     }
 
     fn replicate(&mut self, part: &Part, leader: NodeId, records: Records) {
@@ -186,18 +193,23 @@ impl Writer<'_> {
             self.fetch(follower, leader, records.from, Phase::Request);
             Message::new(leader, follower, Phase::Response, Paint::Blue, FETCH)
         };
+        let token = self.pile(&stored(self.after, records), false);
         // The message that announces a Raft leader carries its empty entry.
-        if !(is_pushed && self.beat.kind == Kind::Follow) {
-            let key = match is_pushed {
-                _ if self.has_failed(leader.into()) => "sent-earlier",
-                true => "copy",
-                false => "copy.fetched",
-            };
-            self.announce(message, self.stage.text(key));
-            self.carry(message, &stored(self.after, records));
-        } else if self.stage.is_raft_group() {
-            self.carry(message, &stored(self.after, records));
+        if is_pushed && self.beat.kind == Kind::Follow {
+            let claim = self.script.messages.iter_mut().find(|claim| claim.trip == message.trip);
+            if let Some(claim) = claim
+                && self.stage.is_raft_group()
+            {
+                claim.token = token;
+            }
+            return;
         }
+        let text = match is_pushed {
+            _ if self.has_failed(leader.into()) => self.stage.text("sent-earlier"),
+            true => self.naming("push", records),
+            false => self.naming("here", records),
+        };
+        self.announce(message.with(token), text);
     }
 
     /// A message without records tells a follower the high watermark.
@@ -205,7 +217,7 @@ impl Writer<'_> {
         let Some(via) = part.via else { return };
         let follower = self.place(follower);
         let message = Message::new(self.place(via.from), follower, Phase::Incoming, Paint::Blue, via.api)
-            .with(Badge::number(watermark.0));
+            .with(Token::number(watermark.0));
         if via.request {
             self.announce(message, via.api.to_owned());
         } else {
@@ -223,12 +235,15 @@ impl Writer<'_> {
         // A new leader learns only now what its predecessor had committed.
         let was_committed =
             cell(self.before, records.replica, records.last()).is_some_and(|cell| cell.ever_committed);
-        let key = match part.note() {
-            _ if was_committed => "commit.again",
-            Some(Note::RaftCommitted { .. }) => "commit.majority",
-            _ => "commit",
+        // Beside newer records, a label without offsets would seem to be about those.
+        let has_newer = copy(self.after, records.replica).is_some_and(|copy| copy.log.end > records.to);
+        let text = match part.note() {
+            _ if has_newer => self.naming("commit.offset", records),
+            _ if was_committed => self.stage.text("commit.again"),
+            Some(Note::RaftCommitted { .. }) => self.stage.text("commit.majority"),
+            _ => self.stage.text("commit"),
         };
-        self.mark_records(records, self.stage.text(key), Paint::Ok);
+        self.mark_records(records, text, Paint::Ok);
         let has_followers =
             matches!(self.beat.subject, Subject::Partition(_) | Subject::Cluster | Subject::Voters(_));
         if is_main && has_followers {
@@ -250,8 +265,8 @@ impl Writer<'_> {
                 self.fetch(follower, leader, known_end(self.after).unwrap_or(records.to), Phase::Incoming);
             } else if via.is(Api::AppendEntries) {
                 let answer = Message::new(follower, leader, Phase::Incoming, Paint::Blue, via.api);
-                let badge = if self.stage.is_raft_group() { Badge::Yes } else { Badge::None };
-                self.ask(answer.responding().with(badge), self.stage.count("have", records.last()));
+                let token = if self.stage.is_raft_group() { Token::Yes } else { Token::Plain };
+                self.ask(answer.responding().with(token), self.stage.count("have", records.last()));
             }
         }
     }
@@ -260,15 +275,6 @@ impl Writer<'_> {
     fn read(&mut self, consumer: NodeId, records: Records) {
         let response =
             Message::new(records.replica, consumer, Phase::Incoming, Paint::Consumer, FETCH).responding();
-        if self.is_down(records.replica.broker) {
-            self.announce(response, self.stage.text("sent-earlier"));
-        } else {
-            self.send(response);
-        }
-        self.add(Callout {
-            phase: Phase::Incoming,
-            ..Callout::new(consumer, self.stage.text("read"), Paint::Consumer)
-        });
         let reads_committed =
             self.after.consumers.iter().any(|client| client.id == consumer && client.reads_committed);
         let mut received = Vec::new();
@@ -282,11 +288,21 @@ impl Writer<'_> {
             }
         }
         let local_start = copy(self.after, records.replica).map_or(records.from, |copy| copy.log.start);
+        let mut token = self.pile(&received, true);
         if records.from < local_start {
             let remote = Records { to: records.to.min(local_start), ..records };
             self.highlight(Target::Records(remote), Paint::Consumer);
-            self.load(response, Load::Segment(remote), received.len().min(MAX_RECORDS));
+            token = Token::Load(Load::Segment(remote));
         }
-        self.carry(response, &received);
+        // A snapshot has only the last records of a long batch.
+        let is_whole = cell(self.after, records.replica, records.from).is_some();
+        let key = if received.len() > 1 && is_whole { "read.several" } else { "read" };
+        let label = Callout::new(consumer, self.stage.count(key, received.len()), Paint::Consumer);
+        if self.is_down(records.replica.broker) {
+            self.announce(response.with(token), self.stage.text("sent-earlier"));
+            self.add(label);
+        } else {
+            self.say(response.with(token), label);
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! The choreography of tiered storage: uploads, deletions in both tiers, remote reads and a follower's bootstrap.
 
 use super::writer::Writer;
-use super::{Badge, Highlight, Load, Message, Phase, Target};
+use super::{Callout, Highlight, Load, Message, Phase, Target, Token};
 use crate::icons::ENVELOPE;
 use crate::picture::Paint;
 use crate::place::{Place, Records, Replica};
@@ -48,7 +48,7 @@ impl Writer<'_> {
                 let skipped = replica.records(start, offset);
                 self.mark_records(skipped, text, Paint::Blue);
                 self.highlight(Target::RemoteSegments(replica.record(skipped.last())), Paint::Blue);
-                self.announce(download.with(Badge::Icon(ENVELOPE)), self.stage.text("tier.state"));
+                self.announce(download.with(Token::Icon(ENVELOPE)), self.stage.text("tier.state"));
             }
             Note::BootstrapStarted { leader, fetch_offset, .. } => {
                 let leader = Replica { partition, broker: leader };
@@ -70,10 +70,10 @@ impl Writer<'_> {
 
     /// Records that travel to the tier, or from it.
     fn transfer(&mut self, message: Message, records: Records, text: String) {
-        self.send(message);
-        self.load(message, Load::Segment(records), 0);
+        let label = Callout::new(records.replica, text, Paint::Blue);
+        self.say(message.with(Token::Load(Load::Segment(records))), label);
         self.highlight(Target::Records(records), Paint::Blue);
-        self.mark_remote(records, text, Paint::Blue);
+        self.highlight(Target::RemoteSegments(records), Paint::Blue);
     }
 
     fn mark_remote(&mut self, records: Records, text: String, tone: Paint) {

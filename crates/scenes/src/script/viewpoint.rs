@@ -1,7 +1,8 @@
 //! The script of a beat from one node's point of view.
 
-use super::{Badge, Callout, Message, Phase, Script};
+use super::{Callout, Message, Phase, Script, Token};
 use crate::belief::Belief;
+use crate::icons::RECORD;
 use crate::picture::Paint;
 use crate::place::Place;
 use crate::{Snapshot, Stage};
@@ -24,23 +25,23 @@ impl Script {
         let mut script = write(own);
         let elsewhere = write(arrivals);
         let is_own = |place: Place| place.node() == Some(belief.node);
-        for message in elsewhere.messages {
+        for mut message in elsewhere.messages {
             let Message { trip, phase, .. } = message;
             // It has received the request that it answers.
             if is_own(trip.from) || (is_own(trip.to) && phase == Phase::Request) {
+                // What the receiver does with it is unknown.
+                message.label.take_if(|label| label.subject != trip.from);
+                if message.load().is_some() {
+                    message.token = Token::Icon(RECORD);
+                }
                 script.messages.push(message);
-                let words = elsewhere
-                    .callouts
-                    .iter()
-                    .filter(|callout| callout.subject == trip.from && callout.phase == phase);
-                script.callouts.extend(words.cloned());
                 script.cast.extend(trip.to.node());
                 script.partitions.extend(trip.from.partition().or(trip.to.partition()));
             }
         }
         for ballot in &script.decisive_ballots {
             let vote = Message::new(ballot.voter, belief.node, Phase::Incoming, Paint::Ok, Api::Vote.name());
-            script.messages.push(vote.responding().with(Badge::Yes));
+            script.messages.push(vote.responding().with(Token::Yes));
         }
         // A process that is down has no logs in the picture, whether or not its disk has lost records.
         if belief.health == Health::Down {
@@ -62,23 +63,21 @@ impl Script {
         for ballot in std::mem::take(&mut self.ballots) {
             let is_answer = |message: &&mut Message| {
                 message.trip.to.node() == Some(ballot.candidate)
-                    && matches!(message.badge, Badge::Yes | Badge::No)
+                    && matches!(message.token, Token::Yes | Token::No)
             };
             let Some(answer) = self.messages.iter_mut().find(is_answer) else { continue };
-            for callout in &mut self.callouts {
-                if callout.subject == answer.trip.from && callout.phase == answer.phase {
-                    callout.phase = Phase::Answer;
-                }
+            if let Some(label) = &mut answer.label {
+                label.phase = Phase::Answer;
             }
             answer.phase = Phase::Answer;
-            let request =
+            let mut request =
                 Message::new(answer.trip.to, answer.trip.from, Phase::Question, Paint::Blue, answer.api);
             let text = stage.text(if ballot.is_pre_vote { "ask.pre-vote" } else { "belief.asks-vote" });
-            self.callouts.push(Callout {
+            request.label = Some(Callout {
                 phase: Phase::Question,
                 ..Callout::new(request.trip.from, text, Paint::Blue).outlined()
             });
-            self.messages.push(request);
+            self.messages.push(request.with(Token::Question));
         }
     }
 }

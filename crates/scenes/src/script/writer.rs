@@ -1,6 +1,6 @@
 //! Turns the facts of a beat into a script.
 
-use super::{Callout, Highlight, Message, Phase, Script, Target};
+use super::{Callout, Highlight, Message, Phase, Script, Target, Token, Track};
 use crate::arrow::{Arrow, ArrowId};
 use crate::metadata::Metadata;
 use crate::picture::Paint;
@@ -59,18 +59,17 @@ impl Script {
         let others = beat.parts.iter().filter(|part| part.kind.is_some_and(|kind| kind != beat.kind));
         for part in beat.main().chain(others) {
             let first_message = writer.script.messages.len();
-            let first_callout = writer.script.callouts.len();
             writer.write(part);
-            writer.identify_messages(part, first_message, first_callout);
+            writer.identify_messages(part, first_message);
         }
         writer.point_out_wire();
         writer.name_missed_brokers();
         writer.count_ballots();
         writer.name_record(&after.machines);
         let mut script = writer.script;
-        let subjects = script.callouts.iter().map(|callout| callout.subject);
+        let subjects = script.labels().into_iter().map(|callout| callout.subject).collect::<Vec<_>>();
         let ends = script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
-        let shown = subjects.chain(ends).filter_map(Place::node);
+        let shown = subjects.into_iter().chain(ends).filter_map(Place::node);
         for node in shown.chain(beat.main().flat_map(actors)) {
             if !script.cast.contains(&node) {
                 script.cast.push(node);
@@ -166,23 +165,19 @@ impl Writer<'_> {
         self.mark(subject, text, tone);
     }
 
-    /// Describes the messages that were written for a fact, and links each label to its subject's message.
-    fn identify_messages(&mut self, part: &Part, first_message: usize, first_callout: usize) {
-        let Script { messages, callouts, .. } = &mut self.script;
-        for message in &mut messages[first_message..] {
-            message.arrow = Arrow::of(message, part);
-        }
+    /// Says how to find the messages of a fact in the run.
+    fn identify_messages(&mut self, part: &Part, first_message: usize) {
         let is_ballot = caption::Ballot::of(part).is_some();
-        for callout in &mut callouts[first_callout..] {
+        for (index, message) in self.script.messages.iter_mut().enumerate().skip(first_message) {
+            message.arrow = Arrow::of(message, part);
             // A voter's label gives its reason, which is not in its response.
-            if is_ballot && callout.subject.node() == part.node {
-                continue;
+            let is_reason = is_ballot && message.trip.from.node() == part.node;
+            if let Some(label) = &mut message.label
+                && message.arrow.is_some()
+                && !is_reason
+            {
+                label.arrow = Some(ArrowId::new(index));
             }
-            let own = messages.iter().enumerate().skip(first_message);
-            let spoken = own.filter(|(_, message)| message.phase == callout.phase && message.arrow.is_some());
-            callout.arrow = spoken
-                .min_by_key(|(_, message)| (message.trip.from != callout.subject, message.is_lost))
-                .map(|(index, _)| ArrowId::new(index));
         }
     }
 
@@ -212,9 +207,15 @@ impl Writer<'_> {
         }
     }
 
-    pub(super) fn add(&mut self, mut callout: Callout) {
+    pub(super) fn add(&mut self, callout: Callout) {
+        let callout = self.complete(callout);
+        self.script.callouts.extend(callout);
+    }
+
+    /// Adapts a label to the stage, and notes which fact it reports.
+    fn complete(&self, mut callout: Callout) -> Option<Callout> {
         if callout.text.is_empty() {
-            return;
+            return None;
         }
         // A lesson that hides the brokers has not introduced any server yet.
         if self.hides(Sign::Brokers) && callout.subject.node().is_some_and(|node| !node.is_client()) {
@@ -222,7 +223,8 @@ impl Writer<'_> {
         }
         callout.text = self.stage.viewer.rename(&self.stage.words, &callout.text);
         callout.fact = self.fact;
-        self.script.callouts.push(callout);
+        callout.rank = self.script.callouts.len() + self.script.messages.len();
+        Some(callout)
     }
 
     pub(super) fn label(&mut self, subject: impl Into<Place>, text: String, tone: Paint) {
@@ -257,23 +259,29 @@ impl Writer<'_> {
         self.script.messages.push(message);
     }
 
-    /// Adds an answer or a command, with its words at the sender.
-    pub(super) fn announce(&mut self, message: Message, text: String) {
+    /// Adds a message with this label.
+    pub(super) fn say(&mut self, mut message: Message, label: Callout) {
+        message.label = self.complete(Callout { phase: message.phase, ..label });
         self.send(message);
-        self.add(Callout { phase: message.phase, ..Callout::new(message.trip.from, text, message.tone) });
+    }
+
+    /// Adds an answer or a command.
+    pub(super) fn announce(&mut self, message: Message, text: String) {
+        let label = Callout::new(message.trip.from, text, message.tone);
+        self.say(message, label);
     }
 
     /// The same for a question.
-    pub(super) fn ask(&mut self, message: Message, text: String) {
+    pub(super) fn ask(&mut self, mut message: Message, text: String) {
         // It was answered before its receiver failed, and only the response is still on its way.
         if message.phase == Phase::Request && self.has_failed(message.trip.to) {
             return;
         }
-        self.send(message);
-        self.add(Callout {
-            phase: message.phase,
-            ..Callout::new(message.trip.from, text, message.tone).outlined()
-        });
+        if message.token == Token::Plain && message.trip.track == Track::Request {
+            message.token = Token::Question;
+        }
+        let label = Callout::new(message.trip.from, text, message.tone).outlined();
+        self.say(message, label);
     }
 
     /// Whether a process is down or frozen throughout the beat.

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 pub(crate) const DESKTOP: (f64, f64) = (1366.0, 520.0);
 pub(crate) const STAGE_SIZES: [(f64, f64); 3] = [DESKTOP, (1024.0, 520.0), (390.0, 470.0)];
 /// Just after a record leaves with a request, and with a response.
-const DEPARTURES: [f64; 2] = [0.081, 0.301];
+const DEPARTURES: [f64; 2] = [0.081, 0.361];
 const SAMPLES: [f64; 5] = [0.17, 0.4, 0.66, 0.85, 1.0];
 
 /// For each broken rule, how often it was broken and the first examples.

@@ -33,7 +33,8 @@ fn text(label: &Item) -> String {
 /// A label is inside the slot of its subject. It is in the footer only if its subject has no empty slot, or if it
 /// quotes an action, which can be of any length.
 pub(crate) fn in_slots(beat: &Beat, picture: &Picture) -> CheckResult {
-    for label in labels(picture) {
+    // The module `motion` checks the labels beside wires.
+    for label in labels(picture).filter(|label| place(label) != "wire") {
         let mut slots = with_suffix(picture, " slot");
         if place(label) != "scene" {
             let is_inside =

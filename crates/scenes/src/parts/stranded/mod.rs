@@ -9,7 +9,7 @@ use crate::layout::{radius, space, stroke};
 use crate::parts::{self, Look};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::place::Place;
-use crate::script::{Badge, Message, Script, Track, Trip};
+use crate::script::{Message, Script, Token, Track, Trip};
 use crate::text::bold_width_of;
 use crate::token::{self, ARROWHEAD};
 use crate::tracks::{Route, SIGN};
@@ -52,20 +52,20 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script,
             unrouted.extend((Payload::of(flight) == Payload::Copy).then_some(flight));
             continue;
         };
-        let (badge, tone) = match Payload::of(flight) {
-            Payload::Copy => (Badge::Icon(RECORD), Paint::Blue),
-            Payload::Metadata if !flight.request => (Badge::Icon(RECORD), Paint::Blue),
-            Payload::Acknowledgement => (Badge::Yes, Paint::Ok),
-            _ if verdict(flight) == Some(true) => (Badge::Yes, Paint::Ok),
-            _ if verdict(flight) == Some(false) => (Badge::No, Paint::Bad),
-            _ => (Badge::Icon(icons::payload(flight.api, flight.request).0), Paint::Blue),
+        let (sign, tone) = match Payload::of(flight) {
+            Payload::Copy => (Token::Icon(RECORD), Paint::Blue),
+            Payload::Metadata if !flight.request => (Token::Icon(RECORD), Paint::Blue),
+            Payload::Acknowledgement => (Token::Yes, Paint::Ok),
+            _ if verdict(flight) == Some(true) => (Token::Yes, Paint::Ok),
+            _ if verdict(flight) == Some(false) => (Token::No, Paint::Bad),
+            _ => (Token::Icon(icons::payload(flight.api, flight.request).0), Paint::Blue),
         };
         let path = route.path;
         canvas.add(format!("message {} wire trail", flight.id), Layer::Trail, None, trail(path, tone));
         let record = copied_record(view, flight).and_then(|cell| record(canvas, cell, route));
-        let (width, shapes) = record.unwrap_or_else(|| (SIGN, token::badge(canvas, badge, tone)));
+        let (width, shapes) = record.unwrap_or_else(|| (SIGN, token::sign(canvas, sign, tone)));
         let shift =
-            path.at(if matches!(badge, Badge::Yes | Badge::No) { route.entry } else { resting_point(route) });
+            path.at(if matches!(sign, Token::Yes | Token::No) { route.entry } else { resting_point(route) });
         let area = Rect::around(shift, width, SIGN).grow(space::HAIR);
         if taken.iter().all(|other| !other.overlaps(&area)) {
             taken.push(area);

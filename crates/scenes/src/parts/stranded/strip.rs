@@ -6,7 +6,7 @@ use crate::geometry::{Curve, Rect};
 use crate::icons::RECORD;
 use crate::layout::space;
 use crate::picture::{Paint, Shape};
-use crate::script::Badge;
+use crate::script::Token;
 use crate::text::bold_width_of;
 use crate::token;
 use crate::tracks::SIGN;
@@ -40,7 +40,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, mut copies: Vec<&FlightView>) {
     canvas.add_to_footer("copies in flight", shapes);
     let places = Rect::around(wire.middle(), copies.len() as f64 * PITCH, SIGN).columns(copies.len(), 0.0);
     for (flight, area) in copies.into_iter().zip(places) {
-        let token = token::badge(canvas, Badge::Icon(RECORD), Paint::Blue);
+        let token = token::sign(canvas, Token::Icon(RECORD), Paint::Blue);
         add_token(canvas, flight, area, token);
     }
 }

@@ -78,9 +78,9 @@ fn shift(track: Track, distance: f64) -> f64 {
 impl Grid {
     /// `resting` has the records that rest on the wire.
     pub(super) fn new(frame: Frame, script: &Script, resting: Vec<(Trip, Offset)>) -> Grid {
-        let loads = script.transfers.iter().filter_map(|transfer| {
-            let Load::Record { cell, .. } = &transfer.load else { return None };
-            Some((transfer.trip, cell.offset))
+        let loads = script.messages.iter().filter_map(|message| {
+            let Load::Record { cell, .. } = message.load()? else { return None };
+            Some((message.trip, cell.offset))
         });
         Grid {
             frame,

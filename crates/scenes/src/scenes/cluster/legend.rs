@@ -8,7 +8,7 @@ use crate::icons::{CROWN, DOT, HEART};
 use crate::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
-use crate::{Stage, hearsay, parts};
+use crate::{Stage, parts};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::CellView;
 use kraftscope_tutorials::Sign;
@@ -157,7 +157,7 @@ impl Legend {
             self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
         }
         if canvas.belief.is_some() {
-            self.note(Entry::Icon(hearsay::QUESTION, Paint::Heart, "belief.unknown"));
+            self.note(Entry::Icon(crate::icons::QUESTION, Paint::Heart, "belief.unknown"));
         }
         let is_raft = canvas.stage.words.mode.replication() == ReplicationPlane::Raft;
         self.note(Entry::Icon(CROWN, Paint::Lead, if is_raft { "legend.raft-leader" } else { "leader" }));

@@ -72,7 +72,7 @@ impl Role {
             Health::Up if copy.role == ReplicaRole::Leader => ("row.stale", CROWN, Paint::Bad),
             Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", BROKEN, Paint::Bad),
             Health::Up if state.is_raft() && state.scene.is_peer(copy.broker) && copy.leader.is_none() => {
-                ("belief.unknown", hearsay::QUESTION, Paint::Heart)
+                ("belief.unknown", crate::icons::QUESTION, Paint::Heart)
             }
             Health::Up if is_candidate => ("candidate", DOTS, Paint::Blue),
             Health::Up if is_out_of_sync => ("row.lagging", ALERT, Paint::Bad),

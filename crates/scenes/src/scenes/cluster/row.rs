@@ -9,7 +9,6 @@ use super::{Drawing, FONTS, LINE, NAME, describe, slot};
 use crate::canvas::Canvas;
 use crate::controls::CARET_WIDTH;
 use crate::geometry::{Curve, Rect};
-use crate::hearsay;
 use crate::icons::CROSS;
 use crate::layout::{radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
@@ -214,7 +213,7 @@ pub(super) fn thin(
         Shape::icon(icon, end.middle(), SIGN_SCALE, paint)
     };
     let sign = match row.condition {
-        _ if state.knows_only_leaders() => icon(hearsay::QUESTION, "belief.unknown"),
+        _ if state.knows_only_leaders() => icon(crate::icons::QUESTION, "belief.unknown"),
         Condition::Unwritable => {
             name.fill = paint;
             icon(CROSS, "legend.unwritable")

@@ -58,7 +58,8 @@ pub(super) fn keep_problem(
         return;
     }
     let canvas = &mut drawing.canvas;
-    let mut slots = state.scene.script.callouts.iter().filter_map(|callout| canvas.slot(callout.subject));
+    let mut slots =
+        state.scene.script.labels().into_iter().filter_map(|callout| canvas.slot(callout.subject));
     if status.paint == Paint::Bad && state.scene.is_after && slots.any(|slot| slot.place == Place::Node(node))
     {
         let text = align_right(status.clone().optional().bold(line), line);

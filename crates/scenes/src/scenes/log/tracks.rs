@@ -31,9 +31,9 @@ impl LogTracks {
     pub(super) fn new(scene: &Scene<'_, '_>, replica: Replica, grid: Grid, areas: &Areas) -> LogTracks {
         let loads = scene
             .script
-            .transfers
+            .messages
             .iter()
-            .filter_map(|transfer| Some((transfer.trip, transfer.load.offset()?)));
+            .filter_map(|message| Some((message.trip, message.load()?.offset()?)));
         LogTracks {
             replica,
             grid,

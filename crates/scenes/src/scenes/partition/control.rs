@@ -35,7 +35,7 @@ pub(super) fn all(scene: &Scene<'_, '_>) -> Vec<Control> {
     let ends = scene.script.messages.iter().flat_map(|message| [message.trip.from, message.trip.to]);
     let own = scene.belief.and_then(|belief| controller_at(belief.node.into()));
     let mut acting = distinct(own.into_iter().chain(ends.filter_map(controller_at)).chain(claimants(view)));
-    let mut labelled = scene.script.callouts.iter().filter_map(|callout| controller_at(callout.subject));
+    let mut labelled = scene.script.labels().into_iter().filter_map(|callout| controller_at(callout.subject));
     let main = active.or(acting.first().copied()).or_else(|| labelled.next());
     acting.retain(|node| Some(*node) != main);
 
