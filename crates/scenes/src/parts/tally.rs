@@ -48,6 +48,35 @@ pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
     if is_one_line(viewport, count) { line } else { 2.0 * line + space::TIGHT }
 }
 
+/// A voter's seat in a tally, with its answer once that has arrived. As in the labels, only a binding one is filled.
+pub(crate) fn chip(
+    canvas: &Canvas<'_>,
+    area: Rect,
+    voter: NodeId,
+    answer: Option<bool>,
+    is_binding: bool,
+) -> [Shape; 2] {
+    let size = canvas.fonts.small;
+    let (sign, tone, bed) = match answer {
+        Some(true) => ("✓", Paint::Ok, Paint::OkBed),
+        Some(false) => ("✕", Paint::Bad, Paint::BadBed),
+        None => ("", Paint::Quiet, Paint::Panel),
+    };
+    let number = voter.number();
+    let mut text = format!("{number} {sign}");
+    if answer.is_none() || bold_width_of(&text, size) + space::SNUG > area.w {
+        text = format!("{number}{sign}");
+    }
+    if bold_width_of(&text, size) > area.w {
+        text = number.to_string();
+    }
+    let is_filled = answer.is_some() && is_binding;
+    [
+        Shape::rect(area, area.h / 2.0, if is_filled { tone } else { bed }).edged(tone, stroke::THIN),
+        Shape::text(area.middle(), text, size, if is_filled { Paint::Panel } else { tone }).bold().centred(),
+    ]
+}
+
 /// The step of a voter that collects votes, or has won and not yet used its win.
 fn campaign(voter: &Voter<'_>) -> Option<Step> {
     match voter.role {
@@ -148,22 +177,9 @@ impl Tally {
         let key = format!("tally {} {:.0}", self.candidate, area.x);
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
-        for (&(voter, answer), chip) in self.answers.iter().zip(chips.columns(count, space::TIGHT)) {
-            self.add_landmark(canvas, if answer.is_some() { voter } else { self.candidate }, chip);
-            let (sign, tone, bed) = match answer {
-                Some(true) => (" ✓", Paint::Ok, Paint::OkBed),
-                Some(false) => (" ✕", Paint::Bad, Paint::BadBed),
-                None => ("", Paint::Quiet, Paint::Panel),
-            };
-            // As in the labels, only a binding answer is filled.
-            let is_filled = answer.is_some() && self.step != Step::PreVote;
-            let ink = if is_filled { Paint::Panel } else { tone };
-            shapes.push(
-                Shape::rect(chip, chip.h / 2.0, if is_filled { tone } else { bed }).edged(tone, stroke::THIN),
-            );
-            shapes.push(
-                Shape::text(chip.middle(), format!("{}{sign}", voter.number()), size, ink).bold().centred(),
-            );
+        for (&(voter, answer), seat) in self.answers.iter().zip(chips.columns(count, space::TIGHT)) {
+            self.add_landmark(canvas, if answer.is_some() { voter } else { self.candidate }, seat);
+            shapes.extend(chip(canvas, seat, voter, answer, self.step != Step::PreVote));
         }
         canvas.add(key, Layer::Front, Some(self.candidate), shapes);
     }
