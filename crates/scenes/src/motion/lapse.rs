@@ -101,7 +101,10 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             reach = (path.nearest(cross) - SIGN / path.length().max(1.0) - entry).max(0.0);
         } else {
             canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
-            handles.line(stream.id, path);
+            // A click on a standing wire is about its link.
+            if !canvas.wires.iter().any(|wire| wire.has_ends_of(&path)) {
+                handles.line(stream.id, path);
+            }
         }
         if let Some(along) = stream.along(progress) {
             let is_resting = progress >= 1.0 && pulse.is_raft_heartbeat();

@@ -27,6 +27,8 @@ const USUAL_LABEL_EMS: f64 = 4.3;
 pub(crate) enum CardForm {
     /// The name, this many lines of facts, and a slot of two lines that shows further facts while it is empty.
     Tall(usize),
+    /// A low card whose facts flow from beside its name over this many lines, which they share with the slot.
+    Low(usize),
     /// A row with the name and the slot, above a line of facts.
     TwoLines,
     /// A row with the name and the facts, of which the last ones share their space with the slot.
@@ -70,6 +72,9 @@ impl CardForm {
                 let text = line_height(fonts.name) + lines as f64 * fact_pitch(fonts);
                 text + fonts.label_height(2) + 2.0 * space::SNUG
             }
+            CardForm::Low(lines) => {
+                line_height(fonts.name) + lines as f64 * fact_pitch(fonts) + space::TIGHT + space::SNUG
+            }
             CardForm::TwoLines => fonts.label_height(1) + line_height(fonts.small) + space::SNUG,
             CardForm::OneLine => fonts.label_height(1) + space::HAIR,
         }
@@ -81,6 +86,11 @@ impl CardForm {
             // The slot is low enough for a fact to stay above a label of one line.
             let slot = area.inset(space::TIGHT, space::TIGHT).cut_bottom(fonts.label_height(2));
             inner.cut_left(PADDING - space::TIGHT);
+            return Areas { title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
+        }
+        if let CardForm::Low(lines) = self {
+            let mut inner = area.inset(PADDING, space::TIGHT);
+            let slot = area.inset(space::HAIR, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
             return Areas { title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
         }
         let second_line = if self == CardForm::TwoLines { line_height(fonts.small) } else { 0.0 };
@@ -123,7 +133,7 @@ impl Card {
     ) {
         let fonts = canvas.fonts;
         let node = self.place.node();
-        let is_tall = matches!(form, CardForm::Tall(_));
+        let is_tall = matches!(form, CardForm::Tall(_) | CardForm::Low(_));
         let size = if is_tall { fonts.name } else { fonts.text };
         let title = fit_bold(&self.title, areas.title.w, size);
         let title_width = bold_width_of(&title, size);
@@ -140,7 +150,15 @@ impl Card {
             let line = if form == CardForm::TwoLines { &mut areas.facts } else { &mut areas.title };
             facts.extend(sites::tag_or_fact(canvas, scene.view, node, line));
         }
-        let texts = if is_tall {
+        let texts = if let CardForm::Low(_) = form {
+            // A site's tag has taken the place beside the name.
+            let beside = if scene.view.sites.is_empty() {
+                areas.title.inset(space::NORMAL, 0.0)
+            } else {
+                Rect::default()
+            };
+            facts::in_flow(&facts, beside, areas.facts, fonts.small, fact_pitch(fonts))
+        } else if is_tall {
             facts::in_column(&facts, areas.facts, fonts.small, fact_pitch(fonts))
         } else if form == CardForm::OneLine && node.is_some_and(|node| node.is_client()) {
             facts::in_shared_line(&facts, areas.facts, fonts.small, fonts.small * USUAL_LABEL_EMS)

@@ -2,7 +2,7 @@
 
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::layout::space;
+use crate::layout::{line_height, space};
 use crate::parts::{halo, remaining};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
@@ -13,6 +13,9 @@ use kraftscope_words::caption::rounded;
 const MAX_WIDTH: f64 = 640.0;
 const BAR_HEIGHT: f64 = 9.0;
 const TITLE_STEP: f64 = 60.0;
+/// How far a countdown reaches above and below its wire.
+pub(crate) const ABOVE_WIRE: f64 = 38.0;
+pub(crate) const BELOW_WIRE: f64 = 29.0;
 
 /// What a countdown shows at one moment.
 #[derive(Debug)]
@@ -77,7 +80,7 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
     }
 }
 
-/// Draws the countdown in the footer, and frames the process that it is about.
+/// Draws the countdown on its wire or in the footer, and frames the process that it is about.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: Time) {
     if let Some(countdown) = countdown {
         show(canvas, countdown, read(canvas, countdown, now), now);
@@ -86,35 +89,21 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: T
 
 /// The same with a given reading.
 pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, now: Time) {
-    let size = canvas.fonts.small;
-    let setting = countdown.timeout.setting();
-    let mut parts = arrange(canvas.footer, size, &reading, setting);
-    let limit = parts.bar.cut_right(bold_width_of(&reading.limit, size) + space::NORMAL);
-    let bar = Rect::around(parts.bar.middle(), parts.bar.w, BAR_HEIGHT);
-    let mut shapes = vec![
-        Shape::text(parts.title.at(0.0, 0.5), reading.title, size, reading.paint)
-            .bold()
-            .fitted(parts.title.w),
-        Shape::rect(bar, BAR_HEIGHT / 2.0, Paint::Bed).edged(Paint::Line, 1.0),
-        Shape::rect(Rect { w: bar.w * reading.used, ..bar }, BAR_HEIGHT / 2.0, reading.paint),
-        Shape::text(limit.at(1.0, 0.5), reading.limit, size, Paint::Ink).bold().aligned(1.0),
-        Shape::text(parts.setting.at(0.0, 0.5), setting, size, Paint::Quiet),
-    ];
-    // Sessions are checked periodically, so one can outlast its limit.
-    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
-    let remark = canvas.stage.text("cluster.next-check");
-    parts.setting.cut_left(width_of(setting, size) + space::LOOSE);
-    if is_session && now > countdown.due() && width_of(&remark, size) <= parts.setting.w {
-        shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
-    }
-    canvas.add_to_footer("countdown", shapes);
+    let area = match canvas.tracks.timer_area(canvas, countdown) {
+        Some(area) if now > countdown.since => on_wire(canvas, countdown, reading, now, area),
+        _ => in_footer(canvas, countdown, reading, now),
+    };
     if let Some(hit) = crate::countdown_hit(countdown) {
-        let args = [("name", setting.to_owned()), ("node", canvas.stage.words.node(countdown.node))];
-        let area =
-            Rect::spanning(parts.title.at(0.0, 0.0), Point::new(limit.right(), canvas.footer.bottom()));
+        let args = [
+            ("name", countdown.timeout.setting().to_owned()),
+            ("node", canvas.stage.words.node(countdown.node)),
+        ];
         // The outline of the target must clear the texts at its edges.
-        let area = area.inset(-space::SNUG, -space::HAIR);
-        canvas.target(hit, area, canvas.stage.words.tell("touch.countdown", &args));
+        canvas.target(
+            hit,
+            area.inset(-space::SNUG, -space::HAIR),
+            canvas.stage.words.tell("touch.countdown", &args),
+        );
     }
     if is_alarming(countdown)
         && !canvas.isolated.contains(&countdown.node)
@@ -131,6 +120,81 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
             vec![frame],
         );
     }
+}
+
+/// Draws the bar along the wire that runs through `area`, and the setting in the footer. Returns the bar's target.
+fn on_wire(
+    canvas: &mut Canvas<'_>,
+    countdown: Countdown,
+    reading: Reading,
+    now: Time,
+    mut area: Rect,
+) -> Rect {
+    let size = canvas.fonts.small;
+    let key = if countdown.timeout == Timeout::ReplicaLag { "on-wire.lag" } else { "on-wire.session" };
+    let seconds = |span: Span| span.0 as f64 / 1e6;
+    let digits = usize::from(countdown.limit < Span::secs(100));
+    let args = [
+        ("elapsed", format!("{:.digits$}", seconds(now.since(countdown.since)))),
+        ("limit", seconds(rounded(countdown.limit)).to_string()),
+    ];
+    let title = area.cut_top(line_height(size));
+    let bar = area.cut_top(BAR_HEIGHT);
+    let mut shapes = Vec::from(self::bar(bar, &reading));
+    for (line, text) in [
+        (title, canvas.stage.text(key)),
+        (area.cut_bottom(line_height(size)), canvas.stage.fill("on-wire.time", &args)),
+    ] {
+        shapes.push(Shape::rect(line, space::TIGHT, Paint::Paper));
+        shapes.push(Shape::text(line.middle(), text, size, reading.paint).bold().centred());
+    }
+    let lines =
+        [countdown.timeout.setting().to_owned(), overrun(canvas, countdown, now).unwrap_or(reading.limit)];
+    for (text, line) in lines.into_iter().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
+        shapes.push(Shape::text(line.middle(), text, size, Paint::Quiet).centred());
+    }
+    canvas.add("countdown", Layer::Front, None, shapes);
+    Rect { h: title.h + bar.h, ..title }
+}
+
+/// Draws all of it in the footer, and returns its area.
+fn in_footer(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, now: Time) -> Rect {
+    let size = canvas.fonts.small;
+    let setting = countdown.timeout.setting();
+    let mut parts = arrange(canvas.footer, size, &reading, setting);
+    let limit = parts.bar.cut_right(bold_width_of(&reading.limit, size) + space::NORMAL);
+    let bar = Rect::around(parts.bar.middle(), parts.bar.w, BAR_HEIGHT);
+    let [track, filled] = self::bar(bar, &reading);
+    let mut shapes = vec![
+        Shape::text(parts.title.at(0.0, 0.5), reading.title, size, reading.paint)
+            .bold()
+            .fitted(parts.title.w),
+        track,
+        filled,
+        Shape::text(limit.at(1.0, 0.5), reading.limit, size, Paint::Ink).bold().aligned(1.0),
+        Shape::text(parts.setting.at(0.0, 0.5), setting, size, Paint::Quiet),
+    ];
+    parts.setting.cut_left(width_of(setting, size) + space::LOOSE);
+    if let Some(remark) = overrun(canvas, countdown, now)
+        && width_of(&remark, size) <= parts.setting.w
+    {
+        shapes.push(Shape::text(parts.setting.at(0.0, 0.5), remark, size, Paint::Ink));
+    }
+    canvas.add_to_footer("countdown", shapes);
+    Rect::spanning(parts.title.at(0.0, 0.0), Point::new(limit.right(), canvas.footer.bottom()))
+}
+
+fn bar(area: Rect, reading: &Reading) -> [Shape; 2] {
+    [
+        Shape::rect(area, BAR_HEIGHT / 2.0, Paint::Bed).edged(Paint::Line, 1.0),
+        Shape::rect(Rect { w: area.w * reading.used, ..area }, BAR_HEIGHT / 2.0, reading.paint),
+    ]
+}
+
+/// Sessions are checked periodically, so one can outlast its limit.
+fn overrun(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Option<String> {
+    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
+    (is_session && now > countdown.due()).then(|| canvas.stage.text("cluster.next-check"))
 }
 
 /// The areas of a countdown. The bar's includes the limit.

@@ -82,6 +82,33 @@ pub(crate) fn in_column(facts: &[Fact], mut area: Rect, size: f64, pitch: f64) -
     lines.collect()
 }
 
+/// The first fact at the end of `beside` if it fits there, and the others on the lines of `area`. They are abbreviated
+/// if that leaves room for more of them.
+pub(crate) fn in_flow(mut facts: &[Fact], beside: Rect, mut area: Rect, size: f64, pitch: f64) -> Vec<Shape> {
+    let mut shapes = Vec::new();
+    if let [first, rest @ ..] = facts
+        && width_of(&first.text, size) <= beside.w
+        && !rest.is_empty()
+    {
+        shapes.push(Shape::text(beside.at(1.0, 0.5), &first.text, size, first.paint).aligned(1.0));
+        facts = rest;
+    }
+    while area.h >= pitch && !facts.is_empty() {
+        // A line takes as few facts as the remaining lines allow.
+        let line = area.cut_top(pitch);
+        let fitting = |facts: &[Fact]| in_line(facts, line, size).len();
+        let leaves_none = |count: &usize| {
+            (0..(area.h / pitch) as usize).fold(*count, |done, _| done + fitting(&facts[done..]))
+                == facts.len()
+        };
+        let most = fitting(facts);
+        let (own, rest) = facts.split_at((1..most).find(leaves_none).unwrap_or(most.max(1)));
+        shapes.extend(in_line(own, line, size));
+        facts = rest;
+    }
+    shapes
+}
+
 /// Adds the facts of a place. One that reaches into its slot disappears while a label needs that part of it.
 pub(crate) fn add(canvas: &mut Canvas<'_>, place: Place, slot: Rect, texts: Vec<Shape>) {
     for text in texts {

@@ -5,7 +5,7 @@ use crate::geometry::{Point, Rect};
 use crate::icons::CROSS;
 use crate::layout::{radius, space, stroke};
 use crate::network::{is_cut, is_isolated, servers};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Message, Script, Track, Trip};
 use crate::tracks::{Route, SIGN};
@@ -49,7 +49,11 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
             continue;
         }
         let Some(route) = route(canvas, a, b) else { continue };
-        if drawn.contains(&route) || is_isolated(view, a) || is_isolated(view, b) {
+        if drawn.contains(&route)
+            || canvas.cuts.iter().any(|cut| cut.0 == [a, b])
+            || is_isolated(view, a)
+            || is_isolated(view, b)
+        {
             continue;
         }
         // The arrow of a lost message shows the same.
@@ -61,15 +65,25 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
             continue;
         }
         drawn.push(route);
-        let cross = fault_point(canvas, route, [a, b]);
-        canvas.cuts.push(([a, b], cross));
-        canvas.wires.push(route.path);
-        let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
-        shapes.extend(cut_sign(cross));
-        canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
-        let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
-        canvas.target(Hit::Link(a, b), Rect::around(cross, SIGN, SIGN).grow(space::TIGHT), label);
+        draw_cut(canvas, route, [a, b]);
     }
+}
+
+/// Draws a link as cut, in place of its wire. `a` is the smaller of its ends.
+pub(crate) fn draw_cut(canvas: &mut Canvas<'_>, route: Route, [a, b]: [NodeId; 2]) {
+    let is_whole = |item: &Item| {
+        item.key.starts_with("link ")
+            && matches!(item.shapes[0].form, Form::Curve(path) if path.has_ends_of(&route.path))
+    };
+    canvas.picture.items.retain(|item| !is_whole(item));
+    let cross = fault_point(canvas, route, [a, b]);
+    canvas.cuts.push(([a, b], cross));
+    canvas.wires.push(route.path);
+    let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
+    shapes.extend(cut_sign(cross));
+    canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
+    let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
+    canvas.target(Hit::Link(a, b), Rect::around(cross, SIGN, SIGN).grow(space::TIGHT), label);
 }
 
 /// One card can stand for all controllers or for the ensemble, and a split cuts every broker off from some of those.

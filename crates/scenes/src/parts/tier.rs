@@ -170,6 +170,12 @@ pub(crate) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     heading(scene, canvas, row, area, line);
 }
 
+/// The part of the tier's `area` below its heading.
+pub(crate) fn segment_row(canvas: &Canvas<'_>, mut area: Rect) -> Rect {
+    area.cut_top(canvas.fonts.label_height(1) + space::HAIR);
+    area
+}
+
 /// The tier's body in `area`, and its name, state and slot in `line`.
 fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect, mut line: Rect) {
     let fonts = canvas.fonts;

@@ -7,11 +7,13 @@ use kraftscope_core::wire::Api;
 pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
 /// The path of the symbol for a leader.
 pub const CROWN: &str = "M-10 8-12-6-5 0 0-9 5 0 12-6 10 8Z";
-/// A triangle that points at the position which a leader knows of a follower.
-pub(crate) const POSITION: &str = "M0-8 10 8H-10Z";
 /// The same as an icon.
 pub(crate) const QUESTION: &str =
     "M-7-4C-7-13 7-13 7-4 7 1 2 0 2 4H-2C-2-2 3-1 3-4 3-8-3-8-3-4ZM-2 6.5H2V10.5H-2Z";
+/// The sign of a message that arrives late.
+pub(crate) const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
+/// A triangle that points at an offset which a decision compares.
+pub(crate) const POSITION: &str = "M0-8 10 8H-10Z";
 pub(crate) const CROSS: &str = "M-8-5-5-8 0-3 5-8 8-5 3 0 8 5 5 8 0 3-5 8-8 5-3 0Z";
 pub(crate) const PAUSE: &str = "M-7-8H-2V8H-7ZM2-8H7V8H2Z";
 /// The symbol of a power button.

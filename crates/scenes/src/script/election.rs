@@ -2,6 +2,7 @@
 
 use super::writer::{Writer, row};
 use super::{Answer, Callout, Message, Phase, Token};
+use crate::icons::CLOCK;
 use crate::picture::Paint;
 use crate::place::Place;
 use crate::{Machine, metadata, network, wire};
@@ -12,9 +13,6 @@ use kraftscope_core::view::{ClusterView, QuorumRole};
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
-
-/// The sign of a message that arrives late.
-pub(super) const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
 
 /// The answers that a beat shows. Once there is a real vote, late answers to a pre-vote are left out.
 fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {

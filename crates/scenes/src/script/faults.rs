@@ -69,7 +69,7 @@ impl Writer<'_> {
         let (icon, _, _) = icons::payload(via.api, via.request);
         let (icon, tone) = match action {
             Action::Drop(_) => (icon, Paint::Bad),
-            Action::Delay(..) => (super::election::CLOCK, Paint::Lead),
+            Action::Delay(..) => (icons::CLOCK, Paint::Lead),
             _ => (icon, Paint::Blue),
         };
         // A message that rests on the wire is intercepted where it is drawn.

@@ -1,7 +1,9 @@
 //! The choreography of records: on their way into a log, between logs and to a consumer.
 
+use kraftscope_core::time::Span;
 use super::writer::{Writer, cell, copy, row};
 use super::{Callout, Load, Message, Phase, Target, Token};
+use crate::Machine;
 use crate::icons::{self, RECORD};
 use crate::picture::Paint;
 use crate::place::{Records, Replica};
@@ -15,6 +17,8 @@ use kraftscope_tutorials::Sign;
 
 const PRODUCE: &str = Api::Produce.name();
 const FETCH: &str = Api::Fetch.name();
+/// The requests of healthy followers for one record arrive within this time.
+const ONE_ROUND: Span = Span::millis(5);
 
 fn stored(view: &ClusterView, records: Records) -> Vec<&CellView> {
     let cells = records.offsets().filter_map(|offset| cell(view, records.replica, offset));
@@ -99,6 +103,31 @@ impl Writer<'_> {
             _ => return false,
         }
         true
+    }
+
+    /// Says why a producer's wire moves to another broker. `machines` are those after the beat.
+    pub(super) fn announce_metadata(&mut self, machines: &[Machine]) {
+        if !matches!(self.stage.subject, Subject::Partition(_)) {
+            return;
+        }
+        for machine in machines {
+            let old = self
+                .machines
+                .iter()
+                .find(|old| old.node == machine.node)
+                .and_then(|old| old.insight.cached_leader);
+            let Some(new) = machine.insight.cached_leader.filter(|new| old.is_some_and(|old| old != *new))
+            else {
+                continue;
+            };
+            let is_used = self.script.messages.iter().any(|message| {
+                message.trip.from == machine.node.into() && message.trip.to.node() == Some(new)
+            });
+            let phase = if is_used { Phase::Request } else { Phase::Result };
+            let label =
+                Callout::new(machine.node, self.stage.count("learns-leader", new.number()), Paint::Producer);
+            self.add(Callout { phase, ..label.outlined() });
+        }
     }
 
     /// The sequence number of an idempotent producer's oldest open batch, if the leader has committed it already.
@@ -257,7 +286,7 @@ impl Writer<'_> {
         let leader = records.replica;
         for broker in holders.iter().filter(|holder| *holder != leader.broker) {
             let known_end = |view| known_end(copy(view, leader)?, broker);
-            if broker != via.from && known_end(self.before) == known_end(self.after) {
+            if broker != via.from && known_end(self.before) == known_end(self.after) && !self.has_just_fetched(leader, broker) {
                 continue;
             }
             let follower = Replica { broker, ..leader };
@@ -270,6 +299,12 @@ impl Writer<'_> {
             }
         }
     }
+
+/// Whether a follower's Fetch arrived while the previous beat was still showing the copy for another one.
+fn has_just_fetched(&self, leader: Replica, follower: NodeId) -> bool {
+let mut known = copy(self.before, leader).into_iter().flat_map(|copy| &copy.followers);
+known.any(|known| known.broker == follower && self.beat.to.time.since(known.last_caught_up) < ONE_ROUND)
+}
 
     /// Only what the application receives travels: no markers, and with `read_committed` no aborted records.
     fn read(&mut self, consumer: NodeId, records: Records) {

@@ -62,6 +62,7 @@ impl Script {
             writer.write(part);
             writer.identify_messages(part, first_message);
         }
+        writer.announce_metadata(&after.machines);
         writer.point_out_wire();
         writer.name_missed_brokers();
         writer.count_ballots();

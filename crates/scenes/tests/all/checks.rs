@@ -342,8 +342,8 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
         DEPARTURES.iter().flat_map(|progress| parcels(&animation.frame(*progress))).collect()
     };
     let late = parcels(last);
-    // A record stops short of a card in the Cluster scene, so that it does not cover the card's text.
-    let reach = if subject == Subject::Cluster { 20.0 } else { 1.0 };
+    // A record stops half its width short of a card, so that it is neither hidden nor covers the card's text.
+let reach = 29.0;
     if beat.kind == Kind::Read && !late.is_empty() {
         let readers: Vec<Rect> = beat.main().filter_map(|part| area_of(last, part.node?)).collect();
         let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));

@@ -27,6 +27,7 @@ mod limits;
 mod marks;
 mod messages;
 mod metadata;
+mod motion;
 mod outcomes;
 mod raft;
 mod rules;

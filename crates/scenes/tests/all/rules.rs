@@ -8,7 +8,7 @@ use kraftscope_scenes::geometry::{Point, Rect};
 use kraftscope_scenes::{Form, Hit, Item, Layer, Paint, Picture, Shape, Stage};
 use kraftscope_tutorials::Sign;
 
-fn shifted(area: Rect, item: &Item) -> Rect {
+pub(crate) fn shifted(area: Rect, item: &Item) -> Rect {
     Rect { x: area.x + item.shift.x, y: area.y + item.shift.y, ..area }
 }
 
@@ -20,7 +20,7 @@ fn shapes(picture: &Picture) -> Vec<(&Item, &Shape)> {
 }
 
 /// The area in which a shape hides what is below it.
-fn cover(item: &Item, shape: &Shape) -> Option<Rect> {
+pub(crate) fn cover(item: &Item, shape: &Shape) -> Option<Rect> {
     let area = match shape.form {
         Form::Box(area, _) if ![Paint::None, Paint::Hatch].contains(&shape.fill) => area,
         Form::Icon(_, at, scale, 0.0) if !item.key.ends_with("trail") => {
@@ -68,7 +68,7 @@ pub(crate) fn uncovered(picture: &Picture) -> CheckResult {
 }
 
 /// Letters do not fill their line, so a shape may touch it.
-fn letters(line: Rect) -> Rect {
+pub(crate) fn letters(line: Rect) -> Rect {
     Rect::new(line.x + 0.5, line.y + 1.5, line.w - 1.0, line.h - 3.0)
 }
 
@@ -139,7 +139,7 @@ pub(crate) fn uncrossed(picture: &Picture, is_chosen: fn(&Item) -> bool) -> Chec
 }
 
 /// An item's key without its numbers.
-fn kind(item: &Item) -> String {
+pub(crate) fn kind(item: &Item) -> String {
     item.key.split(' ').filter(|word| !word.contains(char::is_numeric)).collect::<Vec<_>>().join(" ")
 }
 

@@ -2,19 +2,14 @@
 
 use super::control::{self, Control};
 use super::density::Density;
+use super::ports::Port;
 use crate::canvas::{Canvas, Scene};
 use crate::card::CardForm;
 use crate::clients;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, THREE_COLUMNS, USUAL_WIDTH, Viewport, space};
-use crate::tracks::Gutter;
+use crate::layout::{Fonts, Viewport, space};
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
 use kraftscope_tutorials::Sign;
-
-/// The most lines of facts above the slot of a tall card.
-const MAX_LINES: usize = 4;
-/// The most lanes that a compact layout has between two stacks. More lanes have to be lower, and therefore wider.
-const MAX_FLANKED_LANES: usize = 3;
 
 /// Whose card it is.
 #[derive(Clone, Copy)]
@@ -31,6 +26,45 @@ pub(super) struct Stack<'v> {
     gap: f64,
 }
 
+/// All cards of a scene.
+pub(super) struct Cards<'v> {
+    /// The active controller is the first in a single column, and the last in a corner, where it is nearest to the lanes.
+    pub(super) control: Stack<'v>,
+    /// What has the lower left corner: ZooKeeper, or else a former controller.
+    pub(super) lower_control: Stack<'v>,
+    pub(super) producers: Stack<'v>,
+    pub(super) consumers: Stack<'v>,
+}
+
+impl<'v> Cards<'v> {
+    pub(super) fn new(
+        scene: &Scene<'_, 'v>,
+        partition: Option<&'v PartitionView>,
+        density: Density,
+    ) -> Cards<'v> {
+        let mut control = Vec::new();
+        if let Some(row) = partition
+            && scene.shows(Sign::Controller)
+            && !scene.is_seen_by_client()
+        {
+            control.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
+        }
+        let mut lower = None;
+        if !scene.is_narrow() && control.len() > 1 {
+            lower = Some(control.remove(usize::from(scene.view.ensemble.is_none())));
+            control.reverse();
+        }
+        let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, density.max_clients);
+        let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, density.max_clients);
+        Cards {
+            control: Stack::new(scene, control.into_iter(), density),
+            lower_control: Stack::new(scene, lower.into_iter(), density),
+            producers: Stack::new(scene, producers.into_iter().map(Member::Producer), density),
+            consumers: Stack::new(scene, consumers.into_iter().map(Member::Consumer), density),
+        }
+    }
+}
+
 impl Member<'_> {
     /// Whether it has a card even in a small pane, because some beats name it without giving it a label.
     fn is_essential(self, scene: &Scene<'_, '_>) -> bool {
@@ -41,85 +75,27 @@ impl Member<'_> {
         }
     }
 
-    fn row_form(self, density: Density) -> CardForm {
+    fn form(self, density: Density, is_narrow: bool) -> CardForm {
         match self {
-            Member::Control(Control::ZooKeeper | Control::Former(_), _) => CardForm::OneLine,
+            Member::Control(Control::ZooKeeper | Control::Former(_), _) if is_narrow => CardForm::OneLine,
+            Member::Control(Control::Former(_), _) => CardForm::Low(1),
+            Member::Control(Control::ZooKeeper, _) => density.consumer,
             Member::Control(Control::Active(_) | Control::Vacant(_), _) => density.controller,
             Member::Producer(_) => density.producer,
             Member::Consumer(_) => density.consumer,
         }
     }
-
-    /// How many lines of facts a label should leave visible in its tall card.
-    fn lines(self, scene: &Scene<'_, '_>) -> usize {
-        match self {
-            Member::Control(Control::Active(node), _) if scene.is_peer(node) => 1,
-            Member::Producer(&ProducerView { id, .. }) | Member::Consumer(&ConsumerView { id, .. })
-                if scene.is_peer(id) =>
-            {
-                0
-            }
-            Member::Control(Control::Vacant(_), _) if scene.belief.is_some() => 1,
-            Member::Control(Control::ZooKeeper, _) => 2,
-            Member::Control(Control::Former(_), _) => 1,
-            Member::Control(..) if scene.view.ensemble.is_some() => MAX_LINES,
-            Member::Control(..) => 3,
-            Member::Producer(_) if scene.shows(Sign::Acks) => MAX_LINES,
-            // A member of a group often starts late, and then has a line for what it skipped.
-            Member::Consumer(consumer) if scene.stage.subject.partition().is_some() => {
-                2 + usize::from(consumer.group.is_some())
-            }
-            Member::Producer(_) | Member::Consumer(_) => 1,
-        }
-    }
 }
 
 impl<'v> Stack<'v> {
-    pub(super) fn writers(
-        scene: &Scene<'_, 'v>,
-        partition: Option<&'v PartitionView>,
-        density: Density,
-    ) -> Stack<'v> {
-        let mut members = Vec::new();
-        if let Some(row) = partition
-            && scene.shows(Sign::Controller)
-            && !scene.is_seen_by_client()
-        {
-            members.extend(control::all(scene).into_iter().map(|control| Member::Control(control, row)));
-        }
-        let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
-        let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, count);
-        members.extend(producers.into_iter().map(Member::Producer));
-        if has_one_stack(scene) && !omits_consumers(scene) {
-            let count = capacity(scene).saturating_sub(members.len()).clamp(1, density.max_clients);
-            let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, count);
-            members.extend(consumers.into_iter().map(Member::Consumer));
-        }
-        Stack::new(scene, &members, density)
+    fn new(scene: &Scene<'_, 'v>, members: impl Iterator<Item = Member<'v>>, density: Density) -> Stack<'v> {
+        let shown = members.filter(|member| !scene.is_bare() || member.is_essential(scene));
+        let cards = shown.map(|member| (member, member.form(density, scene.is_narrow()))).collect();
+        Stack { cards, fonts: Viewport::of(scene.stage).fonts, gap: density.gap.min(space::NORMAL) }
     }
 
-    pub(super) fn readers(scene: &Scene<'_, 'v>, density: Density) -> Stack<'v> {
-        let count = if has_one_stack(scene) { 0 } else { capacity(scene).clamp(1, density.max_clients) };
-        let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, count);
-        let members: Vec<Member<'v>> = consumers.into_iter().map(Member::Consumer).collect();
-        Stack::new(scene, &members, density)
-    }
-
-    fn new(scene: &Scene<'_, 'v>, members: &[Member<'v>], density: Density) -> Stack<'v> {
-        let viewport = Viewport::of(scene.stage);
-        let fonts = viewport.fonts;
-        if viewport.is_narrow {
-            let shown = members.iter().filter(|member| !scene.is_bare() || member.is_essential(scene));
-            let cards = shown.map(|&member| (member, member.row_form(density))).collect();
-            return Stack { cards, fonts, gap: density.gap };
-        }
-        let with_lines = |max_lines: usize| {
-            let cards =
-                members.iter().map(|&member| (member, CardForm::Tall(member.lines(scene).min(max_lines))));
-            Stack { cards: cards.collect(), fonts, gap: space::NORMAL }
-        };
-        let mut stacks = (1..=MAX_LINES).rev().map(with_lines);
-        stacks.find(|stack| stack.height() <= viewport.content_height()).unwrap_or_else(|| with_lines(0))
+    pub(super) const fn len(&self) -> usize {
+        self.cards.len()
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -135,16 +111,16 @@ impl<'v> Stack<'v> {
         (self.outer_height() - self.gap).max(0.0)
     }
 
-    /// Draws it in the middle of `area`.
-    pub(super) fn draw(
-        &self,
-        scene: &Scene<'_, '_>,
-        canvas: &mut Canvas<'_>,
-        gutter: &mut Gutter,
-        area: Rect,
-    ) {
-        let mut remaining = Rect::around(area.middle(), area.w, self.height());
-        for &(member, form) in &self.cards {
+    /// The areas of its cards, which it cuts from the top of `area` with their gaps.
+    pub(super) fn cut_from(&self, area: &mut Rect) -> Vec<Rect> {
+        let heights = self.cards.iter().map(|(_, form)| form.height(self.fonts));
+        heights.map(|height| area.cut_top(height + self.gap).cut_top(height)).collect()
+    }
+
+    /// Draws its cards in these areas, and returns their ports.
+    pub(super) fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, areas: &[Rect]) -> Vec<Port> {
+        let mut ports = Vec::new();
+        for (&(member, form), &body) in self.cards.iter().zip(areas) {
             let card = match member {
                 Member::Control(control, row) => control.card(scene, canvas, row),
                 Member::Producer(producer) => clients::producer(scene, canvas, producer),
@@ -152,38 +128,9 @@ impl<'v> Stack<'v> {
                     clients::consumer(scene, canvas, consumer, scene.stage.subject.partition())
                 }
             };
-            let body = remaining.cut_top(form.height(self.fonts));
-            remaining.cut_top(self.gap);
-            gutter.connect(card.place, body);
+            ports.push(Port::of_card(card.place, body));
             card.draw(scene, canvas, body, form);
         }
+        ports
     }
-}
-
-/// Whether all cards are on one side, which leaves more width for the logs.
-fn has_one_stack(scene: &Scene<'_, '_>) -> bool {
-    let viewport = Viewport::of(scene.stage);
-    let subject = scene.stage.subject;
-    // A broker knows so little about its clients that their cards are short.
-    let has_short_cards = scene.belief.is_some() && !scene.is_seen_by_client() && !viewport.is_narrow;
-    let has_many_lanes = subject.partitions(scene.view).any(|row| row.copies.len() > MAX_FLANKED_LANES);
-    let needs_width = subject.partition().is_some() && (viewport.width < THREE_COLUMNS || has_many_lanes);
-    has_short_cards || (viewport.is_compact && needs_width) || omits_consumers(scene)
-}
-
-/// If a lesson shows neither the consumers' positions nor how far they may read, a stage that is short of width gives
-/// their column to the logs.
-fn omits_consumers(scene: &Scene<'_, '_>) -> bool {
-    let is_about_reading = scene.shows(Sign::Readers)
-        || scene.shows(Sign::HighWatermark)
-        || scene.is_seen_by_client()
-        || scene.view.object_store.is_some();
-    !scene.is_narrow() && scene.stage.room.0 < USUAL_WIDTH && !is_about_reading
-}
-
-/// How many of the smallest cards fit the stage's height.
-fn capacity(scene: &Scene<'_, '_>) -> usize {
-    let viewport = Viewport::of(scene.stage);
-    let form = if viewport.is_narrow { CardForm::OneLine } else { CardForm::Tall(0) };
-    (viewport.content_height() / (form.height(viewport.fonts) + space::NORMAL)) as usize
 }

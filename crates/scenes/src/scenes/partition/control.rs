@@ -4,9 +4,11 @@ use crate::canvas::{Canvas, Scene};
 use crate::card::Card;
 use crate::facts::Fact;
 use crate::insight::Leadership;
+use crate::partitions::crowned;
 use crate::picture::Paint;
 use crate::place::Place;
 use crate::servers;
+use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
@@ -127,7 +129,16 @@ fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node:
     let list = |key, nodes, paint| members(canvas, key, nodes, paint);
     if scene.view.mode.replication() == ReplicationPlane::Isr {
         let belief = belief(scene, node).unwrap_or(Leadership { leader: row.leader, isr: row.isr });
-        card.facts.push(leader(canvas, belief.leader));
+        // The next beat says whom it has chosen.
+        let is_choosing = scene.is_after
+            && scene.beat.is_some_and(|beat| beat.kind == Kind::Fence)
+            && belief.leader.is_some()
+            && crowned(row).is_none();
+        card.facts.push(if is_choosing {
+            Fact::new(canvas.stage.text("replaces-leader"), Paint::Lead)
+        } else {
+            leader(canvas, belief.leader)
+        });
         if row.isr.is_empty() && !row.elr.is_empty() && !scene.shows(Sign::Elr) {
             // This is how the controller knows whom to wait for, in a lesson that has not named the ELR.
             let awaited: Vec<NodeId> = row.elr.sorted().iter().collect();

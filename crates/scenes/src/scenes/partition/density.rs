@@ -12,18 +12,21 @@ pub(super) struct Density {
     pub(super) frame: f64,
     /// The least height of a lane without its notes and gauges. Lanes share the height that is left over.
     pub(super) lane_height: f64,
-    /// Whether a compact layout shows fewer records, so that its lanes can be lower.
+    /// Whether a wide layout shows fewer records, so that its lanes can be lower.
     pub(super) is_flat: bool,
     /// The heights of optional lines, which are zero for a line that is omitted.
     pub(super) ruler: f64,
     pub(super) notes: f64,
     pub(super) outside_heading: f64,
-    pub(super) key: f64,
+    /// The room for a record's tally: the line below the lanes of a single column.
+    pub(super) tally_line: f64,
+    /// The least distance between the lanes and the cards in the corners, in which their wires have labels.
+    pub(super) clearance: f64,
     /// The steps of a Raft group's election.
     pub(super) steps: f64,
     /// The line above the ruler, which has the high watermark's pill.
     pub(super) pill: f64,
-    /// The forms of the cards in a single column.
+    /// The forms of the cards.
     pub(super) controller: CardForm,
     pub(super) producer: CardForm,
     pub(super) consumer: CardForm,
@@ -39,12 +42,13 @@ const SPACIOUS: Density = Density {
     ruler: 24.0,
     notes: 18.0,
     outside_heading: 26.0,
-    key: 24.0,
+    tally_line: 0.0,
+    clearance: 32.0,
     steps: 24.0,
-    pill: 42.0,
-    controller: CardForm::TwoLines,
-    producer: CardForm::TwoLines,
-    consumer: CardForm::TwoLines,
+    pill: 26.0,
+    controller: CardForm::Low(2),
+    producer: CardForm::Low(2),
+    consumer: CardForm::Low(2),
     max_clients: 4,
 };
 const REGULAR: Density = Density {
@@ -53,14 +57,31 @@ const REGULAR: Density = Density {
     lane_height: 56.0,
     ruler: 22.0,
     outside_heading: 20.0,
-    key: 20.0,
+    clearance: space::WIDE,
     ..SPACIOUS
 };
-const COMPACT: Density =
-    Density { gap: space::TIGHT, lane_height: 48.0, key: 0.0, steps: 0.0, pill: 26.0, ..REGULAR };
-const FLAT: Density = Density { is_flat: true, ..COMPACT };
+const COMPACT: Density = Density {
+    gap: space::TIGHT,
+    lane_height: 48.0,
+    steps: 0.0,
+    clearance: space::NORMAL,
+    consumer: CardForm::Low(1),
+    ..REGULAR
+};
+const LOW_CARDS: Density = Density { controller: CardForm::Low(1), ..COMPACT };
+const FLAT: Density = Density { is_flat: true, ..LOW_CARDS };
+const LOW_PRODUCERS: Density = Density { producer: CardForm::Low(1), outside_heading: 0.0, ..FLAT };
 
-pub(super) const WIDE: &[Density] = &[SPACIOUS, REGULAR, COMPACT, FLAT];
+pub(super) const WIDE: &[Density] = &[
+    SPACIOUS,
+    REGULAR,
+    COMPACT,
+    LOW_CARDS,
+    FLAT,
+    LOW_PRODUCERS,
+    Density { max_clients: 2, ..LOW_PRODUCERS },
+    Density { max_clients: 1, outside_heading: 0.0, ..FLAT },
+];
 
 const COLUMN: Density = Density {
     gap: space::TIGHT,
@@ -69,7 +90,10 @@ const COLUMN: Density = Density {
     ruler: 16.0,
     notes: 14.0,
     outside_heading: 16.0,
-    key: 16.0,
+    tally_line: 24.0,
+    controller: CardForm::TwoLines,
+    producer: CardForm::TwoLines,
+    consumer: CardForm::TwoLines,
     pill: 20.0,
     max_clients: 3,
     ..SPACIOUS
@@ -85,8 +109,8 @@ const SHORT_CARDS: Density = Density {
     controller: CardForm::OneLine,
     ..SHORT_CLIENTS
 };
-const NO_KEY: Density = Density { key: 0.0, steps: 0.0, outside_heading: 0.0, ..SHORT_CARDS };
-const NO_NOTES: Density = Density { notes: 0.0, lane_height: 45.0, ..NO_KEY };
+const NO_TALLY: Density = Density { tally_line: 0.0, steps: 0.0, outside_heading: 0.0, ..SHORT_CARDS };
+const NO_NOTES: Density = Density { notes: 0.0, lane_height: 45.0, ..NO_TALLY };
 const NO_RULER: Density = Density { ruler: 0.0, lane_height: 44.0, ..NO_NOTES };
 
 pub(super) const NARROW: &[Density] = &[
@@ -94,7 +118,7 @@ pub(super) const NARROW: &[Density] = &[
     SHORT_CONSUMERS,
     SHORT_CLIENTS,
     SHORT_CARDS,
-    NO_KEY,
+    NO_TALLY,
     NO_NOTES,
     Density { max_clients: 1, ..NO_NOTES },
     Density { max_clients: 1, ..NO_RULER },

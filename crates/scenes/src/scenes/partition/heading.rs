@@ -1,10 +1,12 @@
 //! What is above the replicas: the partition's name and slot, the high watermark, the ruler and the title of the ISR.
 
+use super::corners::OVERHANG;
 use super::density::Density;
 use super::lane::Lane;
 use super::records::{self, Window};
 use super::{marks, shows_isr};
 use crate::canvas::{Canvas, Scene};
+use crate::card;
 use crate::controls::CARET_WIDTH;
 use crate::geometry::{Point, Rect};
 use crate::landmarks::Landmark;
@@ -20,6 +22,8 @@ use kraftscope_tutorials::Sign;
 
 /// The most of its line that the partition's name takes in a single column.
 const NAME_SHARE: f64 = 0.35;
+/// The room for the longest title of the ISR.
+const ISR_TITLE_WIDTH: f64 = 200.0;
 
 /// The heading of one partition.
 pub(super) struct Heading<'h> {
@@ -32,9 +36,7 @@ pub(super) struct Heading<'h> {
 }
 
 pub(super) fn height(scene: &Scene<'_, '_>, density: Density) -> f64 {
-    let viewport = Viewport::of(scene.stage);
-    let title = if viewport.is_narrow || shows_isr(scene) { viewport.fonts.label_height(1) } else { 0.0 };
-    title + density.pill + density.ruler
+    Viewport::of(scene.stage).fonts.label_height(1) + density.pill + density.ruler
 }
 
 impl Heading<'_> {
@@ -42,22 +44,29 @@ impl Heading<'_> {
         if canvas.narrow { self.draw_narrow(scene, canvas) } else { self.draw_wide(scene, canvas) }
     }
 
-    /// Names are above the heads of the lanes, so the high watermark is one line from its pill to the last lane.
+    /// The high watermark is one line from its pill to the last lane, and passes behind the titles.
     fn draw_wide(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
         let fonts = canvas.fonts;
+        let place = Place::Partition(self.row.partition);
         let head_width = self.window.left() - self.area.x - space::LOOSE;
         let mut area = self.area;
         let mut top = area.cut_top(self.density.pill);
-        let mut ruler = area.cut_top(self.density.ruler);
-        canvas.reserve_slot(Place::Partition(self.row.partition), top.cut_left(head_width), Align::Left);
-        self.name(canvas, &mut ruler, head_width, fonts.name);
+        top.cut_left(OVERHANG + space::NORMAL);
+        let ruler = area.cut_top(self.density.ruler);
         records::ruler(scene, canvas, self.row, self.window, ruler);
+        area.cut_left(space::TIGHT);
+        self.name(canvas, &mut area, head_width, fonts.text);
+        let mut slot = area;
         if shows_isr(scene) {
             self.frame(canvas, area.y);
-            area.cut_left(space::TIGHT);
-            let title = self.isr_title(scene, canvas, area.cut_left(head_width));
-            canvas.add("isr title", Layer::Note, None, Vec::from_iter(title));
+            slot = area.cut_right(card::slot_width(fonts).max(area.w - ISR_TITLE_WIDTH));
+            if let Some(title) = self.isr_title(scene, canvas, area) {
+                let ground =
+                    Shape::rect(title.text_area().unwrap_or_default().grow(space::HAIR), 0.0, Paint::OkBed);
+                canvas.add("isr title", Layer::Front, None, vec![ground, title]);
+            }
         }
+        canvas.reserve_slot(place, slot, Align::Left);
         if let Some(text) = self.watermark_text(scene, canvas) {
             let x = self.window.boundary(high_watermark(self.row));
             let mut shapes = vec![marks::vertical(x, ruler.y - space::LOOSE, self.bottom(), Paint::Ink)];

@@ -1,13 +1,18 @@
 //! One lane: its parts in each of three forms, and its head.
 //!
 //! ```text
-//! Spread                          Stacked                Headed
-//! name    ▢ ▢ ▢ ▢    slot         name    ▢ ▢ ▢ ▢        name status   slot
-//! status                          status                 ▢ ▢ ▢ ▢ ▢ ▢
-//!                                 slot
+//! Stacked                Flat                        Headed
+//! name    ▢ ▢ ▢ ▢        name    slot  ▢ ▢ ▢ ▢       name status   slot
+//! status                 status                      ▢ ▢ ▢ ▢ ▢ ▢
+//! slot
 //! ```
+//!
+//! Nothing is right of the records, where they arrive and leave.
 
+use super::confirmations;
 use super::density::Density;
+use super::ports::Port;
+use super::records::Window;
 use super::shows_election;
 use crate::canvas::{Canvas, Scene};
 use crate::facts::{self, Fact};
@@ -17,18 +22,16 @@ use crate::picture::{Layer, Paint, Shape};
 use crate::place::Place;
 use crate::slots::Align;
 use crate::text::{bold_width_of, fit_partition, width_of};
-use crate::{card, parts, sites};
-use kraftscope_core::view::Health;
+use crate::{card, sites};
+use kraftscope_core::id::Offset;
 
-/// From this width, a lane has six records between its head and its slot.
-const SPREAD_FROM: f64 = 730.0;
-/// The same with narrow records. A point of view prefers this form, because the slot shows an age.
-const TIGHT_SPREAD_FROM: f64 = 680.0;
-/// The same with five narrow records.
-const FLAT_SPREAD_FROM: f64 = 608.0;
+/// From this width, a flat lane has five narrow records.
+const FLAT_FROM: f64 = 608.0;
+/// From this width, the head has room for the word for an election timer.
+const TIMER_FROM: f64 = 740.0;
 /// From this width, the longest log of a drawing fits there. Below it, only this many of its records are sure to.
-const DRAWN_SPREAD_FROM: f64 = 930.0;
-const MAX_SPREAD_RECORDS: u64 = 10;
+const DRAWN_FLAT_FROM: f64 = 930.0;
+const MAX_FLAT_RECORDS: u64 = 10;
 const HEAD_WIDTH: f64 = 172.0;
 /// What the tag of a site adds to the head.
 const SITE_WIDTH: f64 = 32.0;
@@ -45,11 +48,12 @@ const MAX_NARROW_HEIGHT: f64 = 80.0;
 /// The space left of the records of a wide, headed lane. The ruler has its name there.
 const INDENT: f64 = 64.0;
 const MAX_RECORD_HEIGHT: f64 = 66.0;
+const USUAL_RECORD_HEIGHT: f64 = 44.0;
 const MIN_RECORD_HEIGHT: f64 = 22.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LaneForm {
-    Spread,
+    Flat,
     Stacked,
     Headed,
 }
@@ -64,6 +68,7 @@ pub(super) struct LaneStyle {
     head_width: f64,
     /// The heights of the lines above and below the records.
     notes: f64,
+    pub(super) tally: f64,
     gauges: f64,
 }
 
@@ -72,8 +77,6 @@ pub(super) struct LaneStyle {
 pub(super) struct Lane {
     form: LaneForm,
     pub(super) body: Rect,
-    /// It is opaque, so that records pass behind its text.
-    head: Rect,
     /// The part of the head that no label covers.
     title: Rect,
     slot: Rect,
@@ -86,7 +89,6 @@ pub(super) struct Lane {
 /// What the head of a lane shows.
 pub(super) struct Head {
     pub(super) place: Place,
-    pub(super) health: Health,
     pub(super) name: String,
     /// The width that is kept free after the name, for a crown or a tag.
     pub(super) badge_width: f64,
@@ -102,15 +104,12 @@ pub(super) struct HeadAreas {
 
 impl LaneForm {
     fn for_width(scene: &Scene<'_, '_>, width: f64, density: Density) -> LaneForm {
-        let is_flat = density.is_flat && Viewport::of(scene.stage).is_compact && !scene.is_drawn();
-        let spread_from = if is_flat && scene.view.sites.is_empty() { FLAT_SPREAD_FROM } else { SPREAD_FROM };
-        // No line runs through the lanes of the Logs scene, and without a head in its path a record stays in sight.
+        let site = if scene.view.sites.is_empty() { 0.0 } else { SITE_WIDTH };
+        let flat_from = if has_long_drawn_log(scene) { DRAWN_FLAT_FROM } else { FLAT_FROM + site };
         if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
-        } else if width < DRAWN_SPREAD_FROM && has_long_drawn_log(scene) {
-            LaneForm::Stacked
-        } else if width >= spread_from || (scene.belief.is_some() && width >= TIGHT_SPREAD_FROM) {
-            LaneForm::Spread
+        } else if density.is_flat && width >= flat_from {
+            LaneForm::Flat
         } else {
             LaneForm::Stacked
         }
@@ -119,7 +118,7 @@ impl LaneForm {
 
 fn has_long_drawn_log(scene: &Scene<'_, '_>) -> bool {
     let mut copies = scene.stage.subject.partitions(scene.framing).flat_map(|row| &row.copies);
-    scene.is_drawn() && copies.any(|copy| copy.log.end.0 > MAX_SPREAD_RECORDS)
+    scene.is_drawn() && copies.any(|copy| copy.log.end.0 > MAX_FLAT_RECORDS)
 }
 
 /// The height of a name above a status.
@@ -132,15 +131,23 @@ impl LaneStyle {
     pub(super) fn new(scene: &Scene<'_, '_>, width: f64, density: Density, gauges: f64) -> LaneStyle {
         let form = LaneForm::for_width(scene, width, density);
         let fonts = Viewport::of(scene.stage).fonts;
-        let log_height = MIN_RECORD_HEIGHT + density.notes + gauges + 2.0 * space::TIGHT;
+        // A tally reaches over the lane's edge, unless gauges are in the way.
+        let tally = match form {
+            LaneForm::Stacked if confirmations::are_taught(scene) && gauges > 0.0 => {
+                confirmations::HEIGHT + space::TIGHT
+            }
+            LaneForm::Stacked if confirmations::are_taught(scene) => confirmations::HEIGHT - space::TIGHT,
+            _ => 0.0,
+        };
+        let log_height = MIN_RECORD_HEIGHT + density.notes + tally + gauges + 2.0 * space::TIGHT;
         let head_height = line_height(fonts.name) + fonts.label_height(2) + 2.0 * space::HAIR;
         let height = match form {
-            LaneForm::Spread => density.lane_height.max(log_height),
+            LaneForm::Flat => density.lane_height.max(log_height),
             LaneForm::Stacked => density.lane_height.max(log_height).max(head_height),
             LaneForm::Headed => density.lane_height + density.notes + gauges,
         };
         let mut head_width = if scene.view.sites.is_empty() { HEAD_WIDTH } else { HEAD_WIDTH + SITE_WIDTH };
-        if shows_election(scene) && width >= SPREAD_FROM + TIMER_WIDTH && !has_long_drawn_log(scene) {
+        if shows_election(scene) && width >= TIMER_FROM && !has_long_drawn_log(scene) {
             head_width += TIMER_WIDTH;
         }
         LaneStyle {
@@ -150,6 +157,7 @@ impl LaneStyle {
             height,
             head_width,
             notes: density.notes,
+            tally,
             gauges,
         }
     }
@@ -172,7 +180,7 @@ impl LaneStyle {
         let head = if is_headed { log.cut_top(fonts.label_height(1)) } else { log.cut_left(self.head_width) };
         let mut title = head;
         let slot = match self.form {
-            LaneForm::Spread => log.cut_right(SLOT_WIDTH + space::SNUG).cut_left(SLOT_WIDTH),
+            LaneForm::Flat => log.cut_left(SLOT_WIDTH),
             LaneForm::Stacked => {
                 let two_labels = 2.0 * fonts.label_height(1) + space::SNUG;
                 let height =
@@ -191,17 +199,32 @@ impl LaneStyle {
             log.cut_left(INDENT);
         }
         let notes_height = if has_notes { self.notes } else { 0.0 };
+        log.cut_bottom(self.tally);
+        // The records stay in the middle of their lane if there is room.
+        log.cut_top((self.tally - notes_height).min(log.h - notes_height - USUAL_RECORD_HEIGHT).max(0.0));
         let available = log.h - notes_height;
-        let max_padding = if is_headed { space::NORMAL } else { space::LOOSE };
+        let max_padding = if self.tally > 0.0 {
+            space::HAIR
+        } else if is_headed {
+            space::NORMAL
+        } else {
+            space::LOOSE
+        };
         let padding = (available - MIN_RECORD_HEIGHT).clamp(space::HAIR, max_padding);
         let height = (available - padding).min(MAX_RECORD_HEIGHT);
         let mut records = Rect::around(log.middle(), log.w, height + notes_height);
         let notes = (notes_height > 0.0).then(|| records.cut_top(notes_height));
-        Lane { form: self.form, body, head, title, slot, notes, records, gauges }
+        Lane { form: self.form, body, title, slot, notes, records, gauges }
     }
 }
 
 impl Lane {
+    /// Its port, for a log that ends at this offset.
+    pub(super) fn port(&self, place: Place, window: Window, end: Offset) -> Port {
+        let area = Rect { x: self.body.x, w: self.body.w, ..self.records };
+        Port { place, area, open_end: Some(window.free_cell(end, self.records)) }
+    }
+
     /// Takes the square of a ring from the head, unless the name needs the space.
     pub(super) fn cut_ring(&mut self, fonts: Fonts) -> Option<Rect> {
         if self.title.w < RINGED_TITLE_WIDTH {
@@ -228,8 +251,7 @@ impl Lane {
         let name = name_line.cut_left(bold_width_of(&text, size) + space::TIGHT);
         let badge = name_line.cut_left(head.badge_width);
         name_line.cut_left(space::TIGHT);
-        let plate = parts::body(self.head, head.health).edged(Paint::None, 0.0);
-        let shapes = vec![plate, Shape::text(name.at(0.0, 0.5), text, size, Paint::Ink).bold()];
+        let shapes = vec![Shape::text(name.at(0.0, 0.5), text, size, Paint::Ink).bold()];
         canvas.add(format!("head {place}"), Layer::Front, place.node(), shapes);
 
         let mut texts = Vec::new();
@@ -264,7 +286,7 @@ impl Lane {
         canvas.reserve_slot(
             place,
             self.slot,
-            if self.form == LaneForm::Stacked { Align::Left } else { Align::Right },
+            if self.form == LaneForm::Headed { Align::Right } else { Align::Left },
         );
         HeadAreas { name, badge }
     }

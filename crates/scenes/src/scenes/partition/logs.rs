@@ -3,8 +3,8 @@
 use super::lane::{Head, Lane};
 use super::marks;
 use super::plan::Plan;
+use super::ports::Port;
 use super::records::{self, Window};
-use super::routes::Routes;
 use crate::canvas::{Anchor, Canvas, Outline, Scene};
 use crate::facts::Fact;
 use crate::geometry::{Point, Rect};
@@ -21,7 +21,7 @@ use kraftscope_tutorials::Sign;
 pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
-    routes: &mut Routes,
+    ports: &mut Vec<Port>,
     plan: &Plan<'_>,
     rows: &[&PartitionView],
     mut area: Rect,
@@ -36,7 +36,7 @@ pub(super) fn draw(
         let window = Window::new(canvas, lane.records, log.start, log.end);
         canvas.alias(Place::Partition(row.partition), place);
         canvas.alias(copy.broker, place);
-        routes.connect(place, Rect { x: lane.body.x, w: lane.body.w, ..lane.records });
+        ports.push(lane.port(place, window, copy.log.end));
         head(scene, canvas, row, copy, &lane);
         records::ruler(scene, canvas, row, window, ruler);
         records::draw(scene, canvas, row, copy, &lane, window);
@@ -76,8 +76,7 @@ fn head(
     canvas.anchor(copy.broker, lane.body, Outline::Card, &description);
     canvas.anchors.push(Anchor { place, area: lane.body, outline: Outline::Card });
     canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(lane.body, health)]);
-    let areas =
-        lane.draw_head(scene, canvas, Head { place, health, name: name.clone(), badge_width: 0.0, facts });
+    let areas = lane.draw_head(scene, canvas, Head { place, name: name.clone(), badge_width: 0.0, facts });
     canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
 }
 

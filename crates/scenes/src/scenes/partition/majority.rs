@@ -29,8 +29,9 @@ pub(super) fn draw(
     row: &PartitionView,
     voters: &[Voter<'_>],
     area: Rect,
+    has_tally_on_record: bool,
 ) {
-    let mut tallies = tallies(scene, row, voters);
+    let mut tallies = tallies(scene, row, voters, has_tally_on_record);
     let widest = tallies.iter().map(|tally| tally.line_width(canvas)).fold(0.0, f64::max);
     tallies.truncate((((area.w + space::WIDE) / (widest + space::WIDE)) as usize).max(1));
     tallies.sort_by_key(|tally| tally.candidate);
@@ -40,7 +41,12 @@ pub(super) fn draw(
 }
 
 /// The tallies of this moment, the most important first.
-fn tallies(scene: &Scene<'_, '_>, row: &PartitionView, voters: &[Voter<'_>]) -> Vec<Tally> {
+fn tallies(
+    scene: &Scene<'_, '_>,
+    row: &PartitionView,
+    voters: &[Voter<'_>],
+    has_tally_on_record: bool,
+) -> Vec<Tally> {
     let kind = scene.beat.map_or(Kind::Idle, |beat| beat.kind);
     if !kind.is_traffic()
         && let Some(main) = Tally::of(scene, voters).filter(|tally| tally.step < Step::Leader)
@@ -65,6 +71,7 @@ fn tallies(scene: &Scene<'_, '_>, row: &PartitionView, voters: &[Voter<'_>]) -> 
     let has_majority = 2 * (followers.count() + 1) > voters.len();
     Vec::from_iter(match kind {
         Kind::Elected | Kind::Ballot => votes,
+        _ if has_tally_on_record && kind != Kind::ReadCheck => None,
         // In any other beat, old votes would look like a new election.
         Kind::Idle if has_majority => {
             confirmations(scene, row, voters, leader).or(votes.map(Tally::in_retrospect))

@@ -4,64 +4,18 @@ use super::lane::Lane;
 use super::records::Window;
 use super::shows_isr;
 use crate::canvas::{Canvas, Scene};
-use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
-use crate::icons::POSITION;
 use crate::layout::{space, stroke};
 use crate::partitions::{crowned, high_watermark};
 use crate::picture::{Layer, Paint, Shape};
-use kraftscope_core::beats::{Kind, Part};
+use kraftscope_core::beats::Part;
 use kraftscope_core::id::Offset;
 use kraftscope_core::switches::Truncation;
-use kraftscope_core::view::{FollowerView, Health, PartitionView, ReplicaView};
+use kraftscope_core::view::{Health, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
-
-/// The scale of a known position's triangle for each unit of the font size.
-const TRIANGLE_SCALE: f64 = 0.045;
 
 pub(super) fn vertical(x: f64, top: f64, bottom: f64, paint: Paint) -> Shape {
     Shape::curve(Curve::line(Point::new(x, top), Point::new(x, bottom)), paint, stroke::THICK)
-}
-
-/// Whether the lesson has introduced the ISR, the high watermark and positions in a log.
-pub(super) fn are_positions_taught(scene: &Scene<'_, '_>) -> bool {
-    shows_isr(scene) && scene.shows(Sign::HighWatermark) && scene.shows(Sign::Readers)
-}
-
-/// What the leader knows of the followers that its high watermark depends on, while it waits for any of them and in
-/// the beat that ends the wait.
-pub(super) fn awaited_followers<'v>(scene: &Scene<'_, '_>, row: &'v PartitionView) -> Vec<&'v FollowerView> {
-    let Some(leader) = row.copies.iter().find(|copy| Some(copy.broker) == crowned(row)) else {
-        return Vec::new();
-    };
-    let followers = leader.followers.iter().filter(|follower| follower.counts && follower.leo.is_some());
-    let is_waiting = followers.clone().any(|follower| follower.leo < Some(leader.log.end));
-    if is_waiting || scene.belief.is_some() || scene.beat.is_some_and(|beat| beat.kind == Kind::Commit) {
-        followers.collect()
-    } else {
-        Vec::new()
-    }
-}
-
-/// A triangle at the log end offset that the leader knows.
-pub(super) fn known_position(canvas: &mut Canvas<'_>, follower: &FollowerView, lane: &Lane, window: Window) {
-    let Some(end) = follower.leo else { return };
-    let shape = triangle(canvas, Point::new(window.boundary(end), lane.records.bottom() + stroke::THICK));
-    canvas.add(format!("known {}", follower.broker), Layer::Front, Some(follower.broker), vec![shape]);
-}
-
-/// The line that explains these triangles.
-pub(super) fn key(canvas: &mut Canvas<'_>, mut line: Rect) {
-    line.cut_top(space::TIGHT);
-    let mut shapes = vec![triangle(canvas, line.cut_left(space::WIDE).middle())];
-    let meaning = Fact::new(canvas.stage.text("known-position"), Paint::Quiet)
-        .or_brief(canvas.stage.text("known-position.brief"));
-    shapes.extend(facts::in_line(&[meaning], line, canvas.fonts.small));
-    canvas.add("key", Layer::Note, None, shapes);
-}
-
-fn triangle(canvas: &Canvas<'_>, centre: Point) -> Shape {
-    Shape::icon(POSITION, centre, canvas.fonts.small * TRIANGLE_SCALE, Paint::Lead).edged(Paint::Panel, 1.0)
 }
 
 /// A follower's own high watermark in the beat that raises it. While it trails the leader's, it is also shown among the

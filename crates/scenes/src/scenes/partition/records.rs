@@ -4,7 +4,7 @@ use super::lane::Lane;
 use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Point, Rect};
 use crate::layout::{Viewport, radius, space, stroke};
-use crate::partitions::{framed, high_watermark};
+use crate::partitions::high_watermark;
 use crate::parts::{self, look};
 use crate::picture::{Layer, Paint, Shape};
 use crate::place::{Place, Replica};
@@ -67,6 +67,17 @@ impl Window {
     /// The part of `line` that belongs to an offset.
     pub(super) fn cell(self, offset: Offset, line: Rect) -> Rect {
         Rect { x: self.boundary(offset) + GAP / 2.0, w: self.pitch - GAP, ..line }
+    }
+
+    /// The first free cell of a log that ends at `end`. For a log that has scrolled out of view, it is clear of the note
+    /// that says so.
+    pub(super) fn free_cell(self, end: Offset, line: Rect) -> Rect {
+        self.cell(if end.0 < self.first { Offset(self.first + self.count - 2) } else { end }, line)
+    }
+
+    /// The same, scrolled back as far as is needed to show an offset.
+    pub(super) fn including(self, offset: Offset) -> Window {
+        Window { first: self.first.min(offset.0), ..self }
     }
 
     pub(super) fn shows(self, offset: Offset) -> bool {
@@ -159,9 +170,15 @@ pub(super) fn draw(
     if window.first > start.0 && log.end > start {
         parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
     }
-    // A log that is about to receive these records is not behind.
-    let framed_copy = framed(scene.framing, row).copies.iter().find(|other| other.broker == copy.broker);
-    if log.end.max(framed_copy.unwrap_or(copy).log.end).0 < window.first
+    if log.end.0 > window.first + window.count {
+        canvas.add(
+            format!("later {name}"),
+            Layer::Record,
+            owner,
+            parts::ellipsis(lane.records.at(1.0, 0.5).by(-space::HAIR, 0.0)),
+        );
+    }
+    if log.end.0 < window.first
         && !scene.is_peer(copy.broker)
         && canvas.removed.iter().all(|removed| removed.0 != replica)
     {

@@ -1,10 +1,11 @@
 //! The lanes of the Partition scene: the replicas in the ISR, and below them the others.
 
+use super::confirmations::{self, Confirmations};
 use super::heading::{self, Heading};
 use super::lane::{Head, Lane};
 use super::plan::Plan;
+use super::ports::Port;
 use super::records::{self, Window};
-use super::routes::Routes;
 use super::timer::Member;
 use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::canvas::{Canvas, Outline, Scene};
@@ -16,9 +17,12 @@ use crate::layout::{Viewport, line_height, space, stroke};
 use crate::partitions::{crowned, framed};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
+use crate::script::Target;
 use crate::text::bold_width_of;
 use crate::voter::{self, Voter};
 use crate::{election, gauges, hearsay, parts, split, tier};
+use kraftscope_core::beats::Kind;
+use kraftscope_core::id::Offset;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
@@ -33,7 +37,7 @@ const RING_RADIUS: f64 = 0.42;
 pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
-    routes: &mut Routes,
+    ports: &mut Vec<Port>,
     plan: &Plan<'_>,
     row: &PartitionView,
     mut area: Rect,
@@ -46,7 +50,7 @@ pub(super) fn draw(
         election::draw_steps(scene, canvas, &voters, strip);
     }
     let heading = area.cut_top(heading::height(scene, density));
-    let key = area.cut_bottom(density.key);
+    let tally_line = area.cut_bottom(density.tally_line).cut_bottom(confirmations::HEIGHT);
     let mut cells = framed(scene.framing, row).copies.iter().flat_map(|copy| &copy.log.cells);
     let has_epochs = names_epochs(scene) && cells.any(|cell| cell.epoch.0 > 0);
     let (inside, outside): (Vec<&ReplicaView>, Vec<&ReplicaView>) =
@@ -64,7 +68,7 @@ pub(super) fn draw(
     let window = window(scene, canvas, row, first);
     Heading { row, density, window, area: heading, in_sync: &lanes[..inside.len()] }.draw(scene, canvas);
 
-    let followers = if density.key > 0.0 { marks::awaited_followers(scene, row) } else { Vec::new() };
+    let mut has_tally_on_record = false;
     let stack: Vec<_> =
         inside.iter().chain(&outside).zip(&lanes).map(|(copy, lane)| (copy.broker, lane.body)).collect();
     split::tear_stack(canvas, scene.view, &stack, density.gap);
@@ -87,29 +91,34 @@ pub(super) fn draw(
         if is_outside(scene, copy) && density.outside_heading <= 0.0 {
             facts.push(Fact::new(canvas.stage.text("outside"), Paint::Bad));
         }
+        match Confirmations::of(scene, row, copy) {
+            Some(tally) if plan.lane.tally > 0.0 => {
+                tally.draw_in_lane(canvas, lane, window);
+                has_tally_on_record = true;
+            }
+            Some(tally) if density.tally_line > 0.0 && crowned(row) == Some(copy.broker) => {
+                tally.draw(canvas, tally_line, None)
+            }
+            Some(_) if scene.belief.is_none() => facts.extend(status::awaited(canvas, copy)),
+            _ => {}
+        }
         head(scene, canvas, row, copy, *lane, facts, member);
-        routes.connect(copy.broker.into(), lane.body);
+        ports.push(lane.port(copy.broker.into(), window, copy.log.end));
         records::draw(scene, canvas, row, copy, lane, window);
         if let Some(line) = lane.notes {
             records::epochs(canvas, row, copy, line, window);
         }
         marks::draw(scene, canvas, row, copy, lane, window);
-        if let Some(follower) = followers.iter().find(|follower| follower.broker == copy.broker) {
-            marks::known_position(canvas, follower, lane, window);
-        }
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
-    }
-    if !followers.is_empty() {
-        marks::key(canvas, key);
     }
     if shows_election(scene) {
         let line = area.cut_bottom(majority::height(Viewport::of(scene.stage), row.copies.len()));
-        majority::draw(scene, canvas, row, &voters, line);
+        majority::draw(scene, canvas, row, &voters, line, has_tally_on_record);
     }
     if row.remote.is_some() {
         let store = area.cut_bottom(tier::height(canvas.narrow));
         tier::draw(scene, canvas, row, store);
-        routes.connect(Place::Store, store);
+        ports.push(Port::of_card(Place::Store, tier::segment_row(canvas, store)));
     }
 }
 
@@ -135,11 +144,31 @@ fn is_eligible(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView) -
 
 /// The offsets that all lanes show.
 fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &Lane) -> Window {
-    let logs =
-        framed(scene.framing, row).copies.iter().map(|copy| &copy.log).filter(|log| hearsay::is_known(log));
-    let start = logs.clone().map(|log| log.log_start()).min();
-    let end = logs.map(|log| log.end).max();
-    Window::new(canvas, lane.records, start.unwrap_or_default(), end.unwrap_or_default())
+    let extent = |row: &PartitionView| {
+        let logs = row.copies.iter().map(|copy| &copy.log).filter(|log| hearsay::is_known(log));
+        [logs.clone().map(|log| log.log_start()).min(), logs.map(|log| log.end).max()]
+            .map(Option::unwrap_or_default)
+    };
+    let [start, end] = extent(framed(scene.framing, row));
+    let window = Window::new(canvas, lane.records, start, end);
+    let [own_start, own_end] = extent(row);
+    // To make room for a long backlog, all logs would first be emptied, as if they were lost.
+    if !scene.is_after && own_start < own_end && own_end < end && !window.shows(Offset(own_end.0 - 1)) {
+        return Window::new(canvas, lane.records, own_start, own_end);
+    }
+    confirmed_record(scene, row).map_or(window, |offset| window.including(offset))
+}
+
+/// The last record that the beat commits or acknowledges, if the snapshot has it.
+fn confirmed_record(scene: &Scene<'_, '_>, row: &PartitionView) -> Option<Offset> {
+    scene.beat.filter(|beat| matches!(beat.kind, Kind::Commit | Kind::Acknowledge))?;
+    let offsets = scene.script.highlights.iter().filter_map(|highlight| match highlight.target {
+        Target::Records(records) if records.replica.partition == row.partition => Some(records.last()),
+        _ => None,
+    });
+    offsets.max().filter(|offset| {
+        row.shown().is_some_and(|copy| copy.log.cells.iter().any(|cell| cell.offset == *offset))
+    })
 }
 
 fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, line: Rect) {
@@ -173,6 +202,11 @@ fn body(
     if is_eligible(scene, row, copy) {
         shape = shape.edged(Paint::Lead, stroke::MEDIUM);
         membership = canvas.stage.text("eligible");
+    } else if crowned(row) == Some(copy.broker)
+        && scene.health(row.partition, copy) == Health::Up
+        && !is_outside(scene, copy)
+    {
+        shape = shape.edged(Paint::Lead, stroke::THIN);
     } else if is_outside(scene, copy) {
         membership = canvas.stage.text("outside");
     }
@@ -217,7 +251,7 @@ fn head(
         (false, true) => line_height(fonts.name),
         (false, false) => 0.0,
     };
-    let head = Head { place: id.into(), health, name: canvas.name(id), badge_width, facts };
+    let head = Head { place: id.into(), name: canvas.name(id), badge_width, facts };
     let badge = lane.draw_head(scene, canvas, head).badge;
     if has_tag {
         let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::Panel).bold().centred();

@@ -6,6 +6,7 @@ use crate::facts::Fact;
 use crate::partitions::crowned;
 use crate::picture::Paint;
 use crate::{gauges, hearsay, network, sites};
+use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::view::{BrokerPhase, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
@@ -54,7 +55,7 @@ pub(super) fn facts(
 }
 
 /// The followers that keep a leader from committing its last record.
-fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
+pub(super) fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
     let end = Some(copy.log.end);
     let behind = copy.followers.iter().filter(|follower| follower.counts && follower.leo < end);
     let brokers: NodeList = behind.map(|follower| follower.broker).collect();
@@ -86,7 +87,11 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
     // A leader that is restarting is also unaware of its role, but it has not just been elected.
     let is_starting = broker.is_some_and(|broker| broker.phase == BrokerPhase::Starting);
     let is_unaware = row.leader == Some(copy.broker) && copy.role != ReplicaRole::Leader && !is_starting;
-    if is_unaware && copy.raft.is_none() && scene.shows(Sign::Controller) {
+    // The election has a beat of its own, after the one that fences the old leader.
+    let is_announced = scene
+        .beat
+        .is_none_or(|beat| beat.kind != Kind::Fence && (beat.kind != Kind::Leader || scene.is_after));
+    if is_unaware && is_announced && copy.raft.is_none() && scene.shows(Sign::Controller) {
         return Fact::new(canvas.stage.text("elected.unaware"), Paint::Lead)
             .or_brief(canvas.stage.text("elected.unaware.brief"));
     }

@@ -1,0 +1,155 @@
+//! The tally on a record that waits for its commit: which replicas have it, as far as its leader knows.
+
+use super::lane::Lane;
+use super::records::Window;
+use super::{shows_election, shows_isr};
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::Rect;
+use crate::landmarks::Landmark;
+use crate::layout::{extent, space, stroke};
+use crate::picture::{Layer, Paint, Shape};
+use crate::tally;
+use crate::text::bold_width_of;
+use kraftscope_core::beats::Kind;
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use kraftscope_core::note::Note;
+use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+pub(super) const HEIGHT: f64 = 22.0;
+const CHIP_WIDTH: f64 = 34.0;
+/// The tip that points at the record.
+const POINTER: &str = "M0-6 6 0H-6Z";
+
+pub(super) struct Confirmations {
+    partition: TopicPartition,
+    leader: NodeId,
+    offset: Offset,
+    is_committed: bool,
+    /// The replicas that count, and whether each has confirmed the record.
+    seats: Vec<(NodeId, bool)>,
+    /// How many are needed, unless that is all of them: a Raft majority, or a minimum that the ISR is short of.
+    needed: Option<usize>,
+}
+
+/// Whether the lesson has introduced what a commit waits for.
+pub(super) fn are_taught(scene: &Scene<'_, '_>) -> bool {
+    (shows_isr(scene) || shows_election(scene)) && scene.shows(Sign::HighWatermark)
+}
+
+impl Confirmations {
+    /// A leader's count for the record that the beat commits, or else for the one that it waits for.
+    pub(super) fn of(
+        scene: &Scene<'_, '_>,
+        row: &PartitionView,
+        copy: &ReplicaView,
+    ) -> Option<Confirmations> {
+        let is_leading =
+            copy.role == ReplicaRole::Leader && copy.health == Health::Up && !scene.is_peer(copy.broker);
+        if !is_leading || row.replicas.len() < 2 || !are_taught(scene) {
+            return None;
+        }
+        let hw = copy.log.hw?;
+        let offset = match committed_in_beat(scene, row, copy.broker) {
+            Some(offset) if offset < copy.log.end => offset,
+            _ if hw >= copy.log.end => return None,
+            // A Raft leader does not commit an older epoch's entry by counting its copies.
+            _ if let Some(raft) = &copy.raft => {
+                copy.log.cells.iter().find(|cell| cell.offset >= hw && cell.epoch == raft.epoch)?.offset
+            }
+            _ => hw,
+        };
+        let mut seats = vec![(copy.broker, true)];
+        let needed = if let Some(raft) = &copy.raft {
+            let followers = raft.progress.iter().filter(|follower| follower.broker != copy.broker);
+            seats.extend(followers.map(|follower| (follower.broker, follower.matched > offset)));
+            Some(seats.len() / 2 + 1)
+        } else {
+            let followers = copy.followers.iter().filter(|follower| follower.counts);
+            seats.extend(followers.map(|follower| (follower.broker, follower.leo > Some(offset))));
+            let is_stuck = offset >= hw && seats.iter().all(|seat| seat.1);
+            Some(row.min_isr as usize).filter(|minimum| is_stuck && seats.len() < *minimum)
+        };
+// A seat is not taken before its confirmation has been seen arriving.
+for (follower, has_confirmed) in &mut seats[1..] {
+*has_confirmed &= offset < hw || !is_still_to_confirm(scene, *follower, offset);
+}
+seats.sort();
+        Some(Confirmations {
+            partition: row.partition,
+            leader: copy.broker,
+            offset,
+            is_committed: offset < hw,
+            seats,
+            needed,
+        })
+    }
+
+    /// Draws it just below its record, or with that record's offset if the log has scrolled past it.
+    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &Lane, window: Window) {
+        let line = Rect { y: lane.records.bottom() + space::HAIR, h: HEIGHT, ..lane.records };
+        self.draw(canvas, line, window.shows(self.offset).then(|| window.cell(self.offset, line)));
+    }
+
+    /// Draws it on a line, where it points at `record`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, line: Rect, record: Option<Rect>) {
+        let size = canvas.fonts.small;
+        let chips_width = extent(self.seats.len(), CHIP_WIDTH, space::HAIR);
+        let mut title = match (record, self.needed) {
+            (None, _) => canvas.stage.count("confirmed-by.offset", self.offset),
+            (_, Some(needed)) => canvas.stage.count("confirmed-by.needed", needed),
+            _ => canvas.stage.text("confirmed-by"),
+        };
+        let mut width = bold_width_of(&title, size) + space::WIDE + chips_width;
+        if width > line.w {
+            title.clear();
+            width = chips_width + space::TIGHT;
+        }
+        let x = record.map_or(line.x, |cell| (cell.right() - width).max(line.x));
+        let area = Rect { x, w: width, ..line };
+        let tone = if self.is_committed { Paint::Ok } else { Paint::Blue };
+        let mut shapes = vec![
+            Shape::rect(area, HEIGHT / 2.0, Paint::Panel).edged(tone, stroke::THIN),
+            Shape::text(area.at(0.0, 0.5).by(space::NORMAL, 0.0), title, size, tone).bold(),
+        ];
+        shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.8, tone)));
+        let chips = area.inset(space::HAIR, space::HAIR).cut_right(chips_width);
+        for (&(broker, has_confirmed), chip) in
+            self.seats.iter().zip(chips.columns(self.seats.len(), space::HAIR))
+        {
+            shapes.extend(tally::chip(canvas, chip, broker, has_confirmed.then_some(true), true));
+        }
+        canvas.landmark(Landmark::HighWatermark(self.partition), area);
+        canvas.add(
+            format!("tally {} of offset {}", self.leader, self.offset),
+            Layer::Front,
+            Some(self.leader),
+            shapes,
+        );
+    }
+}
+
+/// The last record that a leader commits in a beat about a commit or its cause.
+fn committed_in_beat(scene: &Scene<'_, '_>, row: &PartitionView, leader: NodeId) -> Option<Offset> {
+    let beat = scene.beat.filter(|beat| matches!(beat.kind, Kind::Commit | Kind::Isr | Kind::Fence))?;
+    let ends = beat.notes().filter_map(|(node, note)| match note {
+        Note::HighWatermarkAdvanced { partition, to, .. } | Note::RaftCommitted { partition, to, .. }
+            if node == leader && partition == row.partition =>
+        {
+            Some(to.0)
+        }
+        _ => None,
+    });
+    ends.max()?.checked_sub(1).map(Offset)
+}
+
+/// Whether the beat has only just given a follower this record, or is about to show its confirmation.
+fn is_still_to_confirm(scene: &Scene<'_, '_>, follower: NodeId, offset: Offset) -> bool {
+let Some(beat) = scene.beat else { return false };
+let is_copy = |(node, note)| node == follower && matches!(note, Note::RecordsReplicated { base, .. } if base <= offset);
+match beat.kind {
+Kind::Replicate => beat.notes().any(is_copy),
+Kind::Commit => scene.script.messages.iter().any(|message| message.trip.from.node() == Some(follower)),
+_ => false,
+}
+}

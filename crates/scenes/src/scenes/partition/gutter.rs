@@ -1,0 +1,54 @@
+//! One track right of the logs, which all messages share: in a single column, and in the Logs scene.
+
+use super::ports::{self, Port, TOKEN_WIDTH};
+use crate::canvas::Canvas;
+use crate::geometry::{Curve, Point, Rect};
+use crate::script::{Replacement, Trip};
+use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+
+#[derive(Debug)]
+pub(super) struct SharedTrack {
+    pub(super) x: f64,
+    pub(super) ports: Vec<Port>,
+    /// The room for labels between the track and the cards right of it.
+    pub(super) zone: Option<Rect>,
+}
+
+impl SharedTrack {
+    fn ends(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<[Point; 2]> {
+        let end = |place| {
+            let area = self.ports[ports::find(canvas, &self.ports, place)?].area;
+            Some(area.nearest(Point::new(self.x, area.middle().y)))
+        };
+        Some([end(trip.from)?, end(trip.to)?]).filter(|[from, to]| from != to)
+    }
+}
+
+impl Tracks for SharedTrack {
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        let [from, to] = self.ends(canvas, trip)?;
+        let path = Curve::bends(&[from, Point::new(self.x, from.y), Point::new(self.x, to.y), to]);
+        let margin = |end: Point| (self.x - end.x).abs().min(TOKEN_WIDTH / 2.0) / path.length();
+        Some(Route { path, entry: margin(from), exit: 1.0 - margin(to) })
+    }
+
+    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        let card = self.ends(canvas, trip).into_iter().flatten().find(|end| end.x > self.x);
+        let Some((zone, card)) = self.zone.zip(card) else { return Vec::new() };
+        [-1.0, 1.0].map(|side| ports::beside(zone, card, side)).into()
+    }
+
+    /// Just above its lower end, where it is not beside a third process.
+    fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
+        let [from, to] = self.ends(canvas, trip)?;
+        Some(Point::new(self.x, (from.y.max(to.y) - SIGN).max(from.y.midpoint(to.y))))
+    }
+
+    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
+        ports::delivery(canvas, &self.ports, self.route(canvas, shipment.trip)?, shipment)
+    }
+
+    fn replacement(&self, canvas: &Canvas<'_>, replacement: Replacement) -> Option<Curve> {
+        ports::replacement(canvas, replacement)
+    }
+}

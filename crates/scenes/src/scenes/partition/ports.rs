@@ -1,0 +1,87 @@
+//! Where wires meet lanes and cards, and how a record gets from its wire into a log.
+
+use crate::canvas::Canvas;
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
+use crate::place::Place;
+use crate::script::Replacement;
+use crate::tracks::{Delivery, LabelArea, Route, Shipment};
+
+/// The greatest size of a travelling record.
+pub(super) const TOKEN_WIDTH: f64 = 56.0;
+pub(super) const NARROW_TOKEN_WIDTH: f64 = 38.0;
+pub(super) const TOKEN_HEIGHT: f64 = 24.0;
+/// The distance between a horizontal wire and its label, and the height of a label with three lines.
+const LABEL_DISTANCE: f64 = TOKEN_HEIGHT / 2.0 + 1.0;
+const MAX_LABEL_HEIGHT: f64 = 60.0;
+
+/// Something that wires are attached to.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Port {
+    pub(super) place: Place,
+    /// Its whole width, and the height over which its wires can spread.
+    pub(super) area: Rect,
+    /// The first free cell of its log. From there, a record reaches the wire without passing over another.
+    pub(super) open_end: Option<Rect>,
+}
+
+impl Port {
+    pub(super) const fn of_card(place: Place, area: Rect) -> Port {
+        Port { place, area, open_end: None }
+    }
+
+    /// The cell in which a record starts or ends its journey: its own, unless others are in the way.
+    fn terminus(self, cell: Option<Rect>) -> Option<Rect> {
+        let Some(open) = self.open_end else { return cell };
+        Some(cell.filter(|cell| cell.right() + space::LOOSE > open.x).unwrap_or(open))
+    }
+}
+
+/// The index of the port that represents a place.
+pub(super) fn find(canvas: &Canvas<'_>, ports: &[Port], place: Place) -> Option<usize> {
+    canvas.resolve(place, |place| ports.iter().position(|port| port.place == place))
+}
+
+/// The path of a record that takes this route. It enters a log, but stops in front of a card.
+pub(super) fn delivery(
+    canvas: &Canvas<'_>,
+    ports: &[Port],
+    route: Route,
+    shipment: Shipment,
+) -> Option<Delivery> {
+    let from = ports[find(canvas, ports, shipment.trip.from)?].terminus(shipment.from_cell);
+    let to = ports[find(canvas, ports, shipment.trip.to)?].terminus(shipment.to_cell);
+    let mut points: Vec<Point> = route.path.legs().map(|leg| leg.0).collect();
+    match from {
+        Some(cell) => points.insert(0, cell.middle()),
+        None => points[0] = route.path.at(route.entry),
+    }
+    match to {
+        Some(cell) => points.extend([route.path.end(), cell.middle()]),
+        None => points.push(route.path.at(route.exit)),
+    }
+    let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };
+    let width = from.into_iter().chain(to).map(|cell| cell.w + space::SNUG).fold(limit, f64::min);
+    Some(Delivery {
+        path: Curve::bends(&points),
+        size: Some(Rect::around(Point::default(), width, TOKEN_HEIGHT)),
+    })
+}
+
+/// The part of `zone` just above (`side` is -1) or below (1) a horizontal wire through `focus`.
+pub(super) fn beside(zone: Rect, focus: Point, side: f64) -> LabelArea {
+    let edge = |distance: f64| zone.nearest(focus.by(0.0, side * distance)).y;
+    let area = Rect::spanning(
+        Point::new(zone.x, edge(LABEL_DISTANCE)),
+        Point::new(zone.right(), edge(LABEL_DISTANCE + MAX_LABEL_HEIGHT)),
+    );
+    LabelArea { area, focus }
+}
+
+/// The arrow below a log from a compacted record to its replacement.
+pub(super) fn replacement(canvas: &Canvas<'_>, replacement: Replacement) -> Option<Curve> {
+    let from = canvas.cell(replacement.replica, replacement.old)?.at(0.5, 1.0);
+    let to = canvas.cell(replacement.replica, replacement.new)?.at(0.5, 1.0);
+    let depth = if canvas.narrow { space::SNUG } else { space::LOOSE };
+    Some(Curve::bends(&[from, from.by(0.0, depth), to.by(0.0, depth), to]))
+}
