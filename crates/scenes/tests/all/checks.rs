@@ -343,7 +343,7 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
     };
     let late = parcels(last);
     // A record stops half its width short of a card, so that it is neither hidden nor covers the card's text.
-let reach = 29.0;
+    let reach = 29.0;
     if beat.kind == Kind::Read && !late.is_empty() {
         let readers: Vec<Rect> = beat.main().filter_map(|part| area_of(last, part.node?)).collect();
         let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));

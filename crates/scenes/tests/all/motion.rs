@@ -135,7 +135,10 @@ fn labels_are_at_their_wires(last: &Picture) -> CheckResult {
 fn believed_leader(sim: &Sim, node: NodeId, partition: TopicPartition) -> Option<NodeId> {
     match sim.world().slots.iter().find(|slot| slot.id == node)?.process.as_ref()? {
         Process::Producer(producer) => producer.network.metadata.leader(partition),
-        Process::Consumer(consumer) => { let position = consumer.positions.get(&partition).filter(|position| position.offset.is_some())?; Some(position.current_leader?.leader) },
+        Process::Consumer(consumer) => {
+            let position = consumer.positions.get(&partition).filter(|position| position.offset.is_some())?;
+            position.current_leader?.leader
+        }
         _ => {
             let view = sim.view(0);
             let row = view.partitions.iter().find(|row| row.partition == partition)?;
