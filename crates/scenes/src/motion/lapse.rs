@@ -37,6 +37,8 @@ pub(crate) struct Stream {
     pub(crate) id: ArrowId,
     /// The progress at which each arrives.
     arrivals: Vec<f64>,
+    /// Whether it has a label beside its wire.
+    is_named: bool,
 }
 
 impl Stream {
@@ -84,7 +86,7 @@ pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
 
 /// Draws the routine messages of a close-up.
 pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
-    let streams = streams(beat, |pulse| route_of(canvas, pulse));
+    let mut streams = streams(beat, |pulse| route_of(canvas, pulse));
     let mut handles = Handles::default();
     for (index, stream) in streams.iter().enumerate() {
         let pulse = stream.first;
@@ -102,7 +104,7 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
         } else {
             canvas.add(format!("route {index}"), Layer::Wire, None, wire(canvas, pulse, path, tone));
             // A click on a standing wire is about its link.
-            if !canvas.wires.iter().any(|wire| wire.has_ends_of(&path)) {
+            if !is_standing(canvas, path) {
                 handles.line(stream.id, path);
             }
         }
@@ -130,12 +132,12 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
     }
     handles.add_to(&mut canvas.picture);
     let timer = beat.countdown.and_then(|timer| canvas.tracks.timer_area(canvas, timer));
-    let unlabelled = label_wires(canvas, streams, timer);
-    label(canvas, &unlabelled);
+    label_wires(canvas, &mut streams, timer);
+    label(canvas, &streams);
 }
 
-/// Names routine messages beside their wires, and returns those for which the scene has no room there.
-fn label_wires(canvas: &mut Canvas<'_>, streams: Vec<Stream>, timer: Option<Rect>) -> Vec<Stream> {
+/// Names routine messages beside their wires, where the scene has room. Equal ones share a label.
+fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer: Option<Rect>) {
     let words = |stream: &Stream| {
         let mut callout = callout(canvas, stream.first)?;
         callout.arrow = Some(stream.id);
@@ -157,13 +159,13 @@ fn label_wires(canvas: &mut Canvas<'_>, streams: Vec<Stream>, timer: Option<Rect
         });
     }
     let beside = WireLabels::place(canvas, &wires, timer);
-    let rest = streams
-        .into_iter()
-        .zip(&callouts)
-        .filter(|(_, callout)| !callout.as_ref().is_some_and(|callout| beside.shows(callout)));
-    let rest = rest.map(|(stream, _)| stream).collect();
-    add_labels(canvas, beside.0.into_iter().map(|(_, label)| label));
-    rest
+    for (stream, callout) in streams.iter_mut().zip(&callouts) {
+        stream.is_named = callout.as_ref().is_some_and(|callout| beside.shows(callout));
+    }
+    let mut labels = beside.0;
+    labels.sort_by_key(|(callout, label)| (callout.subject, callout.text.as_str(), label.area.y as u32));
+    labels.dedup_by_key(|(callout, _)| (callout.subject, callout.text.clone()));
+    add_labels(canvas, labels.into_iter().map(|(_, label)| label));
 }
 
 /// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
@@ -171,7 +173,9 @@ pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
     let mut pulses: Vec<(Pulse, ArrowId)> = streams.iter().map(|stream| (stream.first, stream.id)).collect();
     pulses.sort_by_key(|(pulse, _)| (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name()));
     let mut callouts: Vec<Callout> = Vec::new();
-    let causes = pulses.iter().filter_map(|&(pulse, id)| Some((callout(canvas, pulse)?, id)));
+    let unnamed =
+        pulses.iter().filter(|(_, id)| streams.iter().any(|stream| stream.id == *id && !stream.is_named));
+    let causes = unnamed.filter_map(|&(pulse, id)| Some((callout(canvas, pulse)?, id)));
     let effects = pulses.iter().filter_map(|&(pulse, id)| Some((restart_callout(canvas, pulse)?, id)));
     for (mut callout, id) in causes.chain(effects) {
         callout.arrow = Some(id);
@@ -245,11 +249,17 @@ fn wire(canvas: &Canvas<'_>, pulse: Pulse, path: Curve, tone: Paint) -> Vec<Shap
     }
     let limited = [pulse.from, pulse.to].map(|end| canvas.bottlenecks.contains(&end));
     if pulse.cargo != Cargo::Records || limited == [false; 2] {
-        return vec![Shape::curve(path, tone, stroke::MEDIUM).dotted()];
+        // Among standing wires, a broken line means that nothing gets through.
+        let line = Shape::curve(path, tone, stroke::MEDIUM);
+        return vec![if is_standing(canvas, path) { line.edged(tone, stroke::THIN) } else { line.dotted() }];
     }
     let from_free_end = if limited[1] { path } else { path.reversed() };
     let wide = Shape::curve(from_free_end.until(0.5), tone, PIPE_WIDTH);
     vec![Shape::curve(path, tone, stroke::THIN), wide.faded(if limited == [true; 2] { 0.0 } else { 0.5 })]
+}
+
+fn is_standing(canvas: &Canvas<'_>, path: Curve) -> bool {
+    canvas.wires.iter().any(|wire| wire.has_ends_of(&path))
 }
 
 /// The icon and colour of a routine message.
@@ -325,6 +335,7 @@ pub(crate) fn streams(beat: &Beat, route_of: impl Fn(&Pulse) -> Option<Route>) -
                 first: *pulse,
                 id: ArrowId::new(index),
                 arrivals: vec![arrival],
+                is_named: false,
             }),
         }
     }

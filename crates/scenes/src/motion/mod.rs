@@ -84,12 +84,12 @@ impl Stage<'_> {
         };
         let mut start = lay_out_start(framing);
         let mut flights = travel::flights(&script, &start, &end);
-        turns::stagger(&mut flights);
         let (labels, texts) = labels(&script, &flights, &start, &end);
         hearsay::drop_outdated_notice(&mut start.picture, &end.picture);
         // Laying out a large cluster once more is not worth one row's scrolling.
         let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
         let mut first = if is_large { start.clone() } else { lay_out_start(before) };
+        turns::stagger(&mut flights, if first.cells == start.cells { 0.0 } else { SCROLL.1 });
         if let Some(timer) = before.overdue(beat.from.time) {
             let is_running = after.countdowns.contains(&timer);
             // In the footer, only a timer that this beat ends is drawn, because any other would distract from the beat.

@@ -15,7 +15,7 @@ use crate::token::{self, ARROWHEAD};
 use crate::tracks::{Delivery, Route, SIGN, Shipment};
 use crate::{links, stranded, tier};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::NodeKind;
+use kraftscope_core::id::{NodeId, NodeKind};
 
 /// The length of an arrowhead. It emerges from the sender over this distance.
 const ARROWHEAD_LENGTH: f64 = 11.0;
@@ -233,7 +233,12 @@ impl Flight {
         let mut items =
             vec![item(format!("flight {index} trail"), Layer::Trail, self.trail(trail, progress))];
         if let Some(shift) = position {
+            let is_handed_over =
+                progress >= self.span.1 && self.message.trip.to.node().is_some_and(NodeId::is_client);
             let token = match self.delivery {
+                Some(_) if is_handed_over => {
+                    item(format!("parcel {index}"), Layer::Front, self.token.clone()).faded(0.0)
+                }
                 // The stored record appears under it.
                 Some(_) => item(format!("parcel {index}"), Layer::Front, self.token.clone())
                     .faded(1.0 - within(changed, (0.8, 1.0))),
@@ -241,7 +246,9 @@ impl Flight {
             };
             // Where too many messages share a wire to take turns, one token stands for those that touch it.
             let area = Rect::around(shift, self.size.w, self.size.h);
-            if tokens.iter().all(|other| !other.overlaps(&area)) {
+            if token.opacity == 0.0 {
+                items.push(Item { shift, ..token });
+            } else if tokens.iter().all(|other| !other.overlaps(&area)) {
                 tokens.push(area);
                 items.push(Item { shift, ..token });
             }

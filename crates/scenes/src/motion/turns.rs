@@ -12,12 +12,20 @@ const HEADWAYS: [f64; 6] = [0.0, 0.2, 0.3, 0.45, 0.65, 1.0];
 /// The number of moments at which tokens are compared.
 const SAMPLES: u32 = 64;
 
-pub(super) fn stagger(flights: &mut [Flight]) {
+/// No record leaves before `earliest`, when the logs have scrolled.
+pub(super) fn stagger(flights: &mut [Flight], earliest: f64) {
     for phase in distinct(flights.iter().map(|flight| flight.message.phase)) {
         let mut group: Vec<&mut Flight> =
             flights.iter_mut().filter(|flight| flight.message.phase == phase).collect();
-        if (2..=MAX_TURNS).contains(&group.len()) {
-            stagger_group(&mut group, phase.span());
+        let (mut from, to) = phase.span();
+        if group
+            .iter()
+            .any(|flight| flight.message.load().is_some() && flight.message.trip.from.partition().is_some())
+        {
+            from = from.max(earliest);
+        }
+        if group.len() <= MAX_TURNS {
+            stagger_group(&mut group, (from, to));
         }
     }
 }
@@ -31,8 +39,9 @@ fn stagger_group(group: &mut [&mut Flight], (from, to): (f64, f64)) {
                 let departure = from + turn as f64 * headway * journey;
                 flight.span = (departure, departure + journey);
             }
-            if !(1..SAMPLES)
-                .any(|sample| meet(group, from + (to - from) * f64::from(sample) / f64::from(SAMPLES)))
+            if group.len() == 1
+                || !(1..SAMPLES)
+                    .any(|sample| meet(group, from + (to - from) * f64::from(sample) / f64::from(SAMPLES)))
             {
                 return;
             }

@@ -148,8 +148,11 @@ fn on_wire(
         shapes.push(Shape::rect(line, space::TIGHT, Paint::Paper));
         shapes.push(Shape::text(line.middle(), text, size, reading.paint).bold().centred());
     }
-    let lines =
-        [countdown.timeout.setting().to_owned(), overrun(canvas, countdown, now).unwrap_or(reading.limit)];
+    let limit = match overrun(canvas, countdown, now) {
+        Some(remark) => format!("{} · {remark}", reading.limit),
+        None => reading.limit,
+    };
+    let lines = [countdown.timeout.setting().to_owned(), limit];
     for (text, line) in lines.into_iter().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
         shapes.push(Shape::text(line.middle(), text, size, Paint::Quiet).centred());
     }

@@ -1,6 +1,5 @@
 //! The choreography of records: on their way into a log, between logs and to a consumer.
 
-use kraftscope_core::time::Span;
 use super::writer::{Writer, cell, copy, row};
 use super::{Callout, Load, Message, Phase, Target, Token};
 use crate::Machine;
@@ -11,6 +10,7 @@ use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sequence::{ProducerId, Sequence};
+use kraftscope_core::time::Span;
 use kraftscope_core::view::{CellView, ClusterView, ConsumerView, ReplicaView, TransactionFate};
 use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_tutorials::Sign;
@@ -286,7 +286,10 @@ impl Writer<'_> {
         let leader = records.replica;
         for broker in holders.iter().filter(|holder| *holder != leader.broker) {
             let known_end = |view| known_end(copy(view, leader)?, broker);
-            if broker != via.from && known_end(self.before) == known_end(self.after) && !self.has_just_fetched(leader, broker) {
+            if broker != via.from
+                && known_end(self.before) == known_end(self.after)
+                && !self.has_just_fetched(leader, broker)
+            {
                 continue;
             }
             let follower = Replica { broker, ..leader };
@@ -300,11 +303,13 @@ impl Writer<'_> {
         }
     }
 
-/// Whether a follower's Fetch arrived while the previous beat was still showing the copy for another one.
-fn has_just_fetched(&self, leader: Replica, follower: NodeId) -> bool {
-let mut known = copy(self.before, leader).into_iter().flat_map(|copy| &copy.followers);
-known.any(|known| known.broker == follower && self.beat.to.time.since(known.last_caught_up) < ONE_ROUND)
-}
+    /// Whether a follower's Fetch arrived while the previous beat was still showing the copy for another one.
+    fn has_just_fetched(&self, leader: Replica, follower: NodeId) -> bool {
+        let mut known = copy(self.before, leader).into_iter().flat_map(|copy| &copy.followers);
+        known.any(|known| {
+            known.broker == follower && self.beat.to.time.since(known.last_caught_up) < ONE_ROUND
+        })
+    }
 
     /// Only what the application receives travels: no markers, and with `read_committed` no aborted records.
     fn read(&mut self, consumer: NodeId, records: Records) {

@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 
 pub(crate) const DESKTOP: (f64, f64) = (1366.0, 520.0);
 pub(crate) const STAGE_SIZES: [(f64, f64); 3] = [DESKTOP, (1024.0, 520.0), (390.0, 470.0)];
-/// Just after a record leaves with a request, and with a response.
-const DEPARTURES: [f64; 2] = [0.081, 0.361];
+/// Just after a record leaves with a request, once the logs have scrolled, and with a response.
+const DEPARTURES: [f64; 3] = [0.081, 0.141, 0.361];
 const SAMPLES: [f64; 5] = [0.17, 0.4, 0.66, 0.85, 1.0];
 
 /// For each broken rule, how often it was broken and the first examples.
@@ -314,6 +314,20 @@ fn area_of(picture: &Picture, node: NodeId) -> Option<Rect> {
     picture.targets.iter().find(|target| target.hit == Hit::Node(node)).map(|target| target.area)
 }
 
+/// A card with the narrower ones that its wire passes. A record enters and leaves in front of them all.
+fn corner(picture: &Picture, card: Rect) -> Rect {
+    let cards =
+        picture.targets.iter().filter(|target| matches!(target.hit, Hit::Node(_))).map(|target| target.area);
+    let is_upper = |area: Rect| area.y < picture.height / 2.0;
+    let steps =
+        cards.filter(|other| other.x == card.x && other.w < card.w && is_upper(*other) == is_upper(card));
+    steps.fold(card, |all, step| Rect {
+        y: all.y.min(step.y),
+        h: all.bottom().max(step.bottom()) - all.y.min(step.y),
+        ..all
+    })
+}
+
 /// Some record starts at a sender of the beat, moves, and ends at a receiver.
 fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> CheckResult {
     let subject = stage.subject;
@@ -345,13 +359,15 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
     // A record stops half its width short of a card, so that it is neither hidden nor covers the card's text.
     let reach = 29.0;
     if beat.kind == Kind::Read && !late.is_empty() {
-        let readers: Vec<Rect> = beat.main().filter_map(|part| area_of(last, part.node?)).collect();
+        let readers: Vec<Rect> =
+            beat.main().filter_map(|part| area_of(last, part.node?)).map(|card| corner(last, card)).collect();
         let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));
         return require(arrives && early().first() != late.first(), || format!("a read in {subject:?}"));
     }
     let Some((source, goal)) = expected.next() else { return Ok(()) };
     // The batch's first record may be one of those that are not seen travelling.
-    let source = if beat.kind == Kind::Replicate { Rect { w: last.width, ..source } } else { source };
+    let source =
+        if beat.kind == Kind::Replicate { Rect { w: last.width, ..source } } else { corner(last, source) };
     // A copy whose sender has failed continues from the wire, as `wire` checks.
     let has_left = animation.labels().contains(&kraftscope_words::tr(stage.words.lang, "scene.sent-earlier"));
     let leaves = early().iter().any(|at| has_left || source.grow(reach).contains(*at));

@@ -60,7 +60,7 @@ fn every_scene_that_shows_a_setting_has_its_control_in_every_language() {
 fn a_setting_that_cannot_be_changed_stays_plain_text() {
     let (picture, controls) = draw(&run("", ""), "partition orders-0", Lang::English, SIZES[0], &[ACKS]);
     let title = picture.items.iter().find(|item| item.key == "isr title").unwrap();
-    assert_eq!((title.shapes.len(), controls.len()), (1, 1));
+    assert_eq!((title.texts().count(), controls.len()), (1, 1));
     assert_eq!(controls[0].label, "Change acks=all for producer 1");
 }
 

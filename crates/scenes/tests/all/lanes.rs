@@ -1,10 +1,11 @@
 //! The Partition scene draws the facts that decide, on a laptop and on a phone.
 
-use crate::runs::{SMALL, cluster, play};
+use crate::checks::texts;
+use crate::runs::{SMALL, cluster, play, story};
 use crate::stages;
 use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
@@ -69,22 +70,70 @@ fn the_usual_lesson_scrolls_only_on_the_lowest_stages() {
     }
 }
 
+/// The seats of the tally on the waiting record.
+fn seats(picture: &Picture) -> Vec<&str> {
+    let tallies = picture.items.iter().filter(|item| item.key.starts_with("tally"));
+    tallies.flat_map(|tally| tally.texts().skip(1)).map(|(text, _)| text).collect()
+}
+
 #[test]
-fn a_followers_triangle_stays_behind_its_log_until_it_fetches_again() {
+fn a_followers_seat_stays_empty_until_it_fetches_again() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
-    play(&mut history, "send producer-1 orders-0; until leo orders-0 broker-2 = 1");
-    let triangle =
-        |picture: &Picture| picture.items.iter().find(|item| item.key == "known broker-2").cloned();
+    play(&mut history, "crash broker-3; send producer-1 orders-0; until leo orders-0 broker-2 = 1");
     for size in [LAPTOP, PHONE] {
-        let picture = still(&history, size);
-        let Form::Icon(_, centre, ..) = triangle(&picture).unwrap().shapes[0].form else { panic!("no icon") };
-        assert!(
-            centre.x < area(&picture, Hit::Record(TopicPartition::default(), NodeId::broker(2), Offset(0))).x
-        );
+        assert_eq!(seats(&still(&history, size)), ["1 ✓", "2", "3"]);
     }
-    assert_says(&history, None, &["the leader knows"]);
     play(&mut history, "run 1s");
-    assert_eq!(triangle(&still(&history, LAPTOP)), None);
+    assert_eq!(seats(&still(&history, LAPTOP)), ["1 ✓", "2 ✓", "3"]);
+    let commit = frames(&mut history, "until acked > 0", Kind::Commit);
+    assert_eq!(seats(&commit[2]), ["1 ✓", "2 ✓"]);
+    play(&mut history, "run 1s");
+    assert!(seats(&still(&history, LAPTOP)).is_empty());
+}
+
+/// Three frames of the first beat of this kind in a script.
+fn frames(history: &mut History, script: &str, kind: Kind) -> Vec<Picture> {
+    let beats = story(history, "partition orders-0", script);
+    let beat = beats.iter().find(|beat| beat.kind == kind).expect("a beat of this kind");
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
+    Stage::new(words, beat.subject, LAPTOP).sample(history, beat, [0.2, 0.6, 1.0].into_iter())
+}
+
+#[test]
+fn a_timer_is_on_the_wire_that_it_watches() {
+    for (mode, fault, title, peer) in [
+        (Mode::KRaft, "crash broker-3", "no heartbeat", NodeKind::Controller),
+        (Mode::ZooKeeper, "crash broker-3", "no heartbeat", NodeKind::ZooKeeper),
+        (Mode::KRaft, "cut broker-1 broker-3", "not caught up", NodeKind::Broker),
+    ] {
+        let script = format!("{fault}; send producer-1 orders-0; until acked > 0");
+        let last = frames(&mut cluster(mode, 1, SMALL), &script, Kind::Wait).remove(2);
+        let (_, text) = texts(&last).into_iter().find(|(text, _)| *text == title).expect("a timer");
+        let Some(Hit::Link(a, b)) = last.hit(text.middle().by(0.0, 30.0)).map(|target| target.hit) else {
+            panic!("{mode:?}: no wire below '{title}'")
+        };
+        assert!([(a, b.kind()), (b, a.kind())].contains(&(NodeId::broker(3), peer)), "{a} {b}");
+    }
+}
+
+#[test]
+fn the_new_leader_is_not_named_before_its_beat_and_the_producer_learns_of_it() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "send producer-1 orders-0; run 1s");
+    let script = "crash broker-1; send producer-1 orders-0; until acked > 1";
+    let fence = frames(&mut history.clone(), script, Kind::Fence);
+    assert!(texts(&fence[2]).iter().all(|(text, _)| !text.contains("elected") && !text.contains("leader: ")));
+    let write = frames(&mut history, script, Kind::Append);
+    assert!(texts_of(&write[0], Some(PRODUCER)).contains(&"new metadata: 2 leads"));
+}
+
+#[test]
+fn the_logs_are_not_emptied_for_a_backlog() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "send producer-1 orders-0 - 3; run 1s");
+    for frame in frames(&mut history, "send producer-1 orders-0 - 12; run 1s", Kind::Append) {
+        assert!(frame.painted().iter().any(|item| item.key.starts_with("record")));
+    }
 }
 
 #[test]

@@ -132,9 +132,13 @@ fn every_scene_agrees_on_what_is_committed_and_who_leads() {
 fn only_a_yes_has_a_tick() {
     let answers = [
         "ack",
+        "ack.offset",
+        "ack.offset.several",
         "commit",
         "commit.again",
         "commit.majority",
+        "commit.offset",
+        "commit.offset.several",
         "isr-agreed",
         "late.yes",
         "raft.confirms",

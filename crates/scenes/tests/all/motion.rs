@@ -132,7 +132,7 @@ fn labels_are_at_their_wires(last: &Picture) -> CheckResult {
 }
 
 /// The broker that a process would send its next request for this partition to.
-fn believed_leader(sim: &Sim, node: NodeId, partition: TopicPartition) -> Option<NodeId> {
+pub(crate) fn believed_leader(sim: &Sim, node: NodeId, partition: TopicPartition) -> Option<NodeId> {
     match sim.world().slots.iter().find(|slot| slot.id == node)?.process.as_ref()? {
         Process::Producer(producer) => producer.network.metadata.leader(partition),
         Process::Consumer(consumer) => {

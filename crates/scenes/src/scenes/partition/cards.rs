@@ -33,6 +33,7 @@ pub(super) struct Cards<'v> {
     /// What has the lower left corner: ZooKeeper, or else a former controller.
     pub(super) lower_control: Stack<'v>,
     pub(super) producers: Stack<'v>,
+    /// Further producers take their corner if nobody's reading matters.
     pub(super) consumers: Stack<'v>,
 }
 
@@ -54,13 +55,22 @@ impl<'v> Cards<'v> {
             lower = Some(control.remove(usize::from(scene.view.ensemble.is_none())));
             control.reverse();
         }
-        let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, density.max_clients);
+        let mut producers =
+            scene.pick(scene.view.producers.iter(), |producer| producer.id, density.max_clients);
         let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, density.max_clients);
+        let mut consumers: Vec<Member<'v>> = consumers.into_iter().map(Member::Consumer).collect();
+        if partition.is_some()
+            && !scene.is_narrow()
+            && producers.len() > 1
+            && (consumers.is_empty() || !is_about_reading(scene))
+        {
+            consumers = producers.drain(producers.len().div_ceil(2)..).map(Member::Producer).collect();
+        }
         Cards {
             control: Stack::new(scene, control.into_iter(), density),
             lower_control: Stack::new(scene, lower.into_iter(), density),
             producers: Stack::new(scene, producers.into_iter().map(Member::Producer), density),
-            consumers: Stack::new(scene, consumers.into_iter().map(Member::Consumer), density),
+            consumers: Stack::new(scene, consumers.into_iter(), density),
         }
     }
 }
@@ -133,4 +143,12 @@ impl<'v> Stack<'v> {
         }
         ports
     }
+}
+
+/// Whether the scene shows the consumers' positions, or how far they may read.
+fn is_about_reading(scene: &Scene<'_, '_>) -> bool {
+    scene.shows(Sign::Readers)
+        || scene.shows(Sign::HighWatermark)
+        || scene.is_seen_by_client()
+        || scene.view.object_store.is_some()
 }

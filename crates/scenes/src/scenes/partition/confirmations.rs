@@ -19,7 +19,7 @@ use kraftscope_tutorials::Sign;
 pub(super) const HEIGHT: f64 = 22.0;
 const CHIP_WIDTH: f64 = 34.0;
 /// The tip that points at the record.
-const POINTER: &str = "M0-6 6 0H-6Z";
+const POINTER: &str = "M0-12 14 0H-14Z";
 
 pub(super) struct Confirmations {
     partition: TopicPartition,
@@ -46,7 +46,9 @@ impl Confirmations {
     ) -> Option<Confirmations> {
         let is_leading =
             copy.role == ReplicaRole::Leader && copy.health == Health::Up && !scene.is_peer(copy.broker);
-        if !is_leading || row.replicas.len() < 2 || !are_taught(scene) {
+        // Beside the votes, it would look like a second election.
+        let is_election = scene.beat.is_some_and(|beat| matches!(beat.kind, Kind::Elected | Kind::Ballot));
+        if !is_leading || is_election || row.replicas.len() < 2 || !are_taught(scene) {
             return None;
         }
         let hw = copy.log.hw?;
@@ -70,11 +72,11 @@ impl Confirmations {
             let is_stuck = offset >= hw && seats.iter().all(|seat| seat.1);
             Some(row.min_isr as usize).filter(|minimum| is_stuck && seats.len() < *minimum)
         };
-// A seat is not taken before its confirmation has been seen arriving.
-for (follower, has_confirmed) in &mut seats[1..] {
-*has_confirmed &= offset < hw || !is_still_to_confirm(scene, *follower, offset);
-}
-seats.sort();
+        // A seat is not taken before its confirmation has been seen arriving.
+        for (follower, has_confirmed) in &mut seats[1..] {
+            *has_confirmed &= offset < hw || !is_still_to_confirm(scene, *follower, offset);
+        }
+        seats.sort();
         Some(Confirmations {
             partition: row.partition,
             leader: copy.broker,
@@ -112,7 +114,7 @@ seats.sort();
             Shape::rect(area, HEIGHT / 2.0, Paint::Panel).edged(tone, stroke::THIN),
             Shape::text(area.at(0.0, 0.5).by(space::NORMAL, 0.0), title, size, tone).bold(),
         ];
-        shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.8, tone)));
+        shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.4, tone)));
         let chips = area.inset(space::HAIR, space::HAIR).cut_right(chips_width);
         for (&(broker, has_confirmed), chip) in
             self.seats.iter().zip(chips.columns(self.seats.len(), space::HAIR))
@@ -145,11 +147,15 @@ fn committed_in_beat(scene: &Scene<'_, '_>, row: &PartitionView, leader: NodeId)
 
 /// Whether the beat has only just given a follower this record, or is about to show its confirmation.
 fn is_still_to_confirm(scene: &Scene<'_, '_>, follower: NodeId, offset: Offset) -> bool {
-let Some(beat) = scene.beat else { return false };
-let is_copy = |(node, note)| node == follower && matches!(note, Note::RecordsReplicated { base, .. } if base <= offset);
-match beat.kind {
-Kind::Replicate => beat.notes().any(is_copy),
-Kind::Commit => scene.script.messages.iter().any(|message| message.trip.from.node() == Some(follower)),
-_ => false,
-}
+    let Some(beat) = scene.beat else { return false };
+    let is_copy = |(node, note)| {
+        node == follower && matches!(note, Note::RecordsReplicated { base, .. } if base <= offset)
+    };
+    match beat.kind {
+        Kind::Replicate => beat.notes().any(is_copy),
+        Kind::Commit => {
+            scene.script.messages.iter().any(|message| message.trip.from.node() == Some(follower))
+        }
+        _ => false,
+    }
 }

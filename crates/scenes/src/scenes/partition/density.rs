@@ -77,6 +77,7 @@ pub(super) const WIDE: &[Density] = &[
     REGULAR,
     COMPACT,
     LOW_CARDS,
+    Density { producer: CardForm::Low(1), ..LOW_CARDS },
     FLAT,
     LOW_PRODUCERS,
     Density { max_clients: 2, ..LOW_PRODUCERS },

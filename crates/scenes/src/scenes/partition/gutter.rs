@@ -3,8 +3,11 @@
 use super::ports::{self, Port, TOKEN_WIDTH};
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::script::{Replacement, Trip};
+use crate::layout::space;
+use crate::place::Place;
+use crate::script::{Replacement, Track, Trip};
 use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use kraftscope_core::id::NodeKind;
 
 #[derive(Debug)]
 pub(super) struct SharedTrack {
@@ -15,6 +18,18 @@ pub(super) struct SharedTrack {
 }
 
 impl SharedTrack {
+    /// Heartbeats keep to the outer side, where they do not seem to run into a cut between two brokers.
+    fn x_of(&self, trip: Trip) -> f64 {
+        let is_control = |place: Place| {
+            place.node().is_some_and(|node| matches!(node.kind(), NodeKind::Controller | NodeKind::ZooKeeper))
+        };
+        match trip.track {
+            _ if is_control(trip.from) || is_control(trip.to) => self.x + space::NORMAL,
+            Track::Link => self.x - space::SNUG,
+            Track::Request | Track::Response => self.x,
+        }
+    }
+
     fn ends(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<[Point; 2]> {
         let end = |place| {
             let area = self.ports[ports::find(canvas, &self.ports, place)?].area;
@@ -27,8 +42,9 @@ impl SharedTrack {
 impl Tracks for SharedTrack {
     fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
         let [from, to] = self.ends(canvas, trip)?;
-        let path = Curve::bends(&[from, Point::new(self.x, from.y), Point::new(self.x, to.y), to]);
-        let margin = |end: Point| (self.x - end.x).abs().min(TOKEN_WIDTH / 2.0) / path.length();
+        let x = self.x_of(trip);
+        let path = Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]);
+        let margin = |end: Point| (x - end.x).abs().min(TOKEN_WIDTH / 2.0) / path.length();
         Some(Route { path, entry: margin(from), exit: 1.0 - margin(to) })
     }
 
@@ -41,7 +57,7 @@ impl Tracks for SharedTrack {
     /// Just above its lower end, where it is not beside a third process.
     fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
         let [from, to] = self.ends(canvas, trip)?;
-        Some(Point::new(self.x, (from.y.max(to.y) - SIGN).max(from.y.midpoint(to.y))))
+        Some(Point::new(self.x_of(trip), (from.y.max(to.y) - SIGN).max(from.y.midpoint(to.y))))
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {

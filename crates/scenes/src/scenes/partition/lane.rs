@@ -279,6 +279,7 @@ impl Lane {
             let mut area = Rect::around(self.slot.middle(), self.slot.w, height);
             if self.form == LaneForm::Stacked {
                 area.cut_left(space::TIGHT);
+                area.y = self.slot.y;
             }
             texts.extend(facts::in_column(&facts, area, fonts.small, pitch));
         }

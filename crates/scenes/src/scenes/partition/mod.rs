@@ -62,7 +62,7 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
     area.cut_left(1.0);
     // A token may use the margin, and touch the edges of the lanes.
     let x = canvas.picture.width - NARROW_TOKEN_WIDTH / 2.0;
-    area.cut_right(NARROW_TOKEN_WIDTH - space::NORMAL - 1.0);
+    area.cut_right(NARROW_TOKEN_WIDTH - space::SNUG);
     let mut ports = Vec::new();
     let upper = [&cards.control, &cards.producers].map(|stack| (stack, stack.cut_from(&mut area)));
     let lanes = area.cut_top(plan.lanes_height());

@@ -14,6 +14,8 @@ pub(super) const TOKEN_HEIGHT: f64 = 24.0;
 /// The distance between a horizontal wire and its label, and the height of a label with three lines.
 const LABEL_DISTANCE: f64 = TOKEN_HEIGHT / 2.0 + 1.0;
 const MAX_LABEL_HEIGHT: f64 = 60.0;
+/// How far inside a lane a record is level with its wire, so that it passes the labels there.
+const RUN_UP: f64 = 16.0;
 
 /// Something that wires are attached to.
 #[derive(Clone, Copy, Debug)]
@@ -53,11 +55,14 @@ pub(super) fn delivery(
     let to = ports[find(canvas, ports, shipment.trip.to)?].terminus(shipment.to_cell);
     let mut points: Vec<Point> = route.path.legs().map(|leg| leg.0).collect();
     match from {
-        Some(cell) => points.insert(0, cell.middle()),
+        Some(cell) => {
+            points[0].x -= RUN_UP;
+            points.insert(0, cell.middle());
+        }
         None => points[0] = route.path.at(route.entry),
     }
     match to {
-        Some(cell) => points.extend([route.path.end(), cell.middle()]),
+        Some(cell) => points.extend([route.path.end().by(-RUN_UP, 0.0), cell.middle()]),
         None => points.push(route.path.at(route.exit)),
     }
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };

@@ -2,6 +2,7 @@
 
 use super::Truth;
 use super::clients::{memberships, owned};
+use crate::motion::believed_leader;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{Health, SegmentState, StoreCondition, TransactionFate};
 use std::collections::BTreeSet;
@@ -48,6 +49,11 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     }),
     (&["behind"], |truth, said| truth.log(owner(said)).end.0 == said.number("n")),
     (&["cached-leader"], |truth, said| truth.row().leader != Some(said.node("n"))),
+    (&["learns-leader"], |truth, said| {
+        believed_leader(&truth.sim, owner(said), truth.partition)
+            .is_some_and(|it| u64::from(it.number()) == said.number("n"))
+    }),
+    (&["replaces-leader"], |truth, _| truth.row().leader.is_none_or(|it| !truth.is(it, "Leader"))),
     (&["waiting.answered"], |truth, said| {
         truth.view.flights.iter().any(|it| it.to == owner(said) && !it.request)
     }),
