@@ -4,7 +4,7 @@ use super::{Item, harm, health, item};
 use crate::i18n::caption::distinct;
 use crate::i18n::words::Words;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::net::Link;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
@@ -97,7 +97,7 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
     let odd =
         links.iter().any(|link| state(*link).is_some_and(|known| known.loss > 0 || known.delay > Span::ZERO));
     let both = |change: &dyn Fn(Link) -> Change| links.map(|link| Action::Configure(change(link))).to_vec();
-    let mut items = Vec::new();
+    let mut items = Vec::from_iter(to_ensemble(from, to, view));
     if links.iter().any(|link| cut(*link)) {
         items.push(item(
             "heal",
@@ -118,4 +118,20 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
         items.push(item("link-usual", usual));
     }
     items
+}
+
+/// Cuts or heals a broker's links to all ZooKeeper servers. One wire stands for them, and any of them keeps its session.
+fn to_ensemble(one: NodeId, other: NodeId, view: &ClusterView) -> Option<Item> {
+    let of_kind = |kind| [one, other].into_iter().find(|node| node.kind() == kind);
+    let broker = of_kind(NodeKind::ZooKeeper).and(of_kind(NodeKind::Broker))?;
+    let servers = view.zookeepers.iter().map(|server| server.id);
+    let working = cuts(broker, servers.clone(), view);
+    let entry = if working.is_empty() {
+        let links =
+            servers.flat_map(|server| [Link { from: broker, to: server }, Link { from: server, to: broker }]);
+        item("join", links.map(Action::Heal).collect())
+    } else {
+        harm("cut-off", working)
+    };
+    Some(entry.with("other", "ZooKeeper"))
 }
