@@ -93,20 +93,28 @@ pub(crate) fn in_flow(mut facts: &[Fact], beside: Rect, mut area: Rect, size: f6
         shapes.push(Shape::text(beside.at(1.0, 0.5), &first.text, size, first.paint).aligned(1.0));
         facts = rest;
     }
-    while area.h >= pitch && !facts.is_empty() {
-        // A line takes as few facts as the remaining lines allow.
-        let line = area.cut_top(pitch);
-        let fitting = |facts: &[Fact]| in_line(facts, line, size).len();
-        let leaves_none = |count: &usize| {
-            (0..(area.h / pitch) as usize).fold(*count, |done, _| done + fitting(&facts[done..]))
-                == facts.len()
-        };
-        let most = fitting(facts);
-        let (own, rest) = facts.split_at((1..most).find(leaves_none).unwrap_or(most.max(1)));
-        shapes.extend(in_line(own, line, size));
-        facts = rest;
+    let count = (area.h / pitch) as usize;
+    let mut lines = break_lines(facts, area.w, |fact| width_of(fact.wording(area.w, size), size));
+    if lines.len() > count {
+        lines = break_lines(facts, area.w, |fact| width_of(fact.shortest(), size));
+    }
+    for line in lines.into_iter().take(count) {
+        shapes.extend(in_line(line, area.cut_top(pitch), size));
     }
     shapes
+}
+
+fn break_lines(mut facts: &[Fact], max_width: f64, width: impl Fn(&Fact) -> f64) -> Vec<&[Fact]> {
+    let mut lines = Vec::new();
+    while !facts.is_empty() {
+        let fits = |count: &usize| {
+            facts[..*count].iter().map(|fact| width(fact) + GAP).sum::<f64>() <= max_width + GAP
+        };
+        let (line, rest) = facts.split_at((2..=facts.len()).take_while(fits).last().unwrap_or(1));
+        lines.push(line);
+        facts = rest;
+    }
+    lines
 }
 
 /// Adds the facts of a place. One that reaches into its slot disappears while a label needs that part of it.

@@ -38,6 +38,7 @@ pub(crate) enum Align {
     Top,
     /// Centred at the bottom, where it leaves the most space for the facts above it.
     Bottom,
+    BottomLeft,
 }
 
 /// A label in its slot.
@@ -284,7 +285,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
     let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
     if slot.align == Align::Top {
         remaining.y = slot.area.y;
-    } else if slot.align == Align::Bottom {
+    } else if matches!(slot.align, Align::Bottom | Align::BottomLeft) {
         remaining.y = slot.area.bottom() - remaining.h;
     }
     let mut labels = Vec::new();
@@ -293,7 +294,7 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         remaining.cut_top(space::HAIR);
         let spare = line.w - row_width(row);
         line.cut_left(match slot.align {
-            Align::Left => 0.0,
+            Align::Left | Align::BottomLeft => 0.0,
             Align::Centre | Align::Top | Align::Bottom => spare / 2.0,
             Align::Right => spare,
         });

@@ -17,13 +17,13 @@ use super::wiring::{Trunk, Wiring};
 use super::{heading, replicas, wires};
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Point, Rect};
-use crate::layout::{Viewport, space};
+use crate::layout::{THREE_COLUMNS, Viewport, space};
 use kraftscope_core::view::PartitionView;
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
-/// How far the controller's card reaches over the heads of the lanes.
-pub(super) const OVERHANG: f64 = 104.0;
+/// The width of the left column on a stage that needs the room of its labels for records.
+const SLIM_WIDTH: f64 = 50.0;
 /// The least width of a low card, in which every label fits on one line.
 pub(super) const CARD_WIDTH: f64 = 218.0;
 /// The distance between the wires of two cards, and between a wire and the side of its card.
@@ -54,8 +54,13 @@ impl Columns {
         let labels = |usual| if viewport.width < SMALL_BELOW { MIN_LABEL_WIDTH } else { usual };
         // A former controller takes its room from the labels, so that the lanes hold still.
         let trunks = if scene.view.ensemble.is_some() { 2.0 * INSET + STEP } else { 2.0 * INSET };
-        let left =
-            space::LOOSE + if cards.control.is_empty() { 0.0 } else { trunks + labels(CONTROL_LABEL_WIDTH) };
+        let left = if cards.control.is_empty() {
+            space::LOOSE
+        } else if viewport.width < THREE_COLUMNS {
+            SLIM_WIDTH
+        } else {
+            trunks + labels(CONTROL_LABEL_WIDTH) + space::LOOSE
+        };
         let legs = (row.copies.len() + usize::from(row.remote.is_some())).saturating_sub(1) as f64;
         let pitch = (BUNDLE_WIDTH / legs).min(space::LOOSE);
         let steps = cards.producers.len().max(cards.consumers.len()).saturating_sub(1) as f64 * STEP;
@@ -70,6 +75,15 @@ impl Columns {
             data_labels,
             pitch,
         }
+    }
+}
+
+/// How far the controller's card reaches over the heads of the lanes.
+pub(super) fn overhang(scene: &Scene<'_, '_>) -> f64 {
+    if Viewport::of(scene.stage).width < THREE_COLUMNS {
+        CARD_WIDTH - SLIM_WIDTH
+    } else {
+        CARD_WIDTH / 2.0 - space::SNUG
     }
 }
 
@@ -106,7 +120,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     let corners = [
         Corner {
             stack: &cards.control,
-            column: Rect { w: columns.left + OVERHANG, ..left },
+            column: Rect { w: columns.left + overhang(scene), ..left },
             is_upper: true,
             trunk: left.x + INSET,
         },
@@ -129,7 +143,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'
     if !cards.consumers.is_empty() {
         canvas.footer.cut_right(canvas.footer.right() - right.x + space::TIGHT);
     }
-    left.cut_left(inner_trunk + INSET - left.x);
+    left.cut_left((inner_trunk + INSET - left.x).min(left.w));
     let wiring = Rc::new(Wiring {
         session_keeper: keeper.map(|index| ports[index].place),
         ports,

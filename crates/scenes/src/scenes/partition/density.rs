@@ -73,6 +73,13 @@ const FLAT: Density = Density { is_flat: true, ..LOW_CARDS };
 const LOW_PRODUCERS: Density = Density { producer: CardForm::Low(1), outside_heading: 0.0, ..FLAT };
 
 pub(super) const WIDE: &[Density] = &[
+    Density {
+        controller: CardForm::Low(3),
+        producer: CardForm::Low(3),
+        lane_height: 104.0,
+        clearance: 44.0,
+        ..SPACIOUS
+    },
     SPACIOUS,
     REGULAR,
     COMPACT,

@@ -1,6 +1,6 @@
 //! What is above the replicas: the partition's name and slot, the high watermark, the ruler and the title of the ISR.
 
-use super::corners::OVERHANG;
+use super::corners::overhang;
 use super::density::Density;
 use super::lane::Lane;
 use super::records::{self, Window};
@@ -51,8 +51,9 @@ impl Heading<'_> {
         let head_width = self.window.left() - self.area.x - space::LOOSE;
         let mut area = self.area;
         let mut top = area.cut_top(self.density.pill);
-        top.cut_left(OVERHANG + space::NORMAL);
-        let ruler = area.cut_top(self.density.ruler);
+        top.cut_left(overhang(scene) + space::HAIR);
+        let mut ruler = area.cut_top(self.density.ruler);
+        ruler.cut_left(overhang(scene));
         records::ruler(scene, canvas, self.row, self.window, ruler);
         area.cut_left(space::TIGHT);
         self.name(canvas, &mut area, head_width, fonts.text);

@@ -26,7 +26,7 @@ use crate::{card, sites};
 use kraftscope_core::id::Offset;
 
 /// From this width, a flat lane has five narrow records.
-const FLAT_FROM: f64 = 608.0;
+const FLAT_FROM: f64 = 586.0;
 /// From this width, the head has room for the word for an election timer.
 const TIMER_FROM: f64 = 740.0;
 /// From this width, the longest log of a drawing fits there. Below it, only this many of its records are sure to.
@@ -279,7 +279,7 @@ impl Lane {
             let mut area = Rect::around(self.slot.middle(), self.slot.w, height);
             if self.form == LaneForm::Stacked {
                 area.cut_left(space::TIGHT);
-                area.y = self.slot.y;
+                area.y = self.slot.y - 1.0;
             }
             texts.extend(facts::in_column(&facts, area, fonts.small, pitch));
         }
@@ -287,7 +287,11 @@ impl Lane {
         canvas.reserve_slot(
             place,
             self.slot,
-            if self.form == LaneForm::Headed { Align::Right } else { Align::Left },
+            match self.form {
+                LaneForm::Headed => Align::Right,
+                LaneForm::Stacked if !facts.is_empty() => Align::BottomLeft,
+                LaneForm::Stacked | LaneForm::Flat => Align::Left,
+            },
         );
         HeadAreas { name, badge }
     }

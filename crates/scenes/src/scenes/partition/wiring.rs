@@ -17,6 +17,8 @@ use kraftscope_core::id::NodeId;
 
 /// The greatest distance between two ports of a lane.
 const PORT_PITCH: f64 = 9.0;
+/// The width of the longest title of a timer.
+const MIN_TIMER_WIDTH: f64 = 110.0;
 
 /// The vertical leg of a card's wires.
 #[derive(Clone, Copy, Debug)]
@@ -124,7 +126,7 @@ impl Wiring {
                 Rect::spanning(spoke.by(SIGN, 0.0), Point::new(x - SIGN, spoke.y))
             }
             Wire::Card { trunk, port, .. } if self.is_control(trunk) => {
-                Rect::spanning(port.by(-SIGN, 0.0), Point::new(self.control_zone.x + SIGN, port.y))
+                Rect::spanning(port.by(-SIGN, 0.0), self.fault_point(canvas, trip)?)
             }
             _ => Rect::around(self.fault_point(canvas, trip)?, 0.0, space::LOOSE),
         };
@@ -196,7 +198,7 @@ impl Tracks for Wiring {
         match self.wire(canvas, trip)?.0 {
             Wire::Lanes { spoke, .. } => Some(Point::new(self.data_zone.right(), spoke.y)),
             Wire::Card { trunk, port, .. } if self.is_control(trunk) => {
-                Some(Point::new(self.control_zone.x + SIGN, port.y))
+                Some(Point::new((self.control_zone.x + SIGN).min(self.control_zone.right()), port.y))
             }
             Wire::Card { trunk, port, .. } => {
                 let reach = (port.y - trunk.free_from).clamp(-1.5 * SIGN, 1.5 * SIGN);
@@ -219,7 +221,7 @@ impl Tracks for Wiring {
         let y =
             self.route(canvas, Trip { from: countdown.node.into(), to, track: Track::Link })?.path.at(0.0).y;
         Some(Rect { y: y - ABOVE_WIRE, h: ABOVE_WIRE + BELOW_WIRE, ..zone })
-            .filter(|area| zone.grow(1.0).encloses(area))
+            .filter(|area| area.w >= MIN_TIMER_WIDTH && zone.grow(1.0).encloses(area))
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
