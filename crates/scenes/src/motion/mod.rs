@@ -1,41 +1,34 @@
-//! The frames of a beat.
+//! Prepares the frames of a beat. It knows no scene: each lays out its nodes and wires on a [`Canvas`].
 
+mod frame;
 pub(crate) mod highlights;
 pub(crate) mod lapse;
 pub(crate) mod travel;
 mod turns;
 mod words;
 
-use crate::arrow::ArrowId;
 use crate::canvas::{Canvas, Cues};
 use crate::geometry::{Point, Rect};
-use crate::handles::{self, Handles};
+use crate::handles::{self};
 use crate::highlights::Mark;
 use crate::landmarks::{Landmark, Landmarks};
-use crate::layout::space;
-use crate::picture::{Item, Layer, MOVE, Picture};
+use crate::picture::Picture;
 use crate::place::Place;
 use crate::script::Callout;
 use crate::script::{Phase, Schedule, Script};
 use crate::slots::{self, Label};
-use crate::timing::{ease, time_at, within};
+use crate::timing::time_at;
 use crate::{Snapshot, Stage, countdown, hearsay};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use travel::{Flight, Moment};
+use travel::Flight;
 use words::WireLabels;
 
 /// The part of a beat in which logs scroll to make room.
 const SCROLL: (f64, f64) = (0.0, 0.14);
 /// The most partitions of a cluster whose logs are seen scrolling.
 const MAX_SCROLLED_ROWS: usize = 200;
-/// The part of a beat in which ballots are counted.
-const COUNT: (f64, f64) = (0.88, 1.0);
-/// The part of a beat that a message's label takes to appear.
-const APPEAR: f64 = 0.1;
-/// The part of a folded step in which the picture catches up with the beats that it skips.
-const CATCH_UP: (f64, f64) = (0.0, 0.28);
 
 /// A beat that is ready to be drawn at any progress.
 #[derive(Clone, Debug)]
@@ -279,117 +272,4 @@ fn moves(start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<(Place, Point)> {
 /// The process that moves farthest.
 fn lifted(moves: &[(Place, Point)]) -> Option<NodeId> {
     moves.iter().max_by_key(|(_, offset)| offset.y.abs() as u64)?.0.node()
-}
-
-impl Take {
-    /// The picture at `progress`, from 0 to 1. The last one is a complete still of the beat.
-    pub fn frame(&self, progress: f64) -> Picture {
-        match &self.origin {
-            Some(origin) if progress < CATCH_UP.1 => {
-                origin.towards(&self.first, ease(within(progress, CATCH_UP)))
-            }
-            Some(_) => self.frame_of_beat(within(progress, (CATCH_UP.1, 1.0))),
-            None => self.frame_of_beat(progress),
-        }
-    }
-
-    fn frame_of_beat(&self, progress: f64) -> Picture {
-        let changed = ease(within(progress, self.schedule.change));
-        let moved = within(changed, MOVE);
-        let mut picture = match &self.counted {
-            Some(counted) if progress > COUNT.0 => self.end.towards(counted, within(progress, COUNT)),
-            _ if changed > 0.0 => self.start.towards(&self.end, changed),
-            _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
-        };
-        let mut handles = Handles::default();
-        let mut tokens = Vec::new();
-        for (index, flight) in self.flights.iter().enumerate() {
-            picture.items.extend(flight.items(
-                index,
-                Moment { progress, changed, moved },
-                &mut tokens,
-                &mut handles,
-            ));
-        }
-        let warned = self.opacity(Phase::Warning, progress);
-        picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
-        for mark in &self.marks {
-            let item = self.follow(&mark.item, mark.place, moved);
-            picture.items.push(item.faded(self.opacity(Phase::Result, progress)));
-        }
-        for label in &self.labels {
-            let opacity = match (label.place, label.phase, label.until) {
-                // Beside a wire that moves, a label goes before the move and comes back after it.
-                (None, Phase::Result, None) => within(changed, (MOVE.1, 1.0)),
-                (None, _, Some(Phase::Result)) => {
-                    self.opacity(label.phase, progress) - within(changed, (0.0, MOVE.0))
-                }
-                _ => self.opacity(label.phase, progress) * travel::opacity_until(label.until, progress),
-            };
-            let mut item = label
-                .place
-                .map_or_else(|| label.item.clone(), |place| self.follow(&label.item, place, moved));
-            // A label was fitted at its final position, and may not fit where its place comes from.
-            let (room_left, room_right) = (label.area.x, picture.width - label.area.right());
-            item.shift.x = item.shift.x.clamp(-room_left.max(0.0), room_right.max(0.0));
-            let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
-            if let Some(place) = label.place {
-                picture.vacate_slot(place, area, opacity);
-            }
-            picture.items.push(item.faded(within(opacity, (0.5, 1.0))));
-            if let Some(id) = label.arrow
-                && opacity > 0.5
-            {
-                handles.area(id, area);
-            }
-            if label.area.bottom() > picture.height {
-                picture.height = label.area.bottom() + space::HAIR;
-            }
-        }
-        for (index, name) in self.message_names.iter().enumerate() {
-            handles.name(ArrowId::new(index), name.as_deref().unwrap_or_default());
-        }
-        handles.add_to(&mut picture);
-        if 0.0 < moved && moved < 1.0 {
-            self.lift(&mut picture);
-        }
-        picture
-    }
-
-    /// What can be asked about in the last frame.
-    pub const fn landmarks(&self) -> &Landmarks {
-        &self.landmarks
-    }
-
-    /// What the labels of the last frame say, the most important first.
-    pub fn labels(&self) -> &[String] {
-        &self.texts
-    }
-
-    /// How far the labels and marks of a phase have appeared.
-    fn opacity(&self, phase: Phase, progress: f64) -> f64 {
-        let Schedule { change, reveal, has_travel } = self.schedule;
-        match phase {
-            Phase::Warning => within(progress, SCROLL) - within(progress, (change.0, reveal.0)),
-            Phase::Result => within(progress, reveal),
-            _ if !has_travel => within(progress, reveal),
-            _ => within(progress, (phase.span().0, phase.span().0 + APPEAR)),
-        }
-    }
-
-    /// An item at the position that its place has reached.
-    fn follow(&self, item: &Item, place: Place, moved: f64) -> Item {
-        let offset =
-            self.moves.iter().find(|entry| entry.0 == place).map(|entry| entry.1).unwrap_or_default();
-        Item { shift: offset.towards(Point::default(), moved), ..item.clone() }
-    }
-
-    /// Raises the lane that changes its place above the lanes that it passes.
-    fn lift(&self, picture: &mut Picture) {
-        let Some(node) = self.lifted else { return };
-        let own = picture.painted().into_iter().filter(|item| item.owner == Some(node));
-        let raised: Vec<Item> = own.map(|item| Item { layer: Layer::Label, ..item.clone() }).collect();
-        picture.items.retain(|item| item.owner != Some(node) || item.opacity <= 0.0);
-        picture.items.extend(raised);
-    }
 }
