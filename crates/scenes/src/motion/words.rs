@@ -76,7 +76,19 @@ impl<'l> WireLabels<'l> {
             }
             labels.0.extend(best.map(|label| (callout, label)));
         }
+        labels.give_way_together();
         labels
+    }
+
+    /// If a response replaces one of several equal requests, the others go too, or they would look unanswered.
+    fn give_way_together(&mut self) {
+        let replaced: Vec<_> =
+            self.0.iter().filter_map(|(callout, label)| Some((*callout, label.until?))).collect();
+        for (callout, label) in &mut self.0 {
+            let twin =
+                replaced.iter().find(|(other, _)| other.text == callout.text && other.phase == callout.phase);
+            label.until = label.until.or(twin.map(|(_, until)| *until));
+        }
     }
 
     /// Whether one of them has these words of the same process.
