@@ -269,3 +269,16 @@ fn a_leader_names_its_epoch_after_a_failover() {
     play(&mut history, "crash broker-1; run 15s");
     assert!(texts_of(&still(&history, LAPTOP), Some(NodeId::broker(2))).contains(&"leader · epoch 1"));
 }
+
+#[test]
+fn a_truncated_record_keeps_its_epoch_until_the_beat_ends() {
+    let mut run = lesson("06-epochs-all-the-way-down").card_run(7).unwrap();
+    let words = Words { lang: Lang::English, mode: run.history.genesis().mode, topics: &run.history.names() };
+    let beat = run.beats.iter().find(|beat| beat.kind == Kind::Truncate).unwrap();
+    let frames =
+        Stage::new(words, run.subject, LAPTOP).sample(&mut run.history, beat, [0.0, 1.0].into_iter());
+    let epochs =
+        |frame: &Picture| frame.painted().iter().filter(|item| item.key.starts_with("epoch")).count();
+    assert!(epochs(&frames[0]) > 2);
+    assert_eq!(epochs(&frames[1]), epochs(&frames[0]));
+}

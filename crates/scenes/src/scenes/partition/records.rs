@@ -8,6 +8,7 @@ use crate::partitions::high_watermark;
 use crate::parts::{self, look};
 use crate::picture::{Layer, Paint, Shape};
 use crate::place::{Place, Replica};
+use crate::script::Target;
 use crate::text::{fit_number, width_of};
 use crate::{CELLS, hearsay, tier};
 use kraftscope_core::id::Offset;
@@ -194,6 +195,7 @@ pub(super) fn draw(
 
 /// Names the epoch above the first visible record of each. A name ends before the next one and the high watermark.
 pub(super) fn epochs(
+    scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
@@ -201,7 +203,17 @@ pub(super) fn epochs(
     window: Window,
 ) {
     let size = canvas.fonts.small;
-    let mut firsts: Vec<&CellView> = copy.log.cells.iter().filter(|cell| window.shows(cell.offset)).collect();
+    let mut firsts: Vec<&CellView> = copy.log.cells.iter().collect();
+    // The epoch of a truncated record is the reason why it goes.
+    for highlight in &scene.script.highlights {
+        if let Target::Removed(replica, cell) = &highlight.target
+            && *replica == (Replica { partition: row.partition, broker: copy.broker })
+            && cell.offset >= copy.log.end
+        {
+            firsts.push(cell);
+        }
+    }
+    firsts.retain(|cell| window.shows(cell.offset));
     firsts.dedup_by_key(|cell| cell.epoch);
     for cell in &firsts {
         let area = window.cell(cell.offset, line);

@@ -106,7 +106,7 @@ pub(super) fn draw(
         ports.push(lane.port(copy.broker.into(), window, copy.log.end));
         records::draw(scene, canvas, row, copy, lane, window);
         if let Some(line) = lane.notes {
-            records::epochs(canvas, row, copy, line, window);
+            records::epochs(scene, canvas, row, copy, line, window);
         }
         marks::draw(scene, canvas, row, copy, lane, window);
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
