@@ -335,3 +335,22 @@ fn an_impossible_split_vote_is_absent_or_gives_its_reason() {
         assert_eq!(model.session.text(), before);
     }
 }
+
+#[test]
+fn a_wire_is_cut_and_healed_from_its_menu() {
+    let cases = [
+        ("kraft", "Link between Broker 1 and Broker 3", ["cut", "heal"]),
+        ("zookeeper", "Link between Broker 3 and ZooKeeper", ["cut-off", "join"]),
+    ];
+    for (mode, name, entries) in cases {
+        let mut model = sandbox(&format!("mode {mode}; {SMALL}"), SEND, "partition orders-0");
+        step_to(&mut model, Kind::Commit);
+        let wire = target(&model, name).into();
+        assert!(of(wire, &model).items.iter().any(|item| item.name == "link-slow"));
+        for (entry, result) in entries.into_iter().zip(["lacks", "has"]) {
+            model.send(of(wire, &model).items.iter().find(|item| item.name == entry).expect(entry).msg());
+            model.send(ActMsg::Line("run 60s".into()));
+            assert!(model.session.holds(&format!("isr orders-0 {result} broker-3")), "{mode}: {entry}");
+        }
+    }
+}
