@@ -18,6 +18,7 @@ mod frame;
 mod grid;
 mod legend;
 mod links;
+mod log;
 mod matrix;
 mod phrase;
 mod rack;

@@ -1,0 +1,145 @@
+//! The records of a replica that are in view, and its high watermark.
+
+use super::legend::Entry;
+use super::phrase::Phrase;
+use super::state::{Condition, Row, State};
+use super::{Drawing, SMALL};
+use crate::canvas::{Canvas, Cell};
+use crate::geometry::{Curve, Rect};
+use crate::hearsay;
+use crate::landmarks::Landmark;
+use crate::layout::{space, stroke};
+use crate::partitions::{crowned, high_watermark};
+use crate::parts::small_record::record;
+use crate::parts::{self, look, record_label};
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Replica;
+use crate::text::bold_width_of;
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::view::{PartitionView, ReplicaView};
+
+const RECORD_GAP: f64 = 3.0;
+/// The least width of a record in a log.
+const MIN_RECORD_WIDTH: f64 = 28.0;
+/// A greater offset shows only its last digits.
+const MAX_WHOLE_OFFSET: u64 = 999_999;
+
+/// The offsets that a row shows. Its replicas have them in the same places, except for a deposed leader whose log is so
+/// long that it would push the leader's records out of view.
+struct Window<'v> {
+    /// The partition in the view for which logs are scrolled.
+    framed: &'v PartitionView,
+    /// The least start and the greatest end of its logs.
+    start: u64,
+    end: u64,
+    first: u64,
+    count: u64,
+    record_width: f64,
+}
+
+impl<'v> Window<'v> {
+    fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, width: f64) -> Window<'v> {
+        let mut partitions = state.scene.framing.partitions.iter();
+        let framed = partitions.find(|other| other.partition == row.view.partition).unwrap_or(row.view);
+        let end = framed.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
+        let start = framed.copies.iter().map(|copy| copy.log.start.0).min().unwrap_or(0);
+        let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
+        let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
+        let count = ((width / (record_width + RECORD_GAP)) as u64).clamp(1, crate::CELLS.into());
+        let leader_end =
+            framed.shown().filter(|_| state.scene.belief.is_none()).map_or(end, |it| it.log.end.0);
+        let sharing =
+            framed.copies.iter().filter(|copy| copy.broker == broker || copy.log.end.0 < leader_end + count);
+        let end = sharing.map(|copy| copy.log.end.0).max().unwrap_or(end);
+        // A point of view has a question mark after the records that it knows of.
+        let spare = u64::from(state.scene.belief.is_some() && count > 1);
+        let first = (end + spare).saturating_sub(count).max(start.min(end));
+        Window { framed, start, end, first, count, record_width }
+    }
+
+    fn cell(&self, log: Rect, offset: Offset) -> Rect {
+        let x = log.x + (offset.0 - self.first) as f64 * (self.record_width + RECORD_GAP);
+        Rect { x, w: self.record_width, ..log }
+    }
+
+    /// What a log says if none of its records is in the window.
+    fn note(&self, canvas: &Canvas<'_>, row: &Row<'_>, copy: &ReplicaView) -> Option<Phrase> {
+        // The note disappears before a record arrives in its place.
+        let framed = self.framed.copies.iter().find(|other| other.broker == copy.broker);
+        let own_end = copy.log.end.max(framed.unwrap_or(copy).log.end).0;
+        // A log must not claim to be behind the record that is travelling to the leader.
+        let is_behind =
+            own_end <= self.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
+        let distance =
+            self.framed.shown().map_or(0, |leader| leader.log.end.0.saturating_sub(copy.log.end.0));
+        if is_behind && self.first > 0 && distance > 0 {
+            let texts = [canvas.stage.count("row.behind", distance), canvas.stage.text("row.behind.short")];
+            return Some(Phrase::new(texts, if copy.in_isr { Paint::Lead } else { Paint::Bad }));
+        }
+        let is_empty = own_end + self.first == 0 || self.end == self.start;
+        is_empty.then(|| Phrase::new([canvas.stage.text("row.empty")], Paint::Quiet))
+    }
+}
+
+pub(super) fn draw(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    row: &Row<'_>,
+    copy: &ReplicaView,
+    log: Rect,
+) {
+    let Drawing { canvas, legend, .. } = drawing;
+    let broker = copy.broker;
+    let replica = Replica { partition: row.view.partition, broker };
+    let window = Window::of(state, row, broker, log.w);
+    let mut has_removed = false;
+    for offset in (window.first..window.first + window.count).map(Offset) {
+        let area = window.cell(log, offset);
+        canvas.cells.push(Cell { replica, offset, area });
+        if canvas.removed.contains(&(replica, offset)) {
+            has_removed = true;
+        } else if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
+            let look = look(state.scene, row.view, copy, cell);
+            let colour = canvas.palette.colour(cell.epoch.0);
+            legend.note_record(cell, colour);
+            if look.diverged {
+                legend.note(Entry::Diverged(colour));
+            }
+            let key = format!("record {} {broker} {offset} {}", row.place(), cell.epoch);
+            canvas.add(key, Layer::Record, Some(broker), record(area, cell, colour, look));
+            canvas.target(
+                Hit::Record(replica.partition, broker, offset),
+                area,
+                record_label(canvas, cell, look),
+            );
+        } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.first) {
+            hearsay::unknown_records(canvas, replica, area);
+        }
+    }
+    if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
+        legend.note(Entry::Earlier);
+        parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
+    }
+    if !has_removed
+        && !state.scene.is_peer(broker)
+        && let Some(note) = window.note(canvas, row, copy)
+    {
+        let text = note.optional().regular(log.inset(space::HAIR, 0.0));
+        canvas.add(format!("note {} {broker}", row.place()), Layer::Record, Some(broker), vec![text]);
+    }
+    let hw = high_watermark(row.view);
+    let is_in_window = window.end > 0 && (window.first..=window.first + window.count).contains(&hw.0);
+    let is_stalled = row.condition == Condition::Waiting && state.scene.stage.hidden.is_empty();
+    if (state.has_details() || is_stalled)
+        && crowned(row.view) == Some(broker)
+        && is_in_window
+        && copy.log.hw.is_some()
+    {
+        legend.note(Entry::Watermark);
+        let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
+        let line =
+            Shape::curve(Curve::line(next.at(0.0, 0.0), next.at(0.0, 1.0)), Paint::Ink, stroke::MEDIUM);
+        canvas.landmark(Landmark::HighWatermark(replica.partition), Rect { w: 0.0, ..next });
+        canvas.add(format!("hw {}", row.place()), Layer::Marker, Some(broker), vec![line]);
+    }
+}
