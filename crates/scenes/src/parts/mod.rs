@@ -286,6 +286,12 @@ pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: 
     canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
 }
 
+/// The same to the right of its `last` cell.
+pub(crate) fn later_records(canvas: &mut Canvas<'_>, replica: Replica, last: Rect) {
+    let shapes = ellipsis(last.at(1.0, 0.5).by(space::TIGHT, 0.0));
+    canvas.add(format!("later {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
+}
+
 /// A record in words.
 pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> String {
     let (mut first, second) = record_lines(canvas.stage, cell);

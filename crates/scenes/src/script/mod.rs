@@ -23,7 +23,7 @@ pub(crate) use message::{Load, Message, Token, Track, Trip};
 use crate::arrow::ArrowId;
 use crate::metadata::{Metadata, NamedRecord};
 use crate::picture::Paint;
-use crate::place::{Place, Records, Replica};
+use crate::place::{CELLS, Place, Records, Replica};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::view::CellView;
 use std::sync::Arc;
@@ -176,6 +176,19 @@ impl Script {
         let mut labels: Vec<&Callout> = words.chain(&self.callouts).collect();
         labels.sort_by_key(|label| label.rank);
         labels
+    }
+
+    /// The first of the `count` offsets that a partition's logs show. It is before the `usual` one if the beat is about
+    /// an older record. Where not all of the beat's records fit, the newest stay in view.
+    pub(crate) fn first_in_view(&self, partition: TopicPartition, usual: u64, count: u64) -> u64 {
+        let marked = self.highlights.iter().filter_map(|highlight| match highlight.target {
+            Target::Records(records) if records.replica.partition == partition => Some(records.last().0),
+            _ => None,
+        });
+        let Some((oldest, newest)) = marked.clone().min().zip(marked.max()) else { return usual };
+        let first = oldest.max((newest + 1).saturating_sub(count));
+        // A snapshot has only the last records of a log.
+        if first + u64::from(CELLS) < usual + count { usual } else { first.min(usual) }
     }
 
     /// Whether a highlight frames this place.

@@ -53,7 +53,8 @@ impl<'v> Window<'v> {
         let end = sharing.map(|copy| copy.log.end.0).max().unwrap_or(end);
         // A point of view has a question mark after the records that it knows of.
         let spare = u64::from(state.scene.belief.is_some() && count > 1);
-        let first = (end + spare).saturating_sub(count).max(start.min(end));
+        let usual = (end + spare).saturating_sub(count);
+        let first = state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
         Window { framed, start, end, first, count, record_width }
     }
 
@@ -119,6 +120,10 @@ pub(super) fn draw(
     if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
         legend.note(Entry::Earlier);
         parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
+    }
+    let last = Offset(window.first + window.count - 1);
+    if copy.log.end > last.next() {
+        parts::later_records(canvas, replica, window.cell(log, last));
     }
     if !has_removed
         && !state.scene.is_peer(broker)
