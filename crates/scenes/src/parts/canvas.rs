@@ -200,6 +200,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) landmarks: Vec<(Landmark, Rect)>,
     /// Whether records are coloured by key and not by epoch.
     pub(crate) by_key: bool,
+    /// Whether records have room only for their offsets.
+    pub(crate) has_small_records: bool,
     /// Whether the run starts from a drawing.
     pub(crate) is_drawn: bool,
     /// The colours of epochs.
@@ -234,6 +236,7 @@ impl<S> Sheet<S> {
             cells: self.cells,
             landmarks: self.landmarks,
             by_key: self.by_key,
+            has_small_records: self.has_small_records,
             is_drawn: self.is_drawn,
             palette: self.palette,
             rings: self.rings,
@@ -293,6 +296,7 @@ impl<'a> Canvas<'a> {
             cells: Vec::new(),
             landmarks: Vec::new(),
             by_key: false,
+            has_small_records: false,
             is_drawn: scene.is_drawn(),
             palette: scene.palette(),
             rings: Vec::new(),

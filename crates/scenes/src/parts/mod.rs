@@ -34,7 +34,6 @@ use crate::partitions::record_lines;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::{Place, Replica};
 use crate::text::{bold_width_of, fit_number, width_of};
-use kraftscope_core::beats::Subject;
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
@@ -174,17 +173,16 @@ const TWO_LINE_EMS: f64 = 2.2;
 const LARGE_HEIGHT: f64 = 70.0;
 const LARGE_TEXT_SHARE: f64 = 0.2;
 const LARGE_TEXT: RangeInclusive<f64> = 18.0..=24.0;
+/// The greatest share of a record's width that a corner takes.
+const MAX_ROUNDNESS: f64 = 0.22;
 
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
-    if canvas.stage.subject == Subject::Cluster {
-        return small_record::record(area, cell, canvas.palette.colour(cell.epoch.0), look);
-    }
     let key = cell.record.map(|record| record.key).unwrap_or_default();
     let colour =
         if canvas.by_key && !key.is_empty() { key_paint(key) } else { epoch_paint(canvas, cell.epoch.0) };
     let outline = if look.committed { Paint::None } else { Paint::Blue };
-    let edge = Shape::rect(area, radius::RECORD, Paint::None).edged(outline, stroke::THIN);
+    let edge = record_box(area, Paint::None).edged(outline, stroke::THIN);
     let (fill, ink, edge) = match (cell.marker, cell.transaction) {
         _ if cell.removed => (Paint::None, Paint::Quiet, edge.edged(Paint::Faint, stroke::MEDIUM).dotted()),
         _ if look.diverged => (colour, Paint::Ink, edge.edged(Paint::Bad, stroke::THICK)),
@@ -197,13 +195,23 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         (None, Some(TransactionFate::Aborted)) => {
             (Paint::BadBed, Paint::Ink, edge.edged(Paint::Bad, stroke::THIN))
         }
+        _ if canvas.has_small_records && small_record::is_no_op(cell) => (Paint::Bed, Paint::Quiet, edge),
         _ if look.offline && !canvas.is_drawn => (Paint::Line, Paint::Ink, edge),
         _ => (colour, Paint::Ink, edge),
     };
     let is_hatched = !look.committed && !cell.removed;
-    let hatch = Shape::rect(area, radius::RECORD, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+    let hatch = record_box(area, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+    let ground = record_box(area, fill);
+    if canvas.has_small_records {
+        return vec![ground, hatch, edge, small_record::text(area, cell, ink)];
+    }
     let [first, second] = record_texts(canvas, area, cell, ink);
-    vec![Shape::rect(area, radius::RECORD, fill), hatch, edge, first, second]
+    vec![ground, hatch, edge, first, second]
+}
+
+/// The shape of a record. A tiny one has smaller corners, so that it does not look like a sign.
+pub(crate) fn record_box(area: Rect, fill: Paint) -> Shape {
+    Shape::rect(area, radius::RECORD.min(area.w * MAX_ROUNDNESS), fill)
 }
 
 /// The two lines of a record of this size. Either can be empty.

@@ -3,7 +3,7 @@
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::icons::{CROSS, ENVELOPE, QUESTION, RECORD, TICK};
-use crate::layout::{radius, space, stroke};
+use crate::layout::{space, stroke};
 use crate::parts::{self, Look};
 use crate::picture::{Paint, Shape};
 use crate::script::{Load, Token};
@@ -46,7 +46,7 @@ pub(crate) fn load(canvas: &Canvas<'_>, load: Load, mut area: Rect, tone: Paint)
     let mut shapes = Vec::new();
     if let Load::Record { count: 2.., .. } = load {
         let below = Rect { h: area.h - PILE, ..area };
-        shapes.push(Shape::rect(below, radius::RECORD, Paint::Panel).edged(tone, stroke::THIN));
+        shapes.push(parts::record_box(below, Paint::Panel).edged(tone, stroke::THIN));
         area.cut_top(PILE);
     }
     shapes.extend(match load {
@@ -63,6 +63,6 @@ pub(crate) fn load(canvas: &Canvas<'_>, load: Load, mut area: Rect, tone: Paint)
 
 /// An edge sets a travelling record apart from those that are stored.
 pub(crate) fn outlined(mut shapes: Vec<Shape>, area: Rect, tone: Paint) -> Vec<Shape> {
-    shapes.push(Shape::rect(area, radius::RECORD, Paint::None).edged(tone, stroke::THIN));
+    shapes.push(parts::record_box(area, Paint::None).edged(tone, stroke::THIN));
     shapes
 }

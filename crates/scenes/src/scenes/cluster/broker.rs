@@ -134,8 +134,10 @@ fn body(
     status: &Phrase,
     area: Rect,
 ) -> Shape {
+    // A broker that does not run looks as in every other scene.
+    let is_dashed = broker.fenced && broker.health == Health::Up;
     // A highlight hides the dashed edge.
-    if broker.fenced && !state.scene.script.frames(broker.id.into()) {
+    if is_dashed && !state.scene.script.frames(broker.id.into()) {
         drawing.legend.note(Entry::Dashed(match state.view.ensemble {
             Some(_) => "legend.no-session",
             // A Raft group elects its leader whatever the controller thinks.
@@ -148,7 +150,7 @@ fn body(
     drawing.target(broker.id, Hit::Node(broker.id), area, description);
     let frame = parts::body(area, broker.health);
     match broker.health {
-        _ if broker.fenced => frame.edged(Paint::Bad, stroke::THIN).dashed(),
+        _ if is_dashed => frame.edged(Paint::Bad, stroke::THIN).dashed(),
         _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, stroke::THIN),
         Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, stroke::MEDIUM),
         _ => frame,

@@ -30,10 +30,10 @@ pub(super) enum Entry {
     /// An icon, its colour and the key of its meaning.
     Icon(&'static str, Paint, &'static str),
     /// A record in this colour.
-    Record(u8),
-    Uncommitted(u8),
+    Record(Paint),
+    Uncommitted(Paint),
     /// A record that the leader's log does not have.
-    Diverged(u8),
+    Diverged(Paint),
     /// The frame of a replica outside the ISR.
     OutOfSync,
     Watermark,
@@ -43,7 +43,7 @@ pub(super) enum Entry {
     /// The frame of a broker that the control plane has excluded, and the key of its meaning.
     Dashed(&'static str),
     /// A record in another colour than the first.
-    Epoch(u8),
+    Epoch(Paint),
     /// The square of a leader or a follower in a tile.
     Square {
         leads: bool,
@@ -90,14 +90,14 @@ impl Entry {
         let letter = |text: &str| Shape::text(at, text, SMALL, Paint::Quiet).centred();
         match self {
             Entry::Icon(icon, paint, _) => vec![Shape::icon(icon, at, ICON_SCALE, paint)],
-            Entry::Record(colour) => vec![cell(Paint::Record(colour)), letter("n")],
+            Entry::Record(colour) => vec![cell(colour), letter("n")],
             Entry::Watermark => vec![Shape::rect(Rect::around(at, stroke::MEDIUM, RECORD), 0.0, Paint::Ink)],
             Entry::Uncommitted(colour) => {
-                vec![cell(Paint::Record(colour)), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
+                vec![cell(colour), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
             }
             Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, stroke::THIN).dashed()],
             Entry::Diverged(colour) => {
-                vec![cell(Paint::Record(colour)).edged(Paint::Bad, stroke::MEDIUM), letter("n")]
+                vec![cell(colour).edged(Paint::Bad, stroke::MEDIUM), letter("n")]
             }
             Entry::OutOfSync => {
                 let frame = Rect::around(at, RECORD + space::TIGHT, SQUARE);
@@ -105,7 +105,7 @@ impl Entry {
             }
             Entry::Earlier => parts::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
-            Entry::Epoch(colour) => vec![cell(Paint::Record(colour))],
+            Entry::Epoch(colour) => vec![cell(colour)],
             Entry::Square { leads } => {
                 let square = Shape::rect(Rect::around(at, SQUARE, SQUARE), space::HAIR, Paint::Ok);
                 vec![square.faded(if leads { 1.0 } else { FOLLOWER_OPACITY })]
@@ -139,7 +139,7 @@ impl Legend {
         }
     }
 
-    pub(super) fn note_record(&mut self, cell: &CellView, colour: u8) {
+    pub(super) fn note_record(&mut self, cell: &CellView, colour: Paint) {
         if cell.record.is_some_and(|record| record.is_no_op()) {
             return self.note(Entry::NoOp);
         }

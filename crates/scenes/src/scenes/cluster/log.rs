@@ -10,7 +10,7 @@ use crate::hearsay;
 use crate::landmarks::Landmark;
 use crate::layout::{space, stroke};
 use crate::partitions::{crowned, high_watermark};
-use crate::parts::small_record::record;
+
 use crate::parts::{self, look, record_label};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Replica;
@@ -101,13 +101,13 @@ pub(super) fn draw(
             has_removed = true;
         } else if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
             let look = look(state.scene, row.view, copy, cell);
-            let colour = canvas.palette.colour(cell.epoch.0);
+            let colour = parts::epoch_paint(canvas, cell.epoch.0);
             legend.note_record(cell, colour);
             if look.diverged {
                 legend.note(Entry::Diverged(colour));
             }
             let key = format!("record {} {broker} {offset} {}", row.place(), cell.epoch);
-            canvas.add(key, Layer::Record, Some(broker), record(area, cell, colour, look));
+            canvas.add(key, Layer::Record, Some(broker), parts::record(canvas, area, cell, look));
             canvas.target(
                 Hit::Record(replica.partition, broker, offset),
                 area,

@@ -87,6 +87,7 @@ impl<'a> Drawing<'a> {
         let mut canvas = Canvas::blank(scene, picture, frame.content(), frame.footer());
         canvas.narrow = frame.is_narrow;
         canvas.fonts = FONTS;
+        canvas.has_small_records = true;
         Drawing {
             frame,
             canvas,

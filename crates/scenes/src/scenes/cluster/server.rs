@@ -8,7 +8,7 @@ use super::{Drawing, LINE, describe, links, slot};
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::icons::{CROSS, PAUSE};
-use crate::layout::{radius, space, stroke};
+use crate::layout::{space, stroke};
 use crate::parts;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::slots::Align;
@@ -198,14 +198,13 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
 }
 
 fn body(state: &State<'_>, server: &Server, area: Rect) -> Shape {
-    let is_up = server.health == Health::Up;
-    let body = Shape::rect(area, radius::CARD, if is_up { Paint::Panel } else { Paint::Bed });
-    if !is_up || state.is_isolated(server.id) {
+    let body = parts::body(area, server.health);
+    if state.is_isolated(server.id) {
         body.edged(Paint::Bad, stroke::THIN)
-    } else if server.is_active {
+    } else if server.is_active && server.health == Health::Up {
         body.edged(Paint::Heart, stroke::MEDIUM)
     } else {
-        body.edged(Paint::Line, stroke::THIN)
+        body
     }
 }
 
