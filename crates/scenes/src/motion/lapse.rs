@@ -137,7 +137,7 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
 }
 
 /// Names routine messages beside their wires, where the scene has room. Equal ones share a label.
-fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer: Option<Rect>) {
+pub(crate) fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer: Option<Rect>) {
     let words = |stream: &Stream| {
         let mut callout = callout(canvas, stream.first)?;
         callout.arrow = Some(stream.id);

@@ -32,6 +32,8 @@ pub(crate) mod radius {
     pub(crate) const CARD: f64 = 12.0;
 }
 
+/// The space between a wide scene and the sides of its stage.
+pub(crate) const MARGIN: f64 = space::LOOSE;
 /// From this width in CSS pixels, a close-up puts its parts side by side.
 pub const SIDE_BY_SIDE: f64 = 850.0;
 /// From this width, a wide layout has space for cards on both sides of the logs.
@@ -107,7 +109,7 @@ impl Viewport {
             is_narrow,
             is_compact: is_small && !is_narrow,
             fonts: if is_narrow { Fonts::NARROW } else { Fonts::WIDE },
-            margin: if is_narrow { space::TIGHT } else { space::LOOSE },
+            margin: if is_narrow { space::TIGHT } else { MARGIN },
         }
     }
 

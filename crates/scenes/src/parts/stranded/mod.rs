@@ -105,7 +105,9 @@ fn record(canvas: &Canvas<'_>, cell: &CellView, route: Route) -> Option<(f64, Ve
     match canvas.stage.subject {
         _ if canvas.narrow || canvas.cells.is_empty() => None,
         Subject::Cluster => {
-            let area = Rect::around(centre, area(&cell.offset.to_string()).w, SIGN);
+            let text =
+                if canvas.has_small_records { cell.offset.to_string() } else { cell.value.to_string() };
+            let area = Rect::around(centre, area(&text).w, SIGN);
             Some((area.w, parts::record(canvas, area, cell, Look::default())))
         }
         Subject::Partition(_) if !cell.value.is_empty() => {

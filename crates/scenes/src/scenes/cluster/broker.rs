@@ -6,7 +6,7 @@ use super::state::State;
 use super::{Drawing, LINE, NAME, describe, links, slot, squares};
 use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::layout::{space, stroke};
+use crate::layout::{Fonts, space, stroke};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::slots::Align;
 use crate::text::bold_width_of;
@@ -134,8 +134,8 @@ fn body(
     status: &Phrase,
     area: Rect,
 ) -> Shape {
-    // A broker that does not run looks as in every other scene.
-    let is_dashed = broker.fenced && broker.health == Health::Up;
+    // A dense layout may have no room to say that a running broker is fenced.
+    let is_dashed = broker.fenced && broker.health == Health::Up && !drawing.frame.is_spacious;
     // A highlight hides the dashed edge.
     if is_dashed && !state.scene.script.frames(broker.id.into()) {
         drawing.legend.note(Entry::Dashed(match state.view.ensemble {
@@ -178,9 +178,9 @@ fn ring(
 }
 
 /// The broker's name, which is removed from the start of `line`.
-fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect) -> Shape {
-    let paint = if broker.health == Health::Up { Paint::Ink } else { Paint::Quiet };
-    let name = Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], paint).title(*line);
+fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect, size: f64) -> Shape {
+    let name = Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], Paint::Ink)
+        .heading(*line, size);
     advance(line, &name, space::NORMAL);
     name
 }
@@ -198,7 +198,8 @@ pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &Brok
     let centre = large_ring.unwrap_or_else(|| cut_ring(&mut title, RING));
     drawing.grid.ports.push((broker.id, Point::new(centre.x, area.y)));
     shapes.extend(ring(state, canvas, broker, centre, if large_ring.is_some() { LARGE_RING } else { RING }));
-    shapes.push(name(canvas, broker, &mut title));
+    let size = if drawing.frame.is_spacious { Fonts::WIDE.name } else { NAME };
+    shapes.push(name(canvas, broker, &mut title, size));
     if let Some(rack) = sites::other_rack(state.view, broker.id) {
         let texts = [rack.to_string(), sites::short(state.view, rack)]
             .map(|name| canvas.stage.count("site.rack", name));
@@ -264,7 +265,7 @@ pub(super) fn tile(
         shapes.extend(ring(state, &mut drawing.canvas, broker, centre, radius));
         title = after_ring;
     }
-    shapes.push(name(&drawing.canvas, broker, &mut title));
+    shapes.push(name(&drawing.canvas, broker, &mut title, NAME));
     rest.cut_bottom(space::TIGHT);
     let slot = content.slot_height.map(|height| rest.cut_bottom(height));
     if let Some(slot) = slot {

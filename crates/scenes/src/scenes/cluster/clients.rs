@@ -26,6 +26,15 @@ const CAPTION: f64 = LINE + space::HAIR;
 /// The width of that count below the rows.
 const COUNT_WIDTH: f64 = 36.0;
 
+/// Where the clients are, relative to the rows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// The only producer is above the names of the rows, which leaves more width for the logs.
+    Corner,
+    Beside,
+    Below,
+}
+
 #[derive(Clone, Copy, Debug)]
 struct Client {
     id: NodeId,
@@ -70,10 +79,12 @@ fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client
 }
 
 /// The area that the clients and their buses leave for the rows.
-pub(super) fn area_between(state: &State<'_>, frame: Frame, are_beside: bool) -> Rect {
-    let width = frame.spacing.bus + if are_beside { WIDTH_BESIDE } else { 0.0 };
+pub(super) fn area_between(state: &State<'_>, frame: Frame, placement: Placement) -> Rect {
+    let width = frame.spacing.bus + if placement == Placement::Below { 0.0 } else { WIDTH_BESIDE };
     let mut area = frame.content();
-    area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
+    if placement != Placement::Corner {
+        area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
+    }
     area.cut_right(if state.view.consumers.is_empty() { space::LOOSE } else { width });
     area
 }
@@ -211,27 +222,28 @@ fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize) -> f6
 }
 
 pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
+    let left = Rect { x: rows.x - drawing.frame.spacing.bus - WIDTH_BESIDE, w: WIDTH_BESIDE, ..rows };
+    draw_in_corner(state, drawing, rows, left);
+}
+
+/// Draws the producers in `corner`, and the consumers right of the rows.
+pub(super) fn draw_in_corner(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, corner: Rect) {
     let [producers, consumers] = sides(state);
-    let mut area = rows.inset(-drawing.frame.spacing.bus - WIDTH_BESIDE, 0.0);
+    let bus = drawing.frame.spacing.bus;
     // A transaction or a real client's reply takes another line.
     let has_more =
         state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
-    draw_column(
-        state,
-        drawing,
-        producers,
-        rows,
-        area.cut_left(WIDTH_BESIDE),
-        producer_lines(state) + usize::from(has_more),
-    );
-    draw_column(state, drawing, consumers, rows, area.cut_right(WIDTH_BESIDE), USUAL_LINES);
+    let lines = producer_lines(state) + usize::from(has_more);
+    draw_column(state, drawing, producers, corner.right() + bus / 2.0, corner, lines);
+    let right = Rect { x: rows.right() + bus, w: WIDTH_BESIDE, ..rows };
+    draw_column(state, drawing, consumers, right.x - bus / 2.0, right, USUAL_LINES);
 }
 
 fn draw_column(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
     all: Vec<Client>,
-    rows: Rect,
+    bus: f64,
     area: Rect,
     max_lines: usize,
 ) {
@@ -240,6 +252,9 @@ fn draw_column(
     let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
     let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);
     let mut rest = Rect::around(area.middle(), area.w, height(count, lines));
+    if frame.is_spacious {
+        rest.y = area.y;
+    }
     draw_omitted(&mut drawing.canvas, all.len() - count, rest.cut_bottom(CAPTION));
     for members in pick(state, all, count).chunk_by(|a, b| a.group == b.group) {
         if let Some(group) = members[0].group {
@@ -249,7 +264,7 @@ fn draw_column(
         for member in members {
             let card = rest.cut_top(client::height(lines));
             rest.cut_top(gap_beside(frame));
-            let port = ClientPort { card, bus: bus(frame, rows, member.id), is_below: false };
+            let port = ClientPort { card, bus, is_below: false };
             draw_card(state, drawing, member.id, port, Detail { lines, names_site: true });
         }
     }

@@ -16,7 +16,7 @@ use kraftscope_core::view::{EnsembleView, Health};
 use kraftscope_core::znode::Path;
 
 const PADDING: f64 = space::TIGHT;
-const MAX_SERVER_WIDTH: f64 = 250.0;
+const MAX_SERVER_WIDTH: f64 = 420.0;
 const OPACITY: f64 = 0.11;
 
 /// The measured band. Its rectangles have their final x and width.

@@ -4,7 +4,7 @@ use super::{FONTS, SMALL, legend};
 use crate::Stage;
 use crate::canvas::NARROW_BELOW;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, space};
+use crate::layout::{Fonts, MARGIN, space};
 
 /// The scene is enlarged on a stage that is both wider and taller than this.
 const USUAL_WIDTH: f64 = 1440.0;
@@ -45,7 +45,7 @@ pub(super) struct Spacing {
 }
 
 const WIDE: Spacing = Spacing {
-    margin: 8.0,
+    margin: MARGIN,
     bus: 36.0,
     gutter: 30.0,
     column_gap: 12.0,
@@ -55,6 +55,8 @@ const WIDE: Spacing = Spacing {
     site_padding: 14.0,
     small_site: 150.0,
 };
+/// Its bus is wide enough for a record with its name.
+const SPACIOUS: Spacing = Spacing { bus: 48.0, ..WIDE };
 const NARROW: Spacing = Spacing {
     margin: 3.0,
     bus: 18.0,
@@ -89,6 +91,8 @@ pub(super) struct Frame {
     /// CSS pixels per unit.
     pub(super) scale: f64,
     pub(super) is_narrow: bool,
+    /// Whether records have names, and words take the place of the legend.
+    pub(super) is_spacious: bool,
     pub(super) has_legend: bool,
     pub(super) slots: Slots,
     pub(super) spacing: &'static Spacing,
@@ -108,11 +112,18 @@ impl Frame {
                 height: height / scale,
                 scale,
                 is_narrow,
+                is_spacious: false,
                 has_legend: wants_legend && legend::suits(stage),
                 slots,
                 spacing: if is_narrow { &NARROW } else { &WIDE },
             }
         })
+    }
+
+    /// The same for a spacious layout, which a phone has no room for.
+    pub(super) fn spacious(stage: &Stage<'_>) -> impl Iterator<Item = Frame> {
+        let wide = Frame::all(stage, Slots::Replicas, false).into_iter().filter(|frame| !frame.is_narrow);
+        wide.map(|frame| Frame { is_spacious: true, spacing: &SPACIOUS, ..frame })
     }
 
     /// The footer is last, so that it covers nothing if it has to grow.

@@ -5,7 +5,7 @@ use super::phrase::Phrase;
 use super::state::State;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
+use crate::layout::{space, stroke};
 use crate::links::cut_sign;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Track, Trip};
@@ -53,10 +53,17 @@ pub(super) fn wire(path: Curve, paint: Paint) -> Shape {
     Shape::curve(path, paint, WIRE_WIDTH).dotted().faded(WIRE_OPACITY)
 }
 
+const fn standing_wire(path: Curve) -> Shape {
+    Shape::curve(path, Paint::Faint, stroke::THIN)
+}
+
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     // Only the keeper of the sessions knows who sends heartbeats.
     if state.scene.belief.is_none_or(|belief| belief.has_sessions) && has_session_keeper(state, drawing) {
         draw_heartbeat_wires(state, drawing);
+    }
+    if drawing.frame.is_spacious {
+        draw_unlit_wires(state, drawing);
     }
     if state.view.links.is_empty() {
         return;
@@ -101,12 +108,27 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     }
 }
 
+/// The wires of the beat's messages, so that a label has its wire before the token gets there.
+fn draw_unlit_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
+    let Drawing { canvas, grid, .. } = drawing;
+    for (index, message) in state.scene.script.messages.iter().enumerate() {
+        if !message.is_lost
+            && !message.is_delayed
+            && (state.scene.is_after || !message.phase.is_outgoing())
+            && let Some(route) = grid.route(canvas, message.trip)
+        {
+            canvas.add(format!("unlit {index}"), Layer::Wire, None, vec![standing_wire(route.path)]);
+        }
+    }
+}
+
 fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, sign: Point, is_cut: bool) {
     let mut shapes =
         vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::Lead }, WIRE_WIDTH).dashed()];
     if is_cut {
         shapes.extend(cut_sign(sign));
     }
+    canvas.wires.push(path);
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
     let ends = [("a", canvas.name(a)), ("b", canvas.name(b))];
     let description = canvas.stage.fill(if is_cut { "link" } else { "cluster.link" }, &ends);
@@ -130,11 +152,12 @@ fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
             && let Some(riser) = grid.riser(broker.id)
         {
             joints.push(riser.end().x);
+            canvas.wires.push(riser);
             canvas.add(
                 format!("lane {}", broker.id),
                 Layer::Wire,
                 Some(broker.id),
-                vec![wire(riser, Paint::Heart)],
+                vec![standing_wire(riser)],
             );
         }
     }
@@ -144,7 +167,7 @@ fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
         let Point { x, y } = riser.end();
         let left = Point::new(joints.iter().copied().fold(x, f64::min), y);
         let right = Point::new(joints.iter().copied().fold(x, f64::max), y);
-        let shapes = [Curve::line(left, right), riser].map(|path| wire(path, Paint::Heart));
+        let shapes = [Curve::line(left, right), riser].map(standing_wire);
         canvas.add(format!("trunk {x}"), Layer::Wire, None, shapes.into());
     }
 }

@@ -1,5 +1,6 @@
 //! The records of a replica that are in view, and its high watermark.
 
+use super::frame::Frame;
 use super::legend::Entry;
 use super::phrase::Phrase;
 use super::state::{Condition, Row, State};
@@ -10,19 +11,60 @@ use crate::hearsay;
 use crate::landmarks::Landmark;
 use crate::layout::{space, stroke};
 use crate::partitions::{crowned, high_watermark};
-
 use crate::parts::{self, look, record_label};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Replica;
-use crate::text::bold_width_of;
+use crate::place::{Place, Replica};
+use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_core::view::{PartitionView, ReplicaView};
+use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
+use kraftscope_tutorials::Sign;
 
 const RECORD_GAP: f64 = 3.0;
 /// The least width of a record in a log.
 const MIN_RECORD_WIDTH: f64 = 28.0;
+/// The usual width of a record with its name, and of one with a longer word such as `aborted`.
+const NAMED_WIDTH: f64 = 45.0;
+const LONG_NAMED_WIDTH: f64 = 58.0;
+/// A log squeezes records of the usual width to show this many.
+const MIN_NAMED_COUNT: u64 = 4;
+/// The height of the offsets below named records.
+pub(super) const RULER: f64 = 20.0;
 /// A greater offset shows only its last digits.
 const MAX_WHOLE_OFFSET: u64 = 999_999;
+
+/// How the width of a log is divided into records.
+struct Division {
+    count: u64,
+    record_width: f64,
+}
+
+impl Division {
+    fn numbered(end: u64, width: f64) -> Division {
+        let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
+        let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
+        Division { count: fitting(width, record_width), record_width }
+    }
+
+    fn named(row: &PartitionView, width: f64) -> Division {
+        let is_long = |cell: &CellView| {
+            cell.marker.is_some()
+                || cell.transaction.is_some()
+                || cell.tombstone
+                || width_of(cell.value.as_str(), SMALL) > NAMED_WIDTH
+        };
+        let width = width + RECORD_GAP;
+        let count = if row.shown().is_some_and(|copy| copy.log.cells.iter().any(is_long)) {
+            fitting(width, LONG_NAMED_WIDTH).max(MIN_NAMED_COUNT - 1)
+        } else {
+            fitting(width, NAMED_WIDTH).max(MIN_NAMED_COUNT)
+        };
+        Division { count, record_width: width / count as f64 - RECORD_GAP }
+    }
+}
+
+fn fitting(width: f64, record_width: f64) -> u64 {
+    ((width / (record_width + RECORD_GAP)) as u64).clamp(1, crate::CELLS.into())
+}
 
 /// The offsets that a row shows. Its replicas have them in the same places, except for a deposed leader whose log is so
 /// long that it would push the leader's records out of view.
@@ -38,14 +80,13 @@ struct Window<'v> {
 }
 
 impl<'v> Window<'v> {
-    fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, width: f64) -> Window<'v> {
+    fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, width: f64, frame: Frame) -> Window<'v> {
         let mut partitions = state.scene.framing.partitions.iter();
         let framed = partitions.find(|other| other.partition == row.view.partition).unwrap_or(row.view);
         let end = framed.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
         let start = framed.copies.iter().map(|copy| copy.log.start.0).min().unwrap_or(0);
-        let text_width = bold_width_of(&end.min(MAX_WHOLE_OFFSET).to_string(), SMALL);
-        let record_width = (text_width + space::NORMAL).max(MIN_RECORD_WIDTH).round();
-        let count = ((width / (record_width + RECORD_GAP)) as u64).clamp(1, crate::CELLS.into());
+        let Division { count, record_width } =
+            if frame.is_spacious { Division::named(framed, width) } else { Division::numbered(end, width) };
         let leader_end =
             framed.shown().filter(|_| state.scene.belief.is_none()).map_or(end, |it| it.log.end.0);
         let sharing =
@@ -89,14 +130,17 @@ pub(super) fn draw(
     copy: &ReplicaView,
     log: Rect,
 ) {
-    let Drawing { canvas, legend, .. } = drawing;
+    let Drawing { canvas, legend, frame, .. } = drawing;
     let broker = copy.broker;
     let replica = Replica { partition: row.view.partition, broker };
-    let window = Window::of(state, row, broker, log.w);
+    let window = Window::of(state, row, broker, log.w, *frame);
     let mut has_removed = false;
     for offset in (window.first..window.first + window.count).map(Offset) {
         let area = window.cell(log, offset);
         canvas.cells.push(Cell { replica, offset, area });
+        if frame.is_spacious && (offset < copy.log.end || canvas.removed.contains(&(replica, offset))) {
+            draw_offset(canvas, Cell { replica, offset, area });
+        }
         if canvas.removed.contains(&(replica, offset)) {
             has_removed = true;
         } else if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
@@ -117,7 +161,9 @@ pub(super) fn draw(
             hearsay::unknown_records(canvas, replica, area);
         }
     }
-    if copy.log.start.0 < window.first && window.first < copy.log.end.0 {
+    // A large log whose records are all out of view would otherwise look empty.
+    let has_dots = frame.is_spacious || window.first < copy.log.end.0;
+    if has_dots && copy.log.start.0 < window.first.min(copy.log.end.0) {
         legend.note(Entry::Earlier);
         parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
     }
@@ -135,11 +181,12 @@ pub(super) fn draw(
     let hw = high_watermark(row.view);
     let is_in_window = window.end > 0 && (window.first..=window.first + window.count).contains(&hw.0);
     let is_stalled = row.condition == Condition::Waiting && state.scene.stage.hidden.is_empty();
-    if (state.has_details() || is_stalled)
-        && crowned(row.view) == Some(broker)
-        && is_in_window
-        && copy.log.hw.is_some()
-    {
+    let is_wanted = if frame.is_spacious {
+        state.scene.shows(Sign::HighWatermark)
+    } else {
+        state.has_details() || is_stalled
+    };
+    if is_wanted && is_in_window && has_watermark(row, copy) {
         legend.note(Entry::Watermark);
         let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
         let line =
@@ -147,4 +194,21 @@ pub(super) fn draw(
         canvas.landmark(Landmark::HighWatermark(replica.partition), Rect { w: 0.0, ..next });
         canvas.add(format!("hw {}", row.place()), Layer::Marker, Some(broker), vec![line]);
     }
+}
+
+/// Whether this replica sets the partition's high watermark.
+pub(super) fn has_watermark(row: &Row<'_>, copy: &ReplicaView) -> bool {
+    crowned(row.view) == Some(copy.broker) && copy.log.hw.is_some()
+}
+
+fn draw_offset(canvas: &mut Canvas<'_>, Cell { replica, offset, area }: Cell) {
+    let number = fit_number(&offset.to_string(), area.w - space::TIGHT, SMALL);
+    let centre = area.at(0.5, 1.0).by(0.0, RULER / 2.0 + 1.0);
+    let text = Shape::text(centre, number, SMALL, Paint::Quiet).centred();
+    canvas.add(
+        format!("offset {} {offset}", Place::from(replica)),
+        Layer::Note,
+        Some(replica.broker),
+        vec![text],
+    );
 }

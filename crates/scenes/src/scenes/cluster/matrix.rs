@@ -3,10 +3,12 @@
 //! Either every row shows its records, or the rows are thin and the current one is repeated above them with its
 //! records. It has a place of its own there, so that the other rows hold still from one beat to the next.
 
+use super::clients::Placement;
 use super::control::Band;
 use super::frame::{Flexible, Frame, Slots};
 use super::phrase::Phrase;
 use super::row::{self, Columns, Heights};
+use super::spacious;
 use super::state::State;
 use super::{Drawing, LINE, NAME, broker, clients, grid, rack, sites, slot, tear};
 use crate::canvas::Scene;
@@ -18,7 +20,7 @@ use crate::text::bold_width_of;
 /// With more brokers or partitions, tiles show more at a glance.
 const MAX_COLUMNS: usize = 8;
 const MAX_ROWS: usize = 64;
-const COLUMN_WIDTH: Flexible = Flexible { min: 108.0, max: 236.0 };
+const COLUMN_WIDTH: Flexible = Flexible { min: 108.0, max: 400.0 };
 /// Clients are beside the rows only if that leaves this much for each column.
 const WIDE_COLUMN: f64 = 132.0;
 const NAME_WIDTH: Flexible = Flexible { min: row::NAME_WIDTH, max: 200.0 };
@@ -36,7 +38,7 @@ const COLUMN_OPACITY: f64 = 0.55;
 struct Density {
     frame: Frame,
     is_thin: bool,
-    has_clients_beside: bool,
+    clients: Placement,
 }
 
 /// A layout that fits. Its rectangles have their final x and width.
@@ -52,35 +54,52 @@ pub(super) struct Matrix {
 }
 
 impl Matrix {
-    /// The first matrix that fits with one of these kinds of slots. The legend is left out before rows become thin.
-    pub(super) fn fitting(state: &State<'_>, slots: &[Slots]) -> Option<Matrix> {
-        if !(1..=MAX_COLUMNS).contains(&state.view.brokers.len()) || state.rows.len() > MAX_ROWS {
+    /// The layout of a small cluster, if it fits. Sites need its free space for their panels and round trips.
+    pub(super) fn spacious(state: &State<'_>) -> Option<Matrix> {
+        if state.has_sites() || !(1..=spacious::MAX_ROWS).contains(&state.rows.len()) {
             return None;
         }
+        let beside = if state.view.producers.len() == 1 { Placement::Corner } else { Placement::Beside };
+        let densities = Frame::spacious(state.scene.stage).flat_map(|frame| {
+            [beside, Placement::Below].map(|clients| Density { frame, is_thin: false, clients })
+        });
+        Matrix::first_of(state, densities)
+    }
+
+    /// The first matrix that fits with one of these kinds of slots. The legend is left out before rows become thin.
+    pub(super) fn fitting(state: &State<'_>, slots: &[Slots]) -> Option<Matrix> {
         let stage = state.scene.stage;
-        let names = state.rows.iter().map(|row| stage.words.partition(row.view.partition));
-        let longest = names.map(|name| bold_width_of(&name, NAME)).fold(0.0, f64::max);
-        let name_width = (longest + space::WIDE).clamp(NAME_WIDTH.min, NAME_WIDTH.max);
+
         let mut densities = Vec::new();
         for is_thin in [false, true] {
             for has_legend in [true, false] {
                 for frame in slots.iter().flat_map(|slots| Frame::all(stage, *slots, has_legend)) {
-                    densities.extend([true, false].map(|has_clients_beside| Density {
+                    densities.extend([Placement::Beside, Placement::Below].map(|clients| Density {
                         frame,
                         is_thin,
-                        has_clients_beside,
+                        clients,
                     }));
                 }
             }
         }
-        let mut measured =
-            densities.into_iter().filter_map(|density| Matrix::measure(state, density, name_width));
+        Matrix::first_of(state, densities.into_iter())
+    }
+
+    fn first_of(state: &State<'_>, densities: impl Iterator<Item = Density>) -> Option<Matrix> {
+        if !(1..=MAX_COLUMNS).contains(&state.view.brokers.len()) || state.rows.len() > MAX_ROWS {
+            return None;
+        }
+        let names = state.rows.iter().map(|row| state.scene.stage.words.partition(row.view.partition));
+        let longest = names.map(|name| bold_width_of(&name, NAME)).fold(0.0, f64::max);
+        let name_width = (longest + space::WIDE).clamp(NAME_WIDTH.min, NAME_WIDTH.max);
+        let mut measured = densities.filter_map(|density| Matrix::measure(state, density, name_width));
         measured.find(|matrix| matrix.height(state, 0.0) <= matrix.table.h)
     }
 
     /// Divides the width, if it is enough for this density.
     fn measure(state: &State<'_>, density: Density, name_width: f64) -> Option<Matrix> {
-        let Density { frame, is_thin, has_clients_beside } = density;
+        let Density { frame, is_thin, clients } = density;
+        let has_clients_beside = clients != Placement::Below;
         if (frame.is_narrow && (is_thin || has_clients_beside))
             || (has_clients_beside && clients::have_sites(state))
         {
@@ -88,8 +107,11 @@ impl Matrix {
         }
         let spacing = frame.spacing;
         let name_width = if frame.is_narrow { 0.0 } else { name_width };
-        let indent =
-            if state.has_sites() && !frame.is_narrow { name_width + sites::INDENT } else { name_width };
+        let indent = match clients {
+            Placement::Corner => name_width + frame.spacing.bus - space::SNUG,
+            _ if state.has_sites() && !frame.is_narrow => name_width + sites::INDENT,
+            Placement::Beside | Placement::Below => name_width,
+        };
         let group_gap = if state.has_sites() { spacing.site_gap } else { spacing.rack_gap };
         let group_width = |count: usize, column: f64| match count {
             0 => spacing.small_site,
@@ -100,10 +122,11 @@ impl Matrix {
                 state.racks.iter().map(|(_, brokers)| group_width(brokers.len(), column) + group_gap);
             indent + widths.sum::<f64>() - group_gap
         };
-        let available = clients::area_between(state, frame, has_clients_beside);
+        let available = clients::area_between(state, frame, clients);
         let share = (available.w - table_width(0.0)) / state.view.brokers.len() as f64;
         let column = share.min(COLUMN_WIDTH.max).floor();
         let min_column = match frame.slots {
+            _ if frame.is_spacious => spacious::MIN_WIDTH,
             Slots::Replicas | Slots::Processes => slot::TWO_LINES - spacing.column_gap + space::HAIR,
             Slots::None => COLUMN_WIDTH.min,
         };
@@ -125,6 +148,10 @@ impl Matrix {
         }
         let band = Band::measure(state, frame, band, Rect { w: name_width, ..table }, &groups);
         Some(Matrix { density, table, columns, groups, band })
+    }
+
+    fn lane_height(&self, stretch: f64) -> f64 {
+        if self.density.frame.is_spacious { spacious::LANE.at(stretch) } else { LANE.at(stretch) }
     }
 
     fn replica_slot(&self) -> Option<f64> {
@@ -164,11 +191,10 @@ impl Matrix {
     }
 
     fn height(&self, state: &State<'_>, stretch: f64) -> f64 {
-        let above = sites::title_height(state) + self.band.height() + LANE.at(stretch);
-        let below = if self.density.has_clients_beside {
-            space::TIGHT
-        } else {
-            clients::height_below(state, self.density.frame, self.table, &self.groups)
+        let above = sites::title_height(state) + self.band.height() + self.lane_height(stretch);
+        let below = match self.density.clients {
+            Placement::Corner | Placement::Beside => space::TIGHT,
+            Placement::Below => clients::height_below(state, self.density.frame, self.table, &self.groups),
         };
         above + self.columns_height(state, stretch) + below
     }
@@ -180,12 +206,16 @@ impl Matrix {
         let mut rest = whole;
         rest.cut_top(sites::title_height(state));
         let band = rest.cut_top(self.band.height());
-        rest.cut_top(LANE.at(stretch));
+        rest.cut_top(self.lane_height(stretch));
         let table = rest.cut_top(self.columns_height(state, stretch));
 
         let mut drawing = Drawing::new(scene, self.density.frame);
         drawing.grid.lane_top = Some(band.bottom());
+        if drawing.frame.is_spacious {
+            drawing.grid.lane_margin += ((self.lane_height(stretch) - spacious::LANE.min) / 3.0).floor();
+        }
         drawing.grid.has_long_buses = true;
+        drawing.grid.columns = self.groups[0].x..table.right();
         let has_clients_inside = clients::fit_sites(state, drawing.frame, table, &self.groups);
         let bottom = if has_clients_inside { whole.bottom() } else { table.bottom() };
         sites::draw(state, &mut drawing, &self.groups, sites::Levels { band, brokers: table, bottom });
@@ -200,10 +230,18 @@ impl Matrix {
                 .map(|(id, column)| (*id, Rect { y: table.y, h: table.h, ..*column }));
             tear::draw(&mut drawing, sides, &self.band.cards(band.y), &columns.collect::<Vec<_>>());
         }
-        if self.density.has_clients_beside {
-            clients::draw_beside(state, &mut drawing, table);
-        } else {
-            clients::draw_below(state, &mut drawing, table, &self.groups);
+        match self.density.clients {
+            Placement::Corner => {
+                let first_row = Heights::of(drawing.frame, stretch, None).above_replicas();
+                let corner = Rect {
+                    w: self.columns.name_width - space::SNUG,
+                    h: self.headers_height(state) + first_row,
+                    ..table
+                };
+                clients::draw_in_corner(state, &mut drawing, table, corner);
+            }
+            Placement::Beside => clients::draw_beside(state, &mut drawing, table),
+            Placement::Below => clients::draw_below(state, &mut drawing, table, &self.groups),
         }
         drawing
     }
@@ -254,7 +292,7 @@ impl Matrix {
         for open in open_rows {
             let line = area.cut_top(heights.total());
             row::open(state, drawing, open, &self.columns, line, heights);
-            if state.is_lit(open.view.partition) {
+            if state.rows.len() > 1 && state.is_lit(open.view.partition) {
                 row::highlight(drawing, open, line, heights);
             }
         }

@@ -4,9 +4,11 @@
 //! with one square per replica. Both reserve a `slot` for each process that is large enough for one, and keep tracks
 //! free for messages, which `grid` routes along. In both, `sites` puts the sites of a stretched cluster side by side.
 //!
-//! The **Cluster scene** takes the first density that fits: rows with records, thin rows with the current one open, or
-//! one tile per broker with a square for each replica. A message about a partition runs in the gutter above its row,
-//! and any other in the lane below the control plane. A replica has its own slot if there is space, and otherwise uses
+//! The **Cluster scene** takes the first density that fits: `spacious` rows with named records and no legend, rows with
+//! numbered records, thin rows with the current one open, or one tile per broker with a square for each replica.
+//!
+//! A message about a partition runs in the gutter above its row, and any other in the lane below the control plane. In
+//! a spacious layout, its `words` are beside its wire. A replica has its own slot if there is space, and otherwise uses
 //! its broker's. A process that is too small for a slot is named in the footer.
 
 mod broker;
@@ -27,6 +29,7 @@ mod row;
 mod server;
 mod sites;
 mod slot;
+mod spacious;
 mod squares;
 mod state;
 mod summary;
@@ -34,13 +37,14 @@ mod tear;
 mod tiles;
 mod tiling;
 pub(crate) mod traffic;
+mod words;
 
 use crate::canvas::{Anchor, Canvas, Outline, Scene};
 use crate::geometry::Rect;
 use crate::layout::Fonts;
 use crate::picture::{Hit, Picture};
 use crate::place::Place;
-use crate::{split, stranded, tier};
+use crate::{split, tier};
 use frame::{Frame, Slots};
 use grid::Grid;
 use legend::{Entry, Legend};
@@ -68,7 +72,9 @@ struct Drawing<'a> {
 /// Draws the scene at the first density that fits.
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let state = State::of(scene);
-    let drawing = if let Some(matrix) = Matrix::fitting(&state, &[Slots::Replicas, Slots::Processes]) {
+    let drawing = if let Some(matrix) = Matrix::spacious(&state) {
+        matrix.draw(scene, &state)
+    } else if let Some(matrix) = Matrix::fitting(&state, &[Slots::Replicas, Slots::Processes]) {
         matrix.draw(scene, &state)
     } else if let Some(tiles) = Tiles::with_slots(&state) {
         tiles.draw(scene, &state)
@@ -87,13 +93,8 @@ impl<'a> Drawing<'a> {
         let mut canvas = Canvas::blank(scene, picture, frame.content(), frame.footer());
         canvas.narrow = frame.is_narrow;
         canvas.fonts = FONTS;
-        canvas.has_small_records = true;
-        Drawing {
-            frame,
-            canvas,
-            grid: Grid::new(frame, scene.script, stranded::loads(scene.view)),
-            legend: Legend::default(),
-        }
+        canvas.has_small_records = !frame.is_spacious;
+        Drawing { frame, canvas, grid: Grid::new(frame, scene), legend: Legend::default() }
     }
 
     /// Lets a beat frame this area when it is about `place`.

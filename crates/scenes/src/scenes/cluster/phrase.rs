@@ -40,7 +40,11 @@ impl Phrase {
     }
 
     pub(super) fn title(&self, line: Rect) -> Shape {
-        self.shape(line, NAME, true)
+        self.heading(line, NAME)
+    }
+
+    pub(super) fn heading(&self, line: Rect, size: f64) -> Shape {
+        self.shape(line, size, true)
     }
 
     pub(super) fn bold(&self, line: Rect) -> Shape {

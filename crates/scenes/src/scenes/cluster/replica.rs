@@ -39,16 +39,16 @@ struct Style {
 }
 
 #[derive(Clone, Copy)]
-struct Role {
-    key: &'static str,
-    icon: &'static str,
-    paint: Paint,
-    is_up: bool,
-    is_out_of_sync: bool,
+pub(super) struct Role {
+    pub(super) key: &'static str,
+    pub(super) icon: &'static str,
+    pub(super) paint: Paint,
+    pub(super) is_up: bool,
+    pub(super) is_out_of_sync: bool,
 }
 
 impl Role {
-    fn of(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView) -> Role {
+    pub(super) fn of(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView) -> Role {
         let health = state.scene.health(row.view.partition, copy);
         let leads = crowned(row.view) == Some(copy.broker);
         let raft_role = copy.raft.as_ref().map(|raft| raft.role);
@@ -84,17 +84,20 @@ impl Role {
         Some(Entry::Icon(self.icon, self.paint, meaning))
     }
 
-    /// The replica's frame and sign.
-    fn shapes(self, mut area: Rect, style: Style) -> Vec<Shape> {
-        let body = Shape::rect(area, style.radius, if self.is_up { Paint::Panel } else { Paint::Bed });
-        let body = match self.paint {
+    pub(super) fn body(self, area: Rect, radius: f64) -> Shape {
+        let body = Shape::rect(area, radius, if self.is_up { Paint::Panel } else { Paint::Bed });
+        match self.paint {
             _ if self.is_out_of_sync => body.edged(Paint::Bad, stroke::THIN),
             Paint::Quiet => body.edged(Paint::Faint, stroke::THIN),
             Paint::Lead => body.edged(self.paint, stroke::MEDIUM),
             _ => body.edged(self.paint, stroke::THIN),
-        };
+        }
+    }
+
+    /// The replica's frame and sign.
+    fn shapes(self, mut area: Rect, style: Style) -> Vec<Shape> {
         vec![
-            body,
+            self.body(area, style.radius),
             Shape::icon(
                 self.icon,
                 area.cut_left(SIGN_WIDTH - space::TIGHT).middle(),
@@ -105,7 +108,14 @@ impl Role {
     }
 }
 
-fn add_target(drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &ReplicaView, area: Rect) -> Replica {
+/// The sign of the replica's role is at the start of `line`.
+pub(super) fn add_target(
+    drawing: &mut Drawing<'_>,
+    row: &Row<'_>,
+    copy: &ReplicaView,
+    area: Rect,
+    line: Rect,
+) -> Replica {
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let description = describe::replica(&drawing.canvas, row.view, copy);
     drawing.target(replica, Hit::Replica(replica.partition, replica.broker), area, description);
@@ -118,7 +128,7 @@ fn add_target(drawing: &mut Drawing<'_>, row: &Row<'_>, copy: &ReplicaView, area
     };
     // A narrow replica needs all of its area for its menu.
     if area.w > 2.0 * SIGN_WIDTH {
-        drawing.canvas.landmark(sign, Rect { w: SIGN_WIDTH - space::TIGHT, ..area });
+        drawing.canvas.landmark(sign, Rect { w: SIGN_WIDTH - space::TIGHT, ..line });
     }
     replica
 }
@@ -131,7 +141,7 @@ pub(super) fn thin(
     copy: &ReplicaView,
     mut area: Rect,
 ) {
-    add_target(drawing, row, copy, area);
+    add_target(drawing, row, copy, area, area);
     let role = Role::of(state, row, copy);
     let mut shapes = role.shapes(area, THIN);
     area.cut_left(SIGN_WIDTH - space::HAIR);
@@ -168,7 +178,7 @@ pub(super) fn open(
     mut area: Rect,
     host_width: f64,
 ) {
-    let replica = add_target(drawing, row, copy, area);
+    let replica = add_target(drawing, row, copy, area, area);
     let role = Role::of(state, row, copy);
     if let Some(entry) = role.legend_entry() {
         drawing.legend.note(entry);

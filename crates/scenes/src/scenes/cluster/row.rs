@@ -4,6 +4,7 @@ use super::frame::{Flexible, Frame};
 use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
 use super::replica::{self, ALERT};
+use super::spacious;
 use super::state::{Condition, Row, State};
 use super::{Drawing, FONTS, LINE, NAME, describe, slot};
 use crate::canvas::Canvas;
@@ -49,14 +50,18 @@ impl Heights {
         Heights {
             spare: SPARE.at(stretch),
             title: if frame.is_narrow { TITLE.at(stretch) } else { 0.0 },
-            gutter: frame.spacing.gutter,
-            replica: REPLICA.at(stretch),
+            gutter: if frame.is_spacious { spacious::GUTTER.at(stretch) } else { frame.spacing.gutter },
+            replica: if frame.is_spacious { spacious::HEIGHT.at(stretch) } else { REPLICA.at(stretch) },
             slot,
         }
     }
 
     pub(super) fn total(self) -> f64 {
-        self.spare + self.title + self.gutter + self.replica + slot::overhang(self.slot)
+        self.above_replicas() + self.replica + slot::overhang(self.slot)
+    }
+
+    pub(super) fn above_replicas(self) -> f64 {
+        self.spare + self.title + self.gutter
     }
 }
 
@@ -115,6 +120,7 @@ pub(super) fn open(
     area.cut_top(heights.spare);
     let title = area.cut_top(heights.title).cut_bottom(LINE);
     area.cut_top(heights.gutter);
+    drawing.grid.gutter = heights.gutter;
     let line = area.cut_top(heights.replica);
     if drawing.frame.is_narrow {
         title_above(drawing, row, title, minimum(state, row));
@@ -127,7 +133,11 @@ pub(super) fn open(
         );
     }
     for (copy, card) in columns.replicas(row, line) {
-        replica::open(state, drawing, row, copy, card, columns.host_width);
+        if drawing.frame.is_spacious {
+            spacious::replica(state, drawing, row, copy, card);
+        } else {
+            replica::open(state, drawing, row, copy, card, columns.host_width);
+        }
         let place = Place::replica(row.view.partition, copy.broker);
         slot::hang(drawing, place, with_gaps(drawing.frame, card), heights.slot);
     }
@@ -186,7 +196,12 @@ fn status_slot(canvas: &mut Canvas<'_>, row: &Row<'_>, line: Rect) {
 
 /// The band behind an open row that the beat is about. It has no edge, which would look like one more track.
 pub(super) fn highlight(drawing: &mut Drawing<'_>, row: &Row<'_>, mut area: Rect, heights: Heights) {
-    area.cut_top(heights.spare + space::HAIR);
+    // A spacious gutter is level with the producer's card.
+    area.cut_top(if drawing.frame.is_spacious {
+        heights.above_replicas() - space::LOOSE
+    } else {
+        heights.spare + space::HAIR
+    });
     area.y += if drawing.frame.is_narrow { 0.0 } else { space::TIGHT };
     let area = area.inset(-drawing.frame.spacing.padding, 0.0);
     let band = Shape::rect(area, radius::CARD, Paint::Record(0)).faded(HIGHLIGHT_OPACITY);

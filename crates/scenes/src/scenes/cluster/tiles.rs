@@ -3,6 +3,7 @@
 //! Below the tiles are a summary of all partitions, and the current partition with its records.
 
 use super::broker::{self, TileContent};
+use super::clients::Placement;
 use super::control::Band;
 use super::frame::{Flexible, Frame, Slots};
 use super::legend::Entry;
@@ -101,7 +102,8 @@ impl Tiles {
         let band_area = rest.cut_top(band.height());
         rest.cut_top(if frame.slots == Slots::None { space::SNUG } else { grid::LANE });
 
-        let between = clients::area_between(state, frame, has_clients_beside(frame));
+        let placement = if has_clients_beside(frame) { Placement::Beside } else { Placement::Below };
+        let between = clients::area_between(state, frame, placement);
         let mut row_height = Heights::of(frame, 0.0, None).total() + LINE + space::HAIR;
         if has_clients_beside(frame) {
             row_height = row_height.max(clients::min_height_beside(state, frame));

@@ -92,6 +92,9 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
         );
     }
     handles.add_to(&mut canvas.picture);
+    if !canvas.has_small_records {
+        lapse::label_wires(canvas, &mut streams, None);
+    }
     if legend::suits(canvas.stage) {
         streams.retain(|stream| !is_session(&stream.first));
     }

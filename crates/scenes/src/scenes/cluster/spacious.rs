@@ -1,0 +1,118 @@
+//! A replica of a small cluster: named records, their offsets, and in words what a legend would otherwise explain.
+//!
+//! The records are at the top, so that a token drops into its cell without passing any text.
+
+use super::frame::Flexible;
+use super::replica::{ALERT, Role, add_target};
+use super::state::{Row, State};
+use super::{Drawing, LINE, SMALL, log};
+use crate::facts::{self, Fact};
+use crate::geometry::Rect;
+use crate::icons::CROSS;
+use crate::landmarks::Landmark;
+use crate::layout::{radius, space};
+use crate::partitions::{crowned, high_watermark};
+use crate::picture::{Layer, Paint, Shape};
+use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
+use kraftscope_tutorials::Sign;
+
+/// More rows fit no screen.
+pub(super) const MAX_ROWS: usize = 6;
+/// The width of a replica with four records.
+pub(super) const MIN_WIDTH: f64 = 192.0;
+pub(super) const HEIGHT: Flexible = Flexible { min: 78.0, max: 144.0 };
+/// The heights of the lane and of a gutter, which have a label below their tracks.
+pub(super) const LANE: Flexible = Flexible { min: 48.0, max: 120.0 };
+pub(super) const GUTTER: Flexible = Flexible { min: 66.0, max: 110.0 };
+/// From this height, the details have a line of their own.
+const TWO_LINES: f64 = 96.0;
+/// The share of a replica's height that is free above its records, and below its words.
+const PADDING_SHARE: f64 = 0.06;
+const SIGN_WIDTH: f64 = 22.0;
+const SIGN_SCALE: f64 = 0.75;
+
+pub(super) fn replica(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    row: &Row<'_>,
+    copy: &ReplicaView,
+    area: Rect,
+) {
+    let role = Role::of(state, row, copy);
+    let mut inside = area.inset(space::NORMAL, (area.h * PADDING_SHARE).floor());
+    let second_line = (area.h >= TWO_LINES).then(|| inside.cut_bottom(LINE));
+    let mut line = inside.cut_bottom(LINE);
+    inside.cut_bottom(log::RULER);
+    let replica = add_target(drawing, row, copy, area, line);
+    drawing.grid.replicas.push((replica, area.at(0.5, 0.0)));
+
+    let body = role.body(area, radius::CARD);
+    let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
+    let sign =
+        Shape::icon(role.icon, centre, SIGN_SCALE, if role.icon == CROSS { Paint::Bad } else { role.paint });
+    let key = format!("replica {} {}", row.place(), copy.broker);
+    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![body, sign]);
+    log::draw(state, drawing, row, copy, inside);
+
+    let mut first = vec![status(state, row, copy, role)];
+    let mut texts = Vec::new();
+    match second_line {
+        Some(second) => texts = facts::in_line(&details(state, row, copy, role), second, SMALL),
+        None => first.extend(details(state, row, copy, role)),
+    }
+    texts.extend(facts::in_line(&first, line, SMALL));
+    for text in texts {
+        let Some(place) = text.text_area() else { continue };
+        // Only the high watermark is in the colour of its line.
+        if text.fill == Paint::Ink {
+            drawing.canvas.landmark(Landmark::HighWatermark(replica.partition), place);
+        }
+        // A fact that starts elsewhere is another item, because it would slide over its neighbour.
+        let key = format!("fact {key} {:.0} {:.0}", place.x - area.x, place.y - line.y);
+        drawing.canvas.add(key, Layer::Note, Some(copy.broker), vec![text]);
+    }
+}
+
+fn status(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> Fact {
+    let stage = state.scene.stage;
+    if role.key == "down" && copy.health != Health::Down {
+        return Fact::new(stage.text("replica-offline"), Paint::Bad)
+            .or_brief(stage.text("row.offline.short"));
+    }
+    let brief = stage.text(role.key);
+    let both = |first: String, second: String| stage.fill("cluster.both", &[("a", first), ("b", second)]);
+    let text = match role.key {
+        "leader" if state.scene.shows(Sign::Epochs) && !state.scene.is_peer(copy.broker) => {
+            both(brief.clone(), stage.count("epoch", copy.leader_epoch))
+        }
+        "row.stale" => stage.text("stale-leader"),
+        "row.cut-off" if crowned(row.view) == Some(copy.broker) => stage.text("row.leader-cut-off.short"),
+        // A broker that has been elected is no follower, even before it knows.
+        "row.synced" if copy.role == ReplicaRole::Follower && row.view.leader != Some(copy.broker) => {
+            both(stage.text("follower"), brief.clone())
+        }
+        _ => brief.clone(),
+    };
+    Fact::new(text, if role.key == "down" { Paint::Bad } else { role.paint }).or_brief(brief)
+}
+
+/// The meanings of a red record, a red edge and the black line.
+fn details(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> Vec<Fact> {
+    let stage = state.scene.stage;
+    let mut facts = Vec::new();
+    if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
+        facts.push(Fact::new(stage.text("diverges"), Paint::Bad));
+    }
+    if role.is_out_of_sync && role.icon != ALERT {
+        facts.push(Fact::new(stage.text("outside"), Paint::Bad));
+    }
+    if log::has_watermark(row, copy) && state.scene.shows(Sign::HighWatermark) {
+        let offset = high_watermark(row.view);
+        facts.push(if state.is_raft() {
+            Fact::new(stage.count("commit-index", offset), Paint::Ink)
+        } else {
+            Fact::new(stage.count("hw", offset), Paint::Ink).or_brief(stage.count("own-hw.brief", offset))
+        });
+    }
+    facts
+}
