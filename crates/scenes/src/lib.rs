@@ -55,7 +55,7 @@ pub use parts::handles::countdown_hit;
 pub use parts::landmarks::Landmarks;
 pub use picture::icons::{CROWN, HEART};
 #[doc(hidden)]
-pub use picture::layout::{SIDE_BY_SIDE, THREE_COLUMNS};
+pub use picture::layout::{SIDE_BY_SIDE, THREE_COLUMNS, enlargement};
 pub use picture::place::CELLS;
 pub use picture::timing::{hold_millis, motion_millis, states_result, time_at};
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};

@@ -6,7 +6,7 @@ use crate::run::variant::bars::GrowingChart;
 use crate::widgets::{markup, parent, text};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::chart::{Chart, Entry, Part, Spot};
-use kraftscope_scenes::{Picture, svg};
+use kraftscope_scenes::{Picture, enlargement, svg};
 use yew::prelude::*;
 
 /// A wider stage enlarges the chart.
@@ -27,6 +27,8 @@ pub struct ChartProps {
     pub time: Time,
     /// The frame loop, whose clock makes the bars grow.
     pub frames: Frames,
+    /// Whether it is on a projector, where its text may be larger than a caption.
+    pub is_projected: bool,
     /// Receives the part that was clicked.
     pub on: Callback<Part>,
     /// The parts that can be clicked, in order, unless all can.
@@ -35,8 +37,13 @@ pub struct ChartProps {
 }
 
 /// The largest drawing of a chart that fits a room.
-pub fn fitted(chart: &Chart, (width, height): (f64, f64)) -> (Picture, Vec<Spot>) {
+pub fn fitted(chart: &Chart, room: (f64, f64)) -> (Picture, Vec<Spot>) {
+    fitted_up_to(chart, room, f64::INFINITY)
+}
+
+fn fitted_up_to(chart: &Chart, (width, height): (f64, f64), max_scale: f64) -> (Picture, Vec<Spot>) {
     let draw = |scale: f64| {
+        let scale = scale.min(max_scale);
         let (picture, spots) = chart.draw(width / scale);
         (Picture { scale, ..picture }, spots)
     };
@@ -71,7 +78,8 @@ pub fn ChartView(props: &ChartProps) -> Html {
     let chart = props.chart.at(if rendered == props.time { latest } else { props.time });
     let mut parts = Vec::new();
     if size.0 > 0.0 {
-        let (picture, spots) = fitted(&chart, (size.0.floor(), size.1));
+        let max_scale = if props.is_projected { f64::INFINITY } else { enlargement(size.0) };
+        let (picture, spots) = fitted_up_to(&chart, (size.0.floor(), size.1), max_scale);
         parts.push(html! { <div aria-hidden="true">{ markup("", &svg::document(&picture)) }</div> });
         parts.push(tables(&chart));
         let is_clickable =

@@ -39,7 +39,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
         return html! {
             <div class="compare">
                 <section class="stage" aria-label={label} data-testid="stage" inert={beside.is_shown}><Scene ..shown /></section>
-                <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()} frames={frames.clone()} {on} />
+                <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()} frames={frames.clone()} is_projected={model.presentation.is_on} {on} />
             </div>
         };
     }
@@ -120,7 +120,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
 
 fn fit(model: &Model) -> Fit {
     if model.is_comparing() || model.beside.as_ref().is_some_and(|beside| beside.has_bars()) {
-        Fit::AboveBars
+        if model.presentation.is_on { Fit::ProjectedAboveBars } else { Fit::AboveBars }
     } else if model.presentation.is_on && model.beside.is_some() {
         Fit::ProjectedPane
     } else if model.presentation.is_on {

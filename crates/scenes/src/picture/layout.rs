@@ -43,11 +43,24 @@ const COMPACT_HEIGHT: f64 = 480.0;
 /// The least width of a layout, and the width of a usual phone.
 const MIN_WIDTH: f64 = 320.0;
 const PHONE_WIDTH: f64 = 390.0;
-/// A close-up is enlarged on a stage that is both wider and taller than this.
+/// The size that a close-up is designed for.
 pub(crate) const USUAL_WIDTH: f64 = 1200.0;
 const USUAL_HEIGHT: f64 = 560.0;
 /// The greatest width that a close-up uses.
-const MAX_WIDTH: f64 = 1400.0;
+const MAX_WIDTH: f64 = 1600.0;
+/// The width of an exported slide. Up to it, a close-up keeps its usual size and is enlarged to fill the stage.
+const SLIDE_WIDTH: f64 = 1280.0;
+/// Up to this width, a wider stage only shows more. Beyond it, text grows too.
+const ENLARGED_FROM: f64 = 1500.0;
+/// Text stops growing at this factor, until a layout would be wider than [`MAX_LAYOUT_WIDTH`].
+const MAX_ENLARGEMENT: f64 = 1.3;
+const MAX_LAYOUT_WIDTH: f64 = 1920.0;
+
+/// The greatest factor by which text grows on a stage of this width, outside a presentation. Captions follow the same
+/// rule (`--caption-rem` in `static/css/transport.css`).
+pub fn enlargement(width: f64) -> f64 {
+    (width / ENLARGED_FROM).clamp(1.0, MAX_ENLARGEMENT).max(width / MAX_LAYOUT_WIDTH)
+}
 
 /// The font sizes of a layout.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -99,7 +112,8 @@ impl Viewport {
             let enlarged = (width / PHONE_WIDTH).clamp(1.0, Fonts::WIDE.small / Fonts::NARROW.small);
             enlarged.min(width / MIN_WIDTH)
         } else {
-            (width / USUAL_WIDTH).min(height / USUAL_HEIGHT).max(1.0)
+            let limit = if width <= SLIDE_WIDTH { width / USUAL_WIDTH } else { enlargement(width) };
+            limit.min(height / USUAL_HEIGHT).max(1.0)
         };
         let is_small = width < THREE_COLUMNS || (width < USUAL_WIDTH && height < COMPACT_HEIGHT);
         Viewport {

@@ -111,7 +111,7 @@ pub fn Scene(props: &SceneProps) -> Html {
     };
     let shown_tip = if is_cluster { (*tip).clone() } else { None };
     html! {
-        <div class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Projected | Fit::AboveBars).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
+        <div class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Projected | Fit::AboveBars | Fit::ProjectedAboveBars).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
             {onclick} {onmousemove} data-asks={is_over_query.then_some("")}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={|event: MouseEvent| focus::decline(&event)}

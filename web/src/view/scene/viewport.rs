@@ -66,6 +66,8 @@ pub enum Fit {
     ProjectedPane,
     /// It shares the stage with the bars of a comparison, and shrinks instead of scrolling.
     AboveBars,
+    /// The same on a projector, where it is also enlarged.
+    ProjectedAboveBars,
     /// It matches the placeholder, so that nothing moves when the page starts.
     Placeholder,
 }
@@ -107,7 +109,9 @@ impl Fit {
     pub(super) fn factor_for(self, subject: Subject, factor: f64, height: f64, stage: StageSize) -> f64 {
         match self {
             Fit::Projected => factor.min((stage.height / height).max(PROJECTED_TEXT / label_size(subject))),
-            Fit::AboveBars => factor.min((stage.height / height).max(MIN_FACTOR_ABOVE_BARS)),
+            Fit::AboveBars | Fit::ProjectedAboveBars => {
+                factor.min((stage.height / height).max(MIN_FACTOR_ABOVE_BARS))
+            }
             Fit::Exact | Fit::ProjectedPane | Fit::Placeholder => factor,
         }
     }
@@ -138,8 +142,11 @@ impl Fit {
         match self {
             Fit::Exact => enlarged(1.0),
             Fit::Projected => enlarged(projection(subject, width, height)),
-            Fit::AboveBars if width < MIN_PROJECTOR_WIDTH => enlarged(1.0),
-            Fit::AboveBars => enlarged(
+            Fit::AboveBars | Fit::ProjectedAboveBars if width < MIN_PROJECTOR_WIDTH => enlarged(1.0),
+            Fit::AboveBars => {
+                enlarged(Fit::ProjectedAboveBars.viewport(subject, (width, height)).factor.min(1.0))
+            }
+            Fit::ProjectedAboveBars => enlarged(
                 projection(subject, width, height * PROJECTOR_STAGE.1 / HEIGHT_ABOVE_BARS)
                     .min(height / HEIGHT_ABOVE_BARS)
                     .max(MIN_FACTOR_ABOVE_BARS),

@@ -1,12 +1,12 @@
 //! Chooses between the diagram and the list, and the diagram's scale.
 
+use kraftscope_scenes::enlargement;
 use kraftscope_scenes::sequence::{Diagram, Options, Sequence};
 
 /// The scales that are tried, from the largest. The last gives text of 12 px.
 const SCALES: [f64; 13] = [2.2, 2.0, 1.8, 1.6, 1.47, 1.34, 1.27, 1.2, 1.1, 1.0, 0.93, 0.87, MIN_SCALE];
 const MIN_SCALE: f64 = 0.8;
-/// A wider stage enlarges the diagram, and so does a wider projection even if the diagram has to scroll.
-const USUAL_WIDTH: f64 = 1400.0;
+/// A wider projection enlarges the diagram, even if it then has to scroll.
 const USUAL_PROJECTED_WIDTH: f64 = 1000.0;
 /// A narrower stage always has the list.
 const MIN_DIAGRAM_WIDTH: f64 = 520.0;
@@ -35,7 +35,7 @@ impl Fit {
         if width < MIN_DIAGRAM_WIDTH && !keeps_diagram {
             return Fit::List;
         }
-        let usual = (width / if is_projected { USUAL_PROJECTED_WIDTH } else { USUAL_WIDTH }).max(1.0);
+        let usual = if is_projected { (width / USUAL_PROJECTED_WIDTH).max(1.0) } else { enlargement(width) };
         let mut scrolling = None;
         for scale in SCALES.into_iter().filter(|scale| is_projected || *scale <= usual) {
             if is_projected && scale < 1.0 && scrolling.is_some() {

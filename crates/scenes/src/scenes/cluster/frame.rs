@@ -4,10 +4,9 @@ use super::{FONTS, SMALL, legend};
 use crate::Stage;
 use crate::canvas::NARROW_BELOW;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, MARGIN, space};
+use crate::layout::{Fonts, MARGIN, enlargement, space};
 
-/// The scene is enlarged on a stage that is both wider and taller than this.
-const USUAL_WIDTH: f64 = 1440.0;
+/// The scene is enlarged only on a stage that is taller than this.
 const USUAL_HEIGHT: f64 = 640.0;
 /// The least width of a layout, which is narrower than any phone or pane.
 const MIN_WIDTH: f64 = 330.0;
@@ -103,7 +102,7 @@ impl Frame {
     pub(super) fn all(stage: &Stage<'_>, slots: Slots, wants_legend: bool) -> [Frame; 3] {
         let width = stage.room.0.max(1.0);
         let height = stage.room.1;
-        let enlargement = (width / USUAL_WIDTH).min(height / USUAL_HEIGHT).max(1.0);
+        let enlargement = enlargement(width).min(height / USUAL_HEIGHT).max(1.0);
         TEXT_SIZES.map(|size| {
             let scale = (enlargement * size / SMALL).min(width / MIN_WIDTH);
             let is_narrow = width / scale < NARROW_BELOW;
