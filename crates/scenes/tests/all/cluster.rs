@@ -281,7 +281,7 @@ fn a_new_leader_shows_its_records_beside_the_long_tail_of_the_old_one() {
          send producer-1 orders-0 - 18; run 1s; crash broker-1; run 15s",
     );
     let picture = still(&history, DESKTOP, Viewer::default());
-    assert_shows(&picture, &["11", "29", "not in the leader’s log", "not in the ISR"]);
+    assert_shows(&picture, &["11", "29", "differs from leader", "not in the ISR"]);
     assert!(texts(&picture).iter().all(|(text, _)| !text.contains("behind")));
 }
 

@@ -28,7 +28,7 @@ fn shows(picture: &Picture, wanted: &str) -> bool {
 
 #[test]
 fn the_legend_explains_a_sign_only_while_the_picture_has_it() {
-    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 3"));
     let cut = frames(&mut history, "isolate broker-1; run 1s", Kind::Cut);
     assert!(shows(&cut[1], "leader cut off") && !shows(&cut[1], "fenced: may not lead"));
     let elected = frames(&mut history, "run 12s", Kind::Leader);
@@ -46,7 +46,7 @@ fn a_follower_joins_the_isr_when_the_decision_has_arrived() {
 fn a_message_has_its_label_at_the_replica_that_sends_it() {
     let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("partitions 1", "partitions 4"));
     let last = frames(&mut history, "send producer-1 orders-0 - 1; run 1s", Kind::Replicate).remove(1);
-    let (_, label) = texts(&last).into_iter().find(|(text, _)| *text == "replies with a copy").unwrap();
+    let (_, label) = texts(&last).into_iter().find(|(text, _)| *text == "Here is offset 0").unwrap();
     let places =
         last.targets.iter().filter(|target| !matches!(target.hit, kraftscope_scenes::Hit::Flight(_)));
     let touched: Vec<_> = places.filter(|target| target.area.overlaps(&label.grow(2.0))).collect();

@@ -35,6 +35,7 @@ mod runs;
 mod search;
 mod sequence;
 mod sites;
+mod small_cluster;
 mod splits;
 mod stages;
 mod stale_leaders;
