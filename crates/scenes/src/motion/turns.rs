@@ -24,10 +24,25 @@ pub(super) fn stagger(flights: &mut [Flight], earliest: f64) {
         {
             from = from.max(earliest);
         }
-        if group.len() <= MAX_TURNS {
+        if group.len() <= MAX_TURNS && !maybe_stagger_rows(&mut group, (from, to)) {
             stagger_group(&mut group, (from, to));
         }
     }
+}
+
+/// Lets the records of each partition take their own turns, and returns whether that keeps all tokens apart.
+fn maybe_stagger_rows(group: &mut [&mut Flight], span: (f64, f64)) -> bool {
+    let row =
+        |flight: &&mut Flight| flight.message.trip.from.partition().and(flight.message.trip.to.partition());
+    let are_records = group.iter().all(|flight| flight.message.load().is_some());
+    if !are_records || distinct(group.iter().filter_map(row)).len() < 2 {
+        return false;
+    }
+    group.sort_by_key(row);
+    for flights in group.chunk_by_mut(|first, second| row(first) == row(second)) {
+        stagger_group(flights, span);
+    }
+    stay_apart(group, span)
 }
 
 fn stagger_group(group: &mut [&mut Flight], (from, to): (f64, f64)) {
@@ -39,15 +54,16 @@ fn stagger_group(group: &mut [&mut Flight], (from, to): (f64, f64)) {
                 let departure = from + turn as f64 * headway * journey;
                 flight.span = (departure, departure + journey);
             }
-            if group.len() == 1
-                || !(1..SAMPLES)
-                    .any(|sample| meet(group, from + (to - from) * f64::from(sample) / f64::from(SAMPLES)))
-            {
+            if group.len() == 1 || stay_apart(group, (from, to)) {
                 return;
             }
             group.reverse();
         }
     }
+}
+
+fn stay_apart(group: &[&mut Flight], (from, to): (f64, f64)) -> bool {
+    !(1..SAMPLES).any(|sample| meet(group, from + (to - from) * f64::from(sample) / f64::from(SAMPLES)))
 }
 
 fn meet(group: &[&mut Flight], progress: f64) -> bool {
