@@ -1,5 +1,6 @@
 //! What several scenes draw: icons, records, pills and session rings.
 
+pub(crate) mod beside;
 pub(crate) mod canvas;
 pub(crate) mod card;
 pub(crate) mod clients;

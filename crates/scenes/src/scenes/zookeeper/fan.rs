@@ -1,11 +1,12 @@
 //! The tracks of a wide stage: straight lines that fan out from `/controller` to the brokers on its right.
 
 use crate::canvas::Canvas;
-use crate::geometry::{Curve, Rect};
+use crate::geometry::{Curve, Point, Rect};
 use crate::layout::space;
+use crate::parts::beside::Clearing;
 use crate::place::Place;
 use crate::script::{Track, Trip};
-use crate::tracks::{Route, Tracks};
+use crate::tracks::{LabelArea, Route, SIGN, Tracks};
 
 #[derive(Debug)]
 pub(super) struct Fan {
@@ -36,5 +37,15 @@ impl Tracks for Fan {
             }
         };
         Some(Route::along(path))
+    }
+
+    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        let Some(Route { path, .. }) = self.route(canvas, trip) else { return Vec::new() };
+        // A message between two brokers takes a bow, and its words stay with its sender.
+        if (path.at(0.0).x - path.end().x).abs() < SIGN {
+            return Vec::new();
+        }
+        let clearing = Clearing { bounds: self.area.inset(space::TIGHT, 0.0), obstacles: Vec::new() };
+        clearing.beside(path, Rect::around(Point::default(), SIGN, SIGN), canvas.fonts)
     }
 }

@@ -24,6 +24,8 @@ const MAX_WIDTH: f64 = 1180.0;
 /// The parts of a wide stage that the ensemble and the tracks take.
 const PANEL_SHARE: f64 = 0.38;
 const FAN_SHARE: f64 = 0.13;
+/// The tracks and their labels also get what a row does not need.
+const ROW_WIDTH: f64 = 490.0;
 /// So many brokers are drawn even if the stage has to scroll, and no more than `MAX_ROWS` on any stage.
 const MIN_ROWS: usize = 4;
 const MAX_ROWS: usize = 8;
@@ -96,13 +98,13 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let tracks;
     let panel_area;
     if viewport.is_narrow {
-        tracks = area.cut_left(Gutter::MIN_WIDTH);
+        tracks = area.cut_right(Gutter::MIN_WIDTH);
         panel_area = area.cut_top(above_list).cut_top(panel.height());
     } else {
         let width = area.w;
         let column = area.cut_left(width * PANEL_SHARE);
         panel_area = Rect::around(column.middle(), column.w, panel.height());
-        tracks = area.cut_left(width * FAN_SHARE);
+        tracks = area.cut_left((area.w - ROW_WIDTH).max(width * FAN_SHARE));
     }
     let shown = brokers::choose(scene, list.count);
     let znode = panel.draw(scene, &mut canvas, panel_area, &shown);
