@@ -29,7 +29,7 @@ pub(crate) enum Landmark {
     Tally(Option<TopicPartition>, NodeId),
     /// A step of an election, with the rule that completes it.
     Phase(Option<TopicPartition>, RuleKind),
-    /// A record in the Quorum scene's table.
+    /// A record in the Quorum scene.
     Record(Option<TopicPartition>, NodeId, Offset),
 }
 
@@ -122,7 +122,7 @@ impl Comparison<'_> {
             }
             (Origin::LastEpoch, _) => self.last_record(node).map(|area| self.frame(area)),
             _ if !self.check.decided => None,
-            // The tally and the table already show these.
+            // The tally and the logs already show these.
             (Origin::Votes | Origin::PossibleVotes | Origin::MajorityOffset | Origin::EpochStart, _) => None,
             (Origin::HighWatermark, _) => framed(Landmark::HighWatermark(partition?)),
             (Origin::Isr | Origin::ProposedIsr, _) if self.check.node.is_none() => {
@@ -133,7 +133,7 @@ impl Comparison<'_> {
         }
     }
 
-    /// The last record of a voter in the Quorum scene's table.
+    /// The last record of a voter in the Quorum scene.
     fn last_record(&self, node: NodeId) -> Option<Rect> {
         let is_own = |landmark| matches!(landmark, Landmark::Record(of, voter, _) if of == self.decision.partition && voter == node);
         self.landmarks.areas.iter().rfind(|(landmark, _)| is_own(*landmark)).map(|(_, area)| *area)

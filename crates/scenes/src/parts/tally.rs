@@ -5,19 +5,24 @@ use crate::canvas::{Canvas, Scene};
 use crate::election::Step;
 use crate::geometry::Rect;
 use crate::landmarks::Landmark;
-use crate::layout::{Viewport, extent, space, stroke};
+use crate::layout::{Fonts, Viewport, extent, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Answer;
-use crate::text::bold_width_of;
+use crate::text::{bold_width_of, width_of};
+use crate::wire;
+use kraftscope_core::beats::{Kind, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset};
 use kraftscope_core::note::Note;
-use kraftscope_core::view::{Health, QuorumRole};
+use kraftscope_core::view::{FlightView, Health, QuorumRole};
 
 const CHIP_WIDTH: f64 = 56.0;
 const LINE_CHIP_WIDTH: f64 = 44.0;
 const MIN_CHIP_WIDTH: f64 = 34.0;
 /// The width of the short title, which shares a line with the chips.
 const TITLE_WIDTH: f64 = 194.0;
+/// The widths of the title and of the narrowest chip of a tally on its voter, in small font sizes.
+const WORD_EMS: f64 = 5.1;
+const CHIP_EMS: f64 = 1.95;
 
 /// What the voters say yes to.
 #[derive(Clone, Copy)]
@@ -39,13 +44,17 @@ pub(crate) struct Tally {
 }
 
 fn is_one_line(viewport: Viewport, count: usize) -> bool {
-    viewport.is_narrow
-        && TITLE_WIDTH + extent(count, MIN_CHIP_WIDTH, space::TIGHT) <= viewport.content_width()
+    TITLE_WIDTH + extent(count, MIN_CHIP_WIDTH, space::TIGHT) <= viewport.content_width()
 }
 
 pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
     let line = viewport.fonts.label_height(1);
     if is_one_line(viewport, count) { line } else { 2.0 * line + space::TIGHT }
+}
+
+/// The least width of a tally in a voter's own card or row.
+pub(crate) fn width_on_voter(fonts: Fonts, count: usize) -> f64 {
+    WORD_EMS * fonts.small + extent(count, CHIP_EMS * fonts.small, space::HAIR)
 }
 
 /// A voter's seat in a tally, with its answer once that has arrived. As in the labels, only a binding one is filled.
@@ -88,6 +97,19 @@ fn campaign(voter: &Voter<'_>) -> Option<Step> {
     }
 }
 
+/// The step whose answers a voter's tally shows in this beat.
+fn counted_step(scene: &Scene<'_, '_>, voter: &Voter<'_>) -> Option<Step> {
+    match scene.script.ballots.iter().find(|ballot| ballot.candidate == voter.id) {
+        // A candidate that gives up within the beat keeps its tally, which says why.
+        Some(ballot) if scene.is_after => {
+            campaign(voter).or(Some(if ballot.is_pre_vote { Step::PreVote } else { Step::Vote }))
+        }
+        // The answer to a late request would seem to count in any other tally.
+        None if scene.script.has_late_request => None,
+        _ => campaign(voter),
+    }
+}
+
 impl Tally {
     /// The votes for the one candidate that the beat is about.
     pub(crate) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Tally> {
@@ -100,6 +122,16 @@ impl Tally {
     pub(crate) fn of_voter(scene: &Scene<'_, '_>, voters: &[Voter<'_>], voter: &Voter<'_>) -> Option<Tally> {
         let is_in_office = voter.is_active && voter.health == Health::Up;
         let step = campaign(voter).or(is_in_office.then_some(Step::Leader))?;
+        (!scene.is_peer(voter.id)).then(|| Tally::count(scene, voters, voter, step))
+    }
+
+    /// The votes of a voter that is collecting them, whether or not the beat is about it.
+    pub(crate) fn of_candidate(
+        scene: &Scene<'_, '_>,
+        voters: &[Voter<'_>],
+        voter: &Voter<'_>,
+    ) -> Option<Tally> {
+        let step = counted_step(scene, voter)?;
         (!scene.is_peer(voter.id)).then(|| Tally::count(scene, voters, voter, step))
     }
 
@@ -118,6 +150,7 @@ impl Tally {
     ) -> Tally {
         let answers = voters
             .iter()
+            .filter(|voter| !voter.is_observer)
             .map(|voter| (voter.id, (voter.id == leader || confirmed.contains(voter.id)).then_some(true)));
         Tally { candidate: leader, step: Step::Active, question, answers: answers.collect() }
     }
@@ -130,6 +163,10 @@ impl Tally {
     /// How many voters have said yes.
     pub(crate) fn granted(&self) -> usize {
         self.answers.iter().filter(|(_, answer)| *answer == Some(true)).count()
+    }
+
+    pub(crate) const fn seats(&self) -> usize {
+        self.answers.len()
     }
 
     pub(crate) fn majority(&self) -> usize {
@@ -177,11 +214,62 @@ impl Tally {
         let key = format!("tally {} {:.0}", self.candidate, area.x);
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
-        for (&(voter, answer), seat) in self.answers.iter().zip(chips.columns(count, space::TIGHT)) {
+        shapes.extend(self.chips(canvas, chips, space::TIGHT));
+        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+    }
+
+    /// Draws it in a line of its voter's card or row, where one word is title enough.
+    pub(crate) fn draw_on_voter(&self, canvas: &mut Canvas<'_>, line: Rect) {
+        let key = match (self.question, self.step) {
+            (Question::Election, Step::PreVote) => "tally.word.pre-votes",
+            (Question::Election, _) => "tally.word.votes",
+            (Question::Entry(_) | Question::Read, _) => "tally.word.copies",
+        };
+        let shapes = self.titled_chips(canvas, line, canvas.stage.text(key), WORD_EMS * canvas.fonts.small);
+        canvas.add(format!("tally {}", self.candidate), Layer::Front, Some(self.candidate), shapes);
+    }
+
+    /// Draws it after its voter's number. Without room for the chips, it is a count.
+    pub(crate) fn draw_briefly(&self, canvas: &mut Canvas<'_>, line: Rect) {
+        let size = canvas.fonts.small;
+        let name = format!("#{}:", self.candidate.number());
+        let indent = width_of(&name, size) + space::TIGHT;
+        let shapes = if indent + extent(self.seats(), CHIP_EMS * size, space::HAIR) <= line.w {
+            self.titled_chips(canvas, line, name, indent)
+        } else {
+            self.add_landmark(canvas, self.candidate, line);
+            let mut text = format!("{name} {}/{}", self.granted(), self.seats());
+            if width_of(&text, size) > line.w {
+                text = format!("{name}{}", self.granted());
+            }
+            vec![Shape::text(line.middle(), text, size, Paint::Ink).centred()]
+        };
+        canvas.add(
+            format!("tally {} {:.0} {:.0}", self.candidate, line.x, line.w),
+            Layer::Front,
+            Some(self.candidate),
+            shapes,
+        );
+    }
+
+    fn titled_chips(&self, canvas: &mut Canvas<'_>, line: Rect, title: String, indent: f64) -> Vec<Shape> {
+        let mut line =
+            Rect::around(line.middle(), line.w, (line.h - space::HAIR).min(canvas.fonts.label_height(1)));
+        let heading = line.cut_left(indent);
+        self.add_landmark(canvas, self.candidate, heading);
+        let mut shapes = vec![Shape::text(heading.at(0.0, 0.5), title, canvas.fonts.small, Paint::Ink)];
+        line.w = line.w.min(extent(self.seats(), CHIP_WIDTH, space::HAIR));
+        shapes.extend(self.chips(canvas, line, space::HAIR));
+        shapes
+    }
+
+    fn chips(&self, canvas: &mut Canvas<'_>, area: Rect, gap: f64) -> Vec<Shape> {
+        let mut shapes = Vec::new();
+        for (&(voter, answer), seat) in self.answers.iter().zip(area.columns(self.seats(), gap)) {
             self.add_landmark(canvas, if answer.is_some() { voter } else { self.candidate }, seat);
             shapes.extend(chip(canvas, seat, voter, answer, self.step != Step::PreVote));
         }
-        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+        shapes
     }
 
     /// Lets a click on a voter's answer ask why. The candidate's own stands for the whole count.
@@ -219,11 +307,8 @@ fn choose<'q, 'v>(scene: &Scene<'_, '_>, voters: &'q [Voter<'v>]) -> Option<(&'q
     let campaigning = |voter: &'q Voter<'v>| Some((voter, campaign(voter)?));
     if let Some(ballot) = scene.script.ballots.first() {
         let candidate = find(ballot.candidate)?;
-        // A candidate that gives up within the beat keeps its tally, which says why.
-        let step = if ballot.is_pre_vote { Step::PreVote } else { Step::Vote };
-        return campaigning(candidate).or(scene.is_after.then_some((candidate, step)));
+        return Some((candidate, counted_step(scene, candidate)?));
     }
-    // The answer to a late request would seem to count in any other tally.
     if scene.script.has_late_request {
         return None;
     }
@@ -263,5 +348,18 @@ fn answer(scene: &Scene<'_, '_>, candidate: &Voter<'_>, step: Step, voter: &Vote
     if voter.id == candidate.id || candidate.granted.contains(voter.id) || is_implied {
         return Some(true);
     }
-    candidate.refused.contains(voter.id).then_some(false)
+    // The previous beat has shown a loser's refusals, although the winner may count its votes before they arrive.
+    let is_refusal = |flight: &FlightView| {
+        flight.from == voter.id
+            && flight.to == candidate.id
+            && !flight.blocked
+            && !flight.lost
+            && wire::verdict(flight) == Some(false)
+    };
+    let has_lost = step == Step::Vote
+        && scene.stage.subject == Subject::Quorum
+        && scene.beat.is_some_and(|beat| beat.kind == Kind::Elected);
+    let is_refused =
+        has_lost && voter.epoch == candidate.epoch && !has_voted && scene.view.flights.iter().any(is_refusal);
+    (is_refused || candidate.refused.contains(voter.id)).then_some(false)
 }

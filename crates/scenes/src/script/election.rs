@@ -1,16 +1,18 @@
 //! The choreography of an election: among the voters of a Raft quorum, or through ZooKeeper.
 
-use super::writer::{Writer, row};
-use super::{Answer, Callout, Message, Phase, Token};
-use crate::icons::CLOCK;
+use super::writer::{Writer, copy, row};
+use super::{Answer, Callout, Load, Message, Phase, Token};
+use crate::committed::epoch_at;
+use crate::icons::{CLOCK, CROWN};
 use crate::picture::Paint;
-use crate::place::Place;
+use crate::place::{Place, Replica};
 use crate::{Machine, metadata, network, wire};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::view::{ClusterView, QuorumRole};
 use kraftscope_core::wire::Api;
+use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
 
@@ -49,7 +51,7 @@ impl Writer<'_> {
             | Note::BecameFollower { leader: Some(leader), epoch, .. } => {
                 if part.via.is_some_and(|via| via.from == leader && via.request) {
                     let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
-                    self.announce(claim, stage.count("i-lead", epoch));
+                    self.announce(claim.with(Token::Icon(CROWN)), stage.count("i-lead", epoch));
                 }
                 // After a failed pre-vote, a controller returns to its last leader without hearing from it.
                 let gives_up =
@@ -182,6 +184,9 @@ impl Writer<'_> {
         let leads_log = self.stage.subject == Subject::Quorum && self.after.zookeepers.is_empty();
         let tone = if leads_log { Paint::Lead } else { Paint::Heart };
         self.mark(Place::controller(node), self.stage.text("activated"), tone);
+        if leads_log && !self.hides(Sign::MetadataLog) {
+            self.fetch_first_record(node);
+        }
         if self.has_control_plane() && self.after.ensemble.is_some() {
             let state = Message::new(
                 Place::ZooKeeper,
@@ -194,13 +199,54 @@ impl Writer<'_> {
         }
     }
 
+    /// The followers fetch the first record of a leader's epoch, which commits it.
+    fn fetch_first_record(&mut self, leader: NodeId) {
+        let controllers = &self.after.controllers;
+        let Some(own) = controllers.iter().find(|node| node.id == leader) else { return };
+        let Some(first) = own.epoch_start else { return };
+        for follower in controllers.iter().filter(|node| node.id != leader) {
+            let Some(before) = self.before.controllers.iter().find(|node| node.id == follower.id) else {
+                continue;
+            };
+            let cells = follower.log.cells.iter().filter(|cell| cell.epoch == own.epoch);
+            let count = cells.clone().count();
+            let Some(&cell) = cells.clone().next_back() else { continue };
+            // The wire of a voter that learns of its leader in this beat carries that news.
+            if before.leader != Some(leader) || epoch_at(&before.log, first) == Some(own.epoch) {
+                continue;
+            }
+            let api = Api::Fetch.name();
+            let request = Message::new(follower.id, leader, Phase::Request, Paint::Blue, api);
+            if self.script.messages.iter().any(|message| message.load().is_some()) {
+                self.send(request.with(Token::Question));
+            } else {
+                self.ask(request, self.stage.text("fetching"));
+            }
+            let text = match count {
+                1 => self.stage.count("here", first),
+                _ => self.stage.count("here.several", format!("{first}–{}", cell.offset)),
+            };
+            let records = Token::Load(Load::Record { cell, count, is_committed: false });
+            self.announce(
+                Message::new(leader, follower.id, Phase::Response, Paint::Blue, api).with(records),
+                text,
+            );
+        }
+    }
+
     /// A broker's attempt to create `/controller`.
     fn race(&mut self, node: NodeId, token: Token, key: &str, tone: Paint) {
-        self.send(Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create").with(token));
         if token == Token::Yes {
             self.mark(node, self.stage.text(key), tone);
         } else {
             self.add(Callout::new(node, self.stage.text(key), tone).outlined());
+        }
+        let attempt = Message::new(node, Place::ZooKeeper, Phase::Incoming, tone, "Create");
+        if self.stage.subject == Subject::Quorum {
+            // All attempts look alike until they arrive.
+            self.ask(Message { tone: Paint::Heart, ..attempt }, self.stage.text("create"));
+        } else {
+            self.send(attempt.with(token));
         }
     }
 
@@ -223,14 +269,44 @@ impl Writer<'_> {
         if voters.iter().all(|voter| *voter == candidate) {
             self.add(label.clone());
         }
+        let labelled = self.labelled_request(candidate, &voters);
         for voter in voters.into_iter().filter(|voter| *voter != candidate) {
             let request =
                 Message::new(from, self.place(voter), phase, tone, Api::Vote.name()).with(Token::Question);
-            self.say(if is_rival && !is_answered { request.responding() } else { request }, label.clone());
+            let request = if is_rival && !is_answered { request.responding() } else { request };
+            if labelled.is_none_or(|only| only == voter) {
+                self.say(request, label.clone());
+            } else {
+                self.send(request);
+            }
         }
         if !self.script.candidates.contains(&candidate) {
             self.script.candidates.push(candidate);
         }
+    }
+
+    /// The voter whose request has the words of all, if the scene's other wires need their room for the answers.
+    fn labelled_request(&self, candidate: NodeId, voters: &[NodeId]) -> Option<NodeId> {
+        if !matches!(self.stage.subject, Subject::Quorum | Subject::Voters(_)) {
+            return None;
+        }
+        let answered =
+            ballots(self.beat).find(|ballot| ballot.candidate == candidate && voters.contains(&ballot.voter));
+        let others = voters.iter().copied().filter(|voter| *voter != candidate);
+        let is_lost = |voter: &NodeId| self.is_down(*voter) || network::is_cut(self.after, candidate, *voter);
+        answered.map(|ballot| ballot.voter).or_else(|| others.min_by_key(is_lost))
+    }
+
+    /// The candidate that has a voter's vote in the epoch of a ballot.
+    fn vote_of(&self, ballot: Ballot) -> Option<NodeId> {
+        let (epoch, voted) = if let Some(partition) = self.partition() {
+            let raft = copy(self.after, Replica { partition, broker: ballot.voter })?.raft.as_ref()?;
+            (raft.epoch.0, raft.voted)
+        } else {
+            let voter = self.after.controllers.iter().find(|voter| voter.id == ballot.voter)?;
+            (voter.epoch.0, voter.voted)
+        };
+        if epoch == ballot.epoch { voted } else { None }
     }
 
     fn answer(&mut self, ballot: Ballot, api: &'static str) {
@@ -253,7 +329,15 @@ impl Writer<'_> {
         let message =
             Message::new(voter, self.place(ballot.candidate), phase, tone, api).responding().with(token);
         let message = Message { is_delayed: is_orphaned, ..message };
-        let mut text = self.stage.text(&key);
+        let mut text = match (ballot.refusal, self.vote_of(ballot)) {
+            (Some(VoteRefusal::VotedForOther), Some(voted)) if voted == ballot.voter => {
+                self.stage.text("refusal.OwnCandidacy")
+            }
+            (Some(VoteRefusal::VotedForOther), Some(voted)) => {
+                self.stage.count("refusal.voted-for", voted.number())
+            }
+            _ => self.stage.text(&key),
+        };
         if ballot.pre_vote
             && ballot.refusal.is_none()
             && !is_late
@@ -267,7 +351,9 @@ impl Writer<'_> {
             first.is_some_and(|first| first.candidate != ballot.candidate && first.refusal != ballot.refusal);
         // Next to its own question, a candidate's consent would look like the answer to that.
         let is_rival = key == "would" && self.script.candidates.contains(&ballot.voter);
-        if self.has_one_election() && (differs || is_rival) {
+        // A refusal that names the vote is the same for every other candidate.
+        let names_vote = ballot.refusal == Some(VoteRefusal::VotedForOther);
+        if self.has_one_election() && !names_vote && (differs || is_rival) {
             text = self
                 .stage
                 .fill("addressed", &[("label", text), ("n", ballot.candidate.number().to_string())]);

@@ -221,5 +221,11 @@ fn a_voter_sees_the_request_and_its_own_answer_but_no_tally() {
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     let text =
         text_of(&frames(&Stage::new(words, Subject::Quorum, STAGE_SIZES[0]), &history, voter, beat)[2]);
-    assert!(text.contains("Vote for me") && text.contains('✓') && !text.contains("needed"), "{text}");
+    assert!(
+        text.contains("Vote for me")
+            && text.contains('✓')
+            && !text.contains("votes")
+            && !text.contains("majority"),
+        "{text}"
+    );
 }

@@ -13,7 +13,7 @@ use kraftscope_words::words::Words;
 
 const ORDERS: &str = "brokers 3; topic orders partitions 1 replicas 3 first-broker 1";
 
-fn controller(history: &History) -> NodeId {
+pub(crate) fn controller(history: &History) -> NodeId {
     let view = history.sim().view(0);
     let active = view.controllers.iter().filter(|node| node.active).max_by_key(|node| node.epoch);
     active.map(|node| node.id).or_else(|| view.ensemble.as_ref()?.controller()).expect("a controller")
@@ -31,7 +31,7 @@ fn endings(history: &mut History, script: &str, kind: Kind) -> Vec<Picture> {
     pictures
 }
 
-fn shows(picture: &Picture, words: &str) -> bool {
+pub(crate) fn shows(picture: &Picture, words: &str) -> bool {
     texts(picture).iter().any(|(text, _)| text.contains(words))
 }
 
@@ -42,8 +42,14 @@ fn showing<'p>(pictures: &'p [Picture], words: &str) -> &'p Picture {
         .unwrap_or_else(|| panic!("no picture says '{words}'"))
 }
 
-fn items<'p>(picture: &'p Picture, prefix: &str) -> Vec<&'p Item> {
+pub(crate) fn items<'p>(picture: &'p Picture, prefix: &str) -> Vec<&'p Item> {
     picture.painted().into_iter().filter(|item| item.key.starts_with(prefix)).collect()
+}
+
+/// The title and the chips of a voter's tally.
+pub(crate) fn tally(picture: &Picture, voter: NodeId) -> String {
+    let texts = items(picture, &format!("tally {voter}")).into_iter().flat_map(Item::texts);
+    texts.map(|(text, _)| text.replace(' ', "")).collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -98,14 +104,14 @@ fn ensembles_of_one_to_seven_servers_render_valid_beats() {
 }
 
 #[test]
-fn an_observer_has_a_row_but_no_place_in_the_tally() {
+fn an_observer_has_a_card_but_no_place_in_the_tally() {
     let mut history = cluster(Mode::KRaft, 1, "controllers 4; brokers 1");
     play(&mut history, "remove-voter controller-4; run 5s");
     let script = format!("crash {}; run 5s", controller(&history));
     let pictures = endings(&mut history, &script, Kind::Candidate);
     let picture = showing(&pictures, "observer");
-    assert_eq!(items(picture, "row").len(), 4);
-    assert!(shows(picture, "(2 needed)"));
+    assert_eq!(items(picture, "voter").len(), 4);
+    assert!(shows(picture, "A majority is 2 of 3"));
 }
 
 #[test]
@@ -139,7 +145,8 @@ fn a_refusal_frames_both_last_records_and_replaces_its_question() {
     let refusal = showing(&pictures, "my log is newer");
     assert!(shows(showing(&pictures, "I would"), "Newest log"));
     assert_eq!(items(refusal, "focus").len(), 2);
-    assert!(shows(refusal, "Pre-votes for controller 3 (2 needed)") && shows(refusal, "2 ✕"));
+    assert_eq!(tally(refusal, NodeId::controller(3)), "pre-votes 1 2✕ 3✓");
+    assert!(shows(refusal, "A majority is 2 of 3"));
     assert_eq!(items(refusal, "flight").iter().filter(|item| item.key.ends_with("trail")).count(), 1);
 }
 

@@ -42,6 +42,7 @@ mod stale_leaders;
 mod statements;
 mod stories;
 mod text;
+mod voters;
 mod watermarks;
 mod wire;
 

@@ -42,18 +42,18 @@ fn five_controllers_split_into_named_sides_until_a_link_joins_them() {
     let draw = |history: &History| still(history, Subject::Quorum, &[Sign::MetadataLog]);
     let shows = |picture: &Picture, wanted: &str| texts(picture).iter().any(|(text, _)| *text == wanted);
     let picture = draw(&history);
-    assert!(shows(&picture, "2 of 5: no majority") && shows(&picture, "3 of 5: a majority"));
+    assert!(shows(&picture, "↓ 2 of 5: no majority") && shows(&picture, "↑ 3 of 5: a majority"));
     assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (1, 0));
     let tear = picture.items.iter().find(|item| item.key.starts_with("tear")).unwrap();
     let Form::Curve(tear) = tear.shapes[0].form else { panic!("{tear:?}") };
     for target in &picture.targets {
         if let Hit::Node(node) = target.hit {
-            assert_eq!(target.area.right() < tear.at(0.0).x, side.contains(&node), "{node}");
+            assert_eq!(target.area.y > tear.at(0.0).y, side.contains(&node), "{node}");
         }
     }
 
     play(&mut history, "crash controller-1");
-    assert!(!shows(&draw(&history), "3 of 5: a majority"));
+    assert!(!shows(&draw(&history), "↑ 3 of 5: a majority"));
     play(&mut history, "heal controller-2 controller-3");
     let picture = draw(&history);
     assert_eq!((count(&picture, "tear"), count(&picture, "cut")), (0, 5));

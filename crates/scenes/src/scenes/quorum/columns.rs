@@ -1,4 +1,4 @@
-//! Chooses the offsets that the table shows, and folds the stretches between them.
+//! Chooses the offsets that all logs show, and folds the stretches between them.
 
 use crate::geometry::Rect;
 use std::ops::Range;
@@ -25,7 +25,7 @@ pub(super) struct Widths {
 }
 
 impl Column {
-    /// Its part of a line of the table.
+    /// Its part of a log or a ruler.
     pub(super) fn within(&self, line: Rect) -> Rect {
         Rect { x: line.x + self.left, w: self.width, ..line }
     }

@@ -8,14 +8,18 @@ use crate::landmarks::Landmark;
 use crate::layout::{radius, space, stroke};
 use crate::parts::{self, Look};
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::{bold_width_of, fit_number, width_of};
 use crate::voter::{self, Voter};
 use crate::{hearsay, metadata};
-use kraftscope_core::id::Offset;
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::view::Health;
 use kraftscope_words::caption::distinct;
 
 /// The width of a record's column, in small font sizes.
 const RECORD_WIDTH: f64 = 3.5;
+/// Records get narrower for this many to fit.
+const MIN_COLUMNS: f64 = 7.0;
 /// Three dots, and their width.
 const DOTS: &str = "M-6-1h2v2h-2zM-1-1h2v2h-2zM4-1h2v2h-2z";
 const DOTS_WIDTH: f64 = 12.0;
@@ -27,24 +31,30 @@ pub(super) struct Logs<'l> {
 }
 
 impl Logs<'_> {
-    /// Draws each voter's log in its line, and the offsets in `ruler`.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, ruler: Rect, lines: &[Rect]) {
+    /// Draws each voter's log in its line, and the offsets in each ruler, which may belong to one voter.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, rulers: &[(Option<NodeId>, Rect)], lines: &[Rect]) {
         let Some(first_line) = lines.first() else { return };
         // After a truncation, the framing still has the records that it removed.
         let framing = if self.scene.is_after { self.scene.framing } else { self.scene.view };
         let earlier = voter::all(framing, self.scene.stage.subject.partition());
         let size = canvas.fonts.small;
         let newest = self.voters.iter().map(|voter| voter.epoch).max().unwrap_or_default();
-        let padding = if self.is_drawn() { space::SNUG } else { space::LOOSE };
+        let padding = if is_drawn(self.scene) { space::SNUG } else { space::LOOSE };
         let min_record = bold_width_of(&format!("e{newest}"), size).ceil() + padding;
         let unknown_width = if self.scene.belief.is_some() { space::WIDE } else { 0.0 };
         let widths = Widths {
             total: first_line.w - unknown_width,
-            record: min_record.max(RECORD_WIDTH * size),
+            record: (first_line.w / MIN_COLUMNS).min(RECORD_WIDTH * size).max(min_record),
             min_record,
         };
         let columns = columns::choose(&self.required_offsets(&earlier), widths);
-        draw_ruler(canvas, &columns, Rect { x: first_line.x, ..ruler });
+        for &(owner, ruler) in rulers {
+            // A card numbers only the records that it has, or has just lost.
+            let own = self.voters.iter().chain(&earlier).filter(|voter| Some(voter.id) == owner);
+            let end = own.map(|voter| voter.log.end.0).max().unwrap_or(u64::MAX);
+            let count = columns.partition_point(|column| column.offsets.start < end);
+            draw_ruler(canvas, &columns[..count], owner, ruler);
+        }
         for (voter, &line) in self.voters.iter().zip(lines) {
             let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
             for column in &columns {
@@ -62,10 +72,6 @@ impl Logs<'_> {
         }
     }
 
-    fn is_drawn(&self) -> bool {
-        self.scene.is_drawn() && self.scene.stage.subject.partition().is_some()
-    }
-
     /// The framed records, each log's last record and each point of divergence, and then the rest of a drawing.
     fn required_offsets(&self, earlier: &[Voter<'_>]) -> Vec<u64> {
         let mut offsets = Vec::new();
@@ -76,7 +82,7 @@ impl Logs<'_> {
             }
         }
         offsets.extend(self.focus.records.iter().map(|(_, offset)| *offset));
-        if self.is_drawn() {
+        if is_drawn(self.scene) {
             let end = self.voters.iter().map(|voter| voter.log.end.0).max().unwrap_or_default();
             offsets.extend((0..end).rev().take(crate::CELLS as usize + 1));
         }
@@ -108,6 +114,9 @@ impl Logs<'_> {
         let area = area.inset(space::HAIR, 0.0);
         let is_committed = !is_removed && voter.has_committed(offset, self.voters);
         let mut shapes = record_box(area, canvas.palette.colour(epoch), is_committed);
+        if voter.health == Health::Down && !canvas.is_drawn {
+            shapes[0].fill = Paint::Line;
+        }
         if is_removed {
             shapes[0].fill = Paint::BadBed;
             shapes[1] =
@@ -145,6 +154,11 @@ impl Logs<'_> {
     }
 }
 
+/// Whether the logs start from a drawing, and are shown whole.
+pub(super) fn is_drawn(scene: &Scene<'_, '_>) -> bool {
+    scene.is_drawn() && scene.stage.subject.partition().is_some()
+}
+
 /// The diamond that sets a metadata record with a decision apart from the empty ones.
 pub(super) fn decision_mark(at: Point) -> Shape {
     Shape::icon("M0-10 10 0 0 10-10 0Z", at, 0.65, Paint::Heart).edged(Paint::Panel, stroke::THIN)
@@ -152,14 +166,15 @@ pub(super) fn decision_mark(at: Point) -> Shape {
 
 /// A record's ground and its hatching, which fades when the record is committed.
 pub(super) fn record_box(area: Rect, colour: u8, is_committed: bool) -> Vec<Shape> {
-    let hatching = Shape::rect(area, radius::RECORD, Paint::Hatch).edged(Paint::Quiet, 1.0);
+    let hatching = Shape::rect(area, radius::RECORD, Paint::Hatch).edged(Paint::Blue, stroke::THIN);
     vec![
         Shape::rect(area, radius::RECORD, Paint::Record(colour)),
         hatching.faded(if is_committed { 0.0 } else { 1.0 }),
     ]
 }
 
-fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], line: Rect) {
+fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], owner: Option<NodeId>, line: Rect) {
+    let place = owner.map_or(Place::Scene, Place::Node);
     let size = canvas.fonts.small;
     for column in columns {
         let area = column.within(line).inset(1.0, 0.0);
@@ -172,7 +187,7 @@ fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], line: Rect) {
         };
         if width_of(&text, size) <= area.w {
             let number = Shape::text(area.middle(), text, size, Paint::Quiet).centred();
-            canvas.add(format!("ruler {first} {last}"), Layer::Note, None, vec![number]);
+            canvas.add(format!("ruler {place} {first} {last}"), Layer::Note, owner, vec![number]);
         }
     }
 }

@@ -1,20 +1,18 @@
-//! The lines below the table: what its framed records mean, and a legend.
+//! The note that says what the framed records mean, or what else would be puzzling.
 
-use super::logs::{decision_mark, record_box};
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{line_height, space};
+use crate::layout::line_height;
 use crate::metadata::{self, NamedRecord};
 use crate::network;
-use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::text::{bold_width_of, width_of};
+use crate::picture::{Layer, Paint, Shape};
+use crate::script::Answer;
+use crate::text::wrap_bold;
 use crate::voter::Voter;
-use kraftscope_core::beats::{METADATA_PARTITION, Subject};
-use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, QuorumRole};
 use kraftscope_words::capital;
-
-const SWATCH_WIDTH: f64 = 26.0;
 
 /// The records that a beat is about, and a sentence about them. Both can be empty.
 pub(super) struct Focus {
@@ -35,7 +33,10 @@ impl Focus {
                 return comparison;
             }
             if let Some(record) = &scene.script.record {
-                return Focus::record(scene, record);
+                let mut focus = Focus::record(scene, record);
+                let copies = scene.script.messages.iter().filter(|message| message.load().is_some());
+                focus.records.extend(copies.filter_map(|copy| Some((copy.trip.to.node()?, record.offset.0))));
+                return focus;
             }
         }
         if let Some(record) = stranded_record(scene, voters).or_else(|| recent_record(scene, voters)) {
@@ -52,7 +53,7 @@ impl Focus {
     /// The last records of a candidate and of the voters that refused it because of its log.
     fn comparison(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Focus> {
         let last_record = |id| voters.iter().find(|voter| voter.id == id)?.last_record();
-        let first = scene.script.log_refusals.first()?;
+        let first = log_refusal(scene)?;
         let older = last_record(first.candidate)?;
         let newer = last_record(first.voter).filter(|newer| *newer > older)?;
         let mut records = vec![(first.candidate, older.offset)];
@@ -70,41 +71,35 @@ impl Focus {
         Some(Focus { records, tone: Paint::Bad, wordings: vec![text] })
     }
 
-    /// Draws the sentence in the last line, and the legend in the first unless the sentence needs it.
-    pub(super) fn draw(
-        &self,
-        scene: &Scene<'_, '_>,
-        canvas: &mut Canvas<'_>,
-        voters: &[Voter<'_>],
-        lines: &[Rect],
-    ) {
-        let Some(line) = lines.last().map(|line| line.inset(space::TIGHT, 0.0)) else { return };
+    pub(super) const fn has_sentence(&self) -> bool {
+        !self.wordings.is_empty()
+    }
+
+    /// Draws the longest wording that fits the lines of `area`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect, align: f64) {
+        let Some(shortest) = self.wordings.last() else { return };
         let size = canvas.fonts.small;
-        let fitting = self.wordings.iter().find(|text| bold_width_of(text, size) <= line.w);
-        if let Some(text) = fitting.or(self.wordings.last()) {
-            let align = if canvas.narrow { 0.5 } else { 0.0 };
-            let note =
-                Shape::text(line.at(align, 0.5), text, size, self.tone).bold().aligned(align).fitted(line.w);
-            canvas.add("note", Layer::Note, None, vec![note]);
-        }
-        if self.wordings.is_empty() || lines.len() > 1 {
-            let newest = voters.iter().filter_map(Voter::last_record).max();
-            draw_legend(
-                scene,
-                canvas,
-                newest.map_or(1, |last| last.epoch),
-                lines[0].inset(space::TIGHT, 0.0),
-            );
-        }
+        let count = (area.h / line_height(size)) as usize;
+        let mut wrapped = self.wordings.iter().map(|text| wrap_bold(text, area.w, size));
+        let texts = wrapped.find(|texts| texts.len() <= count).unwrap_or_else(|| vec![shortest.clone()]);
+        let shapes = texts.into_iter().zip(area.rows(count, line_height(size), 0.0)).map(|(text, line)| {
+            Shape::text(line.at(align, 0.5), text, size, self.tone).bold().aligned(align).fitted(line.w)
+        });
+        canvas.add("note", Layer::Note, None, shapes.collect());
     }
 }
 
-/// A long and a short wording of what the table alone would leave puzzling.
+/// The first refusal of a candidate whose log is behind, once it has arrived.
+pub(super) fn log_refusal(scene: &Scene<'_, '_>) -> Option<Answer> {
+    let refusal = scene.script.log_refusals.first()?;
+    let is_on_its_way = scene.script.ballots.contains(refusal) && !scene.answers.contains(refusal);
+    (scene.is_after && !is_on_its_way).then_some(*refusal)
+}
+
+/// A long and a short wording of what the logs alone would leave puzzling.
 fn remark(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Vec<String>> {
     let (key, mut nodes) = if let Some(follower) = scene.script.unanswered_follower {
         ("unanswered", vec![follower])
-    } else if scene.script.candidates.len() > 1 {
-        ("rivals", scene.script.candidates.clone())
     } else if let Some(former) = resigned_leader(scene, voters) {
         ("resigned", vec![former])
     } else if scene.belief.is_some() || super::sides::of(scene, voters).is_some() {
@@ -165,43 +160,4 @@ fn recent_record(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<NamedRec
         voters.iter().find(|voter| voter.is_active && !voter.is_outdated && voter.health == Health::Up)?;
     let recent = leader.log.cells.first()?.offset..leader.log.end;
     metadata::changes(scene.stage, scene.machines, leader.id, recent).next_back()
-}
-
-/// Names the log, and explains a record of this epoch as far as there is room.
-fn draw_legend(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, epoch: u32, mut line: Rect) {
-    let size = canvas.fonts.small;
-    let title = match canvas.stage.subject.partition() {
-        Some(partition) => canvas.stage.words.partition(partition),
-        None => canvas.stage.text("metadata-log"),
-    };
-    let uncommitted = canvas.stage.text("uncommitted");
-    let mut key = line.cut_right(SWATCH_WIDTH + space::SNUG + width_of(&uncommitted, size));
-    let swatch = Rect::around(key.cut_left(SWATCH_WIDTH).middle(), SWATCH_WIDTH, line_height(size));
-    let mut shapes = record_box(swatch, canvas.palette.colour(epoch), false);
-    shapes.push(Shape::text(key.at(1.0, 0.5), uncommitted, size, Paint::Quiet).aligned(1.0));
-    shapes.push(Shape::text(line.at(0.0, 0.5), &title, size, Paint::Heart).bold().fitted(line.w));
-    let name = line.cut_left(bold_width_of(&title, size) + space::LOOSE);
-    let is_metadata = canvas.stage.subject.partition().is_none();
-    let newest = scene.view.controllers.iter().max_by_key(|controller| (controller.active, controller.epoch));
-    if let Some(owner) = newest.filter(|_| is_metadata && scene.belief.is_none()) {
-        let latest =
-            metadata::changes(scene.stage, scene.machines, owner.id, Offset(0)..owner.log.end).next_back();
-        let offset = latest.map_or(Offset(owner.log.end.0.saturating_sub(1)), |record| record.offset);
-        canvas.target(Hit::Record(METADATA_PARTITION, owner.id, offset), name, String::new());
-    }
-    let decision = canvas.stage.text("meta.decision");
-    let width = space::WIDE + width_of(&decision, size) + space::LOOSE;
-    if is_metadata
-        && width + width_of(&canvas.stage.count("quorum.legend.short", epoch), size) + space::NORMAL <= line.w
-    {
-        let mut key = line.cut_right(width);
-        shapes.push(decision_mark(key.cut_left(space::WIDE).middle()));
-        shapes.push(Shape::text(key.at(0.0, 0.5), decision, size, Paint::Quiet));
-    }
-    let mut wordings =
-        ["quorum.legend", "quorum.legend.short"].map(|key| canvas.stage.count(key, epoch)).into_iter();
-    if let Some(text) = wordings.find(|text| width_of(text, size) + space::NORMAL <= line.w) {
-        shapes.push(Shape::text(line.at(0.0, 0.5), text, size, Paint::Quiet));
-    }
-    canvas.add("legend", Layer::Note, None, shapes);
 }

@@ -3,10 +3,11 @@
 //!
 //! Source: the Raft paper, section 5.4.1.
 
-use crate::canvas::{Canvas, Outline, Scene};
-use crate::geometry::{Curve, Rect};
-use crate::layout::{space, stroke};
-use crate::picture::{Layer, Paint, Shape};
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::Rect;
+use crate::layout::{radius, space, stroke};
+use crate::links;
+use crate::picture::{Item, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::text::bold_width_of;
 use crate::voter::Voter;
@@ -16,8 +17,7 @@ const HOLDERS: Paint = Paint::Ok;
 const ELECTORS: Paint = Paint::Blue;
 /// The opacity of a majority's area. Where both lie, it is darker.
 const TINT: f64 = 0.16;
-/// The height of the diagram where it has room of its own.
-const FULL_HEIGHT: f64 = 76.0;
+const BAND_WIDTH: f64 = 84.0;
 /// The height from which the diagram has a title, in small font sizes, and the title's part of the height.
 const MIN_TITLED_HEIGHT: f64 = 3.0;
 const TITLE_SHARE: f64 = 0.4;
@@ -39,10 +39,10 @@ pub(super) struct Overlap {
 impl Overlap {
     /// `None` unless a voter has just refused a candidate that lacks one of its committed records.
     pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Overlap> {
-        if !scene.is_after || scene.belief.is_some() {
+        if scene.belief.is_some() {
             return None;
         }
-        let refusal = scene.script.log_refusals.first()?;
+        let refusal = super::notes::log_refusal(scene)?;
         let electorate = || voters.iter().filter(|voter| !voter.is_observer);
         let refuser = electorate().find(|voter| voter.id == refusal.voter)?;
         let mut offsets = refuser.log.cells.iter().map(|cell| cell.offset.0);
@@ -57,6 +57,8 @@ impl Overlap {
                 others.push(voter.id);
             }
         }
+        holders.sort();
+        others.sort();
         holders.push(refuser.id);
         let majority = electorate().count() / 2 + 1;
         if holders.len() < majority || !others.contains(&refusal.candidate) {
@@ -67,20 +69,29 @@ impl Overlap {
         Some(Overlap { offset, holders, electors, shared })
     }
 
-    /// Draws the majorities below the table's lines of notes, or else in the footer.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, notes: &[Rect]) {
-        let below =
-            notes.last().map(|line| Rect { y: line.bottom() + space::LOOSE, h: FULL_HEIGHT, ..*line });
-        let own = below.filter(|area| area.bottom() <= canvas.area.bottom());
-        if let Some(shapes) = own.and_then(|area| self.diagram(canvas, area)) {
-            canvas.add("overlap sets", Layer::Note, None, shapes);
-        } else if let Some(shapes) = self.diagram(canvas, canvas.footer) {
+    /// Draws the majorities in the footer.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>) {
+        if let Some(shapes) = self.diagram(canvas, canvas.footer) {
             canvas.add_idle(Place::Scene, shapes);
-        } else {
-            return;
         }
-        draw_band(canvas, "overlap holders", &self.holders, HOLDERS);
-        draw_band(canvas, "overlap electors", &self.electors, ELECTORS);
+    }
+
+    /// Tints the ground around the cards of each majority, and between them if they are two.
+    pub(super) fn surround_cards(&self, canvas: &mut Canvas<'_>) {
+        for (key, members, paint, margin) in [
+            ("overlap holders", &self.holders, HOLDERS, space::NORMAL),
+            ("overlap electors", &self.electors, ELECTORS, space::SNUG),
+        ] {
+            let cards = members.iter().filter_map(|member| canvas.own(*member));
+            let mut shapes: Vec<Shape> =
+                cards.map(|card| Shape::rect(card.area.grow(margin), radius::CARD + margin, paint)).collect();
+            if let [a, b] = members[..]
+                && let Some(route) = links::route(canvas, a, b)
+            {
+                shapes.push(Shape::curve(route.path, paint, BAND_WIDTH));
+            }
+            canvas.picture.items.push(Item::new(key, Layer::Ground, None, shapes).faded(TINT));
+        }
     }
 
     /// The voters in a row, with a labelled outline around each majority. `None` if the area is too narrow.
@@ -122,16 +133,4 @@ impl Overlap {
         shapes.push(Shape::text(row.middle(), electors_label, size, Paint::Ink).centred());
         Some(shapes)
     }
-}
-
-/// Joins a majority of two on the ring. The band of a larger one would pass under voters that are not in it.
-fn draw_band(canvas: &mut Canvas<'_>, key: &str, members: &[NodeId], paint: Paint) {
-    let circle = |id: &NodeId| {
-        let mut circles = canvas.anchors.iter().filter(|anchor| anchor.outline == Outline::Circle);
-        circles.find(|anchor| anchor.place == Place::Node(*id)).map(|anchor| anchor.area)
-    };
-    let [first, second] = members else { return };
-    let Some((from, to)) = circle(first).zip(circle(second)) else { return };
-    let band = Shape::curve(Curve::line(from.middle(), to.middle()), paint, from.w + 2.0 * space::NORMAL);
-    canvas.add(key, Layer::Ground, None, vec![band.faded(TINT)]);
 }

@@ -1,29 +1,35 @@
-//! One row for each voter, with its name, its log and its slot.
+//! One row for each voter, with its name, its log and its slot. Messages take the gutter beside the slots.
 
 use super::logs::Logs;
 use super::notes::Focus;
 use super::overlap::Overlap;
-use super::plan::Table;
-use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use super::votes::Votes;
+use super::{face, legend, logs, plan, sides};
+use crate::canvas::{Canvas, Scene};
+use crate::election::draw_steps;
 use crate::geometry::Rect;
 use crate::icons::CROWN;
 use crate::landmarks::Landmark;
 use crate::layout::{line_height, space, stroke};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Layer, Paint, Shape};
+use crate::script::Trip;
 use crate::slots::Align;
+use crate::tally;
 use crate::text::{bold_width_of, width_of};
-use crate::tracks::Gutter;
+use crate::tracks::{Gutter, Route, Tracks};
 use crate::voter::Voter;
-use crate::{parts, sites};
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
-const NAME_WIDTH: f64 = 132.0;
+const NAME_WIDTH: f64 = 190.0;
+const WIDE_DIAL: f64 = 54.0;
+/// The width that a log keeps beside a tally, in small font sizes: for each voter, and at most.
+const LOG_PER_VOTER: f64 = 4.4;
+const AMPLE_LOG: f64 = 18.0;
 const WIDE_SLOT: f64 = 216.0;
 const NARROW_SLOT: f64 = 184.0;
 /// The width of a heading on one line that includes the voter's name.
 const FULL_HEADING: f64 = 280.0;
-const SITE_WIDTH: f64 = 64.0;
 const MAX_RECORD_HEIGHT: f64 = 42.0;
 const MAX_DIAL: f64 = 26.0;
 const CROWN_WIDTH: f64 = 18.0;
@@ -36,104 +42,149 @@ struct Row {
     heading: Rect,
     log: Rect,
     slot: Rect,
+    /// The room for its tally or its vote, if the log can spare it.
+    vote: Option<Rect>,
 }
 
-pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], table: &Table) {
-    let mut gutter = table.gutter.map(Gutter::new);
-    let mut log_areas = Vec::new();
-    for (voter, &area) in voters.iter().zip(&table.rows) {
-        canvas.add(
-            format!("row {}", voter.id),
-            Layer::Body,
-            Some(voter.id),
-            vec![parts::body(area, voter.health)],
-        );
-        if let Some(gutter) = &mut gutter {
-            gutter.connect(voter.id, area);
-            voter.anchor(scene, canvas, area, Outline::Card);
-        } else {
-            // The keyboard and the screen reader reach the voter on the ring.
-            canvas.anchors.push(Anchor { place: voter.id.into(), area, outline: Outline::Card });
-            canvas.target(Hit::Node(voter.id), area, String::new());
-        }
-        let mut row = if table.is_stacked { Row::stacked(canvas, area) } else { Row::inline(area) };
-        canvas.reserve_slot(voter.id, row.slot, Align::Right);
-        if canvas.narrow {
-            heading_with_timer(scene, canvas, voter, &row);
-        } else {
-            heading(scene, canvas, voter, row.heading, table.is_stacked);
-            if let Some([age, _]) = scene.last_heard(voter.id) {
-                let text = Shape::text(row.slot.at(1.0, 0.5), age, canvas.fonts.small, Paint::Heart);
-                canvas.add_idle(voter.id, vec![text.aligned(1.0)]);
-            }
-        }
-        if !scene.view.sites.is_empty() {
-            sites::tag(canvas, scene.view, voter.id, &mut row.log.cut_right(SITE_WIDTH));
-        }
-        log_areas.push(row.log);
+/// The gutter. A record stays on its wire like any other token, because the slots are between it and the logs.
+#[derive(Debug)]
+struct RowTracks(Vec<Gutter>);
+
+impl Tracks for RowTracks {
+    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        self.0.route(canvas, trip)
     }
-    if let Some(count) = canvas.sides.as_ref().map(|sides| sides.smaller.len()) {
-        super::sides::draw_table(canvas, voters, count, &table.rows, table.gutter.is_some());
+}
+
+pub(super) fn draw<'a>(scene: &Scene<'a, '_>, mut voters: Vec<Voter<'_>>) -> Canvas<'a> {
+    let votes = Votes::of(scene, &voters);
+    let sides = sides::sort(scene, &mut voters);
+    let split = sides.as_ref().map(|sides| sides.smaller.len());
+    let (mut canvas, plan) = plan::arrange(scene, voters.len(), split);
+    canvas.sides = sides;
+    let mut gutter = Gutter::new(plan.gutter);
+    let mut rows = Vec::new();
+    for (voter, &area) in voters.iter().zip(&plan.rows) {
+        gutter.connect(voter.id, area);
+        let row = draw_row(scene, &mut canvas, voter, area, voters.len());
+        if let Some(line) = row.vote {
+            votes.draw_own(scene, &mut canvas, voter, line);
+        }
+        rows.push(row);
     }
-    if let Some(gutter) = gutter {
-        canvas.tracks = Rc::new(vec![gutter]);
+    canvas.tracks = Rc::new(RowTracks(vec![gutter]));
+    if let Some(count) = split {
+        let line = Rect::spanning(plan.rows[count - 1].at(0.0, 1.0), plan.rows[count].at(1.0, 0.0));
+        sides::draw_tear(&mut canvas, &voters, count, line);
     }
     if scene.shows(Sign::MetadataLog) {
-        let focus = Focus::of(scene, voters);
-        Logs { scene, voters, focus: &focus }.draw(canvas, table.ruler, &log_areas);
-        focus.draw(scene, canvas, voters, &table.notes);
-        if let Some(overlap) = Overlap::of(scene, voters) {
-            overlap.draw(canvas, &table.notes);
-        }
+        draw_logs(scene, &mut canvas, &voters, &plan, &rows);
+    }
+    if rows.iter().all(|row| row.vote.is_some()) {
+        votes.draw_majority(&mut canvas, plan.tally, 0.5);
+    } else {
+        votes.draw_together(&mut canvas, plan.tally);
+    }
+    if let Some(area) = plan.phases {
+        draw_steps(scene, &mut canvas, &voters, area);
+    }
+    canvas
+}
+
+/// Draws one of `count` rows, without its log and its vote.
+fn draw_row(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    voter: &Voter<'_>,
+    area: Rect,
+    count: usize,
+) -> Row {
+    face::body(scene, canvas, voter, area);
+    let mut row = if canvas.narrow { Row::stacked(canvas, area) } else { Row::inline(area) };
+    canvas.reserve_slot(voter.id, row.slot, Align::Right);
+    face::site(scene, canvas, voter, &mut row.log);
+    let width = tally::width_on_voter(canvas.fonts, count);
+    let min_log = (count as f64 * LOG_PER_VOTER).min(AMPLE_LOG) * canvas.fonts.small;
+    if !scene.shows(Sign::MetadataLog) {
+        row.vote = (width <= row.log.w).then_some(row.log);
+    } else if width + min_log <= row.log.w && !logs::is_drawn(scene) {
+        row.vote = Some(row.log.cut_right(width + space::SNUG).cut_right(width));
+    }
+    if canvas.narrow {
+        narrow_heading(scene, canvas, voter, &row);
+    } else {
+        wide_heading(scene, canvas, voter, &row);
+    }
+    row
+}
+
+fn draw_logs(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    voters: &[Voter<'_>],
+    plan: &plan::Plan,
+    rows: &[Row],
+) {
+    let Some(first) = rows.first() else { return };
+    let focus = Focus::of(scene, voters);
+    let lines: Vec<Rect> = rows.iter().map(|row| row.log).collect();
+    Logs { scene, voters, focus: &focus }.draw(
+        canvas,
+        &[(None, Rect { x: first.log.x, ..plan.ruler })],
+        &lines,
+    );
+    match plan.note {
+        Some(line) if focus.has_sentence() => focus.draw(canvas, line, 0.5),
+        Some(line) => legend::draw(scene, canvas, voters, line, 0.0),
+        None => {}
+    }
+    if let Some(overlap) = Overlap::of(scene, voters) {
+        overlap.draw(canvas);
     }
 }
 
 impl Row {
     fn inline(area: Rect) -> Row {
         let mut inner = area.inset(space::LOOSE, space::HAIR);
-        let heading = inner.cut_left(NAME_WIDTH);
+        let heading = inner.cut_left(inner.h.min(WIDE_DIAL) + space::NORMAL + NAME_WIDTH);
+        inner.cut_left(space::LOOSE);
         let slot = inner.cut_right(WIDE_SLOT);
         inner.cut_right(space::TIGHT);
         let log = Rect::around(inner.middle(), inner.w, (inner.h - space::LOOSE).min(MAX_RECORD_HEIGHT));
-        Row { heading, log, slot }
+        Row { heading, log, slot, vote: None }
     }
 
     fn stacked(canvas: &Canvas<'_>, area: Rect) -> Row {
         let padding = (area.h * STACKED_PADDING).floor();
-        let mut log = area.inset(if canvas.narrow { space::SNUG } else { space::LOOSE }, padding);
+        let mut log = area.inset(space::SNUG, padding);
         let mut slot =
             log.cut_top(((log.h - padding) / 2.0 - space::TIGHT).max(canvas.fonts.label_height(1)));
         log.cut_top(padding);
-        let min_slot = if canvas.narrow { NARROW_SLOT } else { WIDE_SLOT };
-        let heading = slot.cut_left((slot.w - min_slot).min(FULL_HEADING));
-        Row { heading, log, slot }
+        let heading = slot.cut_left((slot.w - NARROW_SLOT).min(FULL_HEADING));
+        Row { heading, log, slot, vote: None }
     }
 }
 
-/// The name and the status, side by side or one above the other.
-fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, area: Rect, is_one_line: bool) {
+/// The timer, beside the name and the status.
+fn wide_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, row: &Row) {
     let fonts = canvas.fonts;
-    let line = line_height(fonts.text);
-    let mut rest = if is_one_line { area } else { Rect::around(area.middle(), area.w, 2.0 * line) };
-    let mut title = if is_one_line { rest.cut_left(NAME_WIDTH) } else { rest.cut_top(line) };
-    let name = canvas.name(voter.id);
-    let name_area = title.cut_left(bold_width_of(&name, fonts.text) + space::TIGHT);
-    let (status, paint) = voter.status(scene, canvas);
-    if is_one_line {
-        // A long status starts nearer to the name, so that it ends before the slot.
-        let excess = (width_of(&status, fonts.small) - rest.w).min(title.w).max(0.0);
-        rest.x = title.cut_right(excess).x;
+    let mut area = row.heading;
+    let diameter = (area.h - space::TIGHT).min(WIDE_DIAL);
+    face::dial(scene, canvas, voter, Rect::around(area.cut_left(diameter).middle(), diameter, diameter));
+    let line = line_height(fonts.name).min(area.h / 2.0);
+    let mut lines = Rect::around(area.cut_right(NAME_WIDTH).middle(), NAME_WIDTH, 2.0 * line);
+    face::title(scene, canvas, voter, lines.cut_top(line), fonts.text);
+    let (status, paint) = face::status(scene, canvas, voter, row.vote.is_some());
+    let status = Shape::text(lines.at(0.0, 0.5), status, fonts.small, paint);
+    canvas.add(format!("status {}", voter.id), Layer::Front, Some(voter.id), vec![status]);
+    if let Some([age, _]) = scene.last_heard(voter.id) {
+        let text = Shape::text(row.slot.at(1.0, 0.5), age, fonts.small, Paint::Heart);
+        canvas.add_idle(voter.id, vec![text.aligned(1.0)]);
     }
-    let shapes = vec![
-        Shape::text(name_area.at(0.0, 0.5), name, fonts.text, voter.ink()).bold(),
-        Shape::text(rest.at(0.0, 0.5), status, fonts.small, paint),
-    ];
-    canvas.add(format!("heading {}", voter.id), Layer::Front, Some(voter.id), shapes);
-    crown(canvas, voter, title);
 }
 
-/// A heading that also does the ring's job. What it has no room for is in the slot, while that is empty.
-fn heading_with_timer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, row: &Row) {
+/// The same on one line. What it has no room for is in the slot, while that is empty.
+fn narrow_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter<'_>, row: &Row) {
     let size = canvas.fonts.small;
     let mut line = row.heading;
     let diameter = line.h.min(MAX_DIAL);
@@ -141,7 +192,7 @@ fn heading_with_timer(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Vo
     let mut shapes = voter.dial(scene, dial, stroke::THICK);
     shapes.push(Shape::text(dial.middle(), voter.short_name(), size, voter.ink()).bold().centred());
     line.cut_left(space::TIGHT);
-    let (status, paint) = voter.status(scene, canvas);
+    let (status, paint) = face::status(scene, canvas, voter, row.vote.is_some());
     let mut secondary = Vec::new();
     let name = canvas.name(voter.id);
     if row.heading.w >= FULL_HEADING {

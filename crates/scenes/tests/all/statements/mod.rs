@@ -95,8 +95,13 @@ fn shown(draw: impl FnOnce() -> Picture) -> Vec<Entry> {
         entries.into_iter().filter(|entry| STATEMENTS.contains(entry.0.as_str())).collect();
     let mut found = Vec::new();
     for item in picture.painted().into_iter().filter(|item| !item.key.starts_with("legend")) {
+        let mut texts: Vec<String> = item.texts().map(|(text, _)| text.to_owned()).collect();
+        // The note of an election is one sentence on several lines.
+        if item.key == "note" {
+            texts.push(texts.join(" "));
+        }
         for entry in
-            entries.iter().filter(|entry| item.texts().any(|(text, _)| text.eq_ignore_ascii_case(&entry.2)))
+            entries.iter().filter(|entry| texts.iter().any(|text| text.eq_ignore_ascii_case(&entry.2)))
         {
             let mut entry = entry.clone();
             entry.1.push(("owner".to_owned(), item.owner.map(|node| node.to_string()).unwrap_or_default()));

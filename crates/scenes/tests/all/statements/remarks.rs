@@ -96,6 +96,16 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
                 .is_some_and(|it| it.epoch.0 < truth.epoch(said.node("n")))
     }),
     (&["tally.won", "tally.earlier"], |truth, said| truth.is(owner(said), "Leader")),
+    (&["voted.itself"], |truth, said| vote(truth, owner(said)) == Some(owner(said))),
+    (&["voted.not"], |truth, said| vote(truth, owner(said)).is_none()),
+    (&["refusal.voted-for"], |truth, said| {
+        vote(truth, owner(said)).is_some_and(|it| u64::from(it.number()) == said.number("n"))
+    }),
+    (&["quorum.majority"], |truth, said| {
+        let voters = truth.view.controllers.iter().filter(|it| it.voter).count() as u64;
+        (said.number("of") == voters || said.number("of") == u64::from(truth.row().replicas.len()))
+            && said.number("n") == said.number("of") / 2 + 1
+    }),
     (&["follows"], |truth, said| names_its_leader(truth, said) && truth.has_working_leader(owner(said))),
     (&["follows.believed"], |truth, said| {
         names_its_leader(truth, said) && !truth.has_working_leader(owner(said))
@@ -203,4 +213,8 @@ fn lacks_majority(truth: &Truth, _: &Sentence) -> bool {
     let is_raft = truth.row().min_isr == 0;
     servers(truth).any(|it| !truth.has_majority(it))
         || (is_raft && truth.row().replicas.iter().all(|it| !truth.has_majority(it)))
+}
+
+fn vote(truth: &Truth, voter: NodeId) -> Option<NodeId> {
+    truth.controller(voter).map_or_else(|| truth.copy(voter).raft.as_ref()?.voted, |it| it.voted)
 }

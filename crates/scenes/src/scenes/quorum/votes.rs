@@ -1,0 +1,82 @@
+//! Each voter's part in the election: a tally if it asks for votes, or else its own vote.
+
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::Rect;
+use crate::layout::space;
+use crate::picture::{Layer, Paint, Shape};
+use crate::tally::{Question, Tally};
+use crate::voter::Voter;
+use kraftscope_core::beats::Kind;
+use kraftscope_core::view::Health;
+use kraftscope_tutorials::Sign;
+
+/// The tallies of one moment.
+pub(super) struct Votes(Vec<Tally>);
+
+impl Votes {
+    pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Votes {
+        let tally =
+            |voter| first_commit(scene, voters, voter).or_else(|| Tally::of_candidate(scene, voters, voter));
+        Votes(voters.iter().filter_map(tally).collect())
+    }
+
+    /// Draws a voter's tally or vote in a line of its card or row.
+    pub(super) fn draw_own(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        voter: &Voter<'_>,
+        line: Rect,
+    ) {
+        if let Some(tally) = self.0.iter().find(|tally| tally.candidate == voter.id) {
+            return tally.draw_on_voter(canvas, line);
+        }
+        let is_electing = voter.leader.is_none() && voter.health == Health::Up && !voter.is_observer;
+        let text = match voter.voted {
+            _ if voter.crown().is_some() || voter.health == Health::Down => return,
+            Some(voted) if voted == voter.id => scene.stage.text("voted.itself"),
+            Some(voted) => scene.stage.count("voted", voted.number()),
+            None if is_electing && !scene.is_peer(voter.id) && scene.shows(Sign::Votes) => {
+                scene.stage.text("voted.not")
+            }
+            None => return,
+        };
+        let paint = if is_electing && voter.voted.is_some() { Paint::Ok } else { Paint::Quiet };
+        let text = Shape::text(line.at(0.0, 0.5), text, canvas.fonts.small, paint);
+        canvas.add(format!("vote {}", voter.id), Layer::Front, Some(voter.id), vec![text]);
+    }
+
+    /// Says what the tallies on the voters have to reach, while there are any.
+    pub(super) fn draw_majority(&self, canvas: &mut Canvas<'_>, line: Rect, align: f64) {
+        let Some(tally) = self.0.first() else { return };
+        let numbers = [("n", tally.majority().to_string()), ("of", tally.seats().to_string())];
+        let text = canvas.stage.fill("quorum.majority", &numbers);
+        let text = Shape::text(line.at(align, 0.5), text, canvas.fonts.text, Paint::Ink);
+        canvas.add("majority", Layer::Note, None, vec![text.bold().aligned(align)]);
+    }
+
+    /// Draws all tallies side by side, for rows that have no room for them.
+    pub(super) fn draw_together(&self, canvas: &mut Canvas<'_>, area: Rect) {
+        let has_two_lines = area.h >= 2.0 * canvas.fonts.label_height(1);
+        for (tally, column) in self.0.iter().zip(area.columns(self.0.len(), space::NORMAL)) {
+            if (has_two_lines && self.0.len() == 1) || tally.line_width(canvas) <= column.w {
+                tally.draw(canvas, column);
+            } else {
+                tally.draw_briefly(canvas, column);
+            }
+        }
+    }
+}
+
+/// The voters that a new leader knows to have the first record of its epoch, in the beat that commits it.
+fn first_commit(scene: &Scene<'_, '_>, voters: &[Voter<'_>], voter: &Voter<'_>) -> Option<Tally> {
+    let beat = scene.beat?;
+    let is_activated = beat.kind == Kind::Activate && beat.main().any(|part| part.node == Some(voter.id));
+    if !is_activated || scene.is_peer(voter.id) || !scene.shows(Sign::MetadataLog) {
+        return None;
+    }
+    let leader = scene.view.controllers.iter().find(|leader| leader.id == voter.id)?;
+    let first = leader.epoch_start?;
+    let holders = leader.follower_ends.iter().filter(|(_, end)| *end > Some(first));
+    Some(Tally::of_leader(leader.id, Question::Entry(first), voters, holders.map(|(id, _)| *id).collect()))
+}

@@ -1,0 +1,197 @@
+//! The wires between the cards. A follower's wire to the voter that it takes for the leader is darker than the others.
+
+use super::logs;
+use super::seating::{Port, Seating};
+use crate::canvas::{Canvas, Scene};
+use crate::geometry::{Curve, Point, Rect};
+use crate::layout::{space, stroke};
+use crate::parts::beside::Clearing;
+use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::script::{Load, Message, Track, Trip};
+use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::voter::Voter;
+use crate::{network, token};
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::{Health, QuorumRole};
+use std::rc::Rc;
+
+/// The tokens, around the origin.
+const RECORD: Rect = Rect::new(-18.0, -13.0, 36.0, 26.0);
+const DISC: Rect = Rect::new(-SIGN / 2.0, -SIGN / 2.0, SIGN, SIGN);
+/// How far opposite messages keep to their right, and how far that may move a port.
+const LANE: f64 = 14.5;
+const MAX_PORT_SHIFT: f64 = 20.0;
+/// The side of the squares that make a wire a target.
+const TARGET: f64 = 24.0;
+
+#[derive(Debug)]
+struct Wire {
+    ends: [NodeId; 2],
+    ports: [Port; 2],
+    /// Whether the beat sends messages both ways that are not a request and its response.
+    is_two_way: bool,
+    token: Rect,
+}
+
+#[derive(Debug)]
+struct Wires {
+    all: Vec<Wire>,
+    clearing: Clearing,
+    /// The y of the tear in a split network, where a message to the other side stops.
+    tear: Option<f64>,
+}
+
+/// Draws the wires, and makes them the scene's tracks. Labels keep out of the `obstacles`.
+pub(super) fn draw(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    voters: &[Voter<'_>],
+    seating: &Seating,
+    obstacles: Vec<Rect>,
+    tear: Option<f64>,
+) {
+    let mut all = Vec::new();
+    for ports in seating.wires() {
+        let ends = ports.map(|port| &voters[port.seat]);
+        let wire = Wire::new(scene, ends.map(|voter| voter.id), ports);
+        wire.draw(scene, canvas, ends);
+        all.push(wire);
+    }
+    canvas.tracks = Rc::new(Wires { all, clearing: Clearing { bounds: canvas.area, obstacles }, tear });
+}
+
+impl Wire {
+    fn new(scene: &Scene<'_, '_>, [a, b]: [NodeId; 2], ports: [Port; 2]) -> Wire {
+        let sent = |from, to| {
+            let messages = scene.script.messages.iter();
+            messages.filter(move |message| {
+                message.trip.from.node() == Some(from) && message.trip.to.node() == Some(to)
+            })
+        };
+        let is_opposed =
+            |message: &Message| sent(b, a).any(|other| other.phase.is_reply() == message.phase.is_reply());
+        let has_record = sent(a, b).chain(sent(b, a)).any(|message| message.load().is_some());
+        Wire {
+            ends: [a, b],
+            ports,
+            is_two_way: sent(a, b).any(is_opposed),
+            token: if has_record { RECORD } else { DISC },
+        }
+    }
+
+    fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, [a, b]: [&Voter<'_>; 2]) {
+        let [from, to] = self.ports.map(|port| port.at);
+        let follows = |voter: &Voter<'_>, leader: &Voter<'_>| {
+            let is_follower = matches!(voter.role, QuorumRole::Follower | QuorumRole::Observer);
+            is_follower && voter.health != Health::Down && voter.leader == Some(leader.id)
+        };
+        let is_used = follows(a, b) || follows(b, a);
+        let path = Curve::bends(&[from, to]);
+        let paint = if is_used { Paint::Quiet } else { Paint::Line };
+        let mut line = Shape::curve(path, paint, stroke::THIN);
+        let is_cut = network::is_cut(scene.view, a.id, b.id) || network::is_cut(scene.view, b.id, a.id);
+        if is_cut || a.health == Health::Down || b.health == Health::Down {
+            line = line.dashed();
+        }
+        // It stays in place when the voters change their seats.
+        canvas.add(
+            format!("link {} {}", self.ports[0].seat, self.ports[1].seat),
+            Layer::Wire,
+            None,
+            vec![line],
+        );
+        // During an election, the words of five voters need the room above idle wires.
+        if is_used && scene.script.messages.is_empty() {
+            canvas.wires.push(path);
+        }
+        self.add_targets(canvas, path, is_used && !is_cut);
+    }
+
+    /// Makes it clickable from end to end. If it `has_button`, the keyboard reaches it too.
+    fn add_targets(&self, canvas: &mut Canvas<'_>, path: Curve, has_button: bool) {
+        let mut ends = self.ends;
+        ends.sort();
+        let [a, b] = ends;
+        let square = |along| Rect::around(path.at(along), TARGET, TARGET);
+        let label = if has_button {
+            canvas.stage.fill("wire", &[("a", canvas.name(a)), ("b", canvas.name(b))])
+        } else {
+            String::new()
+        };
+        canvas.target(Hit::Link(a, b), square(0.5), label);
+        let pieces = (path.length() / TARGET).ceil();
+        for piece in 0..pieces as u32 {
+            canvas.target(Hit::Link(a, b), square((f64::from(piece) + 0.5) / pieces), String::new());
+        }
+    }
+}
+
+impl Wires {
+    fn find(&self, trip: Trip) -> Option<&Wire> {
+        let from = trip.from.node()?;
+        let to = trip.to.node()?;
+        self.all.iter().find(|wire| wire.ends == [from, to] || wire.ends == [to, from])
+    }
+}
+
+impl Tracks for Wires {
+    fn route(&self, _: &Canvas<'_>, trip: Trip) -> Option<Route> {
+        let wire = self.find(trip)?;
+        let mut ports = wire.ports;
+        if trip.from.node() != Some(wire.ends[0]) {
+            ports.reverse();
+        }
+        let [from, to] = if wire.is_two_way && trip.track != Track::Link {
+            lane(ports)
+        } else {
+            ports.map(|port| port.at)
+        };
+        // The fraction of the wire in which the token would reach over the edge of a card.
+        let margin = |port: Port| {
+            let part =
+                if port.is_lateral { wire.token.w / (to.x - from.x) } else { wire.token.h / (to.y - from.y) };
+            (part.abs() / 2.0).min(0.4)
+        };
+        let tear = self.tear.map(|y| (y - from.y) / (to.y - from.y));
+        let exit = tear.filter(|along| (0.0..1.0).contains(along)).unwrap_or(1.0 - margin(ports[1]));
+        Some(Route { path: Curve::bends(&[from, to]), entry: margin(ports[0]).min(exit), exit })
+    }
+
+    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        let Some((wire, route)) = self.find(trip).zip(self.route(canvas, trip)) else { return Vec::new() };
+        let is_torn = canvas.sides.as_ref().is_some_and(|sides| sides.separates(wire.ends[0], wire.ends[1]));
+        let path = if is_torn { route.path.until(route.exit) } else { route.path };
+        self.clearing.beside(path, wire.token, canvas.fonts)
+    }
+
+    /// A record travels from edge to edge, because within a card it would cover text.
+    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
+        let Route { path, entry, exit } = self.route(canvas, shipment.trip)?;
+        Some(Delivery { path: Curve::bends(&[path.at(entry), path.at(exit)]), size: Some(RECORD) })
+    }
+
+    fn load(&self, canvas: &Canvas<'_>, load: &Load, area: Rect, tone: Paint) -> Option<Vec<Shape>> {
+        let Load::Record { cell, is_committed, .. } = load else { return None };
+        let mut shapes = logs::record_box(area, canvas.palette.colour(cell.epoch.0), *is_committed);
+        shapes.push(
+            Shape::text(area.middle(), format!("e{}", cell.epoch), canvas.fonts.small, Paint::Ink)
+                .bold()
+                .centred(),
+        );
+        Some(token::outlined(shapes, area, tone))
+    }
+}
+
+/// The ends of a line to the right of a wire. They stay on the edges of their cards.
+fn lane(ports: [Port; 2]) -> [Point; 2] {
+    let [from, to] = ports.map(|port| port.at);
+    let shift = |extent: f64| (LANE * from.distance(to) / extent).clamp(-MAX_PORT_SHIFT, MAX_PORT_SHIFT);
+    ports.map(|port| {
+        let at = if port.is_lateral {
+            port.at.by(0.0, shift(to.x - from.x))
+        } else {
+            port.at.by(shift(from.y - to.y), 0.0)
+        };
+        port.card.grow(space::TIGHT).nearest(at)
+    })
+}
