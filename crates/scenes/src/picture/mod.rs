@@ -458,7 +458,9 @@ impl Picture {
 
     /// Frames the selected thing, if it is in the picture.
     pub fn select(&mut self, hit: Hit) {
-        let frames = self.targets.iter().filter(|target| target.hit == hit);
+        // The first target of a link is its handle, and the others only cover its wire.
+        let count = if matches!(hit, Hit::Link(..)) { 1 } else { usize::MAX };
+        let frames = self.targets.iter().filter(|target| target.hit == hit).take(count);
         let frame = |target: &Target| {
             Shape::rect(target.area.grow(2.0), (target.area.h / 4.0).min(13.0), Paint::None)
                 .edged(Paint::Blue, 2.5)
