@@ -9,11 +9,11 @@ use crate::layout::{Fonts, Viewport, extent, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Answer;
 use crate::text::{bold_width_of, width_of};
-use crate::wire;
-use kraftscope_core::beats::{Kind, Subject};
+use crate::{network, wire};
+use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeList, Offset};
 use kraftscope_core::note::Note;
-use kraftscope_core::view::{FlightView, Health, QuorumRole};
+use kraftscope_core::view::{Health, QuorumRole};
 
 const CHIP_WIDTH: f64 = 56.0;
 const LINE_CHIP_WIDTH: f64 = 44.0;
@@ -55,6 +55,19 @@ pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
 /// The least width of a tally in a voter's own card or row.
 pub(crate) fn width_on_voter(fonts: Fonts, count: usize) -> f64 {
     WORD_EMS * fonts.small + extent(count, CHIP_EMS * fonts.small, space::HAIR)
+}
+
+/// Draws each tally in its share of an area, in the longest form that all of them have room for.
+pub(crate) fn draw_side_by_side(canvas: &mut Canvas<'_>, tallies: &[Tally], area: Rect) {
+    let gap = if canvas.narrow { space::NORMAL } else { space::WIDE };
+    let widest = tallies.iter().map(|tally| tally.line_width(canvas)).fold(0.0, f64::max);
+    for (tally, column) in tallies.iter().zip(area.columns(tallies.len(), gap)) {
+        if tallies.len() == 1 || widest <= column.w {
+            tally.draw(canvas, column);
+        } else {
+            tally.draw_briefly(canvas, column);
+        }
+    }
 }
 
 /// A voter's seat in a tally, with its answer once that has arrived. As in the labels, only a binding one is filled.
@@ -174,7 +187,7 @@ impl Tally {
     }
 
     /// The least width in which it fits on one line.
-    pub(crate) fn line_width(&self, canvas: &Canvas<'_>) -> f64 {
+    fn line_width(&self, canvas: &Canvas<'_>) -> f64 {
         self.heading_width(canvas, &format!("#{}", self.candidate.number())) + self.chips_width(canvas)
     }
 
@@ -190,7 +203,7 @@ impl Tally {
         extent(self.answers.len(), if canvas.narrow { MIN_CHIP_WIDTH } else { LINE_CHIP_WIDTH }, space::TIGHT)
     }
 
-    pub(crate) fn draw(&self, canvas: &mut Canvas<'_>, mut area: Rect) {
+    fn draw(&self, canvas: &mut Canvas<'_>, mut area: Rect) {
         let size = canvas.fonts.small;
         let line = canvas.fonts.label_height(1);
         let count = self.answers.len();
@@ -230,18 +243,30 @@ impl Tally {
     }
 
     /// Draws it after its voter's number. Without room for the chips, it is a count.
-    pub(crate) fn draw_briefly(&self, canvas: &mut Canvas<'_>, line: Rect) {
+    fn draw_briefly(&self, canvas: &mut Canvas<'_>, line: Rect) {
         let size = canvas.fonts.small;
         let name = format!("#{}:", self.candidate.number());
-        let indent = width_of(&name, size) + space::TIGHT;
-        let shapes = if indent + extent(self.seats(), CHIP_EMS * size, space::HAIR) <= line.w {
-            self.titled_chips(canvas, line, name, indent)
+        let key = match (self.question, self.step) {
+            (Question::Election, Step::PreVote) => "tally.pre-vote.brief",
+            (Question::Election, _) => "tally.brief",
+            (Question::Entry(_) | Question::Read, _) => "tally.copies.brief",
+        };
+        let titles = [canvas.stage.count(key, format!("#{}", self.candidate.number())), name.clone()];
+        let indent = |title: &str| width_of(title, size) + space::TIGHT;
+        let room = line.w - extent(self.seats(), CHIP_EMS * size, space::HAIR);
+        let shapes = if let Some(title) = titles.iter().find(|title| indent(title) <= room) {
+            self.titled_chips(canvas, line, title.clone(), indent(title))
         } else {
             self.add_landmark(canvas, self.candidate, line);
-            let mut text = format!("{name} {}/{}", self.granted(), self.seats());
-            if width_of(&text, size) > line.w {
-                text = format!("{name}{}", self.granted());
-            }
+            let count = format!("{}/{}", self.granted(), self.seats());
+            let wordings = [
+                canvas.stage.fill("named", &[("node", titles[0].clone()), ("label", count.clone())]),
+                format!("{name} {count}"),
+            ];
+            let text = wordings
+                .into_iter()
+                .find(|text| width_of(text, size) <= line.w)
+                .unwrap_or_else(|| format!("{name}{}", self.granted()));
             vec![Shape::text(line.middle(), text, size, Paint::Ink).centred()]
         };
         canvas.add(
@@ -348,18 +373,32 @@ fn answer(scene: &Scene<'_, '_>, candidate: &Voter<'_>, step: Step, voter: &Vote
     if voter.id == candidate.id || candidate.granted.contains(voter.id) || is_implied {
         return Some(true);
     }
-    // The previous beat has shown a loser's refusals, although the winner may count its votes before they arrive.
-    let is_refusal = |flight: &FlightView| {
-        flight.from == voter.id
-            && flight.to == candidate.id
-            && !flight.blocked
-            && !flight.lost
-            && wire::verdict(flight) == Some(false)
-    };
-    let has_lost = step == Step::Vote
-        && scene.stage.subject == Subject::Quorum
-        && scene.beat.is_some_and(|beat| beat.kind == Kind::Elected);
-    let is_refused =
-        has_lost && voter.epoch == candidate.epoch && !has_voted && scene.view.flights.iter().any(is_refusal);
+    let is_refused = step == Step::Vote && has_refused_loser(scene, candidate, voter);
     (is_refused || candidate.refused.contains(voter.id)).then_some(false)
+}
+
+/// Whether the beat before a win has shown this refusal, which the candidate's own state does not have.
+fn has_refused_loser(scene: &Scene<'_, '_>, candidate: &Voter<'_>, voter: &Voter<'_>) -> bool {
+    let is_decided = scene.beat.is_some_and(|beat| beat.kind == Kind::Elected);
+    if !is_decided || voter.epoch != candidate.epoch || voter.voted == Some(candidate.id) {
+        return false;
+    }
+    let partition = scene.stage.subject.partition();
+    let sent = |from, to| {
+        scene.view.flights.iter().filter(move |flight| {
+            flight.from == from
+                && flight.to == to
+                && partition.is_none_or(|own| flight.partitions.contains(&own))
+        })
+    };
+    if partition.is_none() {
+        // The winner may count its votes before the refusals arrive.
+        return sent(voter.id, candidate.id)
+            .any(|flight| !flight.blocked && !flight.lost && wire::verdict(flight) == Some(false));
+    }
+    // A partition's candidate keeps no refusals. A voter that has chosen another refuses it as soon as it is asked.
+    let is_cut = network::is_cut(scene.view, voter.id, candidate.id)
+        || network::is_cut(scene.view, candidate.id, voter.id);
+    let is_asked = sent(candidate.id, voter.id).all(|flight| wire::verdict(flight).is_some());
+    voter.voted.is_some() && voter.health == Health::Up && is_asked && !is_cut
 }

@@ -4,9 +4,10 @@ use super::writer::{Writer, copy, row};
 use super::{Answer, Callout, Load, Message, Phase, Token};
 use crate::committed::epoch_at;
 use crate::icons::{CLOCK, CROWN};
+use crate::layout::Viewport;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
-use crate::{Machine, metadata, network, wire};
+use crate::{Machine, Stage, metadata, network, wire};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
@@ -23,6 +24,21 @@ fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
     all.filter(move |ballot| !(is_real && ballot.pre_vote))
 }
 
+/// Whether the words of a leader or a candidate appear beside the lane of their receiver.
+fn has_labels_at_receivers(stage: &Stage<'_>) -> bool {
+    matches!(stage.subject, Subject::Partition(_)) && !Viewport::of(stage).is_narrow
+}
+
+/// What a sender says about itself. It gives its number where "I" would seem to mean the receiver.
+pub(super) fn about_sender(stage: &Stage<'_>, key: &str, sender: NodeId, epoch: Option<u32>) -> String {
+    let mut args = Vec::from_iter(epoch.map(|epoch| ("n", epoch.to_string())));
+    if !has_labels_at_receivers(stage) {
+        return stage.fill(key, &args);
+    }
+    args.push(("id", sender.number().to_string()));
+    stage.fill(&format!("{key}.named"), &args)
+}
+
 impl Writer<'_> {
     pub(super) fn election(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
         let stage = self.stage;
@@ -36,10 +52,10 @@ impl Writer<'_> {
         }
         match note {
             Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. } => {
-                self.canvass(node, stage.text("ask.pre-vote"), false);
+                self.canvass(node, about_sender(stage, "ask.pre-vote", node, None), false);
             }
             Note::BecameCandidate { epoch } | Note::RaftElectionStarted { epoch, .. } => {
-                self.canvass(node, stage.count("ask.vote", epoch), true);
+                self.canvass(node, about_sender(stage, "ask.vote", node, Some(epoch.0)), true);
             }
             Note::BecameQuorumLeader { .. }
             | Note::RaftLeaderElected { .. }
@@ -51,7 +67,8 @@ impl Writer<'_> {
             | Note::BecameFollower { leader: Some(leader), epoch, .. } => {
                 if part.via.is_some_and(|via| via.from == leader && via.request) {
                     let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
-                    self.announce(claim.with(Token::Icon(CROWN)), stage.count("i-lead", epoch));
+                    let text = about_sender(stage, "i-lead", leader, Some(epoch.0));
+                    self.announce(claim.with(Token::Icon(CROWN)), text);
                 }
                 // After a failed pre-vote, a controller returns to its last leader without hearing from it.
                 let gives_up =
@@ -208,9 +225,12 @@ impl Writer<'_> {
             let Some(before) = self.before.controllers.iter().find(|node| node.id == follower.id) else {
                 continue;
             };
-            let cells = follower.log.cells.iter().filter(|cell| cell.epoch == own.epoch);
-            let count = cells.clone().count();
-            let Some(&cell) = cells.clone().next_back() else { continue };
+            let Some(&cell) = follower.log.cells.iter().rfind(|cell| cell.epoch == own.epoch) else {
+                continue;
+            };
+            // A follower that was behind gets the older records too.
+            let start = first.min(before.log.end);
+            let count = (start.0..=cell.offset.0).count();
             // The wire of a voter that learns of its leader in this beat carries that news.
             if before.leader != Some(leader) || epoch_at(&before.log, first) == Some(own.epoch) {
                 continue;
@@ -224,7 +244,7 @@ impl Writer<'_> {
             }
             let text = match count {
                 1 => self.stage.count("here", first),
-                _ => self.stage.count("here.several", format!("{first}–{}", cell.offset)),
+                _ => self.stage.count("here.several", format!("{start}–{}", cell.offset)),
             };
             let records = Token::Load(Load::Record { cell, count, is_committed: false });
             self.announce(
@@ -269,12 +289,12 @@ impl Writer<'_> {
         if voters.iter().all(|voter| *voter == candidate) {
             self.add(label.clone());
         }
-        let labelled = self.labelled_request(candidate, &voters);
+        let labelled = self.labelled_requests(candidate, &voters);
         for voter in voters.into_iter().filter(|voter| *voter != candidate) {
             let request =
                 Message::new(from, self.place(voter), phase, tone, Api::Vote.name()).with(Token::Question);
             let request = if is_rival && !is_answered { request.responding() } else { request };
-            if labelled.is_none_or(|only| only == voter) {
+            if labelled.contains(&voter) {
                 self.say(request, label.clone());
             } else {
                 self.send(request);
@@ -285,16 +305,18 @@ impl Writer<'_> {
         }
     }
 
-    /// The voter whose request has the words of all, if the scene's other wires need their room for the answers.
-    fn labelled_request(&self, candidate: NodeId, voters: &[NodeId]) -> Option<NodeId> {
-        if !matches!(self.stage.subject, Subject::Quorum | Subject::Voters(_)) {
-            return None;
-        }
-        let answered =
-            ballots(self.beat).find(|ballot| ballot.candidate == candidate && voters.contains(&ballot.voter));
+    /// The voters whose requests have the words of all. The other wires keep their room for the answers.
+    fn labelled_requests(&self, candidate: NodeId, voters: &[NodeId]) -> Vec<NodeId> {
         let others = voters.iter().copied().filter(|voter| *voter != candidate);
         let is_lost = |voter: &NodeId| self.is_down(*voter) || network::is_cut(self.after, candidate, *voter);
-        answered.map(|ballot| ballot.voter).or_else(|| others.min_by_key(is_lost))
+        if matches!(self.stage.subject, Subject::Quorum | Subject::Voters(_)) {
+            let answered = ballots(self.beat)
+                .find(|ballot| ballot.candidate == candidate && voters.contains(&ballot.voter));
+            let likeliest = others.min_by_key(|voter| (is_lost(voter), self.has_failed((*voter).into())));
+            return Vec::from_iter(answered.map(|ballot| ballot.voter).or(likeliest));
+        }
+        let reached: Vec<NodeId> = others.clone().filter(|voter| !is_lost(voter)).collect();
+        if has_labels_at_receivers(self.stage) && !reached.is_empty() { reached } else { others.collect() }
     }
 
     /// The candidate that has a voter's vote in the epoch of a ballot.
@@ -331,7 +353,7 @@ impl Writer<'_> {
         let message = Message { is_delayed: is_orphaned, ..message };
         let mut text = match (ballot.refusal, self.vote_of(ballot)) {
             (Some(VoteRefusal::VotedForOther), Some(voted)) if voted == ballot.voter => {
-                self.stage.text("refusal.OwnCandidacy")
+                about_sender(self.stage, "refusal.OwnCandidacy", ballot.voter, None)
             }
             (Some(VoteRefusal::VotedForOther), Some(voted)) => {
                 self.stage.count("refusal.voted-for", voted.number())

@@ -1,5 +1,6 @@
 //! The choreography of what a Raft leader does before it answers a consumer.
 
+use super::election::about_sender;
 use super::writer::{Writer, copy, row};
 use super::{Message, Phase, Token};
 use crate::network;
@@ -54,7 +55,7 @@ impl Writer<'_> {
             let is_lost = !has_answered && network::is_cut(self.after, leader.broker, id);
             let question =
                 Message { is_lost, ..Message::new(leader, follower, Phase::Request, Paint::Blue, api) };
-            self.ask(question, self.stage.text("raft.ask-leader"));
+            self.ask(question, about_sender(self.stage, "raft.ask-leader", leader.broker, None));
             if has_answered {
                 let answer = Message::new(follower, leader, Phase::Response, Paint::Ok, api);
                 self.announce(answer.with(Token::Yes), self.stage.text("raft.confirms"));

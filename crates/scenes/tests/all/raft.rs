@@ -1,6 +1,7 @@
 //! The Partition scene of a Raft group: its timers, heartbeats, tallies and reads.
 
-use crate::checks::{DESKTOP, Findings, texts};
+use crate::checks::{DESKTOP, Findings, STAGE_SIZES, texts};
+use crate::elections::tally;
 use crate::runs::{cluster, play, story};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
@@ -197,6 +198,50 @@ fn a_split_vote_has_a_tally_for_each_candidate() {
     }
 }
 
+#[test]
+fn four_rivals_have_four_tallies_on_every_stage() {
+    let mut history = group(5, 1, "latency fixed");
+    let script = split_vote(&history);
+    let beats = story(&mut history, SCENE, &script);
+    let words = Words { lang: Lang::English, mode: Mode::KafkaRaft, topics: &history.names() };
+    for size in STAGE_SIZES {
+        let frames = Stage::new(words, subject(), size).sample(
+            &mut history,
+            first(&beats, Kind::Ballot),
+            [1.0].into_iter(),
+        );
+        assert_eq!(ticks(&frames[0]).len(), 4, "{size:?}");
+    }
+}
+
+#[test]
+fn a_loser_keeps_its_refusals_while_its_rival_wins() {
+    let mut history = group(5, 1, "latency fixed");
+    let rivals = followers(&history);
+    let script = format!(
+        "crash leader:orders-0; call {} elect orders-0; call {} elect orders-0; run 1s",
+        rivals[0], rivals[1]
+    );
+    let beats = story(&mut history, SCENE, &script);
+    let loser = if leader(&history) == rivals[0] { rivals[1] } else { rivals[0] };
+    for kind in [Kind::Ballot, Kind::Elected] {
+        let seats = tally(&frame(&history, first(&beats, kind), 1.0), loser);
+        assert_eq!(seats.matches('✕').count(), 3, "{kind:?}: {seats}");
+    }
+}
+
+#[test]
+fn words_beside_the_lane_of_their_receiver_name_their_sender() {
+    let mut history = group(3, 1, "latency fixed");
+    let script = split_vote(&history);
+    let beats = story(&mut history, SCENE, &script);
+    let winner = leader(&history);
+    let all: String = beats.iter().map(|beat| said(&frame(&history, beat, 1.0), winner)).collect();
+    for words in ["Vote for #N", "#N voted", "#N leads"] {
+        assert!(all.contains(&words.replace('N', &winner.number().to_string())), "{words}: {all}");
+    }
+}
+
 /// Source: the Raft paper, section 5.3.
 #[test]
 fn each_tick_of_a_commit_arrives_with_an_acknowledgement() {
@@ -217,7 +262,7 @@ fn each_tick_of_a_commit_arrives_with_an_acknowledgement() {
 #[test]
 fn a_read_is_checked_as_its_mode_says_and_an_idle_consumer_has_no_beats() {
     for (mode, label) in [
-        ("read-index", "Am I still the leader?"),
+        ("read-index", "still the leader?"),
         ("lease", "My lease is valid"),
         ("ask-followers", "Who has offset"),
     ] {

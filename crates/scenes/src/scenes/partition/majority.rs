@@ -3,8 +3,8 @@
 use crate::canvas::{Canvas, Scene};
 use crate::election::Step;
 use crate::geometry::Rect;
-use crate::layout::{Viewport, space};
-use crate::tally::{Question, Tally};
+use crate::layout::Viewport;
+use crate::tally::{self, Question, Tally};
 use crate::voter::Voter;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeList, Offset};
@@ -22,7 +22,7 @@ pub(super) fn height(viewport: Viewport, count: usize) -> f64 {
     if needs_two_lines { 2.0 * line } else { line }
 }
 
-/// Draws as many tallies as fit side by side.
+/// Draws the tally of each candidate, or else the leader's.
 pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
@@ -32,15 +32,11 @@ pub(super) fn draw(
     has_tally_on_record: bool,
 ) {
     let mut tallies = tallies(scene, row, voters, has_tally_on_record);
-    let widest = tallies.iter().map(|tally| tally.line_width(canvas)).fold(0.0, f64::max);
-    tallies.truncate((((area.w + space::WIDE) / (widest + space::WIDE)) as usize).max(1));
     tallies.sort_by_key(|tally| tally.candidate);
-    for (tally, column) in tallies.iter().zip(area.columns(tallies.len(), space::WIDE)) {
-        tally.draw(canvas, column);
-    }
+    tally::draw_side_by_side(canvas, &tallies, area);
 }
 
-/// The tallies of this moment, the most important first.
+/// The tallies of this moment.
 fn tallies(
     scene: &Scene<'_, '_>,
     row: &PartitionView,
@@ -48,14 +44,12 @@ fn tallies(
     has_tally_on_record: bool,
 ) -> Vec<Tally> {
     let kind = scene.beat.map_or(Kind::Idle, |beat| beat.kind);
-    if !kind.is_traffic()
-        && let Some(main) = Tally::of(scene, voters).filter(|tally| tally.step < Step::Leader)
-    {
-        let others = voters.iter().filter(|voter| voter.id != main.candidate && !voter.is_outdated);
-        let rivals = others.filter_map(|voter| Tally::of_voter(scene, voters, voter));
-        let mut all: Vec<Tally> = rivals.filter(|tally| tally.step == main.step).collect();
-        all.insert(0, main);
-        return all;
+    let candidates = voters
+        .iter()
+        .filter_map(|voter| Tally::of_candidate(scene, voters, voter))
+        .filter(|tally| tally.step < Step::Leader);
+    if !kind.is_traffic() && Tally::of(scene, voters).is_some_and(|tally| tally.step < Step::Leader) {
+        return candidates.collect();
     }
     let leaders =
         voters.iter().filter(|voter| voter.role == QuorumRole::Leader && voter.health == Health::Up);
@@ -70,7 +64,7 @@ fn tallies(
         .filter(|voter| voter.id != leader.id && voter.health == Health::Up && voter.has_working_leader);
     let has_majority = 2 * (followers.count() + 1) > voters.len();
     Vec::from_iter(match kind {
-        Kind::Elected | Kind::Ballot => votes,
+        Kind::Elected | Kind::Ballot => return candidates.chain(votes).collect(),
         _ if has_tally_on_record && kind != Kind::ReadCheck => None,
         // In any other beat, old votes would look like a new election.
         Kind::Idle if has_majority => {

@@ -2,9 +2,8 @@
 
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::space;
 use crate::picture::{Layer, Paint, Shape};
-use crate::tally::{Question, Tally};
+use crate::tally::{self, Question, Tally};
 use crate::voter::Voter;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::Health;
@@ -57,14 +56,7 @@ impl Votes {
 
     /// Draws all tallies side by side, for rows that have no room for them.
     pub(super) fn draw_together(&self, canvas: &mut Canvas<'_>, area: Rect) {
-        let has_two_lines = area.h >= 2.0 * canvas.fonts.label_height(1);
-        for (tally, column) in self.0.iter().zip(area.columns(self.0.len(), space::NORMAL)) {
-            if (has_two_lines && self.0.len() == 1) || tally.line_width(canvas) <= column.w {
-                tally.draw(canvas, column);
-            } else {
-                tally.draw_briefly(canvas, column);
-            }
-        }
+        tally::draw_side_by_side(canvas, &self.0, area);
     }
 }
 
