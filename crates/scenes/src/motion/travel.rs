@@ -192,13 +192,26 @@ impl Flight {
         }
         if let Some(delivery) = self.delivery {
             let first = if has_left { delivery.nearest(self.initial_path.at(head_start)) } else { 0.0 };
-            let at = delivery.at(first + travelled * (1.0 - first));
-            return (if travelled < 1.0 { self.initial_path.nearest(at) } else { 1.0 }, Some(at));
+            let along = first + travelled * (1.0 - first);
+            let at = delivery.at(along);
+            // Inside a node, a record can be nearer to the middle of its wire than to the end that it uses.
+            let lit = if travelled >= 1.0 || along > delivery.nearest(self.initial_path.end()) {
+                1.0
+            } else if along < delivery.nearest(self.initial_path.at(0.0)) {
+                0.0
+            } else {
+                self.initial_path.nearest(at)
+            };
+            return (lit, Some(at));
         }
         let along = head_start + travelled * (self.reach - head_start);
         let is_visible =
             !self.token.is_empty() && (travelled < 1.0 || (self.message.is_delayed && !self.message.is_lost));
-        (along, is_visible.then(|| path.at(along.max(self.route.entry).min(self.route.exit))))
+        if !is_visible {
+            return (along, None);
+        }
+        let lit = along.max(self.route.entry);
+        (lit, Some(path.at(lit.min(self.route.exit))))
     }
 
     /// The area of its token, while that travels.
