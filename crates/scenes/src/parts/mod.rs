@@ -71,6 +71,15 @@ pub(crate) fn fault_label(canvas: &Canvas<'_>, health: Health) -> Option<(String
     }
 }
 
+/// Draws the sign of a process that does not run at the start of `line`, and removes its area from that.
+pub(crate) fn fault_sign(canvas: &mut Canvas<'_>, node: NodeId, health: Health, line: &mut Rect) {
+    if health != Health::Up {
+        let size = canvas.fonts.name;
+        let shapes = vitals(canvas, node, health, line.cut_left(size).at(0.3, 0.5), size, None);
+        canvas.add(format!("fault {node}"), Layer::Note, Some(node), shapes);
+    }
+}
+
 /// A broker's [`fault_label`], or `shutting down`.
 pub(crate) fn broker_label(canvas: &Canvas<'_>, broker: NodeId, health: Health) -> Option<(String, Paint)> {
     if canvas.stopping.contains(&broker) {

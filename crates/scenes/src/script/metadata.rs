@@ -1,28 +1,21 @@
 //! The choreography of the Metadata scene. An exchange starts with the arrow of the node that asks, so a pull has two
-//! arrows and a push has one.
+//! messages and a push has one.
 
 use super::writer::Writer;
 use super::{Callout, Message, Phase, Token};
 use crate::icons::{ENVELOPE, RECORD, SNAPSHOT};
+use crate::metadata::step::{self, actor};
 use crate::metadata::{offsets, short_path};
 use crate::picture::Paint;
 use crate::place::Place;
 use kraftscope_core::beats::{Kind, Part, Subject};
-use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::wire::Api;
 use kraftscope_core::znode::{Path, ZooKeeperError};
-use kraftscope_words::caption::principal_request;
+use std::ops::Range;
 
 const TONE: Paint = Paint::Heart;
-
-/// The node that takes a step. ZooKeeper only serves the requests of brokers.
-fn actor(part: &Part) -> Option<NodeId> {
-    match part.kind? {
-        Kind::ZnodeRead | Kind::ZnodeWrite | Kind::ZnodeRefusal => Some(part.via?.from),
-        _ => part.node,
-    }
-}
 
 impl Writer<'_> {
     /// Returns whether the Metadata scene has its own way to show this fact.
@@ -42,20 +35,16 @@ impl Writer<'_> {
         true
     }
 
-    /// A node has one pair of tracks, so only one of its steps in a beat is drawn.
-    fn is_principal_step(&self, step: &Part) -> bool {
-        let own = self.beat.parts.iter().filter(|part| actor(part) == actor(step));
-        let kind = own.clone().filter_map(|part| part.kind).filter(|kind| kind.is_metadata()).max();
-        let mut alike = own.filter(|part| part.kind == kind);
-        let chosen =
-            if step.metadata_offsets().is_some() { alike.next_back() } else { principal_request(alike) };
-        chosen.is_some_and(|chosen| std::ptr::eq(chosen, step))
+    fn is_principal_step(&self, part: &Part) -> bool {
+        actor(part)
+            .and_then(|node| step::principal(self.beat, node))
+            .is_some_and(|chosen| std::ptr::eq(chosen, part))
     }
 
-    /// Adds a message with its words beside it. Only a message that carries metadata has a filled label.
-    fn send_labelled(&mut self, message: Message, place: Place, text: String) {
+    /// Adds a message with its words beside a broker's wire. Only a message that carries metadata has a filled label.
+    fn send_labelled(&mut self, message: Message, broker: NodeId, text: String) {
         let is_filled = matches!(message.token, Token::Icon(_)) || message.tone == Paint::Bad;
-        let label = Callout { is_filled, ..Callout::new(place, text, message.tone) };
+        let label = Callout { is_filled, ..Callout::new(broker, text, message.tone) };
         self.say(message, label);
     }
 
@@ -68,17 +57,17 @@ impl Writer<'_> {
         token: Token,
         [question, answer]: [String; 2],
     ) {
-        let request = Message::new(node, server, Phase::Request, TONE, api.name());
-        let response = Message::new(server, node, Phase::Response, TONE, api.name());
+        let request = Message::new(node, server, Phase::Request, TONE, api.name()).with(Token::Question);
+        let response = Message::new(server, node, Phase::Response, TONE, api.name()).with(token);
         let is_broker = node.kind() == NodeKind::Broker;
         match (self.has_failed(server.into()), is_broker) {
             // The server answered before it failed, and only the response is still on its way.
             (true, _) => {}
-            (false, true) => self.send_labelled(request, Place::AboveWire(node), question),
+            (false, true) => self.send_labelled(request, node, question),
             (false, false) => self.send(request),
         }
         if is_broker {
-            self.send_labelled(response.with(token), Place::BelowWire(node), answer);
+            self.send_labelled(response, node, answer);
         } else {
             self.send(response);
             if self.beat.main().filter_map(actor).all(|node| node.kind() != NodeKind::Broker) {
@@ -111,7 +100,7 @@ impl Writer<'_> {
         match part.via.filter(|via| via.from == broker) {
             Some(via) => {
                 let request = Message::new(broker, node, Phase::Incoming, tone, via.api);
-                self.send_labelled(request, Place::AboveWire(broker), stage.text(key));
+                self.send_labelled(request, broker, stage.text(key));
             }
             None => self.mark(broker, stage.text(key), tone),
         }
@@ -167,12 +156,21 @@ impl Writer<'_> {
                 let mut steps = self.beat.parts.iter();
                 let fetched = steps.find(|step| step.at == part.at && step.kind == Some(Kind::LogFetch));
                 let (token, answer) = match fetched.and_then(Part::metadata_offsets) {
-                    Some(records) => (Token::Icon(RECORD), stage.words.offsets(records.start, records.end)),
-                    None => (Token::Plain, stage.count("meta.committed", range.end.0.saturating_sub(1))),
+                    Some(records) => (Token::Icon(RECORD), self.fetched_offsets(part, node, records)),
+                    None => (Token::Yes, stage.text("meta.now-committed")),
                 };
                 self.pull(node, via.from, Api::Fetch, token, [question, answer]);
             }
             (_, None) => self.label(node, stage.count("meta.applies", offsets(&range)), TONE),
+        }
+    }
+
+    /// A response starts at the requested offset, and can have empty records on both sides of its `changes`.
+    fn fetched_offsets(&self, part: &Part, node: NodeId, changes: Range<Offset>) -> String {
+        let first = self.beat.fetch_offset(part).unwrap_or(changes.start);
+        match self.script.metadata.as_ref().and_then(|(_, after)| after.copy(node)) {
+            Some(copy) if copy.fetched > changes.end => self.stage.count("meta.onwards", first),
+            _ => self.stage.words.offsets(first, changes.end),
         }
     }
 
@@ -203,7 +201,7 @@ impl Writer<'_> {
             if let Path::TopicConfig(_) = path {
                 // Its response is the next step.
                 let request = Message::new(client, server, Phase::Incoming, TONE, Api::ZkRequest.name());
-                return self.send_labelled(request, Place::AboveWire(client), question);
+                return self.send_labelled(request, client, question);
             }
             return self.pull(
                 client,
@@ -225,12 +223,17 @@ impl Writer<'_> {
         let api = Api::ZkRequest.name();
         let write =
             Message::new(client, Place::ZooKeeper, Phase::Incoming, TONE, api).with(Token::Icon(RECORD));
-        self.send_labelled(write, Place::AboveWire(client), text);
-        if let Note::ZnodeWriteRefused { error: ZooKeeperError::SessionExpired, .. } = note {
-            self.label(Place::BelowWire(client), stage.text("meta.ignored"), Paint::Bad);
-        } else if let Note::ZnodeWriteRefused { error, .. } = note {
-            let refusal = Message::new(Place::ZooKeeper, client, Phase::Answer, Paint::Bad, api);
-            self.send_labelled(refusal, Place::BelowWire(client), stage.count("meta.refusal", error.name()));
+        match note {
+            Note::ZnodeWriteRefused { error: ZooKeeperError::SessionExpired, .. } => {
+                self.send_labelled(write, client, text);
+                self.label(client, stage.text("meta.ignored"), Paint::Bad);
+            }
+            Note::ZnodeWriteRefused { error, .. } => {
+                self.send_labelled(Message { phase: Phase::Request, ..write }, client, text);
+                let refusal = Message::new(server, client, Phase::Response, Paint::Bad, api).with(Token::No);
+                self.send_labelled(refusal, client, stage.count("meta.refusal", error.name()));
+            }
+            _ => self.send_labelled(write, client, text),
         }
     }
 
@@ -239,10 +242,10 @@ impl Writer<'_> {
         let Some(via) = part.via else { return };
         let message = Message::new(via.from, node, Phase::Incoming, TONE, via.api);
         match kind {
-            Kind::Watch => self.send_labelled(message, Place::AboveWire(node), stage.text("meta.watch")),
+            Kind::Watch => self.send_labelled(message, node, stage.text("meta.watch")),
             Kind::Apply => {
                 let response = message.responding().with(Token::Icon(RECORD));
-                self.send_labelled(response, Place::BelowWire(node), stage.text("meta.settings"));
+                self.send_labelled(response, node, stage.text("meta.settings"));
             }
             _ if via.from == node => {
                 self.add(Callout::new(node, stage.count("meta.to-itself", via.api), TONE).outlined())
@@ -257,9 +260,7 @@ impl Writer<'_> {
                     ),
                     _ => via.api.to_owned(),
                 };
-                // The label lies on the arrow, which comes from the controller's card.
-                let place = if via.from < node { Place::AboveWire(node) } else { Place::BelowWire(node) };
-                self.send_labelled(message.with(Token::Icon(ENVELOPE)), place, text);
+                self.send_labelled(message.with(Token::Icon(ENVELOPE)), node, text);
             }
         }
     }

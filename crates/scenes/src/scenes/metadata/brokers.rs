@@ -1,8 +1,7 @@
 //! The brokers' cards, each with the same few values from its own copy of the metadata.
 
 use super::plan::{Plan, value_height};
-use super::routes::TRACK_OFFSET;
-use super::{Context, status};
+use super::{Context, emphasise, status};
 use crate::canvas::{Canvas, Outline};
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
@@ -11,7 +10,6 @@ use crate::metadata::entry::Key;
 use crate::metadata::state::{BrokerCopy, Store};
 use crate::metadata::wording;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::slots::Align;
 use crate::text::{bold_width_of, width_of};
 use crate::{network, parts};
@@ -40,14 +38,6 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, plan: &Plan) 
             continue;
         };
         draw_card(context, canvas, broker, copy, card);
-        if !canvas.narrow {
-            let mut beside =
-                Rect { x: plan.gutter.x, w: plan.gutter.w, ..card }.inset(space::HAIR, -space::TIGHT);
-            let room = beside.h / 2.0 - TRACK_OFFSET - space::NORMAL;
-            let height = (room - space::TIGHT).max(canvas.fonts.label_height(2)).min(room);
-            canvas.reserve_slot(Place::AboveWire(broker.id), beside.cut_top(height), Align::Bottom);
-            canvas.reserve_slot(Place::BelowWire(broker.id), beside.cut_bottom(height), Align::Top);
-        }
     }
     if !others.is_empty() {
         draw_remainder(context, canvas, &others, plan.remainder);
@@ -135,6 +125,7 @@ fn draw_card(
     let summary = status::summary(context, copy, &keys);
     let slot = if canvas.narrow { top } else { bottom };
     canvas.reserve_slot(node, slot, Align::Right);
+    parts::fault_sign(canvas, node, broker.health, &mut top);
     let used = facts::in_line(&heading, top, fonts.small).last().and_then(Shape::text_area);
     top.x += used.map_or(0.0, |used| top.right() - used.right());
     for (line, area) in [(&heading, top), (&summary, bottom)] {
@@ -165,9 +156,11 @@ fn draw_value(
     let mut facts = scene.beat.iter().filter(|_| scene.is_after).flat_map(|beat| &beat.parts);
     let has_new_leader =
         facts.any(|part| part.node == Some(copy.node) && part.partition().map(Key::RaftLeader) == Some(key));
+    let is_dimmed = context.focus.dims && !is_new && !has_new_leader && !context.focus.values.contains(&key);
     let (ground, edge, ink) = match (copy.stale.contains(&key), is_new || has_new_leader) {
         (true, _) => (Paint::BadBed, Paint::None, Paint::Bad),
         (false, true) => (Paint::LeadBed, Paint::Lead, Paint::Ink),
+        (false, false) if is_dimmed => (Paint::None, Paint::None, Paint::Ink),
         (false, false) => (Paint::Bed, Paint::None, Paint::Ink),
     };
     let name = wording::key(&context.stage, key);
@@ -179,7 +172,7 @@ fn draw_value(
     let shapes = vec![
         Shape::rect(row.inset(-space::TIGHT, 1.0), space::SNUG, ground).edged(edge, stroke::THIN),
         Shape::text(label.at(0.0, 0.5), name, size, Paint::Quiet).fitted(label.w - space::TIGHT),
-        Shape::text(text.at(0.0, 0.5), value, size, ink).bold().fitted(text.w),
+        emphasise(Shape::text(text.at(0.0, 0.5), value, size, ink), is_dimmed).fitted(text.w),
     ];
     canvas.add(format!("record copy {} {:.0}", copy.node, row.y), Layer::Record, Some(copy.node), shapes);
     spoken

@@ -23,7 +23,9 @@ pub(super) enum Content {
     Snapshot,
     /// One record, or consecutive records of one kind.
     Records,
-    /// No-ops, and any records that there is no room for.
+    /// The same with the name of their class in Kafka.
+    TypedRecords,
+    /// No-ops, start-up records, and any records that there is no room for.
     Fold,
 }
 
@@ -31,8 +33,21 @@ pub(super) enum Content {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Heights {
     pub(super) record: f64,
+    pub(super) typed_record: f64,
     pub(super) fold: f64,
     pub(super) snapshot: f64,
+}
+
+/// What the viewer and the beat ask of the lines.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Wishes {
+    pub(super) selected: Option<Offset>,
+    /// The first offset that the beat is about.
+    pub(super) focus: Option<Offset>,
+    /// Whether to show class names and start-up records.
+    pub(super) has_details: bool,
+    /// Whether time is passing quickly.
+    pub(super) is_lapse: bool,
 }
 
 impl Heights {
@@ -40,15 +55,26 @@ impl Heights {
         match line.content {
             Content::Snapshot => self.snapshot,
             Content::Records => self.record,
+            Content::TypedRecords => self.typed_record,
             Content::Fold => self.fold,
         }
     }
 }
 
-/// Lines that cover the whole log within `room`. The `selected` offset comes first, and then the latest records.
-pub(super) fn choose(log: &LogStore, selected: Option<Offset>, heights: Heights, room: f64) -> Vec<Line> {
-    let selected = selected.filter(|offset| *offset < log.start || log.changes.contains(offset));
+/// Lines that cover the whole log within `room`. The selected offset comes first, and then the latest records.
+pub(super) fn choose(log: &LogStore, wishes: Wishes, heights: Heights, room: f64) -> Vec<Line> {
+    let selected = wishes.selected.filter(|offset| *offset < log.start || log.changes.contains(offset));
     let mut candidates = latest(log, selected);
+    if !wishes.has_details {
+        let needed = [selected, wishes.focus, log.changes.last().copied()].into_iter().flatten().min();
+        let first = startup_ends(log).into_iter().rfind(|end| Some(*end) <= needed).unwrap_or_default();
+        candidates.retain(|line| line.offsets.end > first);
+    }
+    for line in &mut candidates {
+        if wishes.has_details || selected == Some(line.offsets.start) {
+            line.content = Content::TypedRecords;
+        }
+    }
     if log.start > Offset(0) {
         let rank = if selected.is_some_and(|offset| offset < log.start) { 0 } else { BEFORE_SNAPSHOT };
         candidates.insert(
@@ -56,11 +82,38 @@ pub(super) fn choose(log: &LogStore, selected: Option<Offset>, heights: Heights,
             Line { offsets: Offset(0)..log.start, content: Content::Snapshot },
         );
     }
-    let fitting = (0..=candidates.len()).rev().map(|count| with_folds(log, &candidates[..count]));
+    let fitting =
+        (0..=candidates.len()).rev().map(|count| with_folds(log, &candidates[..count], wishes.is_lapse));
     fitting
         .into_iter()
         .find(|lines| lines.iter().map(|line| heights.of(line)).sum::<f64>() <= room)
         .unwrap_or_default()
+}
+
+/// The offsets after the records with which a new log starts, and after those of the brokers that join it first.
+pub(super) fn startup_ends(log: &LogStore) -> [Offset; 2] {
+    use MetadataRecord::{
+        BrokerRegistrationChange, Config, KRaftVersion, LeaderChange, RegisterBroker, Voters,
+    };
+    let is_bootstrap = |offset: &Offset| {
+        matches!(
+            log.record(*offset),
+            LeaderChange { .. } | KRaftVersion { .. } | Voters { .. } | Config { topic: None, .. }
+        )
+    };
+    let is_joining = |offset: &&Offset| {
+        matches!(
+            log.record(**offset),
+            RegisterBroker { .. } | BrokerRegistrationChange { fenced: Some(false), .. }
+        )
+    };
+    if log.start > Offset(0) {
+        return [Offset(0); 2];
+    }
+    let count = (0..log.disk.log.end().0).map(Offset).take_while(is_bootstrap).count();
+    let bootstrap = Offset(count as u64);
+    let joined = log.changes.iter().skip(count).take_while(is_joining).last();
+    [bootstrap, joined.map_or(bootstrap, |last| last.next())]
 }
 
 /// The selected record, and then the latest lines of records, the newest first.
@@ -103,25 +156,30 @@ const fn are_alike(one: &MetadataRecord, other: &MetadataRecord) -> bool {
     )
 }
 
-/// These lines in the order of the log, with a fold in each gap.
-fn with_folds(log: &LogStore, kept: &[Line]) -> Vec<Line> {
+/// These lines in the order of the log, with folds in the gaps.
+fn with_folds(log: &LogStore, kept: &[Line], is_lapse: bool) -> Vec<Line> {
     let mut kept = kept.to_vec();
     kept.sort_by_key(|line| line.offsets.start);
-    let fold =
-        |offsets: Range<Offset>| (!offsets.is_empty()).then_some(Line { offsets, content: Content::Fold });
+    let fold = |offsets| Line { offsets, content: Content::Fold };
+    // The high watermark is drawn between two lines, so it divides a fold.
+    let folds = |gap: Range<Offset>| {
+        let middle = log.committed.max(gap.start).min(gap.end);
+        [gap.start..middle, middle..gap.end].into_iter().filter(|part| !part.is_empty()).map(fold)
+    };
     let mut lines = Vec::new();
     let mut next = Offset(0);
     for line in kept {
-        // An uncommitted change must not be folded into a line above the high watermark.
-        if next < log.committed && !log.changes_in(&(log.committed..line.offsets.start)).is_empty() {
-            lines.extend(fold(next..log.committed));
-            next = log.committed;
-        }
-        lines.extend(fold(next..line.offsets.start));
+        lines.extend(folds(next..line.offsets.start));
         next = line.offsets.end;
         lines.push(line);
     }
-    // The line for the next no-ops is always there, so that the first of them does not scroll the log.
-    lines.push(Line { offsets: next..log.disk.log.end(), content: Content::Fold });
+    // The line for the next no-ops is always there, so that the first of them does not scroll the log. In a wait, a
+    // separate line for the one that is being replicated would flicker.
+    let rest = next..log.disk.log.end();
+    if rest.is_empty() || (is_lapse && log.committed.next() == rest.end) {
+        lines.push(fold(rest));
+    } else {
+        lines.extend(folds(rest));
+    }
     lines
 }

@@ -1,33 +1,33 @@
 //! KRaft's store: the records of the metadata log, and how far they are committed.
 
-use super::lines::{self, Content, Heights, Line};
+use super::lines::{self, Content, Heights, Line, Wishes};
 use super::plan::Plan;
-use super::{Context, GROUND, bars, draw_title};
+use super::ports::{Concern, Ports};
+use super::{Context, GROUND, bars, draw_title, emphasise, verdict};
 use crate::Stage;
 use crate::canvas::Canvas;
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::icons::SNAPSHOT;
 use crate::layout::{line_height, radius, space, stroke};
-use crate::metadata::state::{LogReplica, LogStore};
+use crate::metadata::state::{LogReplica, LogStore, Store};
 use crate::metadata::wording;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::slots::Align;
 use crate::text::{bold_width_of, width_of};
-use kraftscope_core::beats::{Kind, METADATA_PARTITION};
-use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::beats::{Beat, Kind, METADATA_PARTITION};
+use kraftscope_core::id::Offset;
 use kraftscope_core::record::MetadataRecord;
-use kraftscope_core::view::QuorumRole;
 use kraftscope_core::view::records::record_type_in;
 use kraftscope_words::capital;
 use kraftscope_words::words::Words;
 use std::ops::Range;
 
-const WIDE: Heights = Heights { record: 46.0, fold: 21.0, snapshot: 82.0 };
-const NARROW: Heights = Heights { record: 34.0, fold: 16.0, snapshot: 62.0 };
+const WIDE: Heights = Heights { record: 34.0, typed_record: 46.0, fold: 21.0, snapshot: 82.0 };
+const NARROW: Heights = Heights { record: 24.0, typed_record: 34.0, fold: 16.0, snapshot: 62.0 };
 /// From this width, the header also names the column of offsets.
-const RULER_TITLE_FROM: f64 = 400.0;
+const RULER_TITLE_FROM: f64 = 370.0;
 const TOPIC: &str = "__cluster_metadata";
 
 struct Panel<'p> {
@@ -40,19 +40,15 @@ struct Panel<'p> {
 /// What the box of a line shows.
 struct Entry {
     title: String,
-    /// One line, or several for a snapshot.
+    /// Nothing, one line, or several for a snapshot.
     subtitle: String,
     is_committed: bool,
     edge: Paint,
+    is_dimmed: bool,
 }
 
-/// Draws the log, and returns where the controllers' messages start.
-pub(super) fn draw(
-    context: &Context<'_>,
-    canvas: &mut Canvas<'_>,
-    log: &LogStore,
-    plan: &Plan,
-) -> Vec<(NodeId, Point)> {
+/// Draws the log, and returns where wires end.
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStore, plan: &Plan) -> Ports {
     let stage = &context.stage;
     let size = canvas.fonts.small;
     let (heights, padding, extra) =
@@ -66,20 +62,48 @@ pub(super) fn draw(
     let mut inner = plan.store.inset(padding, space::HAIR);
     let band = canvas.fonts.label_height(1) + extra;
     let mut columns = inner.cut_right(bars::width(log, inner.w));
-    columns.cut_bottom(band);
     inner.cut_right(padding);
     let widest = log.replicas.iter().map(|replica| replica.end.0).fold(10, u64::max);
     let panel = Panel { context, log, ruler: width_of(&format!("{widest}–{widest}"), size) + padding };
-    panel.draw_header(canvas, inner.cut_top(band));
-    let mut verdict = inner.cut_bottom(band);
-    if canvas.narrow {
-        verdict.w = columns.right() - verdict.x;
-    }
-    panel.draw_verdict(canvas, verdict);
+    let header = inner.cut_top(band);
+    panel.draw_header(canvas, header);
+    // The verdict follows the last line.
+    inner.cut_bottom(band);
 
-    let divergent = log.replicas.iter().filter(|replica| replica.shared_end < replica.end);
-    let divergent = divergent.max_by_key(|replica| replica.orphan.is_some());
-    let room = inner.h - divergent.map_or(0.0, |_| heights.record);
+    // The bars have their final length from the start, so that they do not grow across the wires at their ends.
+    let final_height = match &context.outcome.store {
+        Store::Log(outcome) if !std::ptr::eq(context.outcome, context.metadata) => {
+            let lines = visible_lines(context, outcome, heights, inner.h);
+            lines.iter().map(|line| heights.of(line)).sum::<f64>() + tail_height(outcome, heights)
+        }
+        _ => 0.0,
+    };
+    let mut rows = Vec::new();
+    for line in visible_lines(context, log, heights, inner.h) {
+        let row = inner.cut_top(heights.of(&line));
+        panel.draw_line(canvas, &line, row);
+        rows.push((line.offsets, row));
+    }
+    panel.draw_watermark(canvas, &rows, columns.right());
+    let tail = divergent(log).map(|replica| {
+        let row = inner.cut_top(heights.typed_record);
+        panel.draw_tail(canvas, replica, row);
+        (replica.node, row)
+    });
+    columns.h = inner.y - columns.y;
+    if !canvas.narrow {
+        columns.h = columns.h.max(band + final_height);
+    }
+    let width = if canvas.narrow { columns.right() - inner.x } else { inner.w };
+    verdict::draw(context, canvas, log, Rect { w: width, h: band, ..inner });
+    let voters = bars::Bars { context, log, rows: &rows, tail }.draw(canvas, columns, band);
+    let rows = rows.into_iter().map(|(offsets, row)| (Concern::Records(offsets), row)).collect();
+    Ports { rows, sessions: header, remainder: header, voters }
+}
+
+/// The lines that fit in this height, above a divergent tail.
+fn visible_lines(context: &Context<'_>, log: &LogStore, heights: Heights, height: f64) -> Vec<Line> {
+    let stage = &context.stage;
     let selected = match stage.viewer.selected {
         _ if context.scene.beat.is_some_and(|beat| beat.kind == Kind::Snapshot) && log.start > Offset(0) => {
             Some(Offset(0))
@@ -87,19 +111,26 @@ pub(super) fn draw(
         Some(Hit::Record(METADATA_PARTITION, _, offset)) => Some(offset),
         _ => None,
     };
-    let mut rows = Vec::new();
-    for line in lines::choose(log, selected, heights, room) {
-        let row = inner.cut_top(heights.of(&line));
-        panel.draw_line(canvas, &line, row);
-        rows.push((line.offsets, row));
-    }
-    panel.draw_watermark(canvas, &rows, columns.right());
-    let tail = divergent.map(|replica| {
-        let row = inner.cut_top(heights.record);
-        panel.draw_tail(canvas, replica, row);
-        (replica.node, row)
-    });
-    bars::Bars { context, log, rows: &rows, tail }.draw(canvas, columns, band)
+    let focus = &context.focus.offsets;
+    let wishes = Wishes {
+        selected,
+        focus: (!focus.is_empty()).then_some(focus.start),
+        has_details: stage.viewer.details,
+        is_lapse: context.scene.beat.is_some_and(Beat::is_lapse),
+    };
+    let mut lines = lines::choose(log, wishes, heights, height - tail_height(log, heights));
+    lines.retain(|line| !line.offsets.is_empty());
+    lines
+}
+
+/// The controller whose divergent tail is drawn.
+fn divergent(log: &LogStore) -> Option<&LogReplica> {
+    let replicas = log.replicas.iter().filter(|replica| replica.shared_end < replica.end);
+    replicas.max_by_key(|replica| replica.orphan.is_some())
+}
+
+fn tail_height(log: &LogStore, heights: Heights) -> f64 {
+    if divergent(log).is_some() { heights.typed_record } else { 0.0 }
 }
 
 impl Panel<'_> {
@@ -131,9 +162,9 @@ impl Panel<'_> {
     fn draw_line(&self, canvas: &mut Canvas<'_>, line: &Line, row: Rect) {
         let stage = &self.context.stage;
         let Line { offsets, content } = line;
-        let focus = &self.context.focus.offsets;
-        let is_focused = offsets.start < focus.end && focus.start < offsets.end;
-        let edge = if is_focused { Paint::Heart } else { Paint::None };
+        let concern = Concern::Records(offsets.clone());
+        let is_dimmed = self.context.focus.is_dimmed(&concern);
+        let edge = if self.context.focus.has(&concern) { Paint::Heart } else { Paint::None };
         match content {
             Content::Fold => {
                 self.draw_fold(canvas, offsets, row);
@@ -145,7 +176,8 @@ impl Panel<'_> {
                     title,
                     subtitle: wording::snapshot(stage, records),
                     is_committed: true,
-                    edge: Paint::Quiet,
+                    edge,
+                    is_dimmed,
                 };
                 let icon = Shape::icon(
                     SNAPSHOT,
@@ -157,10 +189,21 @@ impl Panel<'_> {
                 canvas.add("record icon", Layer::Record, None, vec![icon]);
                 canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, Offset(0)), area, label);
             }
-            Content::Records => {
-                let (title, subtitle) = self.describe(offsets);
-                let entry = Entry { title, subtitle, is_committed: offsets.end <= self.log.committed, edge };
-                let (area, label) = self.draw_entry(canvas, "record line", offsets, row, entry);
+            Content::Records | Content::TypedRecords => {
+                let (title, class) = self.describe(offsets);
+                let is_typed = *content == Content::TypedRecords;
+                let subtitle = if is_typed { class.clone() } else { String::new() };
+                let entry = Entry {
+                    title,
+                    subtitle,
+                    is_committed: offsets.end <= self.log.committed,
+                    edge,
+                    is_dimmed,
+                };
+                let (area, mut label) = self.draw_entry(canvas, "record line", offsets, row, entry);
+                if !is_typed {
+                    label = format!("{label}, {class}");
+                }
                 canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, offsets.start), area, label);
             }
         }
@@ -191,14 +234,12 @@ impl Panel<'_> {
 
     /// A fold that hides records leads to the latest of them.
     fn draw_fold(&self, canvas: &mut Canvas<'_>, offsets: &Range<Offset>, row: Rect) {
-        if offsets.is_empty() {
-            return;
-        }
         let stage = &self.context.stage;
         let hidden = self.log.changes_in(offsets);
         let text = match hidden.len() {
             _ if offsets.start < self.log.start => stage.text("meta.fold.snapshot"),
             0 => stage.text("meta.fold.empty"),
+            _ if hidden.last() < lines::startup_ends(self.log).last() => stage.text("meta.fold.startup"),
             count => stage.count("meta.fold.records", count),
         };
         if let Some(latest) = hidden.last() {
@@ -224,7 +265,7 @@ impl Panel<'_> {
             None => (replica.shared_end, stage.text("meta.fold.empty")),
         };
         let subtitle = capital(&stage.count("meta.diverged", stage.words.node(replica.node)));
-        let entry = Entry { title, subtitle, is_committed: false, edge: Paint::Bad };
+        let entry = Entry { title, subtitle, is_committed: false, edge: Paint::Bad, is_dimmed: false };
         let (area, label) =
             self.draw_entry(canvas, "record tail", &(replica.shared_end..replica.end), row, entry);
         canvas.target(Hit::Record(METADATA_PARTITION, replica.node, offset), area, label);
@@ -241,10 +282,11 @@ impl Panel<'_> {
     ) -> (Rect, String) {
         let stage = &self.context.stage;
         let fonts = canvas.fonts;
-        let Entry { title, subtitle, is_committed, edge } = entry;
+        let Entry { title, subtitle, is_committed, edge, is_dimmed } = entry;
         let state = stage.text(if is_committed { "committed" } else { "uncommitted" });
-        let label =
-            format!("{}: {title}, {subtitle}, {state}", stage.words.offsets(offsets.start, offsets.end));
+        let spoken: Vec<&str> =
+            [&title, &subtitle, &state].into_iter().flat_map(|text| text.lines()).collect();
+        let label = format!("{}: {}", stage.words.offsets(offsets.start, offsets.end), spoken.join(", "));
         let ruler = row.cut_left(self.ruler);
         let area = row.inset(0.0, if canvas.narrow { 1.5 } else { 2.5 });
         let text = area.inset(if canvas.narrow { space::TIGHT } else { space::NORMAL }, 0.0);
@@ -253,15 +295,21 @@ impl Panel<'_> {
         let size = if bold_width_of(&title, fonts.text) <= text.w { fonts.text } else { fonts.small };
         let (ground, ink) =
             if edge == Paint::Bad { (Paint::BadBed, Paint::Bad) } else { (GROUND, Paint::Quiet) };
+        let body = if is_dimmed {
+            Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0)
+        } else {
+            Shape::rect(area, radius::RECORD, ground).faded(if is_committed { 0.6 } else { 0.8 })
+        };
         let mut shapes = vec![
-            Shape::rect(area, radius::RECORD, ground).faded(if is_committed { 0.6 } else { 0.8 }),
+            body,
             Shape::rect(area, radius::RECORD, Paint::Hatch)
                 .edged(Paint::Faint, 1.0)
                 .faded(f64::from(u8::from(!is_committed))),
             Shape::rect(area, radius::RECORD, Paint::None)
                 .edged(edge, if canvas.narrow { stroke::THIN } else { stroke::MEDIUM }),
             Shape::text(ruler.at(0.0, 0.5), wording::offsets(offsets), fonts.small, Paint::Quiet),
-            Shape::text(top, wording::abridged(title, text.w, size), size, Paint::Ink).bold().fitted(text.w),
+            emphasise(Shape::text(top, wording::abridged(title, text.w, size), size, Paint::Ink), is_dimmed)
+                .fitted(text.w),
         ];
         for (index, line) in (1..).zip(subtitle.lines()) {
             let line = wording::abridged(line.to_owned(), text.w, fonts.small);
@@ -280,44 +328,5 @@ impl Panel<'_> {
         };
         let line = Curve::line(row.at(0.0, 1.0), Point::new(right, row.bottom()));
         canvas.add("watermark", Layer::Body, None, vec![Shape::curve(line, Paint::Ink, stroke::MEDIUM)]);
-    }
-
-    /// Says whether the latest change is committed, and how many voters have it.
-    fn draw_verdict(&self, canvas: &mut Canvas<'_>, mut line: Rect) {
-        let Some(&latest) = self.log.changes.last() else { return };
-        let stage = &self.context.stage;
-        let controllers = &self.context.scene.view.controllers;
-        let voters = self
-            .log
-            .replicas
-            .iter()
-            .filter(|replica| controllers.iter().any(|it| it.id == replica.node && it.voter));
-        let has_leader =
-            controllers.iter().any(|it| it.id == self.log.owner && it.role == QuorumRole::Leader);
-        let holders = voters.clone().filter(|replica| latest < replica.shared_end).count();
-        let (key, ground, ink) = match (latest < self.log.committed, has_leader) {
-            (true, _) => ("meta.committed", Paint::Ink, Paint::Panel),
-            // The leader learns what a follower has only from its next Fetch.
-            (false, true) if 2 * holders > voters.clone().count() => {
-                ("meta.unacknowledged", Paint::LeadBed, Paint::Ink)
-            }
-            (false, true) => ("meta.uncommitted", Paint::LeadBed, Paint::Ink),
-            (false, false) => ("meta.unconfirmed", Paint::LeadBed, Paint::Ink),
-        };
-
-        let count =
-            stage.fill("meta.holders", &[("n", holders.to_string()), ("all", voters.count().to_string())]);
-        let size = canvas.fonts.small;
-        let text = wording::abridged(
-            [stage.count(key, latest), count].join(wording::SEPARATOR),
-            line.w - space::WIDE,
-            size,
-        );
-        let area = line.cut_right(bold_width_of(&text, size) + space::WIDE).inset(0.0, space::HAIR);
-        let shapes = vec![
-            Shape::rect(area, area.h / 2.0, ground),
-            Shape::text(area.middle(), text, size, ink).bold().centred(),
-        ];
-        canvas.add("verdict", Layer::Note, None, shapes);
     }
 }

@@ -1,7 +1,7 @@
 //! The Metadata scene: the store on the left, and each broker's own copy on the right.
 //!
 //! `focus` finds what a beat concerns, and `plan` divides the stage. The store is KRaft's `log`, with its `lines` and
-//! the controllers' `bars`, or ZooKeeper's `tree`, with its `rows`.
+//! the controllers' `bars`, or ZooKeeper's `tree`, with its `rows`. The `routes` end at its `ports`.
 
 mod bars;
 mod brokers;
@@ -9,11 +9,13 @@ mod focus;
 mod lines;
 mod log;
 mod plan;
+mod ports;
 mod routes;
 mod rows;
 mod status;
 mod steps;
 mod tree;
+mod verdict;
 
 use crate::Stage;
 use crate::canvas::{Anchor, Canvas, Outline, Scene};
@@ -26,6 +28,7 @@ use crate::text::{bold_width_of, width_of};
 use focus::Focus;
 use kraftscope_words::words::Words;
 use plan::Plan;
+use ports::Ports;
 use std::rc::Rc;
 
 /// The ground of a record or a znode: the pale form of the control plane's colour.
@@ -57,17 +60,42 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     steps::draw(scene, &mut canvas, plan.steps);
     let panel = Shape::rect(plan.store, radius::CARD, Paint::Panel).edged(Paint::Heart, stroke::THIN);
     canvas.add("store", Layer::Ground, None, vec![panel]);
-    let (place, voters) = match &metadata.store {
+    let (place, ports) = match &metadata.store {
         Store::Log(log) => (Place::Controllers, log::draw(&context, &mut canvas, log, &plan)),
-        Store::Tree(tree) => {
-            tree::draw(&context, &mut canvas, tree, &plan);
-            (Place::ZooKeeper, Vec::new())
-        }
+        Store::Tree(tree) => (Place::ZooKeeper, tree::draw(&context, &mut canvas, tree, &plan)),
     };
+    draw_focus(&context, &mut canvas, &ports, plan.store);
     canvas.anchors.push(Anchor { place, area: plan.store, outline: Outline::Card });
     let cards = brokers::draw(&context, &mut canvas, &plan);
-    canvas.tracks = Rc::new(routes::Routes::new(&context, &plan, cards, voters));
+    canvas.tracks = Rc::new(routes::Routes::new(&context, &plan, cards, ports));
     canvas
+}
+
+/// A band behind the rows that the beat is about. It reaches the store's edge, where their wires end.
+fn draw_focus(context: &Context<'_>, canvas: &mut Canvas<'_>, ports: &Ports, store: Rect) {
+    let focus = &context.focus;
+    let runs = ports.rows.chunk_by(|upper, lower| focus.has(&upper.0) && focus.has(&lower.0));
+    for (index, run) in runs.filter(|run| focus.has(&run[0].0)).enumerate() {
+        let top = run[0].1.y;
+        let band = Rect { y: top, h: run[run.len() - 1].1.bottom() - top, ..store }.inset(1.0, 0.0);
+        canvas.add(
+            format!("focus {index}"),
+            Layer::Ground,
+            None,
+            vec![Shape::rect(band, 0.0, GROUND).faded(0.4)],
+        );
+    }
+}
+
+/// A value's text. Dimming changes its colour and weight, because a translucent text would lose its contrast.
+const fn emphasise(mut text: Shape, is_dimmed: bool) -> Shape {
+    if !is_dimmed {
+        return text.bold();
+    }
+    if matches!(text.fill, Paint::Ink) {
+        text.fill = Paint::Quiet;
+    }
+    text
 }
 
 /// The store's name, followed by a remark if that fits.

@@ -19,7 +19,7 @@ const MIN_NARROW_STORE: f64 = 150.0;
 const NARROW_STORE: f64 = 200.0;
 /// The parts of a wide stage that the cards and the gutter take, with their least widths.
 const CARD_SHARE: (f64, f64) = (0.28, 276.0);
-const GUTTER_SHARE: (f64, f64) = (0.15, 164.0);
+const GUTTER_SHARE: (f64, f64) = (0.18, 184.0);
 
 #[derive(Debug, Default)]
 pub(super) struct Plan {
@@ -42,11 +42,15 @@ impl Plan {
     pub(super) fn new<'a>(scene: &Scene<'a, '_>) -> (Canvas<'a>, Plan) {
         let viewport = Viewport::of(scene.stage);
         let brokers = scene.view.brokers.len();
-        let title = line_height(viewport.fonts.name) + if viewport.is_narrow { 0.0 } else { space::TIGHT };
+        let title =
+            line_height(viewport.fonts.name) + if viewport.is_narrow { space::TIGHT } else { space::NORMAL };
         let remainder =
             if brokers > MIN_CARDS { line_height(viewport.fonts.small) + space::HAIR } else { 0.0 };
         let least = if viewport.is_narrow {
-            2.0 * title + MIN_NARROW_STORE + extent(brokers.min(MIN_CARDS), NARROW_CARD, space::TIGHT)
+            2.0 * title
+                + space::TIGHT
+                + MIN_NARROW_STORE
+                + extent(brokers.min(MIN_CARDS), NARROW_CARD, space::TIGHT)
         } else {
             title + extent(MIN_CARDS, MIN_CARD, space::NORMAL)
         };
@@ -55,13 +59,16 @@ impl Plan {
         let mut plan = Plan::default();
         if area.h >= STEPS_FROM {
             plan.steps = Some(area.cut_top(viewport.fonts.label_height(1) + space::HAIR));
-            area.cut_top(space::TIGHT);
+            area.cut_top(space::NORMAL);
         }
         if viewport.is_narrow {
             plan.stack(area, brokers, title, remainder);
         } else {
             plan.spread(area, brokers, title, remainder);
         }
+        // The rest of a title's height keeps it clear of its box.
+        plan.store_title.h = line_height(viewport.fonts.name);
+        plan.cards_title.h = plan.store_title.h;
         (canvas, plan)
     }
 
@@ -84,7 +91,7 @@ impl Plan {
     }
 
     fn stack(&mut self, mut area: Rect, brokers: usize, title: f64, remainder: f64) {
-        self.gutter = area.cut_left(Gutter::MIN_WIDTH);
+        self.gutter = area.cut_right(Gutter::MIN_WIDTH);
         self.store_title = area.cut_top(title);
         self.remainder = area.cut_bottom(remainder);
         let count = brokers.min(MIN_CARDS);
@@ -94,6 +101,7 @@ impl Plan {
         self.cards =
             area.cut_bottom(extent(count, height, space::TIGHT)).rows(count, height, space::TIGHT).collect();
         self.cards_title = area.cut_bottom(title);
+        area.cut_bottom(space::TIGHT);
         self.store = area;
     }
 }

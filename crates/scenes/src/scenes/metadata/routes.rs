@@ -1,19 +1,28 @@
-//! The tracks between the store and the brokers, between brokers, and between controllers.
+//! The wires between the store and the brokers, between brokers, and between controllers.
+//!
+//! A broker's wire leaves the middle of its card, with its words above and below it. It then follows a trunk to the row
+//! that its message concerns.
 
 use super::Context;
 use super::plan::Plan;
+use super::ports::Ports;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
+use crate::layout::space;
 use crate::metadata::state::Store;
 use crate::network;
 use crate::place::Place;
 use crate::script::{Track, Trip};
 use crate::servers::controller_broker;
-use crate::tracks::{Gutter, Route, Tracks};
+use crate::tracks::{LabelArea, Route, SIGN, Tracks};
 use kraftscope_core::id::{NodeId, NodeKind};
 
-/// The distance of a request and of a response from the middle of a card.
-pub(super) const TRACK_OFFSET: f64 = 7.0;
+/// The distance from the store to the trunk, which has room for an arrowhead.
+const TRUNK_OFFSET: f64 = 22.0;
+/// The distance from a wire to its words, which lets a token pass.
+const CLEARANCE: f64 = SIGN / 2.0 + 1.0;
+/// How far a wire between brokers reaches into the gutter.
+const PUSH_DEPTH: f64 = 156.0;
 /// How far below the controllers' bars their messages turn.
 const VOTER_DEPTH: f64 = 20.0;
 
@@ -23,8 +32,9 @@ pub(super) struct Routes {
     cards: Vec<(NodeId, Rect)>,
     /// The lower end of each controller's bar.
     voters: Vec<(NodeId, Point)>,
-    /// On a phone, the gutter beside the store and the cards.
-    stacked: Vec<Gutter>,
+    /// The rows at which the brokers' wires end, and the row for every other broker.
+    ends: Vec<(NodeId, Rect)>,
+    sessions: Rect,
     /// The controller whose log is drawn, or the broker that is the controller.
     controller: Option<NodeId>,
     has_zookeeper: bool,
@@ -37,15 +47,9 @@ impl Routes {
         context: &Context<'_>,
         plan: &Plan,
         cards: Vec<(NodeId, Rect)>,
-        voters: Vec<(NodeId, Point)>,
+        ports: Ports,
     ) -> Routes {
         let view = context.scene.view;
-        let mut stacked = Gutter::new(plan.gutter);
-        stacked.connect(Place::Controllers, plan.store);
-        stacked.connect(Place::ZooKeeper, plan.store);
-        for (node, card) in &cards {
-            stacked.connect(*node, *card);
-        }
         let is_cut_off = |node: &NodeId| {
             let cut = view
                 .zookeepers
@@ -57,8 +61,9 @@ impl Routes {
             gutter: plan.gutter,
             cut_off: cards.iter().map(|(node, _)| *node).filter(is_cut_off).collect(),
             cards,
-            voters,
-            stacked: vec![stacked],
+            ends: context.focus.ends.iter().map(|(node, row)| (*node, ports.area(row))).collect(),
+            sessions: ports.sessions,
+            voters: ports.voters,
             controller: match &context.metadata.store {
                 Store::Log(log) => Some(log.owner),
                 Store::Tree(_) => controller_broker(view),
@@ -77,20 +82,43 @@ impl Routes {
         }
     }
 
-    /// A request and its response are nested, so that they do not cross.
-    fn between_voters(&self, trip: Trip, offset: f64) -> Option<Curve> {
+    fn card(&self, place: Place) -> Option<Rect> {
+        self.cards.iter().find(|card| Some(card.0) == place.node()).map(|card| card.1)
+    }
+
+    /// The point on the store's edge at which a broker's wire ends.
+    fn port(&self, broker: Place) -> Point {
+        let own = self.ends.iter().find(|end| Some(end.0) == broker.node());
+        Point::new(self.gutter.x, own.map_or(self.sessions, |end| end.1).middle().y)
+    }
+
+    fn trunk(&self, trip: Trip) -> f64 {
+        let beside_store = self.gutter.x + TRUNK_OFFSET.min(self.gutter.w - CLEARANCE);
+        if is_store(trip.from) || is_store(trip.to) {
+            beside_store
+        } else {
+            beside_store.max(self.gutter.right() - PUSH_DEPTH)
+        }
+    }
+
+    /// A cut link between two brokers joins the corners of their cards, because their wires to the store still work.
+    fn broken_link(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<[Point; 4]> {
+        if canvas.narrow || trip.track != Track::Link {
+            return None;
+        }
+        let (from, to) = self.card(trip.from).zip(self.card(trip.to))?;
+        let corner = |own: Rect, other: Rect| own.inset(0.0, space::LOOSE).nearest(other.at(0.0, 0.5));
+        let start = corner(from, to);
+        let end = corner(to, from);
+        Some([start, start.by(-space::LOOSE, 0.0), end.by(-space::LOOSE, 0.0), end])
+    }
+
+    fn between_voters(&self, trip: Trip) -> Option<Route> {
         let foot = |place: Place| {
             self.voters.iter().find(|voter| Some(voter.0) == place.node()).map(|voter| voter.1)
         };
         let (from, to) = foot(trip.from).zip(foot(trip.to))?;
-        let outwards = (from.x - to.x).signum() * offset;
-        let depth = VOTER_DEPTH + offset;
-        Some(Curve::bends(&[
-            from.by(outwards, 0.0),
-            from.by(outwards, depth),
-            to.by(-outwards, depth),
-            to.by(-outwards, 0.0),
-        ]))
+        Some(Route::along(Curve::bends(&[from, from.by(0.0, VOTER_DEPTH), to.by(0.0, VOTER_DEPTH), to])))
     }
 }
 
@@ -109,36 +137,44 @@ impl Tracks for Routes {
         {
             return None;
         }
-        if canvas.narrow {
-            return self.stacked.route(canvas, trip);
+        if let Some(corners) = self.broken_link(canvas, trip) {
+            return Some(Route::along(Curve::bends(&corners)));
         }
-        let offset = match trip.track {
-            Track::Request => -TRACK_OFFSET,
-            Track::Link => 0.0,
-            Track::Response => TRACK_OFFSET,
+        let side = if canvas.narrow { 1.0 } else { 0.0 };
+        let [from, to] = match ends.map(|place| Some(self.card(place)?.at(side, 0.5))) {
+            [Some(from), Some(to)] => [from, to],
+            [Some(from), None] if is_store(trip.to) => [from, self.port(trip.from)],
+            [None, Some(to)] if is_store(trip.from) => [self.port(trip.to), to],
+            _ if canvas.narrow => return None,
+            _ => return self.between_voters(trip),
         };
-        let port = |place: Place| {
-            self.cards
-                .iter()
-                .find(|card| Some(card.0) == place.node())
-                .map(|card| card.1.at(0.0, 0.5).by(0.0, offset))
-        };
-        let path = match ends.map(port) {
-            [Some(from), Some(to)] => {
-                // A push has no response beside it, so it takes the middle track.
-                let [from, to] = [from, to].map(|port| port.by(0.0, TRACK_OFFSET));
-                let x = self.gutter.middle().x + offset + TRACK_OFFSET;
-                let path = Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]);
-                // A sign stays on the last leg, because labels lie on the way there.
-                let corner = 1.0 - (to.x - x) / path.length();
-                return Some(Route { entry: corner, ..Route::along(path) });
-            }
-            [Some(from), None] if is_store(trip.to) => {
-                Curve::bends(&[from, Point::new(self.gutter.x, from.y)])
-            }
-            [None, Some(to)] if is_store(trip.from) => Curve::bends(&[Point::new(self.gutter.x, to.y), to]),
-            _ => self.between_voters(trip, offset * 0.7)?,
-        };
-        Some(Route::along(path))
+        let x = self.trunk(trip);
+        Some(Route::along(Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])))
+    }
+
+    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        let Some(card) = self.card(trip.to).or_else(|| self.card(trip.from)) else { return Vec::new() };
+        if canvas.narrow {
+            return Vec::new();
+        }
+        let corner = Point::new(self.trunk(trip) + CLEARANCE, card.y);
+        let mut beside = Rect::spanning(corner, card.at(0.0, 1.0)).inset(space::HAIR, -space::HAIR);
+        let focus = beside.middle();
+        let height = beside.h / 2.0 - CLEARANCE;
+        let area =
+            if trip.track == Track::Response { beside.cut_bottom(height) } else { beside.cut_top(height) };
+        vec![LabelArea { area, focus }]
+    }
+
+    /// The trunk is shared, so a fault is on the leg of the broker that loses its metadata.
+    fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
+        if let Some([_, start, end, _]) = self.broken_link(canvas, trip) {
+            return Some(if trip.from.node() == self.controller { end } else { start });
+        }
+        let mut ends = [trip.from, trip.to];
+        ends.sort_by_key(|end| end.node() == self.controller);
+        let card = ends.into_iter().find_map(|end| self.card(end))?;
+        let x = if canvas.narrow { self.trunk(trip) } else { self.gutter.middle().x };
+        Some(Point::new(x, card.middle().y))
     }
 }

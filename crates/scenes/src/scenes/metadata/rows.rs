@@ -1,6 +1,7 @@
 //! Chooses the rows of ZooKeeper's tree that fit.
 
 use super::Context;
+use super::ports::Concern;
 use crate::metadata::state::TreeStore;
 use crate::picture::Hit;
 use kraftscope_core::id::TopicId;
@@ -25,7 +26,11 @@ pub(super) fn choose(context: &Context<'_>, store: &TreeStore, limit: usize) -> 
         .iter()
         .filter_map(|copy| copy.stale.first()?.partition())
         .map(Path::PartitionState);
-    let concerned = context.focus.paths.iter().copied().filter(is_telling).chain(stale);
+    let ends = context.focus.ends.iter().filter_map(|(_, row)| match row {
+        Concern::Znode(path) => Some(*path),
+        Concern::Records(_) => None,
+    });
+    let concerned = ends.chain(context.focus.paths.iter().copied()).filter(is_telling).chain(stale);
     let states = store.recent.iter().copied().filter(|path| matches!(path, Path::PartitionState(_)));
     let usual = store
         .recent

@@ -27,7 +27,8 @@ pub(super) fn heading(context: &Context<'_>, broker: &BrokerView, copy: &BrokerC
         let applied = stage.count("meta.applied", wording::last(copy.applied));
         let both = [stage.count("meta.fetched", wording::last(copy.fetched)), applied.clone()]
             .join(wording::SEPARATOR);
-        facts.push(Fact::new(both, Paint::Heart).or_brief(applied));
+        let is_dimmed = context.focus.dims && !context.scene.script.cast.contains(&broker.id);
+        facts.push(Fact::new(both, if is_dimmed { Paint::Quiet } else { Paint::Heart }).or_brief(applied));
     } else if controller_broker(context.scene.view) == Some(broker.id) {
         facts.push(
             Fact::new(stage.text("meta.is-controller"), Paint::Heart).or_brief(stage.text("meta.controller")),

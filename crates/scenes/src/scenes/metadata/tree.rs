@@ -1,7 +1,8 @@
 //! ZooKeeper's store: the znodes with their values, versions and watches.
 
 use super::plan::Plan;
-use super::{Context, GROUND, draw_title, rows};
+use super::ports::{Concern, Ports};
+use super::{Context, GROUND, draw_title, emphasise, rows};
 use crate::canvas::Canvas;
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
@@ -40,7 +41,7 @@ struct Panel<'p> {
     path_width: f64,
 }
 
-pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeStore, plan: &Plan) {
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeStore, plan: &Plan) -> Ports {
     let stage = &context.stage;
     let servers = context.scene.view.zookeepers.len();
     let serving =
@@ -71,14 +72,20 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeS
     };
     let outcome = if let Store::Tree(outcome) = &context.outcome.store { outcome } else { store };
     let mut shown = Vec::new();
+    let mut ports = Ports { remainder: legend, ..Ports::default() };
     // The lower edge of the latest row at each depth.
     let mut parents = [inner.y; 3];
     for path in rows::choose(context, outcome, (inner.h / height) as usize) {
+        // A znode that the beat creates has its row from the start, so that the write has somewhere to go.
+        let row = inner.cut_top(height);
+        ports.rows.push((Concern::Znode(path), row));
         if panel.znode(path).is_some() || path == Path::Controller || panel.is_deleted(path) {
-            shown.extend(panel.draw_row(canvas, path, inner.cut_top(height), &mut parents));
+            shown.extend(panel.draw_row(canvas, path, row, &mut parents));
         }
     }
     panel.draw_legend(canvas, legend, &shown);
+    ports.sessions = ports.area(&Concern::Znode(Path::BrokerIds));
+    ports
 }
 
 impl Panel<'_> {
@@ -91,6 +98,11 @@ impl Panel<'_> {
         let scene = self.context.scene;
         let parts = scene.beat.into_iter().flat_map(|beat| &beat.parts);
         parts.filter(move |part| part.znode() == Some(path) && part.at.event <= scene.view.event)
+    }
+
+    fn is_dimmed(&self, path: Path) -> bool {
+        let row = if let Path::Broker(_) = path { Path::BrokerIds } else { path };
+        self.context.focus.is_dimmed(&Concern::Znode(row))
     }
 
     fn is_deleted(&self, path: Path) -> bool {
@@ -135,7 +147,9 @@ impl Panel<'_> {
             (indent + width_of(&name, self.size) + self.padding)
                 .clamp(self.path_width, row.w.max(self.path_width)),
         );
-        let name = Shape::text(start, name, self.size, Paint::Ink).fitted(column.w - indent);
+        let is_dimmed = self.is_dimmed(path);
+        let name = Shape::text(start, name, self.size, if is_dimmed { Paint::Quiet } else { Paint::Ink })
+            .fitted(column.w - indent);
         canvas.add(format!("record path {path}"), Layer::Record, None, vec![name]);
 
         let value = match self.znode(path) {
@@ -151,6 +165,9 @@ impl Panel<'_> {
             shown.extend(self.draw_brokers(canvas, &mut row));
         } else if !value.is_empty() && row.w > 4.0 * self.size {
             self.draw_value(canvas, path, value, &mut row);
+        }
+        if is_dimmed && !stage.viewer.details {
+            return shown;
         }
         for text in facts::in_line(remark.as_slice(), row, canvas.fonts.small) {
             let text = text.moved_to(row.at(1.0, 0.5)).aligned(1.0);
@@ -218,7 +235,11 @@ impl Panel<'_> {
         let area = row.cut_left(self.value_width(path, &text).min(row.w)).inset(0.0, (row.h / 10.0).round());
         row.cut_left(space::TIGHT);
         let is_changed = self.facts(path).any(|part| part.changed_znode().is_some());
+        let is_dimmed = self.is_dimmed(path);
         let (ground, ink) = match self.znode(path) {
+            Some(_) if is_dimmed => {
+                (Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0), Paint::Ink)
+            }
             Some(_) => {
                 let edge = if is_changed { Paint::Heart } else { Paint::None };
                 (Shape::rect(area, radius::RECORD, GROUND).edged(edge, stroke::MEDIUM), Paint::Ink)
@@ -229,14 +250,16 @@ impl Panel<'_> {
             ),
         };
         let inner = area.inset(self.padding, 0.0);
-        let mut shapes =
-            vec![ground, Shape::text(inner.at(0.0, 0.5), text, self.size, ink).bold().fitted(inner.w + 1.0)];
+        let mut shapes = vec![
+            ground,
+            emphasise(Shape::text(inner.at(0.0, 0.5), text, self.size, ink), is_dimmed).fitted(inner.w + 1.0),
+        ];
         if self.heart_width(path) > 0.0 {
             shapes.push(Shape::icon(
                 HEART,
                 inner.at(1.0, 0.5).by(-self.size / 2.0, 0.0),
                 self.size / 20.0,
-                Paint::Heart,
+                if is_dimmed { Paint::Quiet } else { Paint::Heart },
             ));
         }
         canvas.add(format!("record value {path}"), Layer::Record, None, shapes);

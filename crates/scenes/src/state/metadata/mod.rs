@@ -6,6 +6,7 @@
 pub(crate) mod entry;
 pub(crate) mod index;
 pub(crate) mod state;
+pub(crate) mod step;
 pub(crate) mod tail;
 pub(crate) mod wording;
 

@@ -86,9 +86,9 @@ pub(crate) struct BrokerCopy {
     /// The first offsets that it has not fetched and applied.
     pub(crate) fetched: Offset,
     pub(crate) applied: Offset,
-    /// The changes that it has fetched but not applied.
+    /// The offsets that it has fetched but not applied, if they hold a change.
     pub(crate) pending: Option<Range<Offset>>,
-    /// The changes in the store that it has not fetched.
+    /// The offsets in the store that it has not fetched, if they hold a change.
     pub(crate) missing: Option<Range<Offset>>,
 }
 
@@ -221,9 +221,10 @@ impl BrokerCopy {
         if let (Store::Log(log), Some(own)) = (store, MetadataLog::of(sim, node)) {
             copy.fetched = own.disk.log.end();
             copy.applied = own.applied.unwrap_or(copy.fetched);
-            copy.pending = own.changes_in(copy.applied..copy.fetched);
-            let missing = log.changes_in(&(shared_end(&log.disk, own.disk)..log.disk.log.end()));
-            copy.missing = missing.first().zip(missing.last()).map(|(first, last)| *first..last.next());
+            let pending = copy.applied..copy.fetched;
+            copy.pending = own.changes_in(pending.clone()).and(Some(pending));
+            let missing = shared_end(&log.disk, own.disk)..log.disk.log.end();
+            copy.missing = log.changes_in(&missing).first().and(Some(missing));
         }
         if let Some(broker) = sim.world().process(node).and_then(Process::broker) {
             copy.image = Some(Arc::clone(&broker.image));

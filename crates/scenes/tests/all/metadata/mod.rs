@@ -1,6 +1,7 @@
 //! The Metadata scene: its stories, its layout, and the truth of every value and caption.
 
 mod captions;
+mod focus;
 mod values;
 
 use crate::checks::{DESKTOP, Findings, texts};
@@ -10,7 +11,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::arrow::ArrowId;
 use kraftscope_scenes::clip::ClipSource;
-use kraftscope_scenes::{Hit, Snapshot, Stage};
+use kraftscope_scenes::{Hit, Picture, Snapshot, Stage, Viewer};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -45,15 +46,30 @@ fn steps(beats: &[Beat]) -> String {
     beats.iter().filter(|beat| !beat.is_lapse()).map(|beat| beat.kind.name()).collect::<Vec<_>>().join(" ")
 }
 
-/// The texts in the last frame of the first beat of this kind.
-fn shown(history: &mut History, beats: &[Beat], kind: Kind) -> String {
+/// The last frame of the first beat of this kind.
+fn last_frame(
+    history: &mut History,
+    beats: &[Beat],
+    kind: Kind,
+    size: (f64, f64),
+    viewer: Viewer<'_>,
+) -> Picture {
     let beat = beats
         .iter()
         .find(|beat| beat.kind == kind)
         .unwrap_or_else(|| panic!("no {kind:?} in {}", steps(beats)));
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    let frames = Stage::new(words, Subject::METADATA, DESKTOP).sample(history, beat, std::iter::once(1.0));
-    texts(&frames[0]).into_iter().map(|(text, _)| text).collect::<Vec<_>>().join(" ")
+    let stage = Stage { viewer, ..Stage::new(words, Subject::METADATA, size) };
+    stage.sample(history, beat, std::iter::once(1.0)).remove(0)
+}
+
+fn wording(picture: &Picture) -> String {
+    texts(picture).into_iter().map(|(text, _)| text).collect::<Vec<_>>().join(" ")
+}
+
+/// The texts in the last frame of the first beat of this kind.
+fn shown(history: &mut History, beats: &[Beat], kind: Kind) -> String {
+    wording(&last_frame(history, beats, kind, DESKTOP, Viewer::default()))
 }
 
 #[track_caller]
@@ -127,7 +143,9 @@ fn a_kafkaraft_failover_adds_no_leader_to_the_log() {
         &shown(&mut history, &beats, Kind::Elected),
         &["no record for this election", "by Raft vote"],
     );
-    assert!(!shown(&mut history, &beats, Kind::Apply).contains("PartitionChangeRecord"));
+    let viewer = Viewer { details: true, ..Viewer::default() };
+    let text = wording(&last_frame(&mut history, &beats, Kind::Apply, DESKTOP, viewer));
+    assert!(text.contains("PartitionRecord") && !text.contains("PartitionChangeRecord"));
 }
 
 /// Source: KIP-630.
@@ -202,17 +220,19 @@ fn a_figure_of_an_article_keeps_the_scene() {
         ClipSource::new(&history, from, Subject::METADATA, &[]).with_beats(vec!["key log-commit".to_owned()]);
     let clip = source.open().unwrap();
     let frames = clip.last_frames(&mut history, &clip.stage(Lang::English, DESKTOP));
-    assert!(texts(frames.last().unwrap()).iter().any(|(text, _)| *text == "PartitionChangeRecord"));
+    assert!(texts(frames.last().unwrap()).iter().any(|(text, _)| text.starts_with("orders-0: leader 3")));
 }
 
 #[test]
 fn every_arrow_opens_a_message_of_the_run() {
-    for mode in [Mode::KRaft, Mode::ZooKeeper] {
+    for (mode, script) in
+        [(Mode::KRaft, FAILOVER), (Mode::ZooKeeper, FAILOVER), (Mode::ZooKeeper, "crash controller; run 22s")]
+    {
         let mut history = cluster(mode, 10, CLUSTER);
         let words = Words { lang: Lang::English, mode, topics: &history.names() };
         let stage = Stage::new(words, Subject::METADATA, DESKTOP);
         let mut count = 0;
-        for beat in story(&mut history, "metadata", FAILOVER).iter().filter(|beat| beat.kind.is_metadata()) {
+        for beat in story(&mut history, "metadata", script).iter().filter(|beat| beat.kind.is_metadata()) {
             let ends: (Snapshot, Snapshot) = [beat.from, beat.to]
                 .map(|at| {
                     history.seek(at.event);

@@ -26,9 +26,12 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
             let is_hatched =
                 item.shapes.iter().any(|shape| shape.fill == Paint::Hatch && shape.opacity > 0.0);
             let log = store()?;
+            let spoken = picture.targets.iter().find(|target| Some(target.area) == area(item, 0))?;
             let is_true = |offset| {
                 log.disk.log.get(Offset(offset)).is_some_and(|entry| {
-                    texts[2].starts_with(record_type_in(sim.world().genesis.settings.release, &entry.body))
+                    let class = record_type_in(sim.world().genesis.settings.release, &entry.body);
+                    spoken.label.contains(&format!(", {class}"))
+                        && texts.get(2).is_none_or(|text| text.starts_with(class))
                         && describes(sim, log, texts[1], &entry.body, last + 1 - first)
                 })
             };
@@ -39,14 +42,21 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
         }
         ["record", "fold", start] => {
             let start: u64 = start.parse().ok()?;
+            let folds =
+                picture.items.iter().filter_map(|item| item.key.strip_prefix("record fold ")?.parse().ok());
             let end = lines(picture)
                 .map(|(first, ..)| first)
+                .chain(folds)
                 .filter(|first| *first > start)
                 .min()
                 .unwrap_or(u64::MAX);
-            let hidden = store()?.changes().filter(|(offset, _)| (start..end).contains(&offset.0));
-            hidden.count() as u64 == self::numbers(texts[1]).first().copied().unwrap_or(0)
-                && range(texts[0]) == (start, end.min(store()?.disk.log.end().0) - 1)
+            let mut hidden = store()?.changes().filter(|(offset, _)| (start..end).contains(&offset.0));
+            let is_named = if texts[1] == "start-up records" {
+                hidden.all(|(_, entry)| is_startup(&entry.body))
+            } else {
+                hidden.count() as u64 == self::numbers(texts[1]).first().copied().unwrap_or(0)
+            };
+            is_named && range(texts[0]) == (start, end.min(store()?.disk.log.end().0) - 1)
         }
         ["record", "snapshot", _] => {
             let snapshot = store()?.disk.snapshots.latest()?;
@@ -71,8 +81,12 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
         }
         ["verdict"] => {
             let controllers = sim.world().of_kind(NodeKind::Controller);
-            texts[0].contains("is committed") == (numbers[0] < committed(sim).0)
-                && numbers[1] == controllers.filter(|slot| has(sim, slot.id, numbers[0])).count() as u64
+            let holders = controllers.filter(|slot| has(sim, slot.id, numbers[0])).count() as u64;
+            if texts[0].starts_with("committed up to") {
+                numbers[0] + 1 == committed(sim).0 && numbers.get(1).is_none_or(|count| *count == holders)
+            } else {
+                numbers[0] >= committed(sim).0 && numbers[1] == holders
+            }
         }
         ["idle", "controllers", ..] => {
             let node = NodeId::controller(numbers[0] as u16);
@@ -101,6 +115,18 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
         }
         _ => true,
     })
+}
+
+const fn is_startup(record: &MetadataRecord) -> bool {
+    matches!(
+        record,
+        MetadataRecord::LeaderChange { .. }
+            | MetadataRecord::KRaftVersion { .. }
+            | MetadataRecord::Voters { .. }
+            | MetadataRecord::Config { topic: None, .. }
+            | MetadataRecord::RegisterBroker { .. }
+            | MetadataRecord::BrokerRegistrationChange { fenced: Some(false), .. }
+    )
 }
 
 fn numbers(text: &str) -> Vec<u64> {
@@ -270,8 +296,13 @@ fn status(sim: &Sim, node: NodeId, text: &str) -> Option<bool> {
         }
         ["applied", applied] => applied == last(broker?.applied()),
         [.., "ends", "at", end] => end == last(log()?.end()),
-        ["has", "not", "fetched", offsets] => !has(sim, node, range(offsets).0),
-        ["has", offsets, ..] => broker?.applied().0 <= range(offsets).0 && range(offsets).1 < log()?.end().0,
+        ["has", "not", "fetched", offsets] => {
+            let (first, last) = range(offsets);
+            !has(sim, node, first)
+                && first <= log()?.end().0
+                && last + 1 == MetadataLog::of(sim, default_log_node(sim)?)?.disk.log.end().0
+        }
+        ["has", offsets, ..] => range(offsets) == (broker?.applied().0, log()?.end().0 - 1),
         [.., "snapshot"] => log()?.end() < MetadataLog::of(sim, default_log_node(sim)?)?.disk.log.start(),
         ["up", "to", "date"] => leaders(&broker?.image) == leaders(&truth(sim)?),
         [.., "follows"] => sim.world().active_controller() == Some(node),
