@@ -205,11 +205,7 @@ fn with_count(canvas: &Canvas<'_>, text: String, others: usize) -> String {
 fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
     let words = &canvas.stage.words;
     let name = match subjects[0] {
-        Place::Node(_)
-        | Place::Replica(_)
-        | Place::AboveWire(_)
-        | Place::BelowWire(_)
-        | Place::ControllerRole(_) => {
+        Place::Node(_) | Place::Replica(_) | Place::ControllerRole(_) => {
             let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
             nodes.sort();
             let mut list = words.list(&nodes);

@@ -14,9 +14,6 @@ pub(crate) enum Place {
     Partition(TopicPartition),
     /// A broker in its role as the controller, in ZooKeeper mode.
     ControllerRole(NodeId),
-    /// The labels above and below a broker's arrows in the Metadata scene.
-    AboveWire(NodeId),
-    BelowWire(NodeId),
     /// The controllers as a whole, while none of them is active.
     Controllers,
     /// The ZooKeeper ensemble as a whole.
@@ -60,10 +57,7 @@ impl Place {
     /// The process that it is or belongs to.
     pub(crate) const fn node(self) -> Option<NodeId> {
         match self {
-            Place::Node(node)
-            | Place::AboveWire(node)
-            | Place::BelowWire(node)
-            | Place::ControllerRole(node) => Some(node),
+            Place::Node(node) | Place::ControllerRole(node) => Some(node),
             Place::Replica(replica) => Some(replica.broker),
             _ => None,
         }
@@ -80,9 +74,7 @@ impl Place {
     /// What contains it, and represents it in a scene that does not draw it separately.
     pub(crate) fn parent(self) -> Option<Place> {
         match self {
-            Place::Replica(_) | Place::AboveWire(_) | Place::BelowWire(_) | Place::ControllerRole(_) => {
-                self.node().map(Place::Node)
-            }
+            Place::Replica(_) | Place::ControllerRole(_) => self.node().map(Place::Node),
             Place::Node(node) if node.kind() == NodeKind::ZooKeeper => Some(Place::ZooKeeper),
             _ => None,
         }
@@ -99,8 +91,6 @@ impl fmt::Display for Place {
             }
             Place::Partition(partition) => write!(out, "{}-{}", partition.topic.0, partition.partition),
             Place::ControllerRole(node) => write!(out, "{node}/controller"),
-            Place::AboveWire(node) => write!(out, "{node}/above"),
-            Place::BelowWire(node) => write!(out, "{node}/below"),
             Place::Controllers => out.write_str("controllers"),
             Place::ZooKeeper => out.write_str("zookeeper"),
             Place::Store => out.write_str("store"),
