@@ -41,3 +41,9 @@ pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, Strin
         None => (key, cell.value.to_string()),
     }
 }
+
+/// What a record is called where it has one line.
+pub(crate) fn record_name(stage: &Stage<'_>, cell: &CellView) -> String {
+    let (first, second) = record_lines(stage, cell);
+    if second.is_empty() { first } else { second }
+}

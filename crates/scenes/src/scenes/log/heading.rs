@@ -57,6 +57,9 @@ pub(super) fn draw(
     let title = Shape::text(area.at(0.0, 0.5), title, fonts.name, Paint::Ink).bold();
     canvas.add("title", Layer::Front, Some(broker), vec![title]);
 
+    if line.w >= fonts.name {
+        parts::fault_sign(canvas, broker, log.copy.health, &mut line);
+    }
     line.cut_right(space::TIGHT);
     let mut facts = [status, details(canvas, log, grid)].concat();
     facts.extend(sites::tag_or_fact(canvas, scene.view, broker, &mut line));

@@ -9,7 +9,6 @@ use crate::canvas::Scene;
 use crate::card::{CardForm, TALL_WIDTH};
 use crate::geometry::Rect;
 use crate::layout::{Viewport, line_height, space};
-use crate::tracks::Gutter;
 use crate::{gauges, partitions, tier};
 use kraftscope_tutorials::Sign;
 
@@ -52,9 +51,13 @@ const NARROW_SIZES: Sizes = Sizes { min_pitch: 48.0, max_record: 76.0, padding: 
 /// The slot's share of the title's line in the wide layout. The cleaner can have three labels.
 const SLOT_SHARE: f64 = 0.54;
 /// The height of the track between the log and the clients.
-const BUS_HEIGHT: f64 = 46.0;
+pub(super) const BUS_HEIGHT: f64 = 46.0;
+/// The height of the strip below the bus that has the messages' words, on a stage with room to spare.
+const WORDS_HEIGHT: f64 = 30.0;
+/// The width of the narrow layout's gutter, through which a record travels with its name.
+const GUTTER_WIDTH: f64 = 36.0;
 /// The space between the clients and what is between them.
-pub(super) const AISLE: f64 = 32.0;
+const AISLE: f64 = 32.0;
 /// The least width at which the tier or the table has two clients on either side.
 const FOUR_CLIENTS_WIDTH: f64 = 1300.0;
 /// From this width, a narrow layout has all records on one line.
@@ -71,6 +74,8 @@ pub(super) struct Layout {
     is_tiered: bool,
     has_gauges: bool,
     has_flags: bool,
+    /// Whether messages have their words beside their wires.
+    has_words: bool,
 }
 
 pub(super) struct Areas {
@@ -118,10 +123,15 @@ impl Layout {
             is_tiered,
             has_gauges: copies.iter().any(|copy| scene.has_gauges(copy.broker)),
             has_flags: !viewport.is_narrow && (is_compacted || has_transactions),
+            has_words: false,
         };
         for density in densities {
             layout.density = *density;
-            let spare = viewport.content_height() - layout.height();
+            let mut spare = viewport.content_height() - layout.height();
+            if !viewport.is_narrow && density.record + spare >= WIDE[0].record + WORDS_HEIGHT {
+                layout.has_words = true;
+                spare = viewport.content_height() - layout.height();
+            }
             if spare >= 0.0 {
                 let record = density.record + (spare / layout.lines().count as f64).floor();
                 layout.density.record = record.min(layout.sizes().max_record);
@@ -180,6 +190,10 @@ impl Layout {
         (self.is_compacted && self.density.has_table).then(|| table::height(self.viewport))
     }
 
+    fn track_height(&self) -> f64 {
+        BUS_HEIGHT + if self.has_words { WORDS_HEIGHT } else { 0.0 }
+    }
+
     fn card_height(&self) -> f64 {
         self.cards().height(self.viewport.fonts)
     }
@@ -191,7 +205,7 @@ impl Layout {
         if self.viewport.is_narrow {
             self.log_height() + extras + (self.producers + self.consumers) as f64 * (self.card_height() + gap)
         } else {
-            self.log_height() + BUS_HEIGHT + self.card_height().max(extras - gap)
+            self.log_height() + self.track_height() + self.card_height().max(extras - gap)
         }
     }
 
@@ -200,7 +214,7 @@ impl Layout {
     }
 
     fn arrange_column(&self, mut area: Rect) -> Areas {
-        let track = area.cut_left(Gutter::MIN_WIDTH);
+        let track = area.cut_right(GUTTER_WIDTH);
         let mut next = |height: f64| area.cut_top(height + self.density.gap).cut_top(height);
         let producers = (0..self.producers).map(|_| next(self.card_height())).collect();
         let log = self.arrange_log(next(self.log_height()));
@@ -211,7 +225,7 @@ impl Layout {
 
     fn arrange_wide(&self, mut area: Rect) -> Areas {
         let log = self.arrange_log(area.cut_top(self.log_height()));
-        let track = area.cut_top(BUS_HEIGHT);
+        let track = area.cut_top(self.track_height());
         area.h = self.card_height();
         let pitch = TALL_WIDTH + space::LOOSE;
         let producers = (0..self.producers).map(|_| area.cut_left(pitch).cut_left(TALL_WIDTH)).collect();
@@ -219,7 +233,8 @@ impl Layout {
         let consumers = (0..self.consumers).map(|_| right.cut_left(pitch).cut_right(TALL_WIDTH)).collect();
         let mut middle = area.inset(AISLE, 0.0);
         let mut next = |height: f64| middle.cut_top(height + self.density.gap).cut_top(height);
-        let tier = self.tier_height().map(&mut next);
+        // Both aisles are to the right of the tier, where segments enter and leave it.
+        let tier = self.tier_height().map(&mut next).map(|tier| Rect { x: area.x, ..tier });
         Areas { log, track, producers, consumers, tier, table: self.table_height().map(next) }
     }
 
