@@ -7,7 +7,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
 use kraftscope_scenes::geometry::{Curve, Rect};
-use kraftscope_scenes::{Form, Item, Picture, Snapshot, Stage};
+use kraftscope_scenes::{Form, Item, Paint, Picture, Snapshot, Stage};
 use kraftscope_tutorials::{CardRun, Chapter};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -39,9 +39,13 @@ fn has_arrow(picture: &Picture, from: Rect, to: Rect) -> bool {
     trails.any(|trail| matches!(trail.shapes[0].form, Form::Curve(path) if connects(path)))
 }
 
+/// Whether the parcel is nearer to a card than to the partitions. It stops short of the texts of both.
 fn is_parcel_at(picture: &Picture, name: &str) -> bool {
     let parcel = picture.items.iter().find(|item| item.key.starts_with("parcel")).expect("a parcel");
-    target(picture, name).contains(parcel.shift)
+    let card = target(picture, name);
+    let row = picture.items.iter().find(|item| item.key.starts_with("row")).expect("a row");
+    let Form::Box(row, _) = row.shapes[0].form else { panic!("no body") };
+    card.x - parcel.shift.x < parcel.shift.x - row.right()
 }
 
 #[test]
@@ -56,6 +60,51 @@ fn a_partition_travels_from_and_to_its_member() {
         for frame in frames(&mut history, beat, 0.7) {
             assert_eq!(is_parcel_at(&frame, "Consumer 1"), kind == Kind::Assign);
         }
+    }
+}
+
+#[test]
+fn a_record_keeps_its_name_on_its_way_and_in_the_log() {
+    for (scene, stages) in [(GROUP, 2), ("log orders-0", 3)] {
+        let mut history = group();
+        let beats = story(&mut history, scene, "send producer-1 orders-0 - value tea; run 1s");
+        let beat = beats.iter().find(|beat| beat.kind == Kind::Append).unwrap();
+        for (progress, key) in [(0.4, "parcel"), (1.0, "record")] {
+            for frame in &frames(&mut history, beat, progress)[..stages] {
+                let mut texts =
+                    frame.items.iter().filter(|item| item.key.starts_with(key)).flat_map(Item::texts);
+                assert!(texts.any(|(text, _)| text == "tea"), "{key} in {scene}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_groups_record_is_hatched_until_it_is_committed() {
+    let genesis = "brokers 3; topic orders partitions 1 replicas 3 first-broker 1; \
+                   producer topics orders interval 0ms; consumer topics orders group billing";
+    let mut history = cluster(Mode::KRaft, 1, genesis);
+    let script =
+        "run 5s; cut broker-1 broker-2; send producer-1 orders-0 - value tea; run 1s; heal all; run 40s";
+    let beats = story(&mut history, GROUP, script);
+    for (kind, opacity) in [(Kind::Append, 1.0), (Kind::Read, 0.0)] {
+        let beat = beats.iter().find(|beat| beat.kind == kind).unwrap();
+        let frame = frames(&mut history, beat, 1.0).into_iter().next().unwrap();
+        let record = frame.items.iter().find(|item| item.texts().any(|(text, _)| text == "tea")).unwrap();
+        assert!(
+            record.shapes.iter().any(|shape| shape.fill == Paint::Hatch && shape.opacity == opacity),
+            "{kind:?}"
+        );
+    }
+}
+
+#[test]
+fn a_wide_log_has_a_writes_words_beside_its_wire() {
+    let mut history = group();
+    let beats = story(&mut history, "log orders-0", "send producer-1 orders-0 - 1; run 1s");
+    let beat = beats.iter().find(|beat| beat.kind == Kind::Append).unwrap();
+    for frame in &frames(&mut history, beat, 1.0)[..2] {
+        assert!(frame.items.iter().any(|item| item.key == "wire 0 label"));
     }
 }
 

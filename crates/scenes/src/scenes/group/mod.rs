@@ -10,6 +10,7 @@ pub(crate) mod lag;
 mod layout;
 mod members;
 mod partitions;
+mod record;
 mod state;
 mod tracks;
 
@@ -37,7 +38,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
     members::draw(scene, &mut canvas, &group, &layout, areas.members, &mut tracks);
     for (row, area) in group.rows.iter().zip(layout.rows(areas.partitions)) {
         partitions::draw(scene, &mut canvas, row, area);
-        tracks.connect_partition(row.view.partition, area.port());
+        tracks.connect_partition(&canvas, row, area.port());
         // The arrow of a partition that is given up takes the place of its line.
         let place = Place::Partition(row.view.partition);
         if !scene.is_after || scene.script.messages.iter().all(|message| message.trip.to != place) {

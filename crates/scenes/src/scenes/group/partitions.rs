@@ -1,15 +1,17 @@
 //! A partition's row: its latest offsets, the group's committed offset, and the lag up to the high watermark.
 
 use super::layout::{RowAreas, SlotPosition};
+use super::record::{Record, Status};
 use super::state::Row;
 use crate::canvas::{Canvas, Cell, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
+use crate::parts::Look;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::{Place, Replica};
 use crate::slots::Align;
-use crate::text::{bold_width_of, fit_number, fit_partition, width_of};
+use crate::text::{bold_width_of, fit_partition, width_of};
 use crate::{card, network, partitions, parts};
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{Health, ReplicaView};
@@ -18,8 +20,6 @@ use kraftscope_tutorials::Sign;
 /// The least distance from one record to the next.
 const WIDE_PITCH: f64 = 52.0;
 const NARROW_PITCH: f64 = 34.0;
-/// A record that was read is paler, but not grey: grey is dead.
-const READ_OPACITY: f64 = 0.4;
 
 /// The offsets that a row shows.
 #[derive(Clone, Copy)]
@@ -108,7 +108,7 @@ fn title(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, areas: R
     let name = canvas.stage.words.partition(partition);
     let text = fit_partition(&name, line.w, size);
     let area = line.cut_left(bold_width_of(&text, size) + space::NORMAL);
-    canvas.target(Hit::Partition(partition), area.grow(space::TIGHT), name);
+    canvas.target(Hit::Partition(partition), areas.body, name);
     canvas.add(
         format!("title {place}"),
         Layer::Front,
@@ -141,35 +141,26 @@ fn records(canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ru
     if copy.log.start < ruler.first {
         parts::earlier_records(canvas, replica, ruler.cell(ruler.first));
     }
+    let high_watermark = partitions::high_watermark(row.view);
     for offset in (ruler.first.0..ruler.first.0 + ruler.count).map(Offset) {
         let area = ruler.cell(offset);
         canvas.cells.push(Cell { replica, offset, area });
         if canvas.removed.contains(&(replica, offset)) {
             continue;
         }
-        let shapes = if !(copy.log.start..copy.log.end).contains(&offset) {
-            vec![Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed()]
-        } else if offset < row.position && row.skipped.contains(&offset) {
-            vec![Shape::rect(area, radius::RECORD, Paint::LeadBed), number(canvas, area, offset, Paint::Lead)]
-        } else if offset < row.position {
-            let ground = Shape::rect(area, radius::RECORD, Paint::Record(0)).faded(READ_OPACITY);
-            vec![ground, number(canvas, area, offset, Paint::Quiet)]
+        let shapes = if (copy.log.start..copy.log.end).contains(&offset) {
+            let cell = copy.log.cells.iter().find(|cell| cell.offset == offset);
+            let look = Look {
+                committed: offset < high_watermark,
+                offline: copy.health == Health::Down,
+                diverged: false,
+            };
+            Record { offset, cell, look, status: Status::of(row, offset) }.shapes(canvas, area)
         } else {
-            unread_record(canvas, area, offset)
+            vec![Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed()]
         };
         canvas.add(format!("record {place} {offset}"), Layer::Record, Some(copy.broker), shapes);
     }
-}
-
-/// A record in the Group scene, which shows its offset instead of its value.
-pub(crate) fn unread_record(canvas: &Canvas<'_>, area: Rect, offset: Offset) -> Vec<Shape> {
-    vec![Shape::rect(area, radius::RECORD, Paint::Record(0)), number(canvas, area, offset, Paint::Ink).bold()]
-}
-
-fn number(canvas: &Canvas<'_>, area: Rect, offset: Offset, ink: Paint) -> Shape {
-    let size = canvas.fonts.text;
-    Shape::text(area.middle(), fit_number(&offset.to_string(), area.w - space::HAIR, size), size, ink)
-        .centred()
 }
 
 /// A partition on its way to or from a member. On a narrow track it has only its number.

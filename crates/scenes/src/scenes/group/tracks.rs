@@ -1,21 +1,27 @@
 //! Records and partitions travel between the two columns. Messages to the coordinator have a gutter of their own.
 
-use super::partitions::{partition_parcel, unread_record};
+use super::partitions::partition_parcel;
+use super::record::{Record, Status};
 use super::state::Row;
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{space, stroke};
+use crate::parts::Look;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
+use crate::place::{Place, Replica};
 use crate::script::{Load, Track, Trip};
 use crate::token::outlined;
-use crate::tracks::{Delivery, Gutter, Route, SIGN, Shipment, Tracks};
+use crate::tracks::{Delivery, Gutter, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::id::{NodeId, TopicPartition};
 
 /// The points of an assignment's curve that a record passes through.
-const WAYPOINTS: [f64; 5] = [0.0, 0.2, 0.5, 0.8, 1.0];
+const WAYPOINTS: [f64; 5] = [0.04, 0.18, 0.4, 0.78, 1.0];
+/// The number of points at which a curve is searched.
+const SAMPLES: u32 = 100;
 /// The part of a broken link, next to its member, that has the sign of the cut and the blocked messages.
 const CUT_LENGTH: f64 = 2.5 * SIGN;
+/// The greatest width of a travelling partition.
+const PARTITION_WIDTH: f64 = 112.0;
 
 #[derive(Debug)]
 pub(super) struct GroupTracks {
@@ -23,6 +29,8 @@ pub(super) struct GroupTracks {
     strip: Rect,
     producer: Option<(NodeId, Point)>,
     partitions: Vec<(TopicPartition, Point)>,
+    /// The centre of each row's last record.
+    last_records: Vec<(TopicPartition, Point)>,
     members: Vec<(NodeId, Point)>,
     gutters: Vec<Gutter>,
 }
@@ -43,6 +51,7 @@ impl GroupTracks {
             strip,
             producer: None,
             partitions: Vec::new(),
+            last_records: Vec::new(),
             members: Vec::new(),
             gutters: vec![Gutter::new(gutter)],
         }
@@ -52,8 +61,13 @@ impl GroupTracks {
         self.producer = Some((producer, body.at(1.0, 0.5)));
     }
 
-    pub(super) fn connect_partition(&mut self, partition: TopicPartition, port: Point) {
+    pub(super) fn connect_partition(&mut self, canvas: &Canvas<'_>, row: &Row<'_>, port: Point) {
+        let partition = row.view.partition;
         self.partitions.push((partition, port));
+        let Some(copy) = row.view.shown() else { return };
+        let replica = Replica { partition, broker: copy.broker };
+        let last = canvas.cells.iter().rfind(|cell| cell.replica == replica && cell.offset < copy.log.end);
+        self.last_records.extend(last.map(|cell| (partition, cell.area.middle())));
     }
 
     pub(super) fn connect_coordinator(&mut self, broker: NodeId, body: Rect) {
@@ -73,6 +87,7 @@ impl GroupTracks {
         let Some(member) = owner.or(row.assignee) else { return };
         let Some(connection) = self.connection(place, member.into()) else { return };
         let path = self.path(&connection);
+        canvas.wires.push(path);
         let line = match owner {
             Some(_) => {
                 Shape::curve(path, if row.is_read { Paint::Consumer } else { Paint::Bad }, stroke::THICK)
@@ -114,8 +129,7 @@ impl GroupTracks {
     /// The path from the row to the client.
     fn path(&self, connection: &Connection) -> Curve {
         match *connection {
-            // It arrives above the assignment's line.
-            Connection::Producer { client, row } => self.detour(row.by(0.0, -space::LOOSE), client),
+            Connection::Producer { client, row } => self.detour(row, client),
             Connection::Member { client, row } => Curve::level(row, client),
         }
     }
@@ -125,6 +139,13 @@ impl GroupTracks {
         let x = self.strip.middle().x;
         Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])
     }
+}
+
+/// The part of a path that runs from left to right which lies between these two positions.
+fn clipped(path: Curve, left: f64, right: f64) -> Curve {
+    let fractions = || (0..=SAMPLES).map(|sample| f64::from(sample) / f64::from(SAMPLES));
+    let backwards = path.until(fractions().rfind(|t| path.at(*t).x <= right).unwrap_or(1.0)).reversed();
+    backwards.until(fractions().rfind(|t| backwards.at(*t).x >= left).unwrap_or(0.0)).reversed()
 }
 
 /// Turns a path that starts at a row into the direction of a trip.
@@ -140,34 +161,72 @@ impl Tracks for GroupTracks {
         Some(Route::along(directed(self.path(&self.connection_of(trip)?), trip)))
     }
 
+    /// In front of a member, above or below its assignments. Other wires start at their sender's slot.
+    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        let Some(Connection::Member { client, .. }) = self.connection_of(trip) else { return Vec::new() };
+        let token_height = canvas.cells.first().map_or(SIGN, |cell| cell.area.h);
+        let height = canvas.fonts.label_height(1);
+        let distance = token_height.midpoint(height) + space::HAIR;
+        let beside = |dy: f64| {
+            let centre = Point::new(self.strip.middle().x, client.y + dy);
+            LabelArea { area: Rect::around(centre, self.strip.w - space::TIGHT, height), focus: client }
+        };
+        if canvas.narrow { Vec::new() } else { vec![beside(-distance), beside(distance)] }
+    }
+
     fn load(&self, canvas: &Canvas<'_>, load: &Load, area: Rect, tone: Paint) -> Option<Vec<Shape>> {
         match load {
             Load::Partition(partition) => Some(partition_parcel(canvas, area, *partition, tone)),
-            Load::Record { cell, .. } => Some(outlined(unread_record(canvas, area, cell.offset), area, tone)),
+            Load::Record { cell, is_committed, .. } => {
+                let look = Look { committed: *is_committed, ..Look::default() };
+                let record = Record { offset: cell.offset, cell: Some(cell), look, status: Status::Unread };
+                Some(outlined(record.shapes(canvas, area), area, tone))
+            }
             Load::Segment(_) => None,
         }
     }
 
+    /// A token stays clear of the cards' texts, and of every record but its own.
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
         let trip = shipment.trip;
         let connection = self.connection_of(trip)?;
         let track = self.path(&connection);
-        let Some(cell) = shipment.from_cell.or(shipment.to_cell) else {
-            let is_handover = [trip.from, trip.to].iter().any(|end| matches!(end, Place::Partition(_)));
-            let size = Rect::around(Point::default(), self.strip.w, canvas.fonts.label_height(1));
-            return Some(Delivery { path: directed(track, trip), size: is_handover.then_some(size) });
+        let cell = shipment.from_cell.or(shipment.to_cell);
+        let is_handover = [trip.from, trip.to].iter().any(|end| matches!(end, Place::Partition(_)));
+        let size = match cell {
+            Some(cell) if canvas.narrow => {
+                Some(Rect::around(Point::default(), cell.w.min(self.strip.w), SIGN + space::HAIR))
+            }
+            Some(cell) => Some(Rect::around(Point::default(), cell.w, cell.h)),
+            None => is_handover.then(|| {
+                Rect::around(
+                    Point::default(),
+                    self.strip.w.min(PARTITION_WIDTH),
+                    canvas.fonts.label_height(1),
+                )
+            }),
         };
-        let path = match connection {
-            Connection::Producer { client, .. } => self.detour(cell.middle(), client),
-            Connection::Member { .. } => {
+        let half = size.map_or(SIGN, |size| size.w) / 2.0;
+        let left = self.strip.x + half - space::TIGHT;
+        // A wide card starts with its session ring.
+        let right = self.strip.right() - if canvas.narrow { half - space::TIGHT } else { 0.0 };
+        let path = match (connection, cell) {
+            (Connection::Producer { client, row }, _) => {
+                self.detour(cell.map_or(Point::new(left, row.y), |cell| cell.middle()), client.by(half, 0.0))
+            }
+            (Connection::Member { .. }, None) => clipped(track, left, right),
+            (Connection::Member { .. }, Some(cell)) => {
                 let mut points = vec![cell.middle()];
                 points.extend(WAYPOINTS.map(|along| track.at(along)));
-                Curve::bends(&points)
+                let last =
+                    port(&self.last_records, &trip.from.partition()?).filter(|last| last.x > cell.right());
+                clipped(
+                    Curve::bends(&points),
+                    last.map_or(cell.x, |last| last.x + cell.w / 2.0 + half),
+                    right,
+                )
             }
         };
-        Some(Delivery {
-            path: directed(path, trip),
-            size: Some(Rect::around(Point::default(), cell.w, cell.h)),
-        })
+        Some(Delivery { path: directed(path, trip), size })
     }
 }

@@ -1,0 +1,76 @@
+//! A record in a partition's row. Its colour shows whether the group has read it, and not its epoch.
+
+use super::state::Row;
+use crate::canvas::Canvas;
+use crate::geometry::Rect;
+use crate::layout::{line_height, radius, space};
+use crate::partitions::record_name;
+use crate::parts::Look;
+use crate::picture::{Paint, Shape};
+use crate::text::{fit_number, width_of};
+use kraftscope_core::id::Offset;
+use kraftscope_core::view::CellView;
+use kraftscope_tutorials::Sign;
+
+/// A record that was read is paler, but not grey: grey is dead.
+const READ_OPACITY: f64 = 0.4;
+
+pub(super) struct Record<'r> {
+    pub(super) offset: Offset,
+    /// Its content, if the view has it.
+    pub(super) cell: Option<&'r CellView>,
+    pub(super) look: Look,
+    pub(super) status: Status,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Status {
+    Unread,
+    Read,
+    Skipped,
+}
+
+impl Status {
+    pub(super) fn of(row: &Row<'_>, offset: Offset) -> Status {
+        if offset >= row.position {
+            Status::Unread
+        } else if row.skipped.contains(&offset) {
+            Status::Skipped
+        } else {
+            Status::Read
+        }
+    }
+}
+
+impl Record<'_> {
+    pub(super) fn shapes(&self, canvas: &Canvas<'_>, area: Rect) -> Vec<Shape> {
+        let layer = |paint| Shape::rect(area, radius::RECORD, paint);
+        let colour = if self.look.offline { Paint::Line } else { Paint::Record(0) };
+        let (ground, ink) = match self.status {
+            Status::Unread => (layer(colour), Paint::Ink),
+            Status::Read => (layer(colour).faded(READ_OPACITY), Paint::Quiet),
+            Status::Skipped => (layer(Paint::LeadBed), Paint::Lead),
+        };
+        let is_unread = self.status == Status::Unread;
+        let is_hatched =
+            is_unread && !self.look.committed && !canvas.stage.hidden.contains(&Sign::HighWatermark);
+        let hatch = layer(Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+        let [number, name] = self.texts(canvas, area, ink);
+        vec![ground, hatch, if is_unread { number.bold() } else { number }, name]
+    }
+
+    /// The offset, which is what a group commits, and below it the record's name in other scenes, if that fits.
+    fn texts(&self, canvas: &Canvas<'_>, area: Rect, ink: Paint) -> [Shape; 2] {
+        let fonts = canvas.fonts;
+        let has_two_lines = area.h >= 2.0 * line_height(fonts.small);
+        let name = self.cell.map(|cell| record_name(canvas.stage, cell));
+        let name =
+            name.filter(|name| has_two_lines && width_of(name, fonts.small) <= area.w).unwrap_or_default();
+        let apart = if has_two_lines { fonts.text / 2.0 } else { 0.0 };
+        let number = fit_number(&self.offset.to_string(), area.w - space::HAIR, fonts.text);
+        [
+            Shape::text(area.middle().by(0.0, -apart), number, fonts.text, ink).centred(),
+            Shape::text(area.middle().by(0.0, apart), name, fonts.small, ink).centred(),
+        ]
+    }
+}
