@@ -43,12 +43,10 @@ pub(super) fn choose(wording: Wording<'_>, recording: &Recording, rows: &[Row]) 
 }
 
 /// Nodes that talk to each other are neighbours: clients, the leader, other brokers, the controller, its standbys.
-/// A broker that has stopped is out of their way.
 fn rank(recording: &Recording, node: NodeId) -> u8 {
     let is_partition = recording.scope.subject.partition().is_some();
     match node.kind() {
         NodeKind::Consumer => 0,
-        NodeKind::Broker if is_partition && Lifeline::of(node, &recording.last) >= Lifeline::Paused => 0,
         NodeKind::Producer => 1,
         NodeKind::Broker if is_partition && Lifeline::of(node, &recording.initial) == Lifeline::Leading => 2,
         NodeKind::Broker if recording.coordinator() == Some(node) => 2,

@@ -109,8 +109,15 @@ struct Painter<'a> {
     options: Options,
     picture: Picture,
     spots: Vec<(Spot, Rect)>,
-    /// The areas of the arrows' labels, from top to bottom.
-    labels: Vec<Rect>,
+    /// From top to bottom.
+    labels: Vec<Label>,
+}
+
+/// The words of an arrow.
+struct Label {
+    area: Rect,
+    /// The columns that take part. Their lifelines resume directly below it, and all others below the arrow.
+    columns: Vec<usize>,
 }
 
 fn text_lines(lines: &[String], at: Point, paint: Paint) -> impl Iterator<Item = Shape> {
@@ -146,16 +153,24 @@ impl Painter<'_> {
         self.add("footnote", Layer::Note, text_lines(&plan.footnote, corner, Paint::Quiet).collect());
     }
 
+    /// A card shows its node's health in the current row, or else at the start.
     fn cards(&mut self) {
+        let sequence = self.sequence;
+        let current = self.options.current.and_then(|row| sequence.rows.get(row));
+        let values = current.map_or(&sequence.initial, |row| &row.values);
         let plan = self.plan;
         let height = height_of(&plan.columns) + space::LOOSE;
         for (column, title) in self.sequence.columns.iter().zip(&plan.columns) {
-            let paint = parts::tone(column.nodes[0]);
+            let (ground, paint) = match column.lifeline(values) {
+                Lifeline::Down => (Paint::Bed, Paint::Bad),
+                Lifeline::Paused => (Paint::Bed, Paint::Quiet),
+                Lifeline::Leading | Lifeline::Up => (Paint::Panel, parts::tone(column.nodes[0])),
+            };
             let width = (widest(&title.lines) + 4.0 * PADDING).min(title.width - space::NORMAL);
             let area =
                 Rect::around(Point::new(title.centre(), plan.header.bottom() - height / 2.0), width, height);
             let top = area.middle().y - title.lines.len() as f64 * TEXT_HEIGHT / 2.0;
-            let mut shapes = vec![Shape::rect(area, PADDING, Paint::Panel).edged(paint, stroke::THIN)];
+            let mut shapes = vec![Shape::rect(area, PADDING, ground).edged(paint, stroke::THIN)];
             shapes.extend(title_lines(title, top, paint).map(Shape::bold));
             self.add(format!("header {}", column.nodes[0]), Layer::Front, shapes);
             if let [node] = column.nodes[..] {
@@ -274,7 +289,8 @@ impl Painter<'_> {
         let left = legs.iter().flat_map(|leg| leg.1).fold(f64::MAX, f64::min);
         let right = legs.iter().flat_map(|leg| leg.1).fold(f64::MIN, f64::max);
         let area = self.label_area(&label, [left, right], legs[0].1[0], slot.y + TEXT_HEIGHT / 2.0 + 1.0);
-        self.labels.push(area);
+        let columns = self.sequence.legs(arrow).into_iter().flat_map(|(_, ends)| ends).collect();
+        self.labels.push(Label { area, columns });
         self.spots.push((spot(0), area));
 
         let is_shared = legs.len() > 1;
@@ -348,7 +364,6 @@ impl Painter<'_> {
 
     fn lifeline(&mut self, index: usize) {
         let column = &self.sequence.columns[index];
-        let x = self.plan.columns[index].centre();
         let mut shapes = Vec::new();
         let mut state = column.lifeline(&self.sequence.initial);
         let mut top = self.plan.header.bottom();
@@ -364,21 +379,27 @@ impl Painter<'_> {
                     .iter()
                     .rposition(|line| line.nodes().iter().any(|node| column.nodes.contains(node)));
                 let bottom = self.slots(number)[line.unwrap_or(0)].bottom() - space::TIGHT;
-                shapes.extend(self.stretch(x, top, bottom, state));
+                shapes.extend(self.stretch(index, top, bottom, state));
                 state = next;
                 top = bottom;
             }
         }
-        shapes.extend(self.stretch(x, top, self.plan.bottom(), state));
+        shapes.extend(self.stretch(index, top, self.plan.bottom(), state));
         self.add(format!("lifeline {index}"), Layer::Wire, shapes);
     }
 
     /// A part of a lifeline, without the pieces behind labels.
-    fn stretch(&self, x: f64, mut top: f64, bottom: f64, state: Lifeline) -> Vec<Shape> {
+    fn stretch(&self, column: usize, mut top: f64, bottom: f64, state: Lifeline) -> Vec<Shape> {
+        let x = self.plan.columns[column].centre();
         let mut pieces = Vec::new();
-        for label in self.labels.iter().filter(|label| (label.x..label.right()).contains(&x)) {
-            pieces.push((top, (label.y - space::HAIR).min(bottom)));
-            top = top.max(label.bottom() + space::HAIR);
+        for Label { area, columns } in &self.labels {
+            if (x - area.middle().x).abs() > area.w / 2.0 + space::HAIR {
+                continue;
+            }
+            // With a narrow gap, the eye would still continue the line through the words.
+            let takes_part = columns.contains(&column);
+            pieces.push((top, (area.y - if takes_part { space::TIGHT } else { space::NORMAL }).min(bottom)));
+            top = top.max(area.bottom() + if takes_part { 0.0 } else { space::LOOSE });
         }
         pieces.push((top, bottom));
         let curves = pieces

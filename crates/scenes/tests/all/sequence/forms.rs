@@ -7,7 +7,7 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::sequence::{self, Horizon, MAX_ROWS, Options, Sequence, Spot};
-use kraftscope_scenes::{Stage, svg};
+use kraftscope_scenes::{Paint, Stage, svg};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -119,4 +119,14 @@ fn a_lesson_can_leave_out_the_high_watermark() {
     let sequence = Sequence::new(&history, &stage, &episode);
     assert_tells(&sequence, &["Fetch from 1", "committed", "acknowledged"]);
     assert!(sequence.rows.len() == 5 && !sequence.markdown(Options::default()).contains("HW"));
+}
+
+#[test]
+fn a_crashed_broker_stays_beside_its_peers_and_looks_down() {
+    let sequence = current(&run(Mode::KRaft, 1, BUSY, "crash broker-1"), PARTITION);
+    let titles: Vec<&str> = sequence.columns.iter().map(|column| column.title.as_str()).collect();
+    assert_eq!(titles[..3], ["Producer 1", "Broker 1", "Broker 2"]);
+    let picture = sequence.draw(LAPTOP, Options { current: Some(1), ..Options::default() }).picture;
+    let card = picture.items.iter().find(|item| item.key == "header broker-1").unwrap();
+    assert_eq!(card.shapes[0].stroke.0, Paint::Bad);
 }
