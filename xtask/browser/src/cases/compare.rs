@@ -36,7 +36,7 @@ fn opens(page: &mut Page) -> Result<()> {
         }
         wait_for(page, "compare-shown", shown)?;
     }
-    wait_for(page, "compare-chart", "session runs out")?;
+    wait_for(page, "compare-chart", "rest of broker")?;
     wait_for(page, "sentence", "timeouts are settings")?;
     page.click("compare-close")?;
     page.wait_until("!document.querySelector('[data-testid=comparison]')")
@@ -125,7 +125,7 @@ fn exports(page: &mut Page) -> Result<()> {
     export::catch(page)?;
     let (_, svg) = export::take(page, &[("size", "slide")], "picture.svg")?;
     let svg = String::from_utf8(svg)?;
-    for text in ["The leader crashes", "ZooKeeper", "KRaft", "session runs out", "timeouts are settings"] {
+    for text in ["The leader crashes", "ZooKeeper", "KRaft", "rest of broker", "timeouts are settings"] {
         ensure!(svg.contains(text), "the slide lacks '{text}'");
     }
     Ok(())
@@ -138,7 +138,7 @@ fn in_a_lesson(page: &mut Page) -> Result<()> {
     page.run("kraftscope.load(arguments[0])", &[lesson.into()])?;
     page.click("lesson-run")?;
     page.click("lesson-skip")?;
-    wait_for(page, "compare-chart", "session runs out")?;
+    wait_for(page, "compare-chart", "rest of broker")?;
     page.click("compare-bar-0")?;
     wait_for(page, "scene", "zookeeper.session.timeout.ms")
 }

@@ -136,7 +136,9 @@ fn timeout(wording: Wording<'_>, recording: &Recording, rows: &[Row]) -> Option<
     };
     let distance = wording.stage.words.span(rounded(Span(elapsed.0.abs_diff(silent.0))));
     let start = wording.with(if silent > elapsed { "timeout.before" } else { "timeout.after" }, distance);
-    Some(wording.fill(key, &[("node", wording.name(node)), ("start", start)]))
+    // The same figure as in the picture's countdown.
+    let total = format!("{:.1} s", silent.0 as f64 / 1e6);
+    Some(wording.fill(key, &[("node", wording.name(node)), ("start", start), ("total", total)]))
 }
 
 pub(super) fn footnote(
