@@ -58,6 +58,8 @@ pub(crate) fn load(canvas: &Canvas<'_>, load: Load, mut area: Rect, tone: Paint)
         Load::Segment(records) => tier::parcel(canvas, records, area),
         Load::Partition(_) => sign(canvas, Token::Plain, tone),
     });
+    // A name that is wider than its token would run over the wire.
+    shapes.retain(|shape| shape.text_area().is_none_or(|text| text.w <= area.w));
     shapes
 }
 

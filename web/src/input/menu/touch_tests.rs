@@ -346,9 +346,9 @@ fn a_wire_is_cut_and_healed_from_its_menu() {
         let mut model = sandbox(&format!("mode {mode}; {SMALL}"), SEND, "partition orders-0");
         step_to(&mut model, Kind::Commit);
         let wire = target(&model, name).into();
-        assert!(of(wire, &model).items.iter().any(|item| item.name == "link-slow"));
+        assert!(of(wire, &model).first.iter().any(|item| item.name == "link-slow"));
         for (entry, result) in entries.into_iter().zip(["lacks", "has"]) {
-            model.send(of(wire, &model).items.iter().find(|item| item.name == entry).expect(entry).msg());
+            model.send(of(wire, &model).first.iter().find(|item| item.name == entry).expect(entry).msg());
             model.send(ActMsg::Line("run 60s".into()));
             assert!(model.session.holds(&format!("isr orders-0 {result} broker-3")), "{mode}: {entry}");
         }

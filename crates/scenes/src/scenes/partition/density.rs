@@ -89,6 +89,7 @@ pub(super) const WIDE: &[Density] = &[
     LOW_PRODUCERS,
     Density { max_clients: 2, ..LOW_PRODUCERS },
     Density { max_clients: 1, outside_heading: 0.0, ..FLAT },
+    Density { max_clients: 1, outside_heading: 0.0, lane_height: 43.0, ..FLAT },
 ];
 
 const COLUMN: Density = Density {

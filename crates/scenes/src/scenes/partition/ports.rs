@@ -35,7 +35,9 @@ impl Port {
     /// The cell in which a record starts or ends its journey: its own, unless others are in the way.
     fn terminus(self, cell: Option<Rect>) -> Option<Rect> {
         let Some(open) = self.open_end else { return cell };
-        Some(cell.filter(|cell| cell.right() + space::LOOSE > open.x).unwrap_or(open))
+        let terminus = cell.filter(|cell| cell.right() + space::LOOSE > open.x).unwrap_or(open);
+        // A log that fills its lane has no free cell, so the record stays on the wire.
+        (terminus.right() <= self.area.right()).then_some(terminus)
     }
 }
 
@@ -67,10 +69,8 @@ pub(super) fn delivery(
     }
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };
     let width = from.into_iter().chain(to).map(|cell| cell.w + space::SNUG).fold(limit, f64::min);
-    Some(Delivery {
-        path: Curve::bends(&points),
-        size: Some(Rect::around(Point::default(), width, TOKEN_HEIGHT)),
-    })
+    let height = from.into_iter().chain(to).map(|cell| cell.h).fold(TOKEN_HEIGHT, f64::min);
+    Some(Delivery { path: Curve::bends(&points), size: Some(Rect::around(Point::default(), width, height)) })
 }
 
 /// The part of `zone` just above (`side` is -1) or below (1) a horizontal wire through `focus`.
