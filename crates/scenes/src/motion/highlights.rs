@@ -36,7 +36,7 @@ pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> 
                 }
                 framed.push(place);
                 let anchors = canvas.anchors.iter().filter(|anchor| anchor.place == place);
-                (place, anchors.map(|anchor| parts::halo(anchor.area, anchor.outline, *tone)).collect())
+                (place, anchors.map(|anchor| parts::halo(anchor.area, *tone)).collect())
             }
             Target::Records(records) => (records.replica.into(), record_frames(canvas, records, *tone)),
             Target::Removed(replica, ref cell) => {

@@ -2,7 +2,7 @@
 
 use super::words::{LitWire, WireLabels};
 use crate::arrow::{Arrow, ArrowId};
-use crate::canvas::{Canvas, Outline};
+use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::handles::{self, Handles};
 use crate::icons::{self, ARROW, HEART, RECORD};
@@ -113,12 +113,7 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             let at = path.at(if is_resting { resting_point(stream.route) } else { entry + along * reach });
             handles.sign(stream.id, at);
             let icon = Shape::icon(icon, at, ICON, tone);
-            // In a crowded ring, a chord grazes other voters, and the message passes behind them.
-            let mut circles = canvas.anchors.iter().filter(|anchor| anchor.outline == Outline::Circle);
-            let is_grazing =
-                circles.any(|circle| at.distance(circle.area.middle()) < circle.area.w.midpoint(SIGN));
-            let layer = if is_grazing { Layer::Wire } else { Layer::Cargo };
-            canvas.add(format!("pulse {index}"), layer, None, vec![icon]);
+            canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon]);
         }
         if pulse.cargo == Cargo::Heartbeat
             && let Some(since) = stream.since_arrival(progress)

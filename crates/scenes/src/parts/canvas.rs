@@ -138,19 +138,11 @@ impl<'v> Scene<'_, 'v> {
     }
 }
 
-/// The shape of something's edge.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Outline {
-    Card,
-    Circle,
-}
-
 /// Where something is drawn. A place can have several anchors, and a highlight frames them all.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Anchor {
     pub(crate) place: Place,
     pub(crate) area: Rect,
-    pub(crate) outline: Outline,
 }
 
 /// The area of one offset in one log.
@@ -367,8 +359,8 @@ impl<'a> Canvas<'a> {
     }
 
     /// Makes a process reachable for messages and for the user. `facts` describe it to a screen reader.
-    pub(crate) fn anchor(&mut self, node: NodeId, area: Rect, outline: Outline, facts: &[&str]) {
-        self.anchors.push(Anchor { place: node.into(), area, outline });
+    pub(crate) fn anchor(&mut self, node: NodeId, area: Rect, facts: &[&str]) {
+        self.anchors.push(Anchor { place: node.into(), area });
         let facts = facts.iter().filter(|fact| !fact.is_empty());
         let label = facts.fold(self.name(node), |label, fact| format!("{label}, {fact}"));
         self.target(Hit::Node(node), area, label);

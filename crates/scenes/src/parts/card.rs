@@ -1,6 +1,6 @@
 //! The card of a process that has no log on the stage: its name, some facts and a slot.
 
-use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::canvas::{Anchor, Canvas, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
 use crate::layout::{Fonts, line_height, space};
@@ -177,7 +177,7 @@ impl Card {
 
 /// Makes a place reachable for messages and, if it is a process or a part of one, for the user.
 pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &[Fact]) {
-    canvas.anchors.push(Anchor { place, area, outline: Outline::Card });
+    canvas.anchors.push(Anchor { place, area });
     if let Some(node) = place.node() {
         let label = facts.iter().fold(canvas.name(node), |label, fact| format!("{label}, {}", fact.text));
         canvas.target(Hit::Node(node), area, label);

@@ -112,7 +112,7 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         // A voter whose timer runs out has not failed itself.
         let is_voter =
             matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection | Timeout::QuorumFetch);
-        let frame = halo(anchor.area, anchor.outline, if is_voter { Paint::Blue } else { Paint::Bad });
+        let frame = halo(anchor.area, if is_voter { Paint::Blue } else { Paint::Bad });
         canvas.add(
             format!("waited for {}", countdown.node),
             Layer::Marker,

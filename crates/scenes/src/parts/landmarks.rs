@@ -170,6 +170,6 @@ impl Comparison<'_> {
         let find = |place| self.landmarks.anchors.iter().find(|anchor| anchor.place == place);
         let replica = self.decision.partition.and_then(|partition| find(Place::replica(partition, node)));
         let anchor = replica.or_else(|| find(Place::Node(node)))?;
-        Some(parts::halo(anchor.area, anchor.outline, self.tone))
+        Some(parts::halo(anchor.area, self.tone))
     }
 }

@@ -1,6 +1,6 @@
 //! Broken links in a close-up.
 
-use crate::canvas::{Canvas, Outline};
+use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::icons::CROSS;
 use crate::layout::{radius, space, stroke};
@@ -110,10 +110,7 @@ pub(crate) fn fault_point(canvas: &Canvas<'_>, route: Route, [a, b]: [NodeId; 2]
 fn outline_isolated(canvas: &mut Canvas<'_>, node: NodeId) {
     canvas.isolated.push(node);
     let anchors = canvas.anchors.iter().filter(|anchor| anchor.place.node() == Some(node));
-    let outlines = anchors.map(|anchor| match anchor.outline {
-        Outline::Circle => Shape::rect(anchor.area.grow(space::NORMAL), anchor.area.w, Paint::None),
-        Outline::Card => Shape::rect(anchor.area.grow(1.0), radius::CARD, Paint::None),
-    });
+    let outlines = anchors.map(|anchor| Shape::rect(anchor.area.grow(1.0), radius::CARD, Paint::None));
     let shapes = outlines.map(|outline| outline.edged(Paint::Bad, stroke::THICK).dashed()).collect();
     canvas.add(format!("cut off {node}"), Layer::Marker, Some(node), shapes);
 }

@@ -26,7 +26,7 @@ pub(crate) mod token;
 pub(crate) mod tracks;
 pub(crate) mod voter;
 
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::committed::is_committed;
 use crate::geometry::{Point, Rect};
 use crate::icons::{CROSS, HEART, PAUSE, POWER};
@@ -353,10 +353,8 @@ pub(crate) fn reader_mark(
 }
 
 /// A frame that draws the eye to a process.
-pub(crate) fn halo(area: Rect, outline: Outline, paint: Paint) -> Shape {
-    let (gap, radius) =
-        if outline == Outline::Circle { (9.0, area.w) } else { (0.5, (area.h / 3.0).min(12.0)) };
-    Shape::rect(area.grow(gap), radius, Paint::None).edged(paint, 3.5)
+pub(crate) fn halo(area: Rect, paint: Paint) -> Shape {
+    Shape::rect(area.grow(0.5), (area.h / 3.0).min(12.0), Paint::None).edged(paint, 3.5)
 }
 
 /// The scene of something that does not exist yet, or not any more.

@@ -1,6 +1,6 @@
 //! A member of either kind of quorum: its role, its timer and its log.
 
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
 use crate::picture::{Paint, Shape};
 use crate::{committed, hearsay, metadata, network, parts};
@@ -260,13 +260,7 @@ impl<'v> Voter<'v> {
     }
 
     /// Makes it a target, with a description of its role and its log.
-    pub(crate) fn anchor(
-        &self,
-        scene: &Scene<'_, '_>,
-        canvas: &mut Canvas<'_>,
-        area: Rect,
-        outline: Outline,
-    ) {
+    pub(crate) fn anchor(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect) {
         let mut facts =
             vec![self.status(scene, canvas).0, canvas.stage.count("epoch", self.known_epoch(scene))];
         if scene.is_peer(self.id) {
@@ -280,6 +274,6 @@ impl<'v> Voter<'v> {
                 metadata::changes(scene.stage, scene.machines, self.id, self.log.start..self.log.end);
             facts.extend(changes.next_back().map(|record| record.sentence(scene.stage)));
         }
-        canvas.anchor(self.id, area, outline, &facts.iter().map(String::as_str).collect::<Vec<_>>());
+        canvas.anchor(self.id, area, &facts.iter().map(String::as_str).collect::<Vec<_>>());
     }
 }

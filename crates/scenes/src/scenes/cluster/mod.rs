@@ -39,7 +39,7 @@ mod tiling;
 pub(crate) mod traffic;
 mod words;
 
-use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::Fonts;
 use crate::picture::{Hit, Picture};
@@ -99,7 +99,7 @@ impl<'a> Drawing<'a> {
 
     /// Lets a beat frame this area when it is about `place`.
     fn anchor(&mut self, place: impl Into<Place>, area: Rect) {
-        self.canvas.anchors.push(Anchor { place: place.into(), area, outline: Outline::Card });
+        self.canvas.anchors.push(Anchor { place: place.into(), area });
     }
 
     /// The same for something that the user can act on.

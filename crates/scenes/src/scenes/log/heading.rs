@@ -3,7 +3,7 @@
 use super::Log;
 use super::grid::Grid;
 use super::layout::LogAreas;
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{radius, space, stroke};
@@ -41,7 +41,7 @@ pub(super) fn draw(
     let mut description = vec![title.as_str()];
     description.extend(status.iter().map(|fact| fact.text.as_str()));
     description.push(&limits);
-    canvas.anchor(broker, areas.body, Outline::Card, &description);
+    canvas.anchor(broker, areas.body, &description);
 
     let mut line = areas.title;
     if !canvas.narrow {

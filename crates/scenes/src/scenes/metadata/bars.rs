@@ -1,7 +1,7 @@
 //! A bar for each controller, beside the records that it has.
 
 use super::Context;
-use crate::canvas::{Canvas, Outline};
+use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
 use crate::icons::{CROSS, CROWN, PAUSE};
 use crate::layout::{space, stroke};
@@ -46,7 +46,7 @@ impl Bars<'_> {
             let fault =
                 parts::fault_label(canvas, controller.health).map(|(text, _)| text).unwrap_or_default();
             let extent = self.context.stage.count("meta.log-ends", wording::last(replica.end));
-            canvas.anchor(replica.node, body.inset(1.0, 0.0), Outline::Card, &[&fault, &extent]);
+            canvas.anchor(replica.node, body.inset(1.0, 0.0), &[&fault, &extent]);
             canvas.target(Hit::Node(replica.node), Rect { h: header, ..column }, String::new());
             canvas.alias(replica.node, Place::Controllers);
             feet.push((replica.node, column.at(0.5, 1.0)));

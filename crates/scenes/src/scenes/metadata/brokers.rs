@@ -2,7 +2,7 @@
 
 use super::plan::{Plan, value_height};
 use super::{Context, emphasise, status};
-use crate::canvas::{Canvas, Outline};
+use crate::canvas::Canvas;
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
 use crate::layout::{line_height, space, stroke};
@@ -137,7 +137,7 @@ fn draw_card(
             spoken.push(draw_value(context, canvas, copy, *key, row));
         }
     }
-    canvas.anchor(node, card, Outline::Card, &spoken.iter().map(String::as_str).collect::<Vec<_>>());
+    canvas.anchor(node, card, &spoken.iter().map(String::as_str).collect::<Vec<_>>());
 }
 
 /// Draws one value: red while it is stale, and amber if the beat has changed it. Returns it in words.

@@ -18,7 +18,7 @@ mod tree;
 mod verdict;
 
 use crate::Stage;
-use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::{radius, space, stroke};
 use crate::metadata::state::{Metadata, Store};
@@ -65,7 +65,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         Store::Tree(tree) => (Place::ZooKeeper, tree::draw(&context, &mut canvas, tree, &plan)),
     };
     draw_focus(&context, &mut canvas, &ports, plan.store);
-    canvas.anchors.push(Anchor { place, area: plan.store, outline: Outline::Card });
+    canvas.anchors.push(Anchor { place, area: plan.store });
     let cards = brokers::draw(&context, &mut canvas, &plan);
     canvas.tracks = Rc::new(routes::Routes::new(&context, &plan, cards, ports));
     canvas

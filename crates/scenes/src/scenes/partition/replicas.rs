@@ -8,7 +8,7 @@ use super::ports::Port;
 use super::records::{self, Window};
 use super::timer::Member;
 use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::facts::{self, Fact};
 use crate::geometry::Rect;
 use crate::icons::CROWN;
@@ -219,7 +219,7 @@ fn body(
     let limits = gauges::describe(scene, canvas, Some(row.partition), copy.broker);
     let description: Vec<&str> =
         facts.iter().chain([&membership, &end, &limits]).map(String::as_str).collect();
-    canvas.anchor(copy.broker, lane.body, Outline::Card, &description);
+    canvas.anchor(copy.broker, lane.body, &description);
     canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
 }
 

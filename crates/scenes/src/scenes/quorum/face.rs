@@ -1,6 +1,6 @@
 //! What a card and a row have in common: the body, the timer, the name and the status.
 
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::countdown::time_left;
 use crate::geometry::Rect;
 use crate::icons::{CROSS, CROWN, PAUSE};
@@ -28,7 +28,7 @@ pub(super) fn body(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter
         body = body.edged(paint, stroke::MEDIUM);
     }
     canvas.add(format!("voter {}", voter.id), Layer::Body, Some(voter.id), vec![body]);
-    voter.anchor(scene, canvas, area, Outline::Card);
+    voter.anchor(scene, canvas, area);
 }
 
 /// The election timer, around a crown, the sign of a failure or the time that is left.

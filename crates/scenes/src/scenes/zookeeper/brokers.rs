@@ -1,6 +1,6 @@
 //! One row for each broker, with its session, its claim to be the controller and its slot.
 
-use crate::canvas::{Canvas, Outline, Scene};
+use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
 use crate::icons::DOT;
 use crate::landmarks::Landmark;
@@ -86,7 +86,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, broker: &Brok
     let fonts = canvas.fonts;
     let density = density(Viewport::of(scene.stage));
     let (wordings, paint) = status(scene, canvas, broker);
-    canvas.anchor(id, area, Outline::Card, &[&wordings[0]]);
+    canvas.anchor(id, area, &[&wordings[0]]);
     let mut inner = area.inset(density.padding, space::HAIR);
     let mut slot = inner.cut_right(density.slot_width);
     sites::tag(canvas, scene.view, id, &mut slot.cut_bottom(site_height(scene)));

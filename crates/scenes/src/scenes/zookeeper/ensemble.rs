@@ -1,6 +1,6 @@
 //! ZooKeeper's panel: its servers, the `/controller` znode and the brokers' znodes.
 
-use crate::canvas::{Anchor, Canvas, Outline, Scene};
+use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::{Viewport, extent, line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -84,7 +84,7 @@ impl Panel {
             Shape::text(name.at(0.0, 0.5), TITLE, canvas.fonts.name, tone).bold(),
         ];
         canvas.add("ensemble", Layer::Ground, None, shapes);
-        canvas.anchors.push(Anchor { place: Place::ZooKeeper, area, outline: Outline::Card });
+        canvas.anchors.push(Anchor { place: Place::ZooKeeper, area });
         canvas.reserve_slot(Place::ZooKeeper, title, Align::Right);
         if let Some([age, _]) = scene.last_heard(Place::ZooKeeper) {
             let text = Shape::text(title.at(1.0, 0.5), age, canvas.fonts.small, Paint::Heart);
@@ -134,7 +134,7 @@ impl Panel {
         };
         let role = if scene.is_peer(id) { hearsay::UNKNOWN.to_owned() } else { canvas.stage.text(key) };
         let (status, paint) = parts::fault_label(canvas, server.health).unwrap_or((role, paint));
-        canvas.anchor(id, area, Outline::Card, &[&status]);
+        canvas.anchor(id, area, &[&status]);
         // The usual status has to fit too, so that the servers are named alike.
         let name = canvas.stage.count("server", id.number());
         let fits = |status: &str| width_of(&format!("{name}: {status}"), size) + space::NORMAL <= area.w;
