@@ -105,8 +105,6 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
         ));
     } else {
         items.push(harm("cut", links.map(Action::Cut).to_vec()));
-        items.push(harm("cut-forth", vec![Action::Cut(links[0])]).with("from", from).with("to", to));
-        items.push(harm("cut-back", vec![Action::Cut(links[1])]).with("from", to).with("to", from));
     }
     items.push(
         harm("link-slow", both(&|link| Change::LinkDelay(link, Span::millis(200)))).with("by", "200 ms"),
@@ -116,6 +114,10 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
         let mut usual = both(&|link| Change::LinkDelay(link, Span::ZERO));
         usual.extend(both(&|link| Change::LinkLoss(link, 0)));
         items.push(item("link-usual", usual));
+    }
+    if !links.into_iter().any(cut) {
+        items.push(harm("cut-forth", vec![Action::Cut(links[0])]).with("from", from).with("to", to));
+        items.push(harm("cut-back", vec![Action::Cut(links[1])]).with("from", to).with("to", from));
     }
     items
 }
