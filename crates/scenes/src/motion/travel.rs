@@ -169,6 +169,7 @@ impl Flight {
             path: self.route.path,
             token: self.size,
             label: self.message.label.as_ref(),
+            is_speech: true,
         }
     }
 

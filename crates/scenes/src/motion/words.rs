@@ -1,8 +1,8 @@
 //! Puts the words of each message beside its wire.
 //!
 //! A scene reserves areas along its wires. A label takes the first in which it is clear of all wires and tokens, and
-//! nearer to its own wire than to any other that is lit. Without one, it shares an equal message's label, or else goes
-//! to its subject's slot.
+//! nearer to its own wire than to any other that is lit. Between peers, it is also at its sender's end. Without such
+//! an area, it shares an equal message's label, or else goes to its subject's slot.
 
 use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
@@ -21,6 +21,8 @@ pub(crate) struct LitWire<'l> {
     /// The token's area around the origin.
     pub(crate) token: Rect,
     pub(crate) label: Option<&'l Callout>,
+    /// Whether the label has the sender's words, rather than describing the wire.
+    pub(crate) is_speech: bool,
 }
 
 /// The labels beside the wires, each with the callout that it shows.
@@ -41,11 +43,18 @@ impl<'l> WireLabels<'l> {
         labelled.sort_by_key(|(_, callout)| !callout.phase.is_reply());
         let mut labels = WireLabels(Vec::new());
         for (wire, callout) in labelled {
+            let needs_sender = wire.is_speech && canvas.tracks.joins_peers(canvas, wire.trip);
+            if needs_sender && labels.shows(callout) {
+                continue;
+            }
             let mut best: Option<Label> = None;
             for room in canvas.tracks.label_areas(canvas, wire.trip) {
                 let pill = Pill::measure(canvas, callout, &callout.text, room.area.w);
                 let Some(area) = position(&pill, room) else { continue };
                 if taken.is_some_and(|taken| taken.overlaps(&area)) || !is_clear(canvas, wires, wire, area) {
+                    continue;
+                }
+                if needs_sender && !is_nearest_to_sender(canvas, wire.trip, area) {
                     continue;
                 }
                 let mut rivals = labels.phases_at(area);
@@ -114,6 +123,22 @@ fn position(pill: &Pill<'_>, room: LabelArea) -> Option<Rect> {
     let centres = room.area.inset(pill.width / 2.0, pill.height / 2.0);
     (centres.w > -0.01 && centres.h > -0.01)
         .then(|| Rect::around(centres.nearest(room.focus), pill.width, pill.height))
+}
+
+/// Whether an area is no nearer to a peer than to the sender, by its edge and by its middle.
+fn is_nearest_to_sender(canvas: &Canvas<'_>, trip: Trip, area: Rect) -> bool {
+    let Some(sender) = trip.from.node() else { return true };
+    let Some(own) = canvas.own(sender) else { return true };
+    let gap = |body: Rect, label: Rect| {
+        let edge = body.nearest(label.middle());
+        label.nearest(edge).distance(edge)
+    };
+    let middle = Rect::around(area.middle(), 0.0, 0.0);
+    let mut peers = canvas
+        .anchors
+        .iter()
+        .filter(|anchor| anchor.place.node().is_some_and(|node| node.kind() == sender.kind()));
+    peers.all(|peer| [area, middle].into_iter().all(|label| gap(own.area, label) <= gap(peer.area, label)))
 }
 
 fn is_clear(canvas: &Canvas<'_>, wires: &[LitWire<'_>], own: &LitWire<'_>, area: Rect) -> bool {

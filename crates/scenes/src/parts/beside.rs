@@ -5,7 +5,7 @@ use crate::layout::{Fonts, space};
 use crate::tracks::LabelArea;
 
 /// The fractions of a wire at which a label is tried. Answers converge on a candidate, so the sender's half is first.
-const STOPS: [f64; 9] = [0.5, 0.4, 0.3, 0.2, 0.6, 0.1, 0.7, 0.85, 0.0];
+const STOPS: [f64; 8] = [0.25, 0.1, 0.0, 0.4, 0.5, 0.6, 0.7, 0.85];
 const MIN_WIDTH: f64 = 48.0;
 
 /// A part of the stage, and what is drawn in it.

@@ -56,6 +56,11 @@ pub(crate) trait Tracks: Debug {
         Vec::new()
     }
 
+    /// Whether the process nearest to a label would be taken for its speaker, because the wire runs between equals.
+    fn joins_peers(&self, _canvas: &Canvas<'_>, _trip: Trip) -> bool {
+        false
+    }
+
     /// The point on a link at which its fault is drawn, if that is not its middle.
     fn fault_point(&self, _canvas: &Canvas<'_>, _trip: Trip) -> Option<Point> {
         None

@@ -4,10 +4,9 @@ use super::writer::{Writer, copy, row};
 use super::{Answer, Callout, Load, Message, Phase, Token};
 use crate::committed::epoch_at;
 use crate::icons::{CLOCK, CROWN};
-use crate::layout::Viewport;
 use crate::picture::Paint;
 use crate::place::{Place, Replica};
-use crate::{Machine, Stage, metadata, network, wire};
+use crate::{Machine, metadata, network, wire};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
@@ -24,21 +23,6 @@ fn ballots(beat: &Beat) -> impl Iterator<Item = Ballot> {
     all.filter(move |ballot| !(is_real && ballot.pre_vote))
 }
 
-/// Whether the words of a leader or a candidate appear beside the lane of their receiver.
-fn has_labels_at_receivers(stage: &Stage<'_>) -> bool {
-    matches!(stage.subject, Subject::Partition(_)) && !Viewport::of(stage).is_narrow
-}
-
-/// What a sender says about itself. It gives its number where "I" would seem to mean the receiver.
-pub(super) fn about_sender(stage: &Stage<'_>, key: &str, sender: NodeId, epoch: Option<u32>) -> String {
-    let mut args = Vec::from_iter(epoch.map(|epoch| ("n", epoch.to_string())));
-    if !has_labels_at_receivers(stage) {
-        return stage.fill(key, &args);
-    }
-    args.push(("id", sender.number().to_string()));
-    stage.fill(&format!("{key}.named"), &args)
-}
-
 impl Writer<'_> {
     pub(super) fn election(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
         let stage = self.stage;
@@ -52,10 +36,10 @@ impl Writer<'_> {
         }
         match note {
             Note::BecameProspective { .. } | Note::RaftElectionStarted { pre_vote: true, .. } => {
-                self.canvass(node, about_sender(stage, "ask.pre-vote", node, None), false);
+                self.canvass(node, stage.text("ask.pre-vote"), false);
             }
             Note::BecameCandidate { epoch } | Note::RaftElectionStarted { epoch, .. } => {
-                self.canvass(node, about_sender(stage, "ask.vote", node, Some(epoch.0)), true);
+                self.canvass(node, stage.count("ask.vote", epoch), true);
             }
             Note::BecameQuorumLeader { .. }
             | Note::RaftLeaderElected { .. }
@@ -67,7 +51,7 @@ impl Writer<'_> {
             | Note::BecameFollower { leader: Some(leader), epoch, .. } => {
                 if part.via.is_some_and(|via| via.from == leader && via.request) {
                     let claim = Message::new(self.place(leader), place, Phase::Incoming, Paint::Lead, api);
-                    let text = about_sender(stage, "i-lead", leader, Some(epoch.0));
+                    let text = stage.count("i-lead", epoch);
                     self.announce(claim.with(Token::Icon(CROWN)), text);
                 }
                 // After a failed pre-vote, a controller returns to its last leader without hearing from it.
@@ -289,34 +273,15 @@ impl Writer<'_> {
         if voters.iter().all(|voter| *voter == candidate) {
             self.add(label.clone());
         }
-        let labelled = self.labelled_requests(candidate, &voters);
         for voter in voters.into_iter().filter(|voter| *voter != candidate) {
             let request =
                 Message::new(from, self.place(voter), phase, tone, Api::Vote.name()).with(Token::Question);
             let request = if is_rival && !is_answered { request.responding() } else { request };
-            if labelled.contains(&voter) {
-                self.say(request, label.clone());
-            } else {
-                self.send(request);
-            }
+            self.say(request, label.clone());
         }
         if !self.script.candidates.contains(&candidate) {
             self.script.candidates.push(candidate);
         }
-    }
-
-    /// The voters whose requests have the words of all. The other wires keep their room for the answers.
-    fn labelled_requests(&self, candidate: NodeId, voters: &[NodeId]) -> Vec<NodeId> {
-        let others = voters.iter().copied().filter(|voter| *voter != candidate);
-        let is_lost = |voter: &NodeId| self.is_down(*voter) || network::is_cut(self.after, candidate, *voter);
-        if matches!(self.stage.subject, Subject::Quorum | Subject::Voters(_)) {
-            let answered = ballots(self.beat)
-                .find(|ballot| ballot.candidate == candidate && voters.contains(&ballot.voter));
-            let likeliest = others.min_by_key(|voter| (is_lost(voter), self.has_failed((*voter).into())));
-            return Vec::from_iter(answered.map(|ballot| ballot.voter).or(likeliest));
-        }
-        let reached: Vec<NodeId> = others.clone().filter(|voter| !is_lost(voter)).collect();
-        if has_labels_at_receivers(self.stage) && !reached.is_empty() { reached } else { others.collect() }
     }
 
     /// The candidate that has a voter's vote in the epoch of a ballot.
@@ -353,7 +318,7 @@ impl Writer<'_> {
         let message = Message { is_delayed: is_orphaned, ..message };
         let mut text = match (ballot.refusal, self.vote_of(ballot)) {
             (Some(VoteRefusal::VotedForOther), Some(voted)) if voted == ballot.voter => {
-                about_sender(self.stage, "refusal.OwnCandidacy", ballot.voter, None)
+                self.stage.text("refusal.OwnCandidacy")
             }
             (Some(VoteRefusal::VotedForOther), Some(voted)) => {
                 self.stage.count("refusal.voted-for", voted.number())

@@ -1,6 +1,5 @@
 //! The choreography of what a Raft leader does before it answers a consumer.
 
-use super::election::about_sender;
 use super::writer::{Writer, copy, row};
 use super::{Message, Phase, Token};
 use crate::network;
@@ -55,7 +54,7 @@ impl Writer<'_> {
             let is_lost = !has_answered && network::is_cut(self.after, leader.broker, id);
             let question =
                 Message { is_lost, ..Message::new(leader, follower, Phase::Request, Paint::Blue, api) };
-            self.ask(question, about_sender(self.stage, "raft.ask-leader", leader.broker, None));
+            self.ask(question, self.stage.text("raft.ask-leader"));
             if has_answered {
                 let answer = Message::new(follower, leader, Phase::Response, Paint::Ok, api);
                 self.announce(answer.with(Token::Yes), self.stage.text("raft.confirms"));

@@ -1,6 +1,5 @@
 //! The script of a beat from one node's point of view.
 
-use super::election::about_sender;
 use super::{Callout, Message, Phase, Script, Token};
 use crate::belief::Belief;
 use crate::icons::RECORD;
@@ -73,8 +72,7 @@ impl Script {
             answer.phase = Phase::Answer;
             let mut request =
                 Message::new(answer.trip.to, answer.trip.from, Phase::Question, Paint::Blue, answer.api);
-            let key = if ballot.is_pre_vote { "ask.pre-vote" } else { "belief.asks-vote" };
-            let text = about_sender(stage, key, ballot.candidate, None);
+            let text = stage.text(if ballot.is_pre_vote { "ask.pre-vote" } else { "belief.asks-vote" });
             request.label = Some(Callout {
                 phase: Phase::Question,
                 ..Callout::new(request.trip.from, text, Paint::Blue).outlined()

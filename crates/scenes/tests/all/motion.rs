@@ -131,6 +131,30 @@ fn labels_are_at_their_wires(last: &Picture) -> CheckResult {
     Ok(())
 }
 
+/// Words between two brokers or voters are nearer to their sender than to their receiver.
+fn words_are_at_their_senders(last: &Picture) -> CheckResult {
+    let nodes: Vec<(NodeId, Rect)> = last
+        .targets
+        .iter()
+        .filter_map(|target| match target.hit {
+            Hit::Node(node) => Some((node, target.area)),
+            _ => None,
+        })
+        .collect();
+    let node_at = |at| nodes.iter().find(|(_, area)| area.grow(TOLERANCE).contains(at));
+    for label in
+        last.painted().into_iter().filter(|item| item.key.starts_with("wire") && item.key.ends_with("label"))
+    {
+        let Some(wire) = lit(last).find(|wire| number(wire) == number(label)).map(path) else { continue };
+        let Some((sender, receiver)) = node_at(wire.at(0.0)).zip(node_at(wire.end())) else { continue };
+        let are_peers = sender.0.kind() == receiver.0.kind() && sender.1.w == receiver.1.w;
+        let middle = body(label).middle();
+        let away = |area: Rect| area.nearest(middle).distance(middle);
+        require(!are_peers || away(sender.1) <= away(receiver.1), || format!("{:?}", label.texts().next()))?;
+    }
+    Ok(())
+}
+
 /// The broker that a process would send its next request for this partition to.
 pub(crate) fn believed_leader(sim: &Sim, node: NodeId, partition: TopicPartition) -> Option<NodeId> {
     match sim.world().slots.iter().find(|slot| slot.id == node)?.process.as_ref()? {
@@ -204,6 +228,11 @@ fn check_run(findings: &mut Findings, mode: Mode, seed: u64) {
             }
             findings.check("a token stays visible", place, stays_visible(&frames));
             findings.check("labels are at their wires", place, labels_are_at_their_wires(last));
+            if matches!(subject, Subject::Partition(_))
+                || (subject == Subject::Quorum && mode != Mode::ZooKeeper)
+            {
+                findings.check("words are at their senders", place, words_are_at_their_senders(last));
+            }
             if let Subject::Partition(partition) = subject
                 && stage.room.0 >= kraftscope_scenes::WIDE
             {

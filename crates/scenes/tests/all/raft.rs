@@ -230,18 +230,6 @@ fn a_loser_keeps_its_refusals_while_its_rival_wins() {
     }
 }
 
-#[test]
-fn words_beside_the_lane_of_their_receiver_name_their_sender() {
-    let mut history = group(3, 1, "latency fixed");
-    let script = split_vote(&history);
-    let beats = story(&mut history, SCENE, &script);
-    let winner = leader(&history);
-    let all: String = beats.iter().map(|beat| said(&frame(&history, beat, 1.0), winner)).collect();
-    for words in ["Vote for #N", "#N voted", "#N leads"] {
-        assert!(all.contains(&words.replace('N', &winner.number().to_string())), "{words}: {all}");
-    }
-}
-
 /// Source: the Raft paper, section 5.3.
 #[test]
 fn each_tick_of_a_commit_arrives_with_an_acknowledgement() {
@@ -262,7 +250,7 @@ fn each_tick_of_a_commit_arrives_with_an_acknowledgement() {
 #[test]
 fn a_read_is_checked_as_its_mode_says_and_an_idle_consumer_has_no_beats() {
     for (mode, label) in [
-        ("read-index", "still the leader?"),
+        ("read-index", "Am I still the leader?"),
         ("lease", "My lease is valid"),
         ("ask-followers", "Who has offset"),
     ] {

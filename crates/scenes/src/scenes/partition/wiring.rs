@@ -13,7 +13,7 @@ use crate::script::Track;
 use crate::script::{Replacement, Trip};
 use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::beats::{Countdown, Timeout};
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 
 /// The greatest distance between two ports of a lane.
 const PORT_PITCH: f64 = 9.0;
@@ -40,7 +40,7 @@ pub(super) struct Wiring {
     pub(super) data_zone: Rect,
     /// The distance between the vertical legs of wires between lanes.
     pub(super) pitch: f64,
-    /// The leaders and candidates. Their wires are close together, so labels and faults are at the other end.
+    /// The leaders and candidates. Their wires are close together, so faults are at the other end.
     pub(super) hubs: Vec<NodeId>,
     /// Each follower with the broker that it fetches from.
     pub(super) leaders: Vec<(NodeId, NodeId)>,
@@ -52,8 +52,8 @@ pub(super) struct Wiring {
 enum Wire {
     /// From a follower's port to its leader's, with the vertical leg at `x`.
     Lanes { spoke: Point, hub: Point, x: f64 },
-    /// From a card to a port of this lane.
-    Card { trunk: Trunk, port: Point, lane: usize },
+    /// From a card to a port of a lane.
+    Card { trunk: Trunk, port: Point },
     /// From a card above the lanes to one below them.
     Cards { upper: Trunk, lower: Trunk },
 }
@@ -105,7 +105,7 @@ impl Wiring {
     fn to_card(&self, lane: usize, trunk: Trunk) -> Wire {
         let side = if self.is_control(trunk) { 0.0 } else { 1.0 };
         let steps = if trunk.start.y < self.ports[lane].area.y { -0.5 } else { 0.5 };
-        Wire::Card { trunk, port: self.port(lane, side, steps), lane }
+        Wire::Card { trunk, port: self.port(lane, side, steps) }
     }
 
     /// The point on a lane's left (0) or right (1) edge that is this many ports below its middle.
@@ -125,7 +125,7 @@ impl Wiring {
             Wire::Lanes { spoke, x, .. } => {
                 Rect::spanning(spoke.by(SIGN, 0.0), Point::new(x - SIGN, spoke.y))
             }
-            Wire::Card { trunk, port, .. } if self.is_control(trunk) => {
+            Wire::Card { trunk, port } if self.is_control(trunk) => {
                 Rect::spanning(port.by(-SIGN, 0.0), self.fault_point(canvas, trip)?)
             }
             _ => Rect::around(self.fault_point(canvas, trip)?, 0.0, space::LOOSE),
@@ -148,7 +148,7 @@ impl Tracks for Wiring {
             Wire::Lanes { spoke, hub, x } => {
                 (vec![spoke, Point::new(x, spoke.y), Point::new(x, hub.y), hub], [0.0; 2])
             }
-            Wire::Card { trunk, port, .. } => {
+            Wire::Card { trunk, port } => {
                 (vec![trunk.start, Point::new(trunk.start.x, port.y), port], [hidden(trunk), 0.0])
             }
             Wire::Cards { upper, lower } => {
@@ -175,17 +175,23 @@ impl Tracks for Wiring {
                 let mut areas = around(self.data_zone, spoke, hub.y);
                 // The side that faces the leader is nearer to the other wires.
                 areas.reverse();
-                areas.push(around(self.data_zone, hub, spoke.y)[0]);
+                // At the leader, the clients' wires may be in the way.
+                let side = (hub.y - spoke.y).signum();
+                areas.extend([0.0, 1.0, 2.0].map(|ports| {
+                    ports::beside(self.data_zone, hub.by(0.0, side * ports * PORT_PITCH), side)
+                }));
+                areas.push(ports::beside(self.data_zone, hub, -side));
                 areas
             }
-            Some(Wire::Card { trunk, port, .. }) if self.is_control(trunk) => {
+            Some(Wire::Card { trunk, port }) if self.is_control(trunk) => {
                 around(self.control_zone, port, f64::MIN)
             }
-            Some(Wire::Card { trunk, port, lane }) => {
+            Some(Wire::Card { trunk, port }) => {
                 let corner = self.at_corner(trunk);
                 let mut areas = around(corner.area, port, trunk.start.y);
-                let nearest_lane = if trunk.start.y < port.y { 0 } else { self.lane_count() - 1 };
-                areas.insert(usize::from(lane == nearest_lane), corner);
+                // An acknowledgement is written at the broker that gives it.
+                let is_acknowledgement = trip.to.node().is_some_and(|node| node.kind() == NodeKind::Producer);
+                areas.insert(if is_acknowledgement { areas.len() } else { 0 }, corner);
                 areas
             }
             Some(Wire::Cards { upper, lower }) => {
@@ -194,13 +200,17 @@ impl Tracks for Wiring {
         }
     }
 
+    fn joins_peers(&self, canvas: &Canvas<'_>, trip: Trip) -> bool {
+        matches!(self.wire(canvas, trip), Some((Wire::Lanes { .. }, _)))
+    }
+
     fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
         match self.wire(canvas, trip)?.0 {
             Wire::Lanes { spoke, .. } => Some(Point::new(self.data_zone.right(), spoke.y)),
-            Wire::Card { trunk, port, .. } if self.is_control(trunk) => {
+            Wire::Card { trunk, port } if self.is_control(trunk) => {
                 Some(Point::new((self.control_zone.x + SIGN).min(self.control_zone.right()), port.y))
             }
-            Wire::Card { trunk, port, .. } => {
+            Wire::Card { trunk, port } => {
                 let reach = (port.y - trunk.free_from).clamp(-1.5 * SIGN, 1.5 * SIGN);
                 Some(Point::new(trunk.start.x, trunk.free_from + reach))
             }

@@ -164,6 +164,10 @@ impl Tracks for Wires {
         self.clearing.beside(path, wire.token, canvas.fonts)
     }
 
+    fn joins_peers(&self, _: &Canvas<'_>, _: Trip) -> bool {
+        true
+    }
+
     /// A record travels from edge to edge, because within a card it would cover text.
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
         let Route { path, entry, exit } = self.route(canvas, shipment.trip)?;

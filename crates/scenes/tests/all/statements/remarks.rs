@@ -96,7 +96,6 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
                 .is_some_and(|it| it.epoch.0 < truth.epoch(said.node("n")))
     }),
     (&["tally.won", "tally.earlier"], |truth, said| truth.is(owner(said), "Leader")),
-    (&["ask.vote.named", "i-lead.named"], |_, said| u64::from(owner(said).number()) == said.number("id")),
     (&["voted.itself"], |truth, said| vote(truth, owner(said)) == Some(owner(said))),
     (&["voted.not"], |truth, said| vote(truth, owner(said)).is_none()),
     (&["refusal.voted-for"], |truth, said| {
