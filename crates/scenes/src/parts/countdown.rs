@@ -33,9 +33,9 @@ fn is_alarming(countdown: Countdown) -> bool {
     countdown.is_trouble() && countdown.timeout != Timeout::InitialRebalance
 }
 
-/// What is left of an election timer. It is rounded up, so that it is zero only when the timer has run out.
+/// What is left of an election timer. It is zero only when the timer has run out.
 pub(crate) fn time_left(left: Span) -> String {
-    match left.0.div_ceil(100_000) {
+    match ((left.0 + 50_000) / 100_000).max(left.0.min(1)) {
         tenths @ ..100 => format!("{}.{} s", tenths / 10, tenths % 10),
         tenths => format!("{} s", tenths.div_ceil(10)),
     }
@@ -138,13 +138,15 @@ fn on_wire(
         ("elapsed", format!("{:.digits$}", seconds(now.since(countdown.since)))),
         ("limit", seconds(rounded(countdown.limit)).to_string()),
     ];
+    let time = if now > countdown.due() {
+        canvas.stage.fill("on-wire.overdue", &args[1..])
+    } else {
+        canvas.stage.fill("on-wire.time", &args)
+    };
     let title = area.cut_top(line_height(size));
     let bar = area.cut_top(BAR_HEIGHT);
     let mut shapes = Vec::from(self::bar(bar, &reading));
-    for (line, text) in [
-        (title, canvas.stage.text(key)),
-        (area.cut_bottom(line_height(size)), canvas.stage.fill("on-wire.time", &args)),
-    ] {
+    for (line, text) in [(title, canvas.stage.text(key)), (area.cut_bottom(line_height(size)), time)] {
         shapes.push(Shape::rect(line, space::TIGHT, Paint::Paper));
         shapes.push(Shape::text(line.middle(), text, size, reading.paint).bold().centred());
     }
@@ -194,10 +196,11 @@ fn bar(area: Rect, reading: &Reading) -> [Shape; 2] {
     ]
 }
 
-/// Sessions are checked periodically, so one can outlast its limit.
+/// Sessions and lags are checked periodically, so one can outlast its limit.
 fn overrun(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Option<String> {
-    let is_session = matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession);
-    (is_session && now > countdown.due()).then(|| canvas.stage.text("cluster.next-check"))
+    let is_periodic =
+        matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession | Timeout::ReplicaLag);
+    (is_periodic && now > countdown.due()).then(|| canvas.stage.text("cluster.next-check"))
 }
 
 /// The areas of a countdown. The bar's includes the limit.

@@ -73,7 +73,7 @@ fn the_usual_lesson_scrolls_only_on_the_lowest_stages() {
 /// The seats of the tally on the waiting record.
 fn seats(picture: &Picture) -> Vec<&str> {
     let tallies = picture.items.iter().filter(|item| item.key.starts_with("tally"));
-    tallies.flat_map(|tally| tally.texts().skip(1)).map(|(text, _)| text).collect()
+    tallies.flat_map(Item::texts).skip(1).map(|(text, _)| text).collect()
 }
 
 #[test]
@@ -86,6 +86,9 @@ fn a_followers_seat_stays_empty_until_it_fetches_again() {
     play(&mut history, "run 1s");
     assert_eq!(seats(&still(&history, LAPTOP)), ["1 ✓", "2 ✓", "3"]);
     let commit = frames(&mut history, "until acked > 0", Kind::Commit);
+    for frame in &commit {
+        assert!(frame.items.iter().any(|item| item.key.ends_with("seat broker-2") && item.opacity == 1.0));
+    }
     assert_eq!(seats(&commit[2]), ["1 ✓", "2 ✓"]);
     play(&mut history, "run 1s");
     assert!(seats(&still(&history, LAPTOP)).is_empty());

@@ -1,6 +1,7 @@
 //! The tally on a record that waits for its commit: which replicas have it, as far as its leader knows.
 
 use super::lane::Lane;
+use super::ports::TOKEN_WIDTH;
 use super::records::Window;
 use super::{shows_election, shows_isr};
 use crate::canvas::{Canvas, Scene};
@@ -102,6 +103,16 @@ impl Confirmations {
             (_, Some(needed)) => canvas.stage.count("confirmed-by.needed", needed),
             _ => canvas.stage.text("confirmed-by"),
         };
+        // Below a log, bare numbers could be read as offsets.
+        let explicit = match self.needed {
+            Some(needed) => canvas.stage.count("confirmed-by.needed.long", needed),
+            None => canvas.stage.text("confirmed-by.long"),
+        };
+        if record.is_some()
+            && bold_width_of(&explicit, size) + space::WIDE + chips_width + TOKEN_WIDTH <= line.w
+        {
+            title = explicit;
+        }
         let mut width = bold_width_of(&title, size) + space::WIDE + chips_width;
         if width > line.w {
             title.clear();
@@ -115,19 +126,17 @@ impl Confirmations {
             Shape::text(area.at(0.0, 0.5).by(space::NORMAL, 0.0), title, size, tone).bold(),
         ];
         shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.4, tone)));
+        let key = format!("tally {} of offset {}", self.leader, self.offset);
+        canvas.landmark(Landmark::HighWatermark(self.partition), area);
+        canvas.add(key.clone(), Layer::Front, Some(self.leader), shapes);
         let chips = area.inset(space::HAIR, space::HAIR).cut_right(chips_width);
+        // Each seat is an item, so that the others stay when the ISR shrinks.
         for (&(broker, has_confirmed), chip) in
             self.seats.iter().zip(chips.columns(self.seats.len(), space::HAIR))
         {
-            shapes.extend(tally::chip(canvas, chip, broker, has_confirmed.then_some(true), true));
+            let shapes = tally::chip(canvas, chip, broker, has_confirmed.then_some(true), true);
+            canvas.add(format!("{key} seat {broker}"), Layer::Front, Some(self.leader), shapes.into());
         }
-        canvas.landmark(Landmark::HighWatermark(self.partition), area);
-        canvas.add(
-            format!("tally {} of offset {}", self.leader, self.offset),
-            Layer::Front,
-            Some(self.leader),
-            shapes,
-        );
     }
 }
 

@@ -3,13 +3,14 @@
 
 use super::wiring::Wiring;
 use crate::canvas::{Canvas, Scene};
-use crate::geometry::Rect;
+use crate::geometry::{Curve, Rect};
 use crate::icons::CLOCK;
 use crate::layout::{space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::script::{Track, Trip};
 use crate::token::ICON;
+use crate::tracks::Route;
 use crate::{links, network, servers, wire};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
@@ -76,7 +77,8 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
     };
     let ends = peer.map(|peer| [node.min(peer), node.max(peer)]);
     let line = Shape::curve(route.path, Paint::Faint, stroke::THIN);
-    let mut shapes = vec![if is_served && !wire::has_failed(view, node) { line } else { line.dashed() }];
+    let is_working = is_served && !wire::has_failed(view, node) && !peer.is_some_and(is_cut);
+    let mut shapes = vec![if is_working { line } else { line.dashed() }];
     let is_slow = |ends: &[NodeId; 2]| {
         view.links.iter().any(|link| link.delay.0 > 0 && ends.contains(&link.from) && ends.contains(&link.to))
     };
@@ -89,7 +91,12 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
     let Some([a, b]) = ends else { return };
     let mut label = canvas.stage.fill("wire", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
     if peer.is_some_and(is_cut) {
-        links::draw_cut(canvas, route, [a, b]);
+        // The vertical leg of the heartbeats still works for the other brokers.
+        let path = match route.path.legs().next() {
+            Some((port, corner)) if Some(to) == wiring.session_keeper => Curve::bends(&[port, corner]),
+            _ => route.path,
+        };
+        links::draw_cut(canvas, Route { path, ..route }, [a, b]);
         // The cross is its button.
         label.clear();
     }
