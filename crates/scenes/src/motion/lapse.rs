@@ -151,6 +151,7 @@ pub(crate) fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer
             path: stream.route.path,
             token,
             label: callout.as_ref(),
+            is_lost: stream.first.cargo == Cargo::Blocked,
             is_speech: stream.first.cargo != Cargo::Blocked,
         });
     }

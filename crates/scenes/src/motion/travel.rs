@@ -170,6 +170,7 @@ impl Flight {
             token: self.size,
             label: self.message.label.as_ref(),
             is_speech: true,
+            is_lost: self.message.is_lost,
         }
     }
 

@@ -23,6 +23,7 @@ pub(crate) struct LitWire<'l> {
     pub(crate) label: Option<&'l Callout>,
     /// Whether the label has the sender's words, rather than describing the wire.
     pub(crate) is_speech: bool,
+    pub(crate) is_lost: bool,
 }
 
 /// The labels beside the wires, each with the callout that it shows.
@@ -39,8 +40,8 @@ impl<'l> WireLabels<'l> {
     /// `taken` is the area of a timer on a wire.
     pub(crate) fn place(canvas: &Canvas<'_>, wires: &[LitWire<'l>], taken: Option<Rect>) -> WireLabels<'l> {
         let mut labelled: Vec<_> = wires.iter().filter_map(|wire| Some((wire, wire.label?))).collect();
-        // A response stays until the end, so it chooses first.
-        labelled.sort_by_key(|(_, callout)| !callout.phase.is_reply());
+        // A response stays until the end, so it chooses first. A shared label belongs to a message that arrives.
+        labelled.sort_by_key(|(wire, callout)| (!callout.phase.is_reply(), wire.is_lost));
         let mut labels = WireLabels(Vec::new());
         for (wire, callout) in labelled {
             let needs_sender = wire.is_speech && canvas.tracks.joins_peers(canvas, wire.trip);
@@ -48,7 +49,11 @@ impl<'l> WireLabels<'l> {
                 continue;
             }
             let mut best: Option<Label> = None;
-            for room in canvas.tracks.label_areas(canvas, wire.trip) {
+            let mut rooms = canvas.tracks.label_areas(canvas, wire.trip);
+            if needs_sender && let Some(sender) = canvas.find(wire.trip.from) {
+                rooms.sort_by_key(|room| sender.area.nearest(room.focus).distance(room.focus) as u32);
+            }
+            for room in rooms {
                 let pill = Pill::measure(canvas, callout, &callout.text, room.area.w);
                 let Some(area) = position(&pill, room) else { continue };
                 if taken.is_some_and(|taken| taken.overlaps(&area)) || !is_clear(canvas, wires, wire, area) {
