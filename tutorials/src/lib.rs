@@ -64,6 +64,7 @@ mod script;
 #[doc(hidden)]
 pub mod storyboard;
 mod syllabus;
+mod takeaway;
 pub mod task;
 mod timing;
 mod title;

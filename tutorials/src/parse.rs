@@ -12,7 +12,7 @@
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered; those above a line
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
-//! - `goal`: the conditions to meet, hints, a solution, and the other right and wrong actions
+//! - `goal`: the conditions to meet, hints, a solution, the other right and wrong actions, and a takeaway
 //!
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
 //! between `<details>` and `</details>` is optional further reading.
@@ -23,7 +23,7 @@ use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scen
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::ASK;
 use crate::storyboard::{Direction, is_direction};
-use crate::{drawing, prose, script, timing};
+use crate::{drawing, prose, script, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::collections::BTreeMap;
@@ -151,6 +151,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
             }
         }
         if let Some(step) = lesson.steps.last_mut() {
+            read_takeaway(section, step)?;
             read_premise(section, step)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
@@ -185,6 +186,18 @@ fn block_lines<'a>(section: &'a Section<'a>, kind: &'a str) -> impl Iterator<Ite
         _ => None,
     });
     fences.flat_map(|fence| fence.entries())
+}
+
+fn read_takeaway(section: &Section<'_>, step: &mut Step) -> Result<(), LessonError> {
+    for line in block_lines(section, "goal") {
+        let Some((_, text)) = entry(line.raw).filter(|(key, _)| key == takeaway::KEY) else { continue };
+        if step.takeaway().is_some() {
+            let message = "a task has only one takeaway: join the two lines";
+            return Err(LessonError { line: line.number, message: message.into() });
+        }
+        step.set_takeaway(text.trim());
+    }
+    Ok(())
 }
 
 /// Takes the line `ask` out of the card's script.
@@ -329,6 +342,8 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
             }
             Some(("hint", rest)) => goal.hints.push(prose::line(rest.trim_end())),
             Some(("solution", rest)) => goal.solution.push(fold_line(rest.trim()).into()),
+            // `read_takeaway` stores it on the card.
+            Some((takeaway::KEY, _)) => {}
             Some(("also", rest)) => goal.alternatives.extend(action_list(rest)),
             Some((key @ ("avoid" | "wrong"), rest)) if let Some((text, when)) = split_label(rest) => {
                 let trigger = if key == "avoid" {
@@ -340,7 +355,7 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
             }
             _ => {
                 let message = "expected 'text: …', 'reached: text :: CONDITION', 'hint: …', 'solution: LINE', \
-                    'also: ACTIONS', 'avoid: text :: ACTIONS' or 'wrong: text :: CONDITION'";
+                    'takeaway: …', 'also: ACTIONS', 'avoid: text :: ACTIONS' or 'wrong: text :: CONDITION'";
                 return Err(LessonError { line: line.number, message: message.into() });
             }
         }

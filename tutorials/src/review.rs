@@ -94,7 +94,7 @@ impl Step {
         count_words(&runs(&self.after.text).collect::<Vec<_>>()) + longest.fold(0.0, f64::max)
     }
 
-    /// All text that is shown without expanding *More*.
+    /// All text that is shown without expanding *More*, except the takeaway.
     pub(crate) fn all_runs(&self) -> Vec<&Run> {
         let predict = self.predict.iter().flat_map(Predict::runs);
         let goal = self.goal.iter().flat_map(|goal| {
@@ -181,7 +181,8 @@ impl Lesson {
                 let problems = goal.check_instructions(&text, &self.syllabus(number, chapter, &[]));
                 found.extend(problems.iter().map(|problem| format!("{card}: {problem}")));
             }
-            for run in step.all_runs() {
+            let takeaway = step.takeaway().unwrap_or_default();
+            for run in step.all_runs().into_iter().chain(&takeaway) {
                 for (from, to, term) in places(run.text(), terms) {
                     let (word, lesson) = (&run.text()[from..to], place(&terms[term].chapter));
                     if lesson > Some(own) {

@@ -16,3 +16,4 @@ mod named_answers;
 mod old_timing;
 mod pinned;
 mod questions;
+mod takeaways;

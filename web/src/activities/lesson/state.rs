@@ -219,6 +219,11 @@ impl LessonState {
         Some(&self.now().goal.as_ref()?.mistakes.get(mistake)?.text)
     }
 
+    /// What the card's task showed, once its goal is reached.
+    pub fn takeaway(&self) -> Option<Vec<Run>> {
+        if self.progress().reached { self.now().takeaway() } else { None }
+    }
+
     /// The earlier cards whose goals have not been reached.
     fn skipped_goals(&self) -> impl Iterator<Item = usize> {
         (0..self.step).filter(|&card| self.lesson.steps[card].goal.is_some() && !self.steps[card].solved)

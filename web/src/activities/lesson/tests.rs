@@ -195,3 +195,17 @@ fn a_premise_is_on_the_stage_while_its_question_is_open() {
         assert!(step(model).1 && model.session.history().holds(&premise));
     }
 }
+
+#[test]
+fn a_takeaway_is_hidden_until_its_task_is_solved() {
+    use super::pacing_tests::{open, press, state};
+
+    let mut model = open(Lang::English, "03-leader-dies", 7);
+    for line in ["crash broker-1", "crash broker-2"] {
+        assert_eq!(state(&model).takeaway(), None);
+        model.send(crate::model::ActMsg::Line(line.into()));
+    }
+    assert_eq!(state(&model).takeaway(), None);
+    press(&mut model);
+    assert!(state(&model).takeaway().is_some());
+}

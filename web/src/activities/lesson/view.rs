@@ -316,10 +316,14 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
     };
     let shown_caption =
         if props.watching || lesson_state.mistake().is_some() { None } else { props.caption.as_ref() };
+    // The takeaway takes the place of the task and its checklist.
+    let takeaway = lesson_state.takeaway();
+    let task = (!progress.reached || !lists_parts).then_some(&goal.text);
+    let headline = takeaway.as_ref().or(task);
     html! {
         <div class="goal" data-testid="goal" data-reached={progress.reached.to_string()}>
-            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>if !progress.reached || !lists_parts { { " " }{ renderer.runs(&goal.text) } }</p>
-            if lists_parts { <ul class="goal-parts">{ for parts.map(part) }</ul> }
+            <p><b>{ tr(lang, if progress.reached { "lesson.reached" } else { "lesson.goal" }) }</b>if let Some(text) = headline { { " " }{ renderer.runs(text) } }</p>
+            if lists_parts && takeaway.is_none() { <ul class="goal-parts">{ for parts.map(part) }</ul> }
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
             if let Some(text) = lesson_state.mistake() {
                 <div class="verdicts" data-testid="goal-mistake"><p data-verdict="wrong"><b>{ "✗ " }{ tr(lang, "lesson.wrong") }</b>{ " " }{ renderer.runs(text) }</p></div>

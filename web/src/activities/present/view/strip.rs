@@ -148,9 +148,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
             columns(html! { <>{ headline }{ conclusion }</> }, props.values.clone())
         }
         (Stop::Goal, _) if narration.prompt.is_some() => moment(narration),
-        (Stop::Goal, _) => {
-            card.goal.iter().map(|goal| sought(lang, goal, done.reached, lesson_state.mistake())).collect()
-        }
+        (Stop::Goal, _) => card.goal.iter().map(|goal| sought(lang, goal, lesson_state)).collect(),
         (Stop::Summary, _) => learned(&card.before.text),
     }
 }
@@ -209,11 +207,15 @@ fn verdict(lang: Lang, asked: &Predict, given: Option<usize>) -> Html {
     }
 }
 
-fn sought(lang: Lang, goal: &Goal, reached: bool, mistake: Option<&[Run]>) -> Html {
+fn sought(lang: Lang, goal: &Goal, lesson_state: &LessonState) -> Html {
+    let reached = lesson_state.progress().reached;
+    let mistake = lesson_state.mistake();
+    let takeaway = lesson_state.takeaway();
+    let text = takeaway.as_ref().unwrap_or(&goal.text);
     html! {
         <>
         <p class="strip-verdict" data-verdict={reached.then_some("right")} data-testid="strip-goal">
-            <b>{ if reached { tr(lang, "lesson.reached") } else { tr(lang, "lesson.goal") } }</b><span>{ runs(&goal.text) }</span>
+            <b>{ if reached { tr(lang, "lesson.reached") } else { tr(lang, "lesson.goal") } }</b><span>{ runs(text) }</span>
         </p>
         if let Some(mistake) = mistake { <p class="strip-verdict" data-verdict="wrong"><b aria-hidden="true">{ "✗" }</b><span>{ runs(mistake) }</span></p> }
         </>
