@@ -159,6 +159,12 @@ impl ClientGhost {
         }
         // A batch that was acknowledged before it was committed can still be lost.
         let entries = if entries.is_empty() { batch.entries(world, ghost, false) } else { entries };
+        if entries.is_empty() && !by_all && batch.has_vanished(world, ghost) {
+            // Only the producer's numbers are left of it.
+            let record =
+                Record { count: batch.count, ..Record::new(Default::default(), batch.producer, batch.first) };
+            ghost.lost.push(Acknowledged { offset: batch.base, record, by_all });
+        }
         for (offset, entry) in entries {
             let acknowledged = Acknowledged { offset, record: entry.body, by_all };
             ghost.acknowledged.append(Entry { epoch: entry.epoch, body: acknowledged });
@@ -304,6 +310,16 @@ struct Batch {
 }
 
 impl Batch {
+    /// Whether no replica has the batch any more, although nobody has deleted it.
+    fn has_vanished(&self, world: &World, ghost: &PartitionGhost) -> bool {
+        let is_own =
+            |entry: Entry<Record>| entry.body.producer == self.producer && entry.body.value == self.first;
+        let mut replicas = world.slots.iter().filter_map(|slot| replica_log(slot, self.partition));
+        self.base >= ghost.log_start()
+            && s_loss::exists(ghost, world)
+            && !replicas.any(|replica| replica.log.record(self.base).is_some_and(is_own))
+    }
+
     /// The batch's records: from the committed log with acks=all, otherwise from the log of the broker that responded.
     /// Empty if they are missing.
     fn entries(&self, world: &World, ghost: &PartitionGhost, by_all: bool) -> Vec<(Offset, Entry<Record>)> {

@@ -282,3 +282,13 @@ fn a_comparison_tells_lost_records_from_expired_ones_without_the_checker() {
     assert_eq!(summary.lost, account::lost_count(run(&cluster, &script).sim()));
     assert!(0 < summary.lost && summary.lost < summary.acknowledged);
 }
+
+#[test]
+fn a_record_that_is_gone_before_its_acknowledgement_arrives_is_lost() {
+    let script = "send producer-1 orders-0; run 1s; cut broker-1 broker-2; cut broker-1 broker-3; \
+        link-delay broker-1 producer-1 1s; send producer-1 orders-0; until leo orders-0 broker-1 = 2; \
+        replace-disk broker-1; run 15s";
+    let history = run("; producer topics orders acks 1 interval 0ms", script);
+    assert_eq!(Ledger::of(&history, Position::default()).lost_acknowledged, 1);
+    assert_eq!(account::lost_count(history.sim()), 1);
+}
