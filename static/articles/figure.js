@@ -38,6 +38,10 @@ const originals = [...document.querySelectorAll('figure')].map((figure) => ({
 
 /** Adds what the download leaves out because the page has it. @param {Frames} frames @param {Layout} name */
 function complete(frames, name) {
+  // Each number arrives as the difference from the previous one.
+  for (const [, numbers] of frames.figures.flat().flatMap((strip) => strip.frames)) {
+    for (let place = 1; place < numbers.length; place++) numbers[place] += numbers[place - 1];
+  }
   for (const [number, [strip]] of frames.figures.entries()) {
     const original = originals[number];
     const [, keyItems] = strip.frames[strip.frames.length - 1];

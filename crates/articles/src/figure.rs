@@ -5,7 +5,7 @@ use crate::document::simulator_url;
 use crate::strip::{Layout, Strip, opening};
 use kraftscope_core::beats::Position;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::clip::{Clip, ClipSource, Items, visible_markup};
+use kraftscope_scenes::clip::{Clip, ClipSource, Frame, Items, visible_markup};
 use kraftscope_scenes::keyframes::Motion;
 use kraftscope_scenes::{Picture, svg};
 use kraftscope_words::caption::{Caption, authored};
@@ -207,7 +207,8 @@ pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
         let mut variants = Vec::new();
         for variant in &figure.variants {
             let strip = &variant.strips[layout as usize];
-            let frames: Vec<_> = strip.pictures.iter().map(|picture| items.frame(picture)).collect();
+            let frames: Vec<_> =
+                strip.pictures.iter().map(|picture| relative(items.frame(picture))).collect();
             let moments: Vec<_> = variant.steps.iter().map(|step| &step.moment).collect();
             let mut entry =
                 json!({ "source": variant.source, "size": strip.size, "frames": frames, "moments": moments });
@@ -228,4 +229,10 @@ pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
         items[number].clear();
     }
     json!({ "figures": all, "items": items }).to_string()
+}
+
+/// A frame with each item's number as the difference from the previous one, which compresses better.
+fn relative((view_box, numbers): Frame) -> (String, Vec<i64>) {
+    let previous = std::iter::once(&0).chain(&numbers);
+    (view_box, numbers.iter().zip(previous).map(|(own, previous)| *own as i64 - *previous as i64).collect())
 }

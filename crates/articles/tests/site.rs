@@ -64,8 +64,22 @@ fn words(html: &str) -> f64 {
     count_words(&[&Run::Text(text.replace('\n', " "))])
 }
 
+/// A page's frames, with the numbers of their items added up as in `figure.js`.
 fn frames_of(page: &str) -> Value {
-    serde_json::from_str(&SITE[&page.replace("html", "wide.json")]).expect("JSON")
+    let mut frames: Value = serde_json::from_str(&SITE[&page.replace("html", "wide.json")]).expect("JSON");
+    let variants = list_mut(&mut frames["figures"]).iter_mut().flat_map(list_mut);
+    for frame in variants.flat_map(|variant| list_mut(&mut variant["frames"])) {
+        let mut sum = 0;
+        for number in list_mut(&mut frame[1]) {
+            sum += number.as_i64().expect("a number");
+            *number = sum.into();
+        }
+    }
+    frames
+}
+
+fn list_mut(value: &mut Value) -> &mut [Value] {
+    value.as_array_mut().expect("a list")
 }
 
 fn list(value: &Value) -> &[Value] {
