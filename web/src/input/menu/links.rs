@@ -88,7 +88,7 @@ pub(super) fn remove_delays(node: NodeId, view: &ClusterView) -> Vec<Action> {
 }
 
 /// All actions for the link between two neighbours.
-pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item> {
+pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     let links = [Link { from, to }, Link { from: to, to: from }];
     let state = |link: Link| -> Option<&LinkView> {
         view.links.iter().find(|known| known.from == link.from && known.to == link.to)
@@ -97,7 +97,7 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
     let odd =
         links.iter().any(|link| state(*link).is_some_and(|known| known.loss > 0 || known.delay > Span::ZERO));
     let both = |change: &dyn Fn(Link) -> Change| links.map(|link| Action::Configure(change(link))).to_vec();
-    let mut items = Vec::from_iter(to_ensemble(from, to, view));
+    let mut items = Vec::from_iter(to_ensemble(from, to, view, words));
     if links.iter().any(|link| cut(*link)) {
         items.push(item(
             "heal",
@@ -123,7 +123,7 @@ pub(super) fn between(from: NodeId, to: NodeId, view: &ClusterView) -> Vec<Item>
 }
 
 /// Cuts or heals a broker's links to all ZooKeeper servers. One wire stands for them, and any of them keeps its session.
-fn to_ensemble(one: NodeId, other: NodeId, view: &ClusterView) -> Option<Item> {
+fn to_ensemble(one: NodeId, other: NodeId, view: &ClusterView, words: &Words<'_>) -> Option<Item> {
     let of_kind = |kind| [one, other].into_iter().find(|node| node.kind() == kind);
     let broker = of_kind(NodeKind::ZooKeeper).and(of_kind(NodeKind::Broker))?;
     let servers = view.zookeepers.iter().map(|server| server.id);
@@ -135,5 +135,5 @@ fn to_ensemble(one: NodeId, other: NodeId, view: &ClusterView) -> Option<Item> {
     } else {
         harm("cut-off", working)
     };
-    Some(entry.with("other", "ZooKeeper"))
+    Some(entry.with("node", words.node(broker)).with("other", "ZooKeeper"))
 }

@@ -24,9 +24,11 @@ pub fn of_message(packet: &Packet, model: &Model) -> Vec<Item> {
         item.msg = Some(ActMsg::Intercept(action).into());
         model.interception_point(packet, action).is_some()
     });
-    // A close-up draws an intact link only as the arrows on it.
+    // A narrow close-up draws an intact link only as the arrows on it.
     if model.invites_touch() {
-        let link = super::links::between(packet.flight.from, packet.flight.to, &model.session.view());
+        let link = model.words(|words| {
+            super::links::between(packet.flight.from, packet.flight.to, &model.session.view(), words)
+        });
         let place = items.len().min(1);
         items.splice(place..place, link.into_iter().take(1));
     }

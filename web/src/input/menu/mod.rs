@@ -128,7 +128,7 @@ pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<It
         Selection::Site(name) => site::items(name, view),
         Selection::Store => store::items(view),
         Selection::Znode(path) => of_znode(path, view, words),
-        Selection::Link { from, to } => links::between(from, to, view),
+        Selection::Link { from, to } => links::between(from, to, view, words),
         Selection::Partition(partition) => {
             let mut items = of_partition(partition, view);
             items.extend(of_moves(partition, None, view, words));

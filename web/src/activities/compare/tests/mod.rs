@@ -140,7 +140,8 @@ fn the_result_says_that_the_zookeeper_controller_also_had_a_replica() {
     assert_eq!(row(&model, "The fault hit")[0], "broker 1 (controller and follower)");
     let bars = slide(&model).expect("a result").0.bars;
     assert!(
-        bars[0].segments[1].labels[0].starts_with("broker 1’s session") && bars[1].segments.len() == 1,
+        bars[0].segments[1].labels[0].starts_with("rest of broker 1’s session")
+            && bars[1].segments.len() == 1,
         "{bars:?}"
     );
 }
