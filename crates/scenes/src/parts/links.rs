@@ -37,7 +37,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
             outline_isolated(canvas, node);
         }
     }
-    let mut drawn = Vec::new();
     for link in view.links.iter().filter(|link| link.cut || link.loss >= TOTAL_LOSS) {
         let a = link.from.min(link.to);
         let b = link.from.max(link.to);
@@ -49,8 +48,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
             continue;
         }
         let Some(route) = route(canvas, a, b) else { continue };
-        if drawn.contains(&route)
-            || canvas.cuts.iter().any(|cut| cut.0 == [a, b])
+        if canvas.cuts.iter().any(|cut| self::route(canvas, cut.0[0], cut.0[1]) == Some(route))
             || is_isolated(view, a)
             || is_isolated(view, b)
         {
@@ -64,7 +62,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script)
         if !link.cut && script.messages.iter().any(is_lost_here) {
             continue;
         }
-        drawn.push(route);
         draw_cut(canvas, route, [a, b]);
     }
 }

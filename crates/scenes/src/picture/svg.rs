@@ -134,7 +134,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
                 out,
                 "<text x=\"{}\" y=\"{}\" font-size=\"{size}\"{anchor}{weight}",
                 short(at.x),
-                short(at.y + size * 0.35)
+                short(at.y + (size * 0.35).round())
             )
         }
     };

@@ -230,7 +230,8 @@ impl Writer<'_> {
             }
             Note::ZnodeWriteRefused { error, .. } => {
                 self.send_labelled(Message { phase: Phase::Request, ..write }, client, text);
-                let refusal = Message::new(server, client, Phase::Response, Paint::Bad, api).with(Token::No);
+                let refusal =
+                    Message::new(Place::ZooKeeper, client, Phase::Response, Paint::Bad, api).with(Token::No);
                 self.send_labelled(refusal, client, stage.count("meta.refusal", error.name()));
             }
             _ => self.send_labelled(write, client, text),

@@ -54,7 +54,11 @@ fn assert_unfolded(text: &str, subject: Subject, sizes: &[(f64, f64)]) {
             let drawn: Vec<String> = epochs.map(|epoch| format!("e{epoch}")).collect();
             assert_eq!(records(&picture, NodeId::broker(number)), drawn, "{subject:?} {size:?}");
         }
-        assert!(picture.height * picture.scale < size.1 + 1.0, "{subject:?} scrolls at {size:?}");
+        assert!(
+            picture.height * picture.scale < size.1 + 1.0,
+            "{subject:?} needs {} px at {size:?}: {text}",
+            picture.height
+        );
         assert_eq!(
             checks::legible(&picture).and(rules::unclipped(&picture)).and(checks::size(&stage, &picture)),
             Ok(())

@@ -127,7 +127,7 @@ fn the_new_leader_is_not_named_before_its_beat_and_the_producer_learns_of_it() {
     let fence = frames(&mut history.clone(), script, Kind::Fence);
     assert!(texts(&fence[2]).iter().all(|(text, _)| !text.contains("elected") && !text.contains("leader: ")));
     let write = frames(&mut history, script, Kind::Append);
-    assert!(texts_of(&write[0], Some(PRODUCER)).contains(&"new metadata: 2 leads"));
+    assert!(texts_of(&write[0], Some(PRODUCER)).contains(&"new metadata: #2 leads"));
 }
 
 #[test]

@@ -65,8 +65,12 @@ fn ring(picture: &Picture, node: NodeId) -> f64 {
 /// The brokers that have a tick, in each tally.
 fn ticks(picture: &Picture) -> Vec<Vec<NodeId>> {
     let voter = |text: &str| Some(NodeId::broker(text.strip_suffix(" ✓")?.parse().ok()?));
-    let tallies = picture.painted().into_iter().filter(|item| item.key.starts_with("tally"));
-    tallies.map(|item| item.texts().filter_map(|(text, _)| voter(text)).collect()).collect()
+    let mut items = picture.painted();
+    items.retain(|item| item.key.starts_with("tally"));
+    let tallies = items.chunk_by(|_, next| next.key.contains(" seat "));
+    tallies
+        .map(|tally| tally.iter().flat_map(|item| item.texts()).filter_map(|(text, _)| voter(text)).collect())
+        .collect()
 }
 
 /// All texts that belong to a process.
@@ -153,7 +157,7 @@ fn the_shortest_ring_runs_out_when_it_says_and_its_replica_collects_a_majority()
         let winner = first(&beats, Kind::Candidate).parts[0].node.unwrap();
         let race = frame(&history, wait, 0.5);
         assert!(rivals.iter().all(|rival| ring(&race, winner) <= ring(&race, *rival)));
-        let left = (wait.to.time.since(wait.from.time).0 / 2).div_ceil(100_000) as f64 / 10.0;
+        let left = wait.to.time.since(wait.from.time).0 as f64 / 2e6;
         let text = said(&race, winner);
         assert!(text.contains(&format!("timer {left:.1} s")) && text.contains("times out first"), "{text}");
         assert_eq!(ticks(&frame(&history, first(&beats, Kind::Candidate), 1.0)), [[winner]]);

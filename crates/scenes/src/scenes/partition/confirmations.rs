@@ -103,11 +103,9 @@ impl Confirmations {
             (_, Some(needed)) => canvas.stage.count("confirmed-by.needed", needed),
             _ => canvas.stage.text("confirmed-by"),
         };
-        // Below a log, bare numbers could be read as offsets.
-        let explicit = match self.needed {
-            Some(needed) => canvas.stage.count("confirmed-by.needed.long", needed),
-            None => canvas.stage.text("confirmed-by.long"),
-        };
+        // Below a log, bare numbers could be read as offsets, or as brokers that have confirmed already.
+        let explicit =
+            canvas.stage.count("confirmed-by.needed.long", self.needed.unwrap_or(self.seats.len()));
         if record.is_some()
             && bold_width_of(&explicit, size) + space::WIDE + chips_width + TOKEN_WIDTH <= line.w
         {

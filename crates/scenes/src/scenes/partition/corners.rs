@@ -11,6 +11,7 @@
 //! Several cards in one corner form steps, so that the wire of each passes the others.
 
 use super::cards::{Cards, Stack};
+use super::lane::has_long_drawn_log;
 use super::plan::Plan;
 use super::ports::TOKEN_WIDTH;
 use super::wiring::{Trunk, Wiring};
@@ -24,6 +25,8 @@ use std::rc::Rc;
 
 /// The width of the left column on a stage that needs the room of its labels for records.
 const SLIM_WIDTH: f64 = 50.0;
+/// Below this width, the longest log of a drawing needs that room too.
+const DRAWN_SLIM_BELOW: f64 = 1200.0;
 /// The least width of a low card, in which every label fits on one line.
 pub(super) const CARD_WIDTH: f64 = 218.0;
 /// The distance between the wires of two cards, and between a wire and the side of its card.
@@ -56,7 +59,7 @@ impl Columns {
         let trunks = if scene.view.ensemble.is_some() { 2.0 * INSET + STEP } else { 2.0 * INSET };
         let left = if cards.control.is_empty() {
             space::LOOSE
-        } else if viewport.width < THREE_COLUMNS {
+        } else if is_slim(scene) {
             SLIM_WIDTH
         } else {
             trunks + labels(CONTROL_LABEL_WIDTH) + space::LOOSE
@@ -78,13 +81,13 @@ impl Columns {
     }
 }
 
+fn is_slim(scene: &Scene<'_, '_>) -> bool {
+    Viewport::of(scene.stage).width < if has_long_drawn_log(scene) { DRAWN_SLIM_BELOW } else { THREE_COLUMNS }
+}
+
 /// How far the controller's card reaches over the heads of the lanes.
 pub(super) fn overhang(scene: &Scene<'_, '_>) -> f64 {
-    if Viewport::of(scene.stage).width < THREE_COLUMNS {
-        CARD_WIDTH - SLIM_WIDTH
-    } else {
-        CARD_WIDTH / 2.0 - space::SNUG
-    }
+    if is_slim(scene) { CARD_WIDTH - SLIM_WIDTH } else { CARD_WIDTH / 2.0 - space::SNUG }
 }
 
 /// The heights that the cards add above and below the lanes. The lower ones are beside the footer.

@@ -89,7 +89,16 @@ pub(super) const WIDE: &[Density] = &[
     LOW_PRODUCERS,
     Density { max_clients: 2, ..LOW_PRODUCERS },
     Density { max_clients: 1, outside_heading: 0.0, ..FLAT },
-    Density { max_clients: 1, outside_heading: 0.0, lane_height: 43.0, ..FLAT },
+    Density {
+        max_clients: 1,
+        outside_heading: 0.0,
+        lane_height: 44.0,
+        gap: space::HAIR,
+        frame: space::TIGHT,
+        ruler: 20.0,
+        clearance: space::HAIR,
+        ..FLAT
+    },
 ];
 
 const COLUMN: Density = Density {

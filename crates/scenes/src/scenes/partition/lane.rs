@@ -45,6 +45,8 @@ const RINGED_TITLE_WIDTH: f64 = 116.0;
 /// The heights beyond which a lane without gauges does not grow.
 const MAX_HEIGHT: f64 = 106.0;
 const MAX_NARROW_HEIGHT: f64 = 80.0;
+/// The least height of a wide lane with its head above its records.
+const MIN_HEADED_HEIGHT: f64 = 50.0;
 /// The space left of the records of a wide, headed lane. The ruler has its name there.
 const INDENT: f64 = 64.0;
 const MAX_RECORD_HEIGHT: f64 = 66.0;
@@ -116,7 +118,7 @@ impl LaneForm {
     }
 }
 
-fn has_long_drawn_log(scene: &Scene<'_, '_>) -> bool {
+pub(super) fn has_long_drawn_log(scene: &Scene<'_, '_>) -> bool {
     let mut copies = scene.stage.subject.partitions(scene.framing).flat_map(|row| &row.copies);
     scene.is_drawn() && copies.any(|copy| copy.log.end.0 > MAX_FLAT_RECORDS)
 }
@@ -142,9 +144,12 @@ impl LaneStyle {
         let log_height = MIN_RECORD_HEIGHT + density.notes + tally + gauges + 2.0 * space::TIGHT;
         let head_height = line_height(fonts.name) + fonts.label_height(2) + 2.0 * space::HAIR;
         let height = match form {
-            LaneForm::Flat => density.lane_height.max(log_height),
+            LaneForm::Flat => {
+                density.lane_height.max(log_height).max(fonts.label_height(2) + 2.0 * space::HAIR)
+            }
             LaneForm::Stacked => density.lane_height.max(log_height).max(head_height),
-            LaneForm::Headed => density.lane_height + density.notes + gauges,
+            LaneForm::Headed if scene.is_narrow() => density.lane_height + density.notes + gauges,
+            LaneForm::Headed => density.lane_height.max(MIN_HEADED_HEIGHT) + density.notes + gauges,
         };
         let mut head_width = if scene.view.sites.is_empty() { HEAD_WIDTH } else { HEAD_WIDTH + SITE_WIDTH };
         if shows_election(scene) && width >= TIMER_FROM && !has_long_drawn_log(scene) {

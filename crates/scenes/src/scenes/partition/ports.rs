@@ -54,7 +54,8 @@ pub(super) fn delivery(
     shipment: Shipment,
 ) -> Option<Delivery> {
     let from = ports[find(canvas, ports, shipment.trip.from)?].terminus(shipment.from_cell);
-    let to = ports[find(canvas, ports, shipment.trip.to)?].terminus(shipment.to_cell);
+    let receiver = ports[find(canvas, ports, shipment.trip.to)?];
+    let to = receiver.terminus(shipment.to_cell);
     let mut points: Vec<Point> = route.path.legs().map(|leg| leg.0).collect();
     match from {
         Some(cell) => {
@@ -65,6 +66,9 @@ pub(super) fn delivery(
     }
     match to {
         Some(cell) => points.extend([route.path.end().by(-RUN_UP, 0.0), cell.middle()]),
+        None if receiver.open_end.is_some() && !canvas.narrow => {
+            points.push(route.path.end().by(TOKEN_WIDTH / 2.0, 0.0))
+        }
         None => points.push(route.path.at(route.exit)),
     }
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };

@@ -21,7 +21,8 @@ const USUAL_PITCH: f64 = 4.9;
 const MIN_PITCH: f64 = 3.68;
 const MIN_COMPACT_PITCH: f64 = 3.45;
 /// The same for the records of a drawing, which show only their epochs.
-const MIN_DRAWN_PITCH: f64 = 2.25;
+const MIN_DRAWN_PITCH: f64 = 1.9;
+const MIN_NARROW_DRAWN_PITCH: f64 = 2.25;
 /// A lane has narrow records from the start if it would otherwise show fewer than these.
 const USUAL_COUNT: u64 = 6;
 /// The narrowest lanes squeeze their records to show this many.
@@ -48,7 +49,8 @@ impl Window {
         let min_pitch = if Viewport::of(canvas.stage).is_compact { MIN_COMPACT_PITCH } else { MIN_PITCH };
         let mut count = if needed > usual { fitting(min_pitch).max(MIN_COUNT) } else { usual };
         if canvas.is_drawn && needed > count {
-            let most = ((area.w / (MIN_DRAWN_PITCH * em)) as u64).min(u64::from(CELLS) + 1);
+            let pitch = if canvas.narrow { MIN_NARROW_DRAWN_PITCH } else { MIN_DRAWN_PITCH };
+            let most = ((area.w / (pitch * em)) as u64).min(u64::from(CELLS) + 1);
             count = most.min(needed.next_multiple_of(DRAWN_GROWTH)).max(count);
         }
         let first = (end.0 + 1).saturating_sub(count).max(start.0.min(end.0));
@@ -62,12 +64,12 @@ impl Window {
 
     /// The middle of the gap before an offset, or before the nearest one that is shown.
     pub(super) fn boundary(self, offset: Offset) -> f64 {
-        self.x + offset.0.saturating_sub(self.first).min(self.count) as f64 * self.pitch - GAP / 2.0
+        (self.x + offset.0.saturating_sub(self.first).min(self.count) as f64 * self.pitch - GAP / 2.0).floor()
     }
 
-    /// The part of `line` that belongs to an offset.
+    /// The part of `line` that belongs to an offset. Whole pixels keep its edges sharp and its markup short.
     pub(super) fn cell(self, offset: Offset, line: Rect) -> Rect {
-        Rect { x: self.boundary(offset) + GAP / 2.0, w: self.pitch - GAP, ..line }
+        Rect { x: self.boundary(offset) + GAP / 2.0, w: (self.pitch - GAP).ceil(), ..line }
     }
 
     /// The first free cell of a log that ends at `end`. For a log that has scrolled out of view, it is clear of the note
