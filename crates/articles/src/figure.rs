@@ -1,6 +1,7 @@
 //! A figure: a stretch of a run that ends at its key beat, with one picture and one caption for each step. A figure
 //! with a control has one such variant for each option.
 
+use crate::compact;
 use crate::document::simulator_url;
 use crate::strip::{Layout, Strip, opening};
 use kraftscope_core::beats::Position;
@@ -160,7 +161,9 @@ fn picture<'a>(class: &str, step: &Step, in_layout: impl Fn(Layout) -> &'a Pictu
         div class=(class) role="img" aria-label=(step.caption.sentence()) {
             @for layout in Layout::ALL {
                 @let picture = in_layout(layout);
-                svg class={ "sc-svg is-" (layout) } viewBox=(svg::view_box(picture)) { (shapes(picture)) }
+                svg class={ "sc-svg is-" (layout) } viewBox=(svg::view_box(picture)) {
+                    (PreEscaped(compact(&shapes(picture).0)))
+                }
             }
         }
     }

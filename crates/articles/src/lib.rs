@@ -25,6 +25,7 @@ mod anchors;
 mod body;
 mod cards;
 mod clips;
+mod compact;
 mod document;
 mod draft;
 mod figure;
@@ -37,6 +38,7 @@ mod strip;
 mod welcome;
 
 #[doc(hidden)]
+pub use compact::compact;
 pub use draft::check_draft;
 pub use pages::Topic;
 #[doc(hidden)]

@@ -3,7 +3,7 @@
 
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use kraftscope_articles::{Files, Site, Topic, check_draft, files_for};
+use kraftscope_articles::{Files, Site, Topic, check_draft, compact, files_for};
 use kraftscope_core::history::History;
 use kraftscope_scenes::clip::{ClipSource, Items};
 use kraftscope_tutorials::{ARTICLES, Article, CHAPTERS, Chapter, Lesson, Run, count_words, unpack};
@@ -403,7 +403,8 @@ fn the_motion_of_a_beat_ends_in_the_frame_that_the_build_drew() {
         let items = items.into_list();
         let drawn = figure["frames"][1][1].as_array().expect("the items").iter();
         let drawn = drawn.map(|number| &frames["items"][number.as_u64().expect("a number") as usize]);
-        assert!(drawn.eq(own.iter().map(|number| items[*number].as_str())));
+        let drawn = drawn.map(|item| compact(item.as_str().expect("markup")));
+        assert!(drawn.eq(own.iter().map(|number| compact(&items[*number]))));
         assert!(History::from_text(&unpack(&source.run).expect("a run")).is_ok());
     }
 }
@@ -462,4 +463,10 @@ fn a_figure_says_when_it_does_not_show_kafka_today() {
         let section = only(&SITE[&format!("articles/en/{page}.html")], &heading, "</figure>");
         assert_eq!(between(section, "class=\"caveat\">", "</p>").next(), expected, "{card}");
     }
+}
+
+#[test]
+fn compact_markup_keeps_its_text_and_the_quotes_that_html_needs() {
+    let markup = r#"<rect x="1.5" rx="7"/><text text-anchor="middle" font-weight="650" class="f-ink">a=&quot;b&quot;</text>"#;
+    assert_eq!(compact(markup), r#"<rect x=1.5 rx="7"/><text class="mid bold f-ink">a=&quot;b&quot;</text>"#);
 }
