@@ -285,3 +285,10 @@ fn a_truncated_record_keeps_its_epoch_until_the_beat_ends() {
     assert!(epochs(&frames[0]) > 2);
     assert_eq!(epochs(&frames[1]), epochs(&frames[0]));
 }
+
+#[test]
+fn seven_replicas_fit_a_small_projector() {
+    let history =
+        cluster(Mode::KRaft, 1, "brokers 7; topic orders partitions 1 replicas 7; producer topics orders");
+    assert!(still(&history, (853.0, 530.0)).height <= 530.0);
+}

@@ -14,6 +14,8 @@ pub(super) struct Density {
     pub(super) lane_height: f64,
     /// Whether a wide layout shows fewer records, so that its lanes can be lower.
     pub(super) is_flat: bool,
+    /// The fewest records that a flat lane may show.
+    pub(super) min_records: u32,
     /// The heights of optional lines, which are zero for a line that is omitted.
     pub(super) ruler: f64,
     pub(super) notes: f64,
@@ -39,6 +41,7 @@ const SPACIOUS: Density = Density {
     frame: 10.0,
     lane_height: 90.0,
     is_flat: false,
+    min_records: 5,
     ruler: 24.0,
     notes: 18.0,
     outside_heading: 26.0,
@@ -96,6 +99,7 @@ pub(super) const WIDE: &[Density] = &[
         gap: space::HAIR,
         frame: space::TIGHT,
         ruler: 20.0,
+        min_records: 4,
         clearance: space::HAIR,
         ..FLAT
     },

@@ -12,7 +12,7 @@
 use super::confirmations;
 use super::density::Density;
 use super::ports::Port;
-use super::records::Window;
+use super::records::{SQUEEZED_PITCH, Window};
 use super::shows_election;
 use crate::canvas::{Canvas, Scene};
 use crate::facts::{self, Fact};
@@ -25,8 +25,8 @@ use crate::text::{bold_width_of, fit_partition, width_of};
 use crate::{card, sites};
 use kraftscope_core::id::Offset;
 
-/// From this width, a flat lane has five narrow records.
-const FLAT_FROM: f64 = 586.0;
+/// The width of a flat lane without its records.
+const FLAT_OVERHEAD: f64 = 351.0;
 /// From this width, the head has room for the word for an election timer.
 const TIMER_FROM: f64 = 740.0;
 /// From this width, the longest log of a drawing fits there. Below it, only this many of its records are sure to.
@@ -107,7 +107,11 @@ pub(super) struct HeadAreas {
 impl LaneForm {
     fn for_width(scene: &Scene<'_, '_>, width: f64, density: Density) -> LaneForm {
         let site = if scene.view.sites.is_empty() { 0.0 } else { SITE_WIDTH };
-        let flat_from = if has_long_drawn_log(scene) { DRAWN_FLAT_FROM } else { FLAT_FROM + site };
+        let flat_from = if has_long_drawn_log(scene) {
+            DRAWN_FLAT_FROM
+        } else {
+            FLAT_OVERHEAD + site + f64::from(density.min_records) * SQUEEZED_PITCH
+        };
         if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
         } else if density.is_flat && width >= flat_from {

@@ -27,6 +27,8 @@ const MIN_NARROW_DRAWN_PITCH: f64 = 2.25;
 const USUAL_COUNT: u64 = 6;
 /// The narrowest lanes squeeze their records to show this many.
 const MIN_COUNT: u64 = 5;
+/// On a wide stage, whose text is larger, they are no closer than this.
+pub(super) const SQUEEZED_PITCH: f64 = 47.0;
 /// The lanes of a drawing gain this many cells at a time, so that the records rarely move.
 const DRAWN_GROWTH: u64 = 5;
 
@@ -47,7 +49,8 @@ impl Window {
         let usual = fitting(USUAL_PITCH);
         let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
         let min_pitch = if Viewport::of(canvas.stage).is_compact { MIN_COMPACT_PITCH } else { MIN_PITCH };
-        let mut count = if needed > usual { fitting(min_pitch).max(MIN_COUNT) } else { usual };
+        let least = if canvas.narrow { MIN_COUNT } else { MIN_COUNT.min((area.w / SQUEEZED_PITCH) as u64) };
+        let mut count = if needed > usual { fitting(min_pitch).max(least) } else { usual };
         if canvas.is_drawn && needed > count {
             let pitch = if canvas.narrow { MIN_NARROW_DRAWN_PITCH } else { MIN_DRAWN_PITCH };
             let most = ((area.w / (pitch * em)) as u64).min(u64::from(CELLS) + 1);
