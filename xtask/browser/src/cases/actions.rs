@@ -139,7 +139,7 @@ fn fires_a_timer(page: &mut Page) -> Result<()> {
     page.right_click_css(&thing("Timer "))?;
     page.click("do-fire")?;
     page.wait_until("/\\bfire controller-\\d/.test(kraftscope.text())")?;
-    page.right_click_css(&thing("Controller 1"))?;
+    page.right_click_css(&thing("Controller 2"))?;
     page.press(&["Escape"])?;
     if !page.sees("inspector")? {
         page.click("inspect")?;

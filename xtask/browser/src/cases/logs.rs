@@ -38,7 +38,7 @@ fn compacts(page: &mut Page) -> Result<()> {
     page.right_click_css(".sc-svg [data-node=broker-1] > rect.f-r0")?;
     page.click("do-tombstone")?;
     page.run("kraftscope.until('leo users-0 broker-1 = 6')", &[])?;
-    page.wait_until(&format!("{TEXTS}.includes('∅')"))?;
+    page.wait_until(&format!("{TEXTS}.includes('∅ null')"))?;
     page.select("scene-picker", "log users-0")?;
     page.wait_until(&format!("{TEXTS}.filter((text) => text.startsWith('closed')).length >= 2"))
 }

@@ -63,7 +63,7 @@ fn walks_on(page: &mut Page, size: (u32, u32)) -> Result<()> {
     let edge = |node: &str, side: &str| {
         format!("document.querySelector('.sc-target[data-node={node}]')?.getBoundingClientRect().{side}")
     };
-    page.wait_until(&format!("{} < {}", edge("producer-1", "right"), edge("broker-1", "left")))
+    page.wait_until(&format!("{} < {}", edge("broker-1", "right"), edge("producer-1", "left")))
         .context("the layout is not wide")?;
     let frame = "JSON.stringify([...document.querySelectorAll('.strip, .strip-tools')].map((it) => it.getBoundingClientRect()))";
     let first_frame = page.js(frame)?;

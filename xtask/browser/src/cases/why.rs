@@ -102,7 +102,7 @@ fn keeps_the_page(page: &mut Page) -> Result<()> {
         .map((it) => it.getBoundingClientRect()).map((box) => [box.x, box.y].map(Math.round)).join(' ')";
     let is_wide = "(() => { const left = (name) => [...document.querySelectorAll('.sc-svg text')]
         .find((it) => it.textContent === name).getBoundingClientRect().left;
-        return left('Broker 1') - left('Producer 1') > 100 })()";
+        return left('Producer 1') - left('Broker 1') > 100 })()";
     for (view, expected) in
         [(View { width: 1024, height: 768, ..View::default() }, true), (View::phone(), false)]
     {
