@@ -148,7 +148,11 @@ fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
 /// In this workspace's debug builds, if a placeholder has no argument. Any other build leaves the placeholder empty.
 pub fn t(lang: Lang, key: &str, args: &[(&str, String)]) -> String {
     let Some(current) = released_template(lang, key) else { return key.to_owned() };
-    let earlier = retired::template(lang, key).filter(|_| lacks_argument(current, args));
+    let earlier = if current.contains('{') && lacks_argument(current, args) {
+        retired::template(lang, key)
+    } else {
+        None
+    };
     let text = fill(earlier.unwrap_or(current), args);
     transcript::add(key, args, &text);
     text
@@ -194,6 +198,9 @@ fn fill(text: &str, args: &[(&str, String)]) -> String {
 
 /// Chooses among one/other or zero/one/other.
 fn form<'a>(value: &str, forms: &[&'a str]) -> Option<&'a str> {
+    if forms.is_empty() {
+        return None;
+    }
     // Thousands are separated by a thin space.
     let digits = value.chars().take_while(|c| c.is_ascii_digit() || matches!(c, '.' | '\u{202f}'));
     let digits: String = digits.filter(|c| *c != '\u{202f}').collect();

@@ -5,11 +5,13 @@ use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use kraftscope_core::id::NodeKind;
 use kraftscope_tutorials::drawing::Palette;
 use kraftscope_tutorials::html_text;
-use std::fmt::Write;
+use std::fmt::{Display, Formatter, Write};
 
 /// What every picture refers to.
 pub const DEFS: &str = "<defs><pattern id=\"sc-hatch\" width=\"9\" height=\"9\" patternUnits=\"userSpaceOnUse\" \
     patternTransform=\"rotate(45)\"><path class=\"s-panel\" d=\"M4.5 0V9\" stroke-width=\"6\"/></pattern></defs>";
+
+const USUAL_SHAPE_BYTES: usize = 128;
 
 /// A whole `<svg>` element.
 pub fn document(picture: &Picture) -> String {
@@ -74,7 +76,8 @@ pub fn thumbnail(picture: &Picture) -> String {
 
 /// One item as a `<g>` element.
 pub fn markup(item: &Item) -> String {
-    let mut text = String::from("<g");
+    let mut text = String::with_capacity(USUAL_SHAPE_BYTES * item.shapes.len());
+    text.push_str("<g");
     if item.shift != Point::default() {
         let _ = write!(text, " transform=\"translate({})\"", pair(item.shift));
     }
@@ -181,12 +184,25 @@ fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>
 }
 
 /// A number with at most one decimal. Integers print much faster than floats.
-fn short(value: f64) -> String {
-    let tenths = (value * 10.0).round() as i64;
-    let sign = if tenths < 0 { "-" } else { "" };
-    let whole = tenths.unsigned_abs() / 10;
-    let rest = tenths.unsigned_abs() % 10;
-    if rest == 0 { format!("{sign}{whole}") } else { format!("{sign}{whole}.{rest}") }
+fn short(value: f64) -> Tenths {
+    Tenths((value * 10.0).round() as i64)
+}
+
+struct Tenths(i64);
+
+impl Display for Tenths {
+    fn fmt(&self, out: &mut Formatter<'_>) -> std::fmt::Result {
+        if self.0 < 0 {
+            out.write_char('-')?;
+        }
+        (self.0.unsigned_abs() / 10).fmt(out)?;
+        let rest = self.0.unsigned_abs() % 10;
+        if rest > 0 {
+            out.write_char('.')?;
+            rest.fmt(out)?;
+        }
+        Ok(())
+    }
 }
 
 fn pair(point: Point) -> String {

@@ -131,7 +131,7 @@ impl<'a> Stage<'a> {
 
     /// The same with these values.
     pub(crate) fn fill(&self, key: &str, args: &[(&str, String)]) -> String {
-        t(self.words.lang, &format!("scene.{key}"), args)
+        t(self.words.lang, &["scene.", key].concat(), args)
     }
 }
 
