@@ -318,7 +318,8 @@ fn area_of(picture: &Picture, node: NodeId) -> Option<Rect> {
 fn corner(picture: &Picture, card: Rect) -> Rect {
     let cards =
         picture.targets.iter().filter(|target| matches!(target.hit, Hit::Node(_))).map(|target| target.area);
-    let is_upper = |area: Rect| area.y < picture.height / 2.0;
+    let log = picture.targets.iter().find(|target| matches!(target.hit, Hit::Replica(..)));
+    let is_upper = |area: Rect| area.y < log.map_or(picture.height / 2.0, |log| log.area.y);
     let steps =
         cards.filter(|other| other.x == card.x && other.w < card.w && is_upper(*other) == is_upper(card));
     steps.fold(card, |all, step| Rect {

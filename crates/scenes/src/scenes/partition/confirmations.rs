@@ -116,6 +116,8 @@ impl Confirmations {
             title.clear();
             width = chips_width + space::TIGHT;
         }
+        // With a title of another length, it fades, or its seats would slide over the words.
+        let key = format!("tally {} of offset {} {}", self.leader, self.offset, title.len());
         let x = record.map_or(line.x, |cell| (cell.right() - width).max(line.x));
         let area = Rect { x, w: width, ..line };
         let tone = if self.is_committed { Paint::Ok } else { Paint::Blue };
@@ -124,7 +126,6 @@ impl Confirmations {
             Shape::text(area.at(0.0, 0.5).by(space::NORMAL, 0.0), title, size, tone).bold(),
         ];
         shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.4, tone)));
-        let key = format!("tally {} of offset {}", self.leader, self.offset);
         canvas.landmark(Landmark::HighWatermark(self.partition), area);
         canvas.add(key.clone(), Layer::Front, Some(self.leader), shapes);
         let chips = area.inset(space::HAIR, space::HAIR).cut_right(chips_width);

@@ -68,6 +68,10 @@ impl<'v> Plan<'v> {
             partition.map_or(viewport.content_width(), |row| Columns::measure(scene, row, &cards).lanes);
         let has_gauges = rows.iter().flat_map(|row| &row.copies).any(|copy| scene.has_gauges(copy.broker));
         let gauges = if has_gauges { gauges::height(viewport.fonts) + space::HAIR } else { 0.0 };
+        if has_gauges {
+            // Their texts need the width of five records.
+            density.min_records = 5;
+        }
         let lane_count = partition.map_or(rows.len(), |row| row.copies.len());
         let majority = (density.gap - space::HAIR).max(space::HAIR) + majority::height(viewport, lane_count);
         let below_lanes = if shows_election(scene) { majority } else { 0.0 };
