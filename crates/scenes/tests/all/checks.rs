@@ -329,11 +329,20 @@ fn corner(picture: &Picture, card: Rect) -> Rect {
     })
 }
 
+/// Whether a token reaches to within a pixel of an area. It stays outside a card, or it would cover the card's text.
+pub(crate) fn touches(token: &Item, area: Rect) -> bool {
+    token
+        .shapes
+        .iter()
+        .filter_map(|shape| rules::cover(token, shape))
+        .any(|part| part.overlaps(&area.grow(1.0)))
+}
+
 /// Some record starts at a sender of the beat, moves, and ends at a receiver.
 fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> CheckResult {
     let subject = stage.subject;
     let parcels = |frame: &Picture| -> Vec<_> {
-        frame.items.iter().filter(|item| item.key.starts_with("parcel")).map(|item| item.shift).collect()
+        frame.items.iter().filter(|item| item.key.starts_with("parcel")).cloned().collect()
     };
     let mut expected = beat.main().filter_map(|part| {
         let (log, from, to) = match part.note()? {
@@ -357,13 +366,18 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
         DEPARTURES.iter().flat_map(|progress| parcels(&animation.frame(*progress))).collect()
     };
     let late = parcels(last);
-    // A record stops half its width short of a card, so that it is neither hidden nor covers the card's text.
-    let reach = 29.0;
+    let is_at = |parcel: &Item, area: Rect| match subject {
+        // There, every record stops at the same distance from a card.
+        Subject::Cluster => area.grow(20.0).contains(parcel.shift),
+        _ => touches(parcel, area),
+    };
     if beat.kind == Kind::Read && !late.is_empty() {
         let readers: Vec<Rect> =
             beat.main().filter_map(|part| area_of(last, part.node?)).map(|card| corner(last, card)).collect();
-        let arrives = late.iter().all(|at| readers.iter().any(|area| area.grow(reach).contains(*at)));
-        return require(arrives && early().first() != late.first(), || format!("a read in {subject:?}"));
+        let arrives = late.iter().all(|parcel| readers.iter().any(|area| is_at(parcel, *area)));
+        return require(arrives && early().first().map(|first| first.shift) != Some(late[0].shift), || {
+            format!("a read in {subject:?}")
+        });
     }
     let Some((source, goal)) = expected.next() else { return Ok(()) };
     // The batch's first record may be one of those that are not seen travelling.
@@ -371,13 +385,16 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
         if beat.kind == Kind::Replicate { Rect { w: last.width, ..source } } else { corner(last, source) };
     // A copy whose sender has failed continues from the wire, as `wire` checks.
     let has_left = animation.labels().contains(&kraftscope_words::tr(stage.words.lang, "scene.sent-earlier"));
-    let leaves = early().iter().any(|at| has_left || source.grow(reach).contains(*at));
-    let arrives =
-        late.iter().any(|at| (goal.y..goal.bottom()).contains(&at.y) || matches!(subject, Subject::Log(_)));
+    let leaves = early().iter().any(|parcel| has_left || is_at(parcel, source));
+    let arrives = late.iter().any(|parcel| {
+        (goal.y..goal.bottom()).contains(&parcel.shift.y) || matches!(subject, Subject::Log(_))
+    });
     let is_stored = |at| {
         last.targets.iter().any(|target| matches!(target.hit, Hit::Record(..)) && target.area.contains(at))
     };
-    require(leaves && arrives && late.iter().copied().any(is_stored), || format!("{:?}", beat.kind))
+    require(leaves && arrives && late.iter().map(|parcel| parcel.shift).any(is_stored), || {
+        format!("{:?}", beat.kind)
+    })
 }
 
 fn timer(beat: &Beat, frames: &[Picture]) -> CheckResult {

@@ -39,13 +39,9 @@ fn has_arrow(picture: &Picture, from: Rect, to: Rect) -> bool {
     trails.any(|trail| matches!(trail.shapes[0].form, Form::Curve(path) if connects(path)))
 }
 
-/// Whether the parcel is nearer to a card than to the partitions. It stops short of the texts of both.
 fn is_parcel_at(picture: &Picture, name: &str) -> bool {
     let parcel = picture.items.iter().find(|item| item.key.starts_with("parcel")).expect("a parcel");
-    let card = target(picture, name);
-    let row = picture.items.iter().find(|item| item.key.starts_with("row")).expect("a row");
-    let Form::Box(row, _) = row.shapes[0].form else { panic!("no body") };
-    card.x - parcel.shift.x < parcel.shift.x - row.right()
+    crate::checks::touches(parcel, target(picture, name))
 }
 
 #[test]

@@ -68,7 +68,7 @@ fn stays_on_wire(frame: &Picture, last: &Picture) -> CheckResult {
     Ok(())
 }
 
-/// Nothing is painted over a token, and it covers no text but that of the record which it leaves or becomes.
+/// Nothing is painted over a token, and the only text that it may cover belongs to its own record.
 fn is_in_the_open(frames: &[Picture], index: usize) -> CheckResult {
     let items = frames[index].painted();
     for (depth, token) in items.iter().enumerate().filter(|(_, item)| is_token(item) && item.opacity == 1.0) {
