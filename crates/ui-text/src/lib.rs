@@ -148,11 +148,7 @@ fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
 /// In this workspace's debug builds, if a placeholder has no argument. Any other build leaves the placeholder empty.
 pub fn t(lang: Lang, key: &str, args: &[(&str, String)]) -> String {
     let Some(current) = released_template(lang, key) else { return key.to_owned() };
-    let earlier = if current.contains('{') && lacks_argument(current, args) {
-        retired::template(lang, key)
-    } else {
-        None
-    };
+    let earlier = retired::template(lang, key).filter(|_| lacks_argument(current, args));
     let text = fill(earlier.unwrap_or(current), args);
     transcript::add(key, args, &text);
     text
