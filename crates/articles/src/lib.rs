@@ -39,6 +39,7 @@ mod welcome;
 
 #[doc(hidden)]
 pub use compact::compact;
+#[doc(hidden)]
 pub use draft::check_draft;
 pub use pages::Topic;
 #[doc(hidden)]

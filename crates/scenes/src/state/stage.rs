@@ -42,7 +42,7 @@ pub struct Viewer<'a> {
     pub replies: &'a [Reply],
     /// The names that clients have instead of their numbers.
     pub applications: &'a [(NodeId, String)],
-    /// The [`lag_history`] of the Group scene's group. Without it, the scene has no curve.
+    /// The [`lag_history`](crate::lag_history) of the Group scene's group. Without it, the scene has no curve.
     pub lag: &'a [(Time, u64)],
     /// Whether the scene is one of several that are compared.
     pub is_pane: bool,
