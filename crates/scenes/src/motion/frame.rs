@@ -68,7 +68,8 @@ impl Take {
                 .place
                 .map_or_else(|| label.item.clone(), |place| self.follow(&label.item, place, moved));
             // A label was fitted at its final position, and may not fit where its place comes from.
-            let (room_left, room_right) = (label.area.x, picture.width - label.area.right());
+            let room_left = label.area.x;
+            let room_right = picture.width - label.area.right();
             item.shift.x = item.shift.x.clamp(-room_left.max(0.0), room_right.max(0.0));
             let area = Rect { x: label.area.x + item.shift.x, y: label.area.y + item.shift.y, ..label.area };
             if let Some(place) = label.place {

@@ -83,6 +83,7 @@ impl Stage<'_> {
         let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
         let mut first = if is_large { start.clone() } else { lay_out_start(before) };
         turns::stagger(&mut flights, if first.cells == start.cells { 0.0 } else { SCROLL.1 });
+        let moves = moves(&start, &end);
         if let Some(timer) = before.overdue(beat.from.time) {
             let is_running = after.countdowns.contains(&timer);
             // In the footer, only a timer that this beat ends is drawn, because any other would distract from the beat.
@@ -95,16 +96,12 @@ impl Stage<'_> {
             if is_footer_free && is_wanted(start.tracks.timer_area(&start, timer)) {
                 countdown::draw(&mut first, Some(timer), beat.from.time);
                 countdown::draw(&mut start, Some(timer), beat.from.time);
-                if is_running
-                    && moves(&start, &end).is_empty()
-                    && end.tracks.timer_area(&end, timer).is_some()
-                {
+                if is_running && moves.is_empty() && end.tracks.timer_area(&end, timer).is_some() {
                     countdown::draw(&mut end, Some(timer), beat.to.time);
                 }
             }
         }
         let has_tally = self.subject == Subject::Quorum || self.is_raft_group();
-        let moves = moves(&start, &end);
         let counted = (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
             origin: None,

@@ -270,7 +270,7 @@ impl<'a> Canvas<'a> {
             footer,
             anchors: Vec::new(),
             slots: Vec::new(),
-            tracks: Rc::new(Vec::<Gutter>::new()),
+            tracks: Rc::new(Gutter::new(Rect::default())),
             wires: Vec::new(),
             cuts: Vec::new(),
             aliases: Vec::new(),

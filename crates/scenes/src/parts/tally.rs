@@ -397,8 +397,7 @@ fn has_refused_loser(scene: &Scene<'_, '_>, candidate: &Voter<'_>, voter: &Voter
             .any(|flight| !flight.blocked && !flight.lost && wire::verdict(flight) == Some(false));
     }
     // A partition's candidate keeps no refusals. A voter that has chosen another refuses it as soon as it is asked.
-    let is_cut = network::is_cut(scene.view, voter.id, candidate.id)
-        || network::is_cut(scene.view, candidate.id, voter.id);
+    let is_cut = network::is_broken(scene.view, voter.id, candidate.id);
     let is_asked = sent(candidate.id, voter.id).all(|flight| wire::verdict(flight).is_some());
     voter.voted.is_some() && voter.health == Health::Up && is_asked && !is_cut
 }

@@ -130,29 +130,17 @@ impl Gutter {
     }
 }
 
-/// A message takes the first gutter that both of its ends are connected to.
-impl Tracks for Vec<Gutter> {
+impl Tracks for Gutter {
     fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
-        let (gutter, [from, to]) =
-            self.iter().find_map(|gutter| Some((gutter, gutter.ends(canvas, trip)?)))?;
+        let [from, to] = self.ends(canvas, trip)?;
         let side = match trip.track {
             Track::Request => -1.0,
             Track::Link => 0.0,
             Track::Response => 1.0,
         };
-        let offset = side * ((gutter.area.w - SIGN) / 2.0).min(space::NORMAL);
-        let path = gutter.path(from.by(0.0, side * space::NORMAL), to.by(0.0, side * space::NORMAL), offset);
-        let to_track = |port: Point| (gutter.area.middle().x + offset - port.x).abs() / path.length();
+        let offset = side * ((self.area.w - SIGN) / 2.0).min(space::NORMAL);
+        let path = self.path(from.by(0.0, side * space::NORMAL), to.by(0.0, side * space::NORMAL), offset);
+        let to_track = |port: Point| (self.area.middle().x + offset - port.x).abs() / path.length();
         Some(Route { path, entry: to_track(from), exit: 1.0 - to_track(to) })
-    }
-
-    fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
-        let (gutter, [from, to]) =
-            self.iter().find_map(|gutter| Some((gutter, gutter.ends(canvas, shipment.trip)?)))?;
-        let from = shipment.from_cell.map_or(from, |cell| cell.middle());
-        let to = shipment.to_cell.map_or(to, |cell| cell.middle());
-        let cell = shipment.to_cell.or(shipment.from_cell).filter(|cell| cell.w <= gutter.area.w);
-        let size = cell.map(|cell| Rect::around(Point::default(), cell.w, cell.h));
-        Some(Delivery { path: gutter.path(from, to, 0.0), size })
     }
 }

@@ -65,8 +65,7 @@ pub(crate) fn all(view: &ClusterView, partition: Option<TopicPartition>) -> Vec<
         .filter(|voter| voter.health == Health::Up)
         .map(|voter| voter.id);
     for voter in &mut voters {
-        let is_linked =
-            |other| !network::is_cut(view, voter.id, other) && !network::is_cut(view, other, voter.id);
+        let is_linked = |other| !network::is_broken(view, voter.id, other);
         voter.has_working_leader = voter.leader == leader && leader.is_some_and(is_linked);
         voter.is_outdated = Some(voter.epoch) < newest;
     }

@@ -7,7 +7,7 @@ use kraftscope_core::wire::Api;
 pub const HEART: &str = "M0 9C-13 0-11-9-5-9-2-9 0-6 0-5 0-6 2-9 5-9 11-9 13 0 0 9Z";
 /// The path of the symbol for a leader.
 pub const CROWN: &str = "M-10 8-12-6-5 0 0-9 5 0 12-6 10 8Z";
-/// The same as an icon.
+/// A question mark.
 pub(crate) const QUESTION: &str =
     "M-7-4C-7-13 7-13 7-4 7 1 2 0 2 4H-2C-2-2 3-1 3-4 3-8-3-8-3-4ZM-2 6.5H2V10.5H-2Z";
 /// The sign of a message that arrives late.

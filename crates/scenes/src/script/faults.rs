@@ -312,8 +312,10 @@ impl Writer<'_> {
         }
         let cells = row(self.before, partition?)?.copies.iter().flat_map(|copy| &copy.log.cells);
         let committed = |offset| cells.clone().find(|cell| cell.offset == offset && cell.ever_committed);
-        let (first, second) = partitions::record_lines(self.stage, committed(offset?)?);
-        let name = [second, first].into_iter().find(|name| !name.is_empty())?;
+        let name = partitions::record_name(self.stage, committed(offset?)?);
+        if name.is_empty() {
+            return None;
+        }
         let key = if committed(offset?.next()).is_some() { "gone.several" } else { "gone" };
         Some(self.stage.count(key, name))
     }

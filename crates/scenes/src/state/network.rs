@@ -8,6 +8,11 @@ pub(crate) fn is_cut(view: &ClusterView, from: NodeId, to: NodeId) -> bool {
     view.links.iter().any(|link| link.cut && link.from == from && link.to == to)
 }
 
+/// Whether a link is cut in either direction.
+pub(crate) fn is_broken(view: &ClusterView, a: NodeId, b: NodeId) -> bool {
+    is_cut(view, a, b) || is_cut(view, b, a)
+}
+
 /// The brokers, controllers and ZooKeeper servers.
 pub(crate) fn servers(view: &ClusterView) -> impl Iterator<Item = NodeId> + Clone {
     let brokers = view.brokers.iter().map(|broker| broker.id);

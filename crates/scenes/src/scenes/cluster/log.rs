@@ -10,9 +10,9 @@ use crate::geometry::{Curve, Rect};
 use crate::hearsay;
 use crate::landmarks::Landmark;
 use crate::layout::{space, stroke};
-use crate::partitions::{crowned, high_watermark};
-use crate::parts::{self, look, record_label};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::partitions::{crowned, framed, high_watermark};
+use crate::parts::{self, look};
+use crate::picture::{Layer, Paint, Shape};
 use crate::place::{Place, Replica};
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::id::{NodeId, Offset};
@@ -81,8 +81,7 @@ struct Window<'v> {
 
 impl<'v> Window<'v> {
     fn of(state: &State<'v>, row: &Row<'v>, broker: NodeId, width: f64, frame: Frame) -> Window<'v> {
-        let mut partitions = state.scene.framing.partitions.iter();
-        let framed = partitions.find(|other| other.partition == row.view.partition).unwrap_or(row.view);
+        let framed = framed(state.scene.framing, row.view);
         let end = framed.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
         let start = framed.copies.iter().map(|copy| copy.log.start.0).min().unwrap_or(0);
         let Division { count, record_width } =
@@ -150,13 +149,7 @@ pub(super) fn draw(
             if look.diverged {
                 legend.note(Entry::Diverged(colour));
             }
-            let key = format!("record {} {broker} {offset} {}", row.place(), cell.epoch);
-            canvas.add(key, Layer::Record, Some(broker), parts::record(canvas, area, cell, look));
-            canvas.target(
-                Hit::Record(replica.partition, broker, offset),
-                area,
-                record_label(canvas, cell, look),
-            );
+            parts::stored(canvas, replica.partition, broker, area, cell, look);
         } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.first) {
             hearsay::unknown_records(canvas, replica, area);
         }

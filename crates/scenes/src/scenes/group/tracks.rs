@@ -32,7 +32,7 @@ pub(super) struct GroupTracks {
     /// The centre of each row's last record.
     last_records: Vec<(TopicPartition, Point)>,
     members: Vec<(NodeId, Point)>,
-    gutters: Vec<Gutter>,
+    gutter: Gutter,
 }
 
 /// A client's connection to a partition's row.
@@ -53,7 +53,7 @@ impl GroupTracks {
             partitions: Vec::new(),
             last_records: Vec::new(),
             members: Vec::new(),
-            gutters: vec![Gutter::new(gutter)],
+            gutter: Gutter::new(gutter),
         }
     }
 
@@ -71,12 +71,12 @@ impl GroupTracks {
     }
 
     pub(super) fn connect_coordinator(&mut self, broker: NodeId, body: Rect) {
-        self.gutters[0].connect(broker, body);
+        self.gutter.connect(broker, body);
     }
 
     pub(super) fn connect_member(&mut self, consumer: NodeId, body: Rect) {
         self.members.push((consumer, body.at(0.0, 0.5)));
-        self.gutters[0].connect(consumer, body);
+        self.gutter.connect(consumer, body);
     }
 
     /// The line from a partition to the member that owns it, or else to the one that the coordinator has chosen.
@@ -113,9 +113,9 @@ impl GroupTracks {
     /// A route in the gutter. Messages take its outer track, which leaves space for their arrowheads.
     fn coordinator_route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
         if trip.track != Track::Link {
-            return self.gutters.route(canvas, Trip { track: Track::Response, ..trip });
+            return self.gutter.route(canvas, Trip { track: Track::Response, ..trip });
         }
-        let mut route = self.gutters.route(canvas, Trip { track: Track::Request, ..trip })?;
+        let mut route = self.gutter.route(canvas, Trip { track: Track::Request, ..trip })?;
         // Halfway to the coordinator, the sign of a cut would be next to another member.
         let stretch = (CUT_LENGTH / route.path.length()).min(route.exit - route.entry);
         if trip.from.node().is_some_and(NodeId::is_client) {

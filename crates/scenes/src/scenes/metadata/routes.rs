@@ -51,10 +51,7 @@ impl Routes {
     ) -> Routes {
         let view = context.scene.view;
         let is_cut_off = |node: &NodeId| {
-            let cut = view
-                .zookeepers
-                .iter()
-                .filter(|it| network::is_cut(view, *node, it.id) || network::is_cut(view, it.id, *node));
+            let cut = view.zookeepers.iter().filter(|it| network::is_broken(view, *node, it.id));
             2 * cut.count() > view.zookeepers.len()
         };
         Routes {

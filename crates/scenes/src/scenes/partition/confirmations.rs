@@ -94,23 +94,24 @@ impl Confirmations {
         self.draw(canvas, line, window.shows(self.offset).then(|| window.cell(self.offset, line)));
     }
 
+    /// The long title if it fits, because bare numbers below a log could be read as offsets, or as confirmations.
+    fn title(&self, canvas: &Canvas<'_>, width: f64) -> String {
+        let long = canvas.stage.count("confirmed-by.needed.long", self.needed.unwrap_or(self.seats.len()));
+        match self.needed {
+            _ if bold_width_of(&long, canvas.fonts.small) <= width => long,
+            Some(needed) => canvas.stage.count("confirmed-by.needed", needed),
+            None => canvas.stage.text("confirmed-by"),
+        }
+    }
+
     /// Draws it on a line, where it points at `record`.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, line: Rect, record: Option<Rect>) {
         let size = canvas.fonts.small;
         let chips_width = extent(self.seats.len(), CHIP_WIDTH, space::HAIR);
-        let mut title = match (record, self.needed) {
-            (None, _) => canvas.stage.count("confirmed-by.offset", self.offset),
-            (_, Some(needed)) => canvas.stage.count("confirmed-by.needed", needed),
-            _ => canvas.stage.text("confirmed-by"),
+        let mut title = match record {
+            Some(_) => self.title(canvas, line.w - space::WIDE - chips_width - TOKEN_WIDTH),
+            None => canvas.stage.count("confirmed-by.offset", self.offset),
         };
-        // Below a log, bare numbers could be read as offsets, or as brokers that have confirmed already.
-        let explicit =
-            canvas.stage.count("confirmed-by.needed.long", self.needed.unwrap_or(self.seats.len()));
-        if record.is_some()
-            && bold_width_of(&explicit, size) + space::WIDE + chips_width + TOKEN_WIDTH <= line.w
-        {
-            title = explicit;
-        }
         let mut width = bold_width_of(&title, size) + space::WIDE + chips_width;
         if width > line.w {
             title.clear();

@@ -65,7 +65,7 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
     let view = scene.view;
     let trip = Trip { from: node.into(), to, track: Track::Link };
     let Some((route, handle)) = canvas.route(trip).zip(wiring.handle(canvas, trip)) else { return };
-    let is_cut = |peer: NodeId| network::is_cut(view, node, peer) || network::is_cut(view, peer, node);
+    let is_cut = |peer: NodeId| network::is_broken(view, node, peer);
     let (peer, is_served) = match to {
         // Any server will do, so the wire stands for the best link.
         Place::ZooKeeper => {

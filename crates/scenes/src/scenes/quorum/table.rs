@@ -12,11 +12,10 @@ use crate::icons::CROWN;
 use crate::landmarks::Landmark;
 use crate::layout::{line_height, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
-use crate::script::Trip;
 use crate::slots::Align;
 use crate::tally;
 use crate::text::{bold_width_of, width_of};
-use crate::tracks::{Gutter, Route, Tracks};
+use crate::tracks::Gutter;
 use crate::voter::Voter;
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
@@ -46,16 +45,6 @@ struct Row {
     vote: Option<Rect>,
 }
 
-/// The gutter. A record stays on its wire like any other token, because the slots are between it and the logs.
-#[derive(Debug)]
-struct RowTracks(Vec<Gutter>);
-
-impl Tracks for RowTracks {
-    fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
-        self.0.route(canvas, trip)
-    }
-}
-
 pub(super) fn draw<'a>(scene: &Scene<'a, '_>, mut voters: Vec<Voter<'_>>) -> Canvas<'a> {
     let votes = Votes::of(scene, &voters);
     let sides = sides::sort(scene, &mut voters);
@@ -72,7 +61,7 @@ pub(super) fn draw<'a>(scene: &Scene<'a, '_>, mut voters: Vec<Voter<'_>>) -> Can
         }
         rows.push(row);
     }
-    canvas.tracks = Rc::new(RowTracks(vec![gutter]));
+    canvas.tracks = Rc::new(gutter);
     if let Some(count) = split {
         let line = Rect::spanning(plan.rows[count - 1].at(0.0, 1.0), plan.rows[count].at(1.0, 0.0));
         sides::draw_tear(&mut canvas, &voters, count, line);

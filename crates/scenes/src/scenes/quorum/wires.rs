@@ -89,7 +89,7 @@ impl Wire {
         let path = Curve::bends(&[from, to]);
         let paint = if is_used { Paint::Quiet } else { Paint::Line };
         let mut line = Shape::curve(path, paint, stroke::THIN);
-        let is_cut = network::is_cut(scene.view, a.id, b.id) || network::is_cut(scene.view, b.id, a.id);
+        let is_cut = network::is_broken(scene.view, a.id, b.id);
         if is_cut || a.health == Health::Down || b.health == Health::Down {
             line = line.dashed();
         }

@@ -126,7 +126,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         for (place, body) in ports {
             gutter.connect(place, body);
         }
-        canvas.tracks = Rc::new(vec![gutter]);
+        canvas.tracks = Rc::new(gutter);
     } else {
         canvas.tracks = Rc::new(fan::Fan { area: tracks, ports });
     }
