@@ -77,8 +77,8 @@ pub use survival::{Rescue, Survivor};
 pub use timeline::{Expiry, Interval, Lane, PartitionTimeline, Tenure, Timeline, TimelineTracker};
 pub use transactions::Abort;
 pub use trial::Trial;
-pub(crate) use waits::oldest_open_batch;
 pub use waits::{Ending, Wait};
+pub(crate) use waits::{oldest_open_batch, open_serials};
 
 use crate::history::{History, Intervention, NoteLog, Replay};
 use crate::measure::controller_downtime::ControllerDowntime;

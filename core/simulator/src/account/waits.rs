@@ -97,6 +97,11 @@ pub(super) fn open_batches(producer: &Producer) -> impl Iterator<Item = (TopicPa
     all.map(|batch| (batch.partition, batch.first(), batch.created))
 }
 
+/// The serial number of the first record in each of a producer's open batches, and the batch's creation time.
+pub(crate) fn open_serials(sim: &Sim, id: NodeId) -> impl Iterator<Item = (u32, Time)> {
+    producer(sim, id).into_iter().flat_map(open_batches).map(|(_, first, created)| (first, created))
+}
+
 /// The creation time of the oldest batch that awaits an acknowledgement, even if it has never been sent.
 pub(crate) fn oldest_open_batch(sim: &Sim) -> Option<Time> {
     let producers = sim.world().of_kind(NodeKind::Producer).filter_map(|slot| producer(sim, slot.id));

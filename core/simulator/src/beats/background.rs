@@ -12,6 +12,7 @@ use crate::sim::Sim;
 use crate::view::{ClusterView, Health, QuorumRole, RaftRoleView};
 use crate::world::step::Delivered;
 use alloc::vec::Vec;
+use core::ops::Range;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::wire::{Api, ErrorCode};
@@ -83,6 +84,19 @@ impl Beat {
         self.background(self.main().next()?).find_map(|part| match part.note()? {
             Note::BecameFollower { leader, .. } => leader,
             _ => None,
+        })
+    }
+
+    /// The read of this beat that repeats an earlier one of the same consumer or group, and the offsets that they share.
+    #[doc(hidden)]
+    pub fn reread(&self) -> Option<(&Part, Range<Offset>)> {
+        self.main().find_map(|read| {
+            self.background(read).find_map(|part| match part.note()? {
+                Note::RecordsConsumed { partition, from, to } if read.partition() == Some(partition) => {
+                    Some((read, from..to))
+                }
+                _ => None,
+            })
         })
     }
 
@@ -172,6 +186,43 @@ pub(super) fn stale_append(part: &Part, before: &ClusterView) -> Option<Part> {
     let row = before.partitions.iter().find(|row| row.partition == partition)?;
     let news = Note::BecameFollower { partition, epoch: row.leader_epoch, leader: row.leader, leo: base };
     (row.leader? != part.node? && row.leader_epoch > epoch).then(|| behind(part, news))
+}
+
+/// The background for [`Beat::reread`]. `earlier` has the notes before the beat, newest first.
+pub(super) fn of_reread<'n>(
+    read: &Part,
+    view: &ClusterView,
+    earlier: impl Iterator<Item = &'n NoteLog>,
+) -> Option<Part> {
+    let Note::RecordsConsumed { partition, from, mut to } = read.note()? else { return None };
+    let group_of = |node| view.consumers.iter().find(|it| Some(it.id) == node)?.group;
+    let is_same_reader =
+        |node| node == read.node || group_of(node).is_some_and(|it| Some(it) == group_of(read.node));
+    let mut repeated: Option<Range<Offset>> = None;
+    for log in earlier {
+        match log.note {
+            Note::RecordsConsumed { partition: own, from: start, to: end }
+                if own == partition && is_same_reader(log.node) =>
+            {
+                if repeated.as_ref().is_some_and(|later| end < later.start) {
+                    break;
+                }
+                repeated.get_or_insert(start..end).start = start;
+                if start <= from {
+                    break;
+                }
+            }
+            // A leader that lacks these offsets gives them to other records.
+            Note::BecameLeader { partition: own, epoch_start, .. } if own == partition => {
+                to = to.min(epoch_start)
+            }
+            _ => {}
+        }
+    }
+    let repeated = repeated?;
+    let from = from.max(repeated.start);
+    let to = to.min(repeated.end);
+    (from < to).then(|| behind(read, Note::RecordsConsumed { partition, from, to }))
 }
 
 /// One attempt by one voter to collect a majority.

@@ -415,7 +415,7 @@ fn registrant(step: &Step) -> Option<NodeId> {
 }
 
 /// The topic and the partition that a command sends records to.
-const fn destination(command: Command) -> Option<(TopicId, Option<u16>)> {
+pub(super) const fn destination(command: Command) -> Option<(TopicId, Option<u16>)> {
     match command {
         Command::Send { topic, partition, .. }
         | Command::SendValue { topic, partition, .. }

@@ -3,22 +3,38 @@
 //! No note reports a follower's high watermark. For the sandbox, a `Finder` reads it from the node and gives it a
 //! beat.
 
-use super::{Search, Stretch, Subject};
+use super::{KeyRecords, Search, Stretch, Subject};
 use crate::sim::Sim;
-use kraftscope_protocol::time::Time;
+use kraftscope_protocol::time::{Span, Time};
+
+const USUAL_IDLE_SPAN: Span = Span::secs(4);
 
 /// Which beats to look for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Finder {
     subject: Subject,
     has_follower_watermarks: bool,
-    has_late_messages: bool,
+    /// Whether a message from a process that has failed is never routine.
+    pub(super) has_late_messages: bool,
+    pub(super) key_records: Option<KeyRecords>,
+    pub(super) omits_repeats: bool,
+    pub(super) omits_attempts: bool,
+    /// In a run without a known end, an idle beat ends after this time.
+    pub(super) max_idle_span: Span,
 }
 
 impl Finder {
     /// Finds the usual beats of a subject.
     pub const fn new(subject: Subject) -> Finder {
-        Finder { subject, has_follower_watermarks: false, has_late_messages: false }
+        Finder {
+            subject,
+            has_follower_watermarks: false,
+            has_late_messages: false,
+            key_records: None,
+            omits_repeats: false,
+            omits_attempts: false,
+            max_idle_span: USUAL_IDLE_SPAN,
+        }
     }
 
     /// Also finds a beat when a partition's followers learn the high watermark from a message without records.
@@ -35,6 +51,34 @@ impl Finder {
         Finder { has_late_messages: true, ..self }
     }
 
+    /// Also finds the beats of these records in a steady workload, and those in which a record is read again.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_key_records(self, records: KeyRecords) -> Finder {
+        Finder { key_records: Some(records), ..self }
+    }
+
+    /// Finds only the first failed write, and the first election without a majority, after each action.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn without_repeats(self) -> Finder {
+        Finder { omits_repeats: true, ..self }
+    }
+
+    /// Leaves out what a producer is told to send and what it retries, so that a record's first beat is its append.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn without_attempts(self) -> Finder {
+        Finder { omits_attempts: true, ..self }
+    }
+
+    /// Lets an idle beat last this long in a run without a known end.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn with_idle_span(self, max_idle_span: Span) -> Finder {
+        Finder { max_idle_span, ..self }
+    }
+
     /// The subject of its beats.
     pub const fn subject(self) -> Subject {
         self.subject
@@ -43,7 +87,7 @@ impl Finder {
     /// See [`Search::new`].
     pub fn search(self, sim: Sim, time: Time, stretch: Stretch) -> Search {
         let mut search = Search::new(sim, time, self.subject, stretch);
-        search.has_late_messages = self.has_late_messages;
+        search.finder = self;
         if self.has_follower_watermarks { search.with_follower_watermarks() } else { search }
     }
 }

@@ -103,7 +103,13 @@ fn member(slot: &Slot, leader: Option<&ZooKeeperServer>, cells: u32) -> ZooKeepe
     let disk = server.map_or(&slot.disk.zookeeper, |server| &server.disk);
     let hw = server.map(|server| server.raft().high_watermark());
     let cell = |entry: &Entry<Txn>| (None, Some(kind(&entry.body)), false);
-    let mut log = logs::window(&disk.log, &LeaderEpochCache::default(), hw, cells, |_, entry| cell(entry));
+    let mut log = logs::window(
+        &disk.log,
+        &LeaderEpochCache::default(),
+        hw,
+        logs::tail(&disk.log, cells),
+        |_, entry| cell(entry),
+    );
     if let Some(leader) = leader.filter(|leader| leader.me != slot.id) {
         log.diverges_at = logs::parts_from(&log, &disk.log, &leader.disk.log);
     }

@@ -1,9 +1,10 @@
 //! Views of logs: the last few entries, markers, and the point of divergence from the leader.
 
 use super::records::record_type_in;
-use super::{CellView, LogView, SegmentView};
+use super::{CellView, Health, LogView, PartitionView, ReplicaView, SegmentView};
 use crate::sim::Sim;
 use alloc::vec::Vec;
+use core::ops::Range;
 use kraftscope_protocol::epochs::LeaderEpochCache;
 use kraftscope_protocol::id::{NodeId, Offset, Text, TopicPartition};
 use kraftscope_protocol::kraft::QuorumDisk;
@@ -15,15 +16,41 @@ use kraftscope_protocol::replication::ReplicaLog;
 use kraftscope_protocol::replication::cleaner::CompactionKey;
 use kraftscope_protocol::segments::{Segment, Segments};
 
+impl Sim {
+    /// A replica's log with only the entry at this offset, for an entry that is too old for [`Sim::view`].
+    #[doc(hidden)]
+    pub fn log_view_at(&self, row: &PartitionView, copy: &ReplicaView, offset: Offset) -> Option<LogView> {
+        let log_of = |broker| disk(self, broker)?.replicas.get(&row.partition);
+        let leader = || {
+            let leader = row.copies.iter().find(|it| it.is_true_leader && it.health != Health::Down)?;
+            log_of(leader.broker)
+        };
+        let truth = self.world().truth()?;
+        Some(replica(
+            self,
+            (truth, row.partition),
+            log_of(copy.broker)?,
+            leader,
+            copy.log.hw?,
+            offset..offset.next(),
+        ))
+    }
+}
+
+/// The offsets of a log's last entries.
+pub(super) fn tail<R: Clone>(log: &Log<R>, cells: u32) -> Range<Offset> {
+    Offset(log.end().saturating_sub(Offset(u64::from(cells)))).max(log.start())..log.end()
+}
+
 pub(super) fn window<R: Clone>(
     log: &Log<R>,
     epochs: &LeaderEpochCache,
     hw: Option<Offset>,
-    cells: u32,
+    offsets: Range<Offset>,
     cell: impl Fn(Offset, &Entry<R>) -> (Option<Record>, Option<&'static str>, bool),
 ) -> LogView {
-    let first = Offset(log.end().saturating_sub(Offset(u64::from(cells)))).max(log.start());
-    let entries = (first.0..log.end().0).map(Offset).filter_map(|offset| Some((offset, log.get(offset)?)));
+    let entries =
+        (offsets.start.0..offsets.end.0).map(Offset).filter_map(|offset| Some((offset, log.get(offset)?)));
     let shown = entries.map(|(offset, entry)| {
         let (record, metadata, acknowledged) = cell(offset, entry);
         let committed = hw.is_some_and(|hw| offset < hw);
@@ -107,7 +134,7 @@ pub(super) fn parts_from<R: Clone>(view: &LogView, log: &Log<R>, leader: &Log<R>
 /// A controller's replica of the metadata log.
 pub(super) fn metadata(sim: &Sim, me: NodeId, disk: &QuorumDisk, hw: Option<Offset>, cells: u32) -> LogView {
     let release = sim.world().genesis.settings.release;
-    let mut view = window(&disk.log, &disk.epochs, hw, cells, |_, entry| {
+    let mut view = window(&disk.log, &disk.epochs, hw, tail(&disk.log, cells), |_, entry| {
         (None, Some(record_type_in(release, &entry.body)), false)
     });
     if let Some(checker) = sim.checker() {
@@ -131,9 +158,9 @@ pub(super) fn replica<'a>(
     replica: &ReplicaLog,
     leader: impl FnOnce() -> Option<&'a ReplicaLog>,
     hw: Offset,
-    cells: u32,
+    offsets: Range<Offset>,
 ) -> LogView {
-    let mut view = window(&replica.log, &replica.epochs, Some(hw), cells, |offset, entry| {
+    let mut view = window(&replica.log, &replica.epochs, Some(hw), offsets, |offset, entry| {
         let record = replica.log.record(offset).unwrap_or(*entry).body;
         (Some(record), None, sim.promises().holds(record.producer, record.value))
     });

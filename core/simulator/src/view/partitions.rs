@@ -90,9 +90,14 @@ fn copy(
             let hw = state.map_or(replica.checkpointed_hw, |state| state.hw);
             match detail {
                 Detail::Offsets => logs::offsets(replica, hw),
-                Detail::Entries(cells) => {
-                    logs::replica(sim, (truth, partition), replica, leader_log, hw, cells)
-                }
+                Detail::Entries(cells) => logs::replica(
+                    sim,
+                    (truth, partition),
+                    replica,
+                    leader_log,
+                    hw,
+                    logs::tail(&replica.log, cells),
+                ),
             }
         }
         None => logs::empty(),

@@ -1,21 +1,27 @@
 //! Finds the next beat by running a copy of the cluster ahead. The history and its cursor stay unchanged.
 
+mod folding;
+
 use super::classify::Classifier;
 use super::grouping::{Grouping, MERGE_WINDOW};
 use super::metadata::{self, Observer};
 use super::obstacle::StateSampler;
 use super::pulse::PulseSampler;
 use super::raft::RaftObserver;
+use super::repeats::Repeats;
 use super::watermarks::Watermarks;
-use super::{Beat, Countdown, Fact, Kind, Part, Position, Subject, Timeout, background, countdowns, sites};
+use super::{
+    Beat, Countdown, Fact, Finder, Kind, Part, Position, Subject, Timeout, background, countdowns, sites,
+};
 use crate::account::NOTICEABLE;
 use crate::history::{History, NoteLog, Replay};
 use crate::sim::Sim;
-use crate::view::{ClusterView, Detail, Health};
+use crate::view::{ClusterView, Detail};
 use crate::world::action::Action;
 use crate::world::step::{Delivered, Step};
 use alloc::boxed::Box;
 use alloc::vec::Vec;
+use folding::folds;
 use kraftscope_protocol::id::{StepId, TopicPartition};
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::{Lane, Note};
@@ -24,8 +30,6 @@ use kraftscope_protocol::wire::Api;
 
 /// The minimum length at which a gap without a countdown becomes a beat.
 const MIN_IDLE_SPAN: Span = Span::millis(1500);
-/// In a run without a known end, an idle beat ends after this time.
-const MAX_IDLE_SPAN: Span = Span::secs(4);
 /// In a run without a known end, a wait ends after this many events.
 pub(super) const MAX_WAIT_EVENTS: u64 = 60_000;
 /// The interval between refreshes of the running timers. It grows during a long wait.
@@ -35,6 +39,8 @@ const MAX_PARTS: usize = 96;
 const MAX_CUT_PARTS: usize = 1024;
 /// The number of recent notes to search for what led to a beat.
 const RECENT_NOTES: usize = 400;
+/// The same for an earlier attempt or read, which can be a whole session timeout ago.
+const EARLIER_NOTES: usize = 5000;
 
 /// The part of a run to search for beats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -80,8 +86,9 @@ pub struct Search {
     refresh_at: Time,
     /// Whether the workload's records count as routine traffic.
     workload_is_routine: bool,
-    /// Whether a message from a process that has failed is never routine.
-    pub(super) has_late_messages: bool,
+    pub(super) finder: Finder,
+    /// The attempts that are left out. They are known from the first event on.
+    repeats: Repeats,
     sampler: PulseSampler,
     states: StateSampler,
     /// `None` unless a follower's high watermark can form a beat.
@@ -116,7 +123,8 @@ impl Search {
             running,
             refresh_at: from.time + REFRESH,
             workload_is_routine,
-            has_late_messages: false,
+            finder: Finder::new(subject),
+            repeats: Repeats::default(),
             sampler: PulseSampler::new(),
             states: StateSampler::new(subject, from),
             watermarks: None,
@@ -130,6 +138,9 @@ impl Search {
 
     /// Examines up to `budget` more events.
     pub fn advance(&mut self, history: &History, budget: u64) -> Progress {
+        if self.finder.omits_repeats && self.replay.event() == self.beat.from.event {
+            self.find_repeats(history);
+        }
         for _ in 0..budget {
             let last = Position {
                 event: self.replay.event(),
@@ -157,29 +168,19 @@ impl Search {
 
     /// The timers that are running after the latest event.
     fn timers(&self) -> Vec<Countdown> {
-        let subject = self.classifier.subject;
-        countdowns(self.replay.sim(), &outline(self.replay.sim(), subject), subject)
+        self.timers_in(&outline(self.replay.sim(), self.classifier.subject))
+    }
+
+    fn timers_in(&self, view: &ClusterView) -> Vec<Countdown> {
+        let mut timers = countdowns(self.replay.sim(), view, self.classifier.subject);
+        timers.retain(|timer| !self.repeats.has_timer(timer));
+        timers
     }
 
     fn note_divergences(&mut self) {
         let Step { event, time, node, .. } = *self.replay.step();
         let notes = self.replay.step().notes.iter().filter(|note| matches!(note, Note::LogDiverged { .. }));
         self.diverged.extend(notes.map(|&note| NoteLog { event, time, node, note }));
-    }
-
-    /// Whether the latest event, whose facts are of this kind, belongs to the background.
-    fn is_routine(&self, history: &History, kind: Kind, parts: &[Part]) -> bool {
-        let has_failed = |message: Delivered| self.replay.sim().world().health(message.from) != Health::Up;
-        let is_late = self.has_late_messages
-            && matches!(kind, Kind::Append | Kind::Replicate | Kind::Acknowledge | Kind::Read)
-            && self.replay.step().delivered.is_some_and(has_failed);
-        // A retry can be the duplicate that the user has set out to see.
-        let is_retry = self.has_late_messages && kind == Kind::Append && self.resent.is_some();
-        self.workload_is_routine
-            && kind.is_traffic()
-            && !is_late
-            && !is_retry
-            && !self.is_append_on_waking(history, parts)
     }
 
     fn is_open(&self) -> bool {
@@ -191,6 +192,7 @@ impl Search {
         let script = history.interventions();
         let scripted = script.binary_search_by_key(&self.replay.event(), |done| done.event).ok();
         let mut parts = self.classifier.parts(self.replay.step(), scripted.is_some());
+        self.drop_distractions(history, &mut parts);
         // Only the script knows which message was dropped or delayed.
         if let Some(message) = scripted.and_then(|index| script[index].message) {
             for part in &mut parts {
@@ -214,7 +216,7 @@ impl Search {
     /// Handles an event before the beat's first fact. `previous` is the event before it.
     fn open(&mut self, history: &History, previous: StepId) -> Option<Progress> {
         let (parts, kind) = self.facts(history);
-        if self.has_late_messages && previous == self.beat.from.event {
+        if self.finder.has_late_messages && previous == self.beat.from.event {
             self.resent = self.retry_in_flight(history);
         }
         let just_before = Position { event: previous, time: self.replay.step().time };
@@ -251,27 +253,6 @@ impl Search {
         let sender = self.replay.step().delivered.map(|message| message.from);
         self.beat.parts.extend(self.resent.filter(|part| kind == Kind::Append && part.node == sender));
         None
-    }
-
-    /// A retry that was sent just before the beat, at the end of a wait, and has not been appended.
-    fn retry_in_flight(&self, history: &History) -> Option<Part> {
-        let is_write =
-            |log: &NoteLog| matches!(log.note, Note::BatchSent { .. } | Note::RecordsAppended { .. });
-        let log = self.recent_notes(history).into_iter().find(is_write)?;
-        let at = Position { event: log.event, time: log.time };
-        let part = Part { kind: None, at, node: log.node, fact: Fact::Note(log.note), via: None };
-        (part.is_resend() && log.time + MERGE_WINDOW >= self.beat.from.time).then_some(part)
-    }
-
-    /// Whether a replaced leader appends a write as it wakes up.
-    fn is_append_on_waking(&self, history: &History, parts: &[Part]) -> bool {
-        let has_just_resumed = |part: &Part| {
-            let notes = history.notes(0..history.first_note(part.at.event.min(history.end().next())));
-            let mut recent = notes.rev().take_while(|log| log.time + MERGE_WINDOW >= part.at.time);
-            recent.any(|log| matches!(log.note, Note::Resumed { node } if Some(node) == part.node))
-        };
-        let is_stale = |part: &Part| background::stale_append(part, &self.classifier.view).is_some();
-        parts.iter().any(|part| is_stale(part) && has_just_resumed(part))
     }
 
     /// The timer that was running at `time`, just before the latest event. `running` may be stale, so a timer in it
@@ -366,6 +347,8 @@ impl Search {
         let before = &self.classifier.view;
         let stopped_sender = background::stopped_sender(&self.beat, before);
         self.beat.parts.extend(stopped_sender);
+        let earlier_read = self.beat.main().find_map(|part| self.earlier_read(history, part));
+        self.beat.parts.extend(earlier_read);
         if let Some(after) = &self.after {
             let state: Vec<Part> =
                 self.beat.main().filter_map(|part| background::of_state(part, before, after.sim())).collect();
@@ -414,8 +397,12 @@ impl Search {
 
     /// The latest notes before the beat, newest first.
     fn recent_notes(&self, history: &History) -> Vec<NoteLog> {
+        self.earlier_notes(history).take(RECENT_NOTES).copied().collect()
+    }
+
+    fn earlier_notes<'h>(&self, history: &'h History) -> impl Iterator<Item = &'h NoteLog> + use<'h> {
         let end = history.first_note(self.beat.from.event.next().min(history.end().next()));
-        history.notes(0..end).rev().take(RECENT_NOTES).copied().collect()
+        history.notes(0..end).rev().take(EARLIER_NOTES)
     }
 
     fn is_worth_a_beat(&self, until: Time, countdown: Option<Countdown>) -> bool {
@@ -456,7 +443,12 @@ impl Search {
         }
         // Kafka detects some expiries late, by up to half the timeout.
         let waited = self.running.first().map(|timer| timer.due() + Span(timer.limit.0 / 2));
-        Some(waited.unwrap_or_default().max(self.beat.from.time + MAX_IDLE_SPAN).max(self.beat.to.time))
+        Some(
+            waited
+                .unwrap_or_default()
+                .max(self.beat.from.time + self.finder.max_idle_span)
+                .max(self.beat.to.time),
+        )
     }
 
     fn refresh(&mut self) {
@@ -467,7 +459,7 @@ impl Search {
         }
         self.refresh_at = now + REFRESH.max(Span(now.since(self.beat.from.time).0 / 4));
         let view = outline(self.replay.sim(), self.classifier.subject);
-        self.running = countdowns(self.replay.sim(), &view, self.classifier.subject);
+        self.running = self.timers_in(&view);
         self.seen
             .retain(|old| self.running.iter().all(|new| (new.timeout, new.node) != (old.timeout, old.node)));
         self.seen.splice(0..0, self.running.iter().copied());
@@ -482,15 +474,4 @@ fn outline(sim: &Sim, subject: Subject) -> ClusterView {
     } else {
         Detail::Entries(0)
     })
-}
-
-/// Whether a steady workload is running whose records would clutter the beats.
-fn folds(view: &ClusterView, running: &[Countdown], stretch: Stretch) -> bool {
-    let has_workload = view.producers.iter().any(|producer| {
-        producer.health == Health::Up && (producer.interval > Span::ZERO || producer.outside.is_some())
-    });
-    let is_joining = view.brokers.iter().any(|broker| broker.health == Health::Up && broker.fenced);
-    let is_rebalancing = view.groups.iter().any(|group| !["Stable", "Empty"].contains(&group.state));
-    has_workload
-        && (!stretch.workload || is_joining || is_rebalancing || running.iter().any(Countdown::is_trouble))
 }
