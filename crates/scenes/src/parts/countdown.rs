@@ -151,7 +151,9 @@ fn on_wire(
         shapes.push(Shape::text(line.middle(), text, size, reading.paint).bold().centred());
     }
     let limit = match overrun(canvas, countdown, now) {
-        Some(remark) => format!("{} · {remark}", reading.limit),
+        Some(remark) => {
+            format!("{} · {remark} (+{:.1} s)", reading.limit, seconds(now.since(countdown.due())))
+        }
         None => reading.limit,
     };
     let lines = [countdown.timeout.setting().to_owned(), limit];

@@ -14,6 +14,8 @@ use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 const FRAMES: u32 = 40;
+/// Each frame of a wait needs its own layout.
+const WAIT_FRAMES: u32 = 11;
 /// The stages, which take turns: the sandbox, a lesson, Present and a phone.
 const STAGES: [(f64, f64); 4] = [(1366.0, 558.0), (1020.0, 719.0), (1066.0, 433.0), (390.0, 456.0)];
 /// How far the centre of a token can be from its wire, or from its node.
@@ -64,6 +66,26 @@ fn stays_on_wire(frame: &Picture, last: &Picture) -> CheckResult {
                 && wires.iter().any(|wire| area.contains(wire.at(0.0)) || area.contains(wire.end()))
         });
         require(is_on_wire || is_inside, || kind(token))?;
+    }
+    Ok(())
+}
+
+/// The same for the routine messages of a wait. The Cluster scene has their wires in their own items.
+fn pulses_stay_on_wires(frame: &Picture) -> CheckResult {
+    let lines =
+        Vec::from_iter(frame.items.iter().flat_map(|item| &item.shapes).filter_map(
+            |shape| match shape.form {
+                Form::Curve(line) => Some(line),
+                _ => None,
+            },
+        ));
+    for pulse in frame.items.iter().filter(|item| item.key.starts_with("pulse")) {
+        for shape in pulse.shapes.iter().filter(|shape| shape.opacity > 0.0) {
+            let Form::Icon(_, at, ..) = shape.form else { continue };
+            let is_near = |line: &Curve| distance(*line, Rect::around(at, 0.0, 0.0)) <= TOLERANCE;
+            let own = lit(frame).find(|wire| number(wire) == number(pulse)).map(path);
+            require(own.map_or_else(|| lines.iter().any(is_near), |wire| is_near(&wire)), || kind(pulse))?;
+        }
     }
     Ok(())
 }
@@ -205,11 +227,11 @@ fn check_run(findings: &mut Findings, mode: Mode, seed: u64) {
             let lang = [Lang::English, Lang::Chinese][turn / STAGES.len() % 2];
             let stage =
                 Stage::new(Words { lang, mode, topics: &names }, subject, STAGES[turn % STAGES.len()]);
-            let first = if beat.is_lapse() { FRAMES } else { 0 };
+            let count = if beat.is_lapse() { WAIT_FRAMES } else { FRAMES };
             let frames = stage.sample(
                 &mut history,
                 beat,
-                (first..=FRAMES).map(|frame| f64::from(frame) / f64::from(FRAMES)),
+                (0..=count).map(|frame| f64::from(frame) / f64::from(count)),
             );
             let last = &frames[frames.len() - 1];
             let place = || {
@@ -224,6 +246,7 @@ fn check_run(findings: &mut Findings, mode: Mode, seed: u64) {
             };
             for (index, frame) in frames.iter().enumerate().filter(|(_, frame)| !is_reordering(frame)) {
                 findings.check("a token stays on its wire", place, stays_on_wire(frame, last));
+                findings.check("a routine message stays on its wire", place, pulses_stay_on_wires(frame));
                 findings.check("a token is in the open", place, is_in_the_open(&frames, index));
             }
             findings.check("a token stays visible", place, stays_visible(&frames));

@@ -56,24 +56,26 @@ pub(super) fn delivery(
     let from = ports[find(canvas, ports, shipment.trip.from)?].terminus(shipment.from_cell);
     let receiver = ports[find(canvas, ports, shipment.trip.to)?];
     let to = receiver.terminus(shipment.to_cell);
+    let height = from.into_iter().chain(to).map(|cell| cell.h).fold(TOKEN_HEIGHT, f64::min);
+    // A flat record goes nearer to a card than the route allows for.
+    let slack = if canvas.narrow { 0.0 } else { (TOKEN_HEIGHT - height) / 2.0 / route.path.length() };
     let mut points: Vec<Point> = route.path.legs().map(|leg| leg.0).collect();
     match from {
         Some(cell) => {
             points[0].x -= RUN_UP;
             points.insert(0, cell.middle());
         }
-        None => points[0] = route.path.at(route.entry),
+        None => points[0] = route.path.at(route.entry - slack),
     }
     match to {
         Some(cell) => points.extend([route.path.end().by(-RUN_UP, 0.0), cell.middle()]),
         None if receiver.open_end.is_some() && !canvas.narrow => {
             points.push(route.path.end().by(TOKEN_WIDTH / 2.0, 0.0))
         }
-        None => points.push(route.path.at(route.exit)),
+        None => points.push(route.path.at(route.exit + slack)),
     }
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };
     let width = from.into_iter().chain(to).map(|cell| cell.w + space::SNUG).fold(limit, f64::min);
-    let height = from.into_iter().chain(to).map(|cell| cell.h).fold(TOKEN_HEIGHT, f64::min);
     Some(Delivery { path: Curve::bends(&points), size: Some(Rect::around(Point::default(), width, height)) })
 }
 
