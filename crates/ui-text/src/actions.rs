@@ -124,13 +124,14 @@ fn change_parts(words: &Words<'_>, change: Change) -> (&'static str, Args) {
     match change {
         Change::Latency(latency) => ("latency", vec![("latency", latency.name().to_owned())]),
         Change::LinkDelay(link, by) => (
-            "link-delay",
+            if by == Span::ZERO { "link-delay.none" } else { "link-delay" },
             vec![("from", words.node(link.from)), ("to", words.node(link.to)), ("by", words.span(by))],
         ),
         Change::LinkLoss(link, parts) => (
-            "link-loss",
+            if parts == 0 { "link-loss.none" } else { "link-loss" },
             vec![("from", words.node(link.from)), ("to", words.node(link.to)), ("n", percent(parts))],
         ),
+        Change::Slow(at, Span::ZERO) => ("slow.none", vec![("node", words.node(at))]),
         Change::Slow(at, by) => ("slow", vec![("node", words.node(at)), ("by", words.span(by))]),
         Change::Clock(at, percent) => {
             ("clock", vec![("node", words.node(at)), ("percent", percent.to_string())])
@@ -313,7 +314,7 @@ fn client_parts(words: &Words<'_>, command: &Command, args: &mut Args) -> &'stat
         }
         Command::SetRate { interval } => {
             args.push(("every", words.span(interval)));
-            "interval"
+            if interval == Span::ZERO { "interval.none" } else { "interval" }
         }
         Command::SetAcks(acks) => {
             args.push(("acks", acks.word(words)));

@@ -58,6 +58,14 @@ impl Draft<'_> {
     }
 
     pub(super) fn records(&mut self, part: &Part, note: Note) -> Option<&'static str> {
+        if let Some((read, offsets)) = self.beat.reread() {
+            self.who(read.node);
+            self.args.push(("offsets", self.words.offsets(offsets.start, offsets.end)));
+            self.args
+                .extend(read.partition().map(|partition| ("partition", self.words.partition(partition))));
+            self.set("count", &(offsets.end.0 - offsets.start.0));
+            return Some("read.again");
+        }
         let (is_single, is_shared) = if range(note).is_some() { self.offsets() } else { (false, false) };
         let is_pushed = part.via.is_some_and(|via| via.request);
         let key = match note {

@@ -9,7 +9,7 @@ use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::note::{ChangeReason, LeaderChoice, Note};
 use kraftscope_core::quorum::majority;
 use kraftscope_core::record::Record;
-use kraftscope_core::view::{Health, ReplicaRole};
+use kraftscope_core::view::{GroupView, Health, ReplicaRole};
 
 /// The most stopped processes that a sentence names.
 const MAX_NAMED_NODES: usize = 7;
@@ -230,8 +230,13 @@ fn group(study: &Study<'_>) -> Option<Finding> {
         .filter(|it| !matches!(study.subject, Subject::Group(name) if name != it.group));
     // A replaced coordinator still has its own view of the group.
     let current = shown.filter(|it| account::leader(study.sim(), it.partition) == Some(it.coordinator));
+    let before = study.account.before().view(0);
+    let is_same = |view: &GroupView| {
+        before.groups.iter().any(|old| old.group == view.group && old.members.len() == view.members.len())
+    };
     let memberships = current.map(|view| (view, study.account.membership(view)));
-    let (view, group) = memberships.min_by_key(|(_, it)| (it.is_settled(), it.departures.is_empty()))?;
+    let (view, group) =
+        memberships.min_by_key(|(view, it)| (it.is_settled(), it.departures.is_empty(), is_same(view)))?;
     if let Some(node) = group.stopped {
         return Some(study.finding("members.stopped", &[study.node(node)]));
     }
@@ -241,14 +246,13 @@ fn group(study: &Study<'_>) -> Option<Finding> {
     if let Some((node, limit)) = group.departures.iter().find_map(|it| Some((it.consumer, it.missed_poll?))) {
         return Some(study.finding("absent.poll", &[study.node(node), study.span(limit)]));
     }
-    let before = study.account.before().view(0);
-    let is_same =
-        before.groups.iter().any(|old| old.group == view.group && old.members.len() == view.members.len());
+    let is_new = before.groups.iter().all(|old| old.group != view.group);
+    let rule = if is_new && !before.groups.is_empty() { "rule.groups" } else { "rule.group" };
     let finding = study.finding(
         "group",
         &[("group", view.group.to_string()), count(group.members), ("idle", group.idle.to_string())],
     );
-    Some(finding.because(study.say("rule.group", &[])).noticed(if is_same {
+    Some(finding.because(study.say(rule, &[])).noticed(if is_same(view) {
         Notice::Compared
     } else {
         Notice::Listed
