@@ -71,8 +71,8 @@ pub use state::stage::{Reply, Stage, Viewer, caption};
 
 use motion::{highlights, lapse};
 use parts::{
-    canvas, card, clients, countdown, election, facts, gauges, handles, hearsay, landmarks, links, phases,
-    sites, slots, split, stranded, tally, tier, token, tracks, voter,
+    canvas, card, clients, columns, countdown, election, facts, gauges, handles, hearsay, landmarks, links,
+    phases, sites, slots, split, stranded, tally, tier, token, tracks, voter,
 };
 use picture::{icons, layout, place, strobe, timing};
-use state::{committed, insight, machine, metadata, network, partitions, servers};
+use state::{committed, insight, machine, metadata, network, partitions, pin, servers};

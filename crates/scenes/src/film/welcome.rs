@@ -5,14 +5,15 @@
 
 use crate::keyframes::Footage;
 use crate::{Snapshot, Stage};
-use kraftscope_core::beats::{Beat, Kind, Position, Progress, Search, Stretch, Subject};
+use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, TopicPartition};
-use kraftscope_core::node::Loss;
+use kraftscope_core::id::{NodeId, Text, TopicId, TopicPartition};
+use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::scenario::{Condition, MAX_EVENTS_PER_LINE};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
@@ -43,6 +44,20 @@ pub fn genesis() -> Genesis {
 /// The scene of that partition.
 pub fn subject() -> Subject {
     Subject::Partition(TopicPartition::default())
+}
+
+/// What follows a visitor's fault: the steady writes end, and one record shows the fault's effect, unless one is on
+/// its way already.
+#[doc(hidden)]
+pub fn after_fault(view: &ClusterView) -> Vec<Action> {
+    let Some(producer) = view.producers.iter().find(|it| it.health == Health::Up) else { return Vec::new() };
+    let stop = (producer.interval > Span::ZERO).then_some(Command::SetRate { interval: Span::ZERO });
+    let send = Command::Send { topic: TopicId::default(), partition: None, key: Text::EMPTY, count: 1 };
+    let is_idle = producer.queued == 0 && producer.in_flight.is_empty();
+    stop.into_iter()
+        .chain(is_idle.then_some(send))
+        .map(|command| Action::Call(producer.id, command))
+        .collect()
 }
 
 /// What the first screen invites the visitor to do.
@@ -129,6 +144,11 @@ fn failover(mut history: History, previous: &Footage) -> Result<Vec<Footage>, St
     let stretch = Stretch { until: Some(Position::of(&history)), workload: false };
     let crash = find(Search::new(before, history.now(), subject(), stretch), &history)?;
     let mut beats = vec![Footage::of(&mut history, crash, snapshot)];
+    for action in after_fault(&history.sim().view(0)) {
+        history.act(history.now(), action).map_err(|error| error.to_string())?;
+    }
+    let position = Position::of(&history);
+    beats.push(next_beat(&mut history, position)?);
     while let Some(last) = beats.last()
         && last.beat.kind != Kind::Leader
         && beats.len() < MAX_FAILOVER_BEATS
@@ -142,7 +162,10 @@ fn failover(mut history: History, previous: &Footage) -> Result<Vec<Footage>, St
 /// Plays the beat that starts at the cursor, which is at `position`.
 fn next_beat(history: &mut History, position: Position) -> Result<Footage, String> {
     let stretch = Stretch { until: None, workload: true };
-    let beat = find(Search::new(history.sim().clone(), position.time, subject(), stretch), history)?;
+    let beat = find(
+        Finder::new(subject()).without_attempts().search(history.sim().clone(), position.time, stretch),
+        history,
+    )?;
     while history.event() < beat.to.event && history.step().is_some() {}
     Ok(Footage::of(history, beat, snapshot))
 }

@@ -16,7 +16,7 @@ use crate::tracks::{Gutter, Route, Tracks};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::time::Time;
-use kraftscope_core::view::{ClusterView, ConsumerView, Health, ReplicaView};
+use kraftscope_core::view::{CellView, ClusterView, ConsumerView, Health, ReplicaView};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_tutorials::Sign;
 use kraftscope_tutorials::drawing::Palette;
@@ -192,6 +192,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) landmarks: Vec<(Landmark, Rect)>,
     /// Whether records are coloured by key and not by epoch.
     pub(crate) by_key: bool,
+    /// The records that have been put into words, each with whether it is committed.
+    pub(crate) record_labels: Vec<(CellView, bool, String)>,
     /// Whether records have room only for their offsets.
     pub(crate) has_small_records: bool,
     /// Whether the run starts from a drawing.
@@ -228,6 +230,7 @@ impl<S> Sheet<S> {
             cells: self.cells,
             landmarks: self.landmarks,
             by_key: self.by_key,
+            record_labels: Vec::new(),
             has_small_records: self.has_small_records,
             is_drawn: self.is_drawn,
             palette: self.palette,
@@ -288,6 +291,7 @@ impl<'a> Canvas<'a> {
             cells: Vec::new(),
             landmarks: Vec::new(),
             by_key: false,
+            record_labels: Vec::new(),
             has_small_records: false,
             is_drawn: scene.is_drawn(),
             palette: scene.palette(),

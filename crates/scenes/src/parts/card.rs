@@ -8,7 +8,8 @@ use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::slots::Align;
 use crate::text::{bold_width_of, fit_bold};
-use crate::{network, parts, sites};
+use crate::{controls, network, parts, sites};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;
 
@@ -114,13 +115,19 @@ impl Card {
     /// Draws it with its anchor, target and slot. The caller connects it to a track.
     pub(crate) fn draw(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, form: CardForm) {
         let title_width = bold_width_of(&self.title, canvas.fonts.text).min(area.w - PADDING - space::LOOSE);
-        let areas = form.arrange(area, canvas.fonts, title_width);
+        let button_width = if self.sender(scene).is_some() { controls::send_width(canvas) } else { 0.0 };
+        let areas = form.arrange(area, canvas.fonts, title_width + button_width);
         self.fill(scene, canvas, area, areas, form);
     }
 
     /// The same for a tall card that the caller has arranged.
     pub(crate) fn draw_in(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, areas: Areas) {
         self.fill(scene, canvas, area, areas, CardForm::Tall(0));
+    }
+
+    /// Its producer, if it has the button *Send*.
+    fn sender(&self, scene: &Scene<'_, '_>) -> Option<NodeId> {
+        self.place.node().filter(|node| scene.insight(*node).has_send_button && !scene.stage.viewer.is_pane)
     }
 
     fn fill(
@@ -140,6 +147,16 @@ impl Card {
         let (health, fault) = parts::condition(canvas, node, self.health);
         let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
         canvas.add(format!("card {}", self.place), Layer::Front, node, vec![parts::body(area, health), name]);
+        if let Some(producer) = self.sender(scene) {
+            if !is_tall {
+                areas.title.cut_right(space::SNUG);
+            }
+            if controls::send_width(canvas) <= areas.title.w + space::HAIR {
+                controls::draw_send(canvas, producer, &mut areas.title);
+            } else if let CardForm::Tall(1..) = form {
+                controls::draw_send(canvas, producer, &mut areas.facts.cut_top(fact_pitch(fonts)));
+            }
+        }
 
         let mut facts = Vec::from_iter(fault.map(Fact::from));
         if node.is_some_and(|node| network::is_isolated(scene.view, node)) {

@@ -4,9 +4,11 @@
 //! the user may change into controls, with [`Stage::add_controls`].
 
 use crate::Stage;
+use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::layout::{line_height, radius, space};
 use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
+use crate::text::bold_width_of;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::view::ClusterView;
@@ -25,6 +27,8 @@ pub enum Setting {
     Acks(NodeId),
     /// The `min.insync.replicas` of a partition's topic.
     MinIsr(TopicPartition),
+    /// What a producer sends. Its control is a button; see [`Snapshot::add_send_button`](crate::Snapshot::add_send_button).
+    Sending(NodeId),
 }
 
 /// Where a setting can be clicked.
@@ -53,6 +57,10 @@ impl Stage<'_> {
             let (owner, name) = match setting {
                 Setting::Acks(producer) => (Some(producer), self.words.node(producer)),
                 Setting::MinIsr(partition) => (None, self.words.partition(partition)),
+                Setting::Sending(producer) => {
+                    controls.extend(self.send_control(picture, producer));
+                    continue;
+                }
             };
             let wordings = self.wordings(setting, view);
             let mut visible = None;
@@ -72,6 +80,18 @@ impl Stage<'_> {
         controls
     }
 
+    fn send_control(&self, picture: &Picture, producer: NodeId) -> Option<Control> {
+        let key = send_key(producer);
+        let button = picture.items.iter().find(|item| item.key == key && item.opacity > 0.5)?;
+        let text = button.shapes.iter().find_map(Shape::text_area)?;
+        let middle = text.middle().by(button.shift.x + CARET_WIDTH / 2.0, button.shift.y);
+        Some(Control {
+            setting: Setting::Sending(producer),
+            area: Rect::around(middle, text.w + CARET_WIDTH + space::LOOSE, TARGET_HEIGHT),
+            label: self.count("send.label", self.words.node(producer)),
+        })
+    }
+
     /// `acks=all`.
     pub(crate) fn acks(&self, acks: Acks) -> String {
         format!("acks={}", acks.word(&self.words))
@@ -88,6 +108,30 @@ impl Stage<'_> {
             .flat_map(|value| ["row.minimum", "isr.minimum.value"].map(|key| self.count(key, value)))
             .collect()
     }
+}
+
+/// The width of the button *Send*, with the gap before it.
+pub(crate) fn send_width(canvas: &Canvas<'_>) -> f64 {
+    bold_width_of(&canvas.stage.text("send"), canvas.fonts.small) + CARET_WIDTH + space::LOOSE + space::TIGHT
+}
+
+/// Draws the button *Send* at the end of `line`, and removes its area from that.
+pub(crate) fn draw_send(canvas: &mut Canvas<'_>, producer: NodeId, line: &mut Rect) {
+    let mut area = line.cut_right(send_width(canvas));
+    area.cut_left(space::TIGHT);
+    let size = canvas.fonts.small;
+    let area = Rect::around(area.middle(), area.w, area.h.min(line_height(size) + space::TIGHT));
+    let shapes = vec![
+        Shape::rect(area, radius::RECORD, Paint::Producer),
+        Shape::text(area.at(0.0, 0.5).by(space::SNUG, 0.0), canvas.stage.text("send"), size, Paint::Panel)
+            .bold(),
+        Shape::icon(CARET, area.at(1.0, 0.5).by(-space::TIGHT - CARET_WIDTH / 2.0, 0.5), 1.0, Paint::Panel),
+    ];
+    canvas.add(send_key(producer), Layer::Front, Some(producer), shapes);
+}
+
+fn send_key(producer: NodeId) -> String {
+    format!("send {producer}")
 }
 
 /// Colours these words if a text of the item ends with them, and adds a caret. Returns the area of their target.

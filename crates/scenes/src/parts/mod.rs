@@ -4,6 +4,7 @@ pub(crate) mod beside;
 pub(crate) mod canvas;
 pub(crate) mod card;
 pub(crate) mod clients;
+pub(crate) mod columns;
 #[doc(hidden)]
 pub mod controls;
 pub(crate) mod countdown;
@@ -288,7 +289,21 @@ pub(crate) fn stored(
         partition.topic.0, partition.partition, cell.offset, cell.epoch
     );
     canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
-    canvas.target(Hit::Record(partition, broker, cell.offset), area, record_label(canvas, cell, look));
+    let label = shared_label(canvas, cell, look);
+    canvas.target(Hit::Record(partition, broker, cell.offset), area, label);
+}
+
+/// The [`record_label`], which is worded once for equal copies: it costs more than the record's shapes.
+fn shared_label(canvas: &mut Canvas<'_>, cell: &CellView, look: Look) -> String {
+    let mut recent = canvas.record_labels.iter().rev().take(crate::CELLS as usize);
+    if let Some((.., label)) =
+        recent.find(|(other, is_committed, _)| other == cell && *is_committed == look.committed)
+    {
+        return label.clone();
+    }
+    let label = record_label(canvas, cell, look);
+    canvas.record_labels.push((*cell, look.committed, label.clone()));
+    label
 }
 
 /// Three dots, one above the other.

@@ -1,6 +1,7 @@
 //! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
-use crate::Snapshot;
+use crate::pin::Pin;
+use crate::{Machine, Snapshot};
 use kraftscope_core::account;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::{Acks, long_limit};
@@ -37,6 +38,10 @@ pub(crate) struct Insight {
     pub(crate) is_starting: bool,
     /// Whether a consumer has restarted, which resets its count of records.
     pub(crate) has_restarted: bool,
+    /// A broker's copy of the record that stays in view.
+    pub(crate) pin: Option<Box<Pin>>,
+    /// Whether a producer's card has the button *Send*.
+    pub(crate) has_send_button: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -46,6 +51,22 @@ pub(crate) struct Leadership {
 }
 
 impl Snapshot {
+    /// Gives a producer's card the button *Send*, unless the scene is drawn from a point of view.
+    #[doc(hidden)]
+    pub fn add_send_button(&mut self, producer: NodeId) {
+        if self.belief().is_none() {
+            self.insight_mut(producer).has_send_button = true;
+        }
+    }
+
+    pub(crate) fn insight_mut(&mut self, node: NodeId) -> &mut Insight {
+        let known = self.machines.iter().position(|machine| machine.node == node);
+        if known.is_none() {
+            self.machines.insert(0, Machine::unlimited(node));
+        }
+        &mut self.machines[known.unwrap_or(0)].insight
+    }
+
     /// Counts a record as lost only once its last copy is gone, because an open question may be about that copy.
     #[doc(hidden)]
     pub fn withhold_losses(&mut self) {

@@ -150,7 +150,7 @@ impl Machine {
         machine
     }
 
-    fn unlimited(node: NodeId) -> Machine {
+    pub(crate) fn unlimited(node: NodeId) -> Machine {
         Machine {
             node,
             belief: None,

@@ -6,6 +6,7 @@ use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
+use kraftscope_core::sim::Sim;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Take, Viewer, lag_history, time_at};
@@ -71,7 +72,13 @@ impl Findings {
             return;
         }
         let finder = beats::Finder::new(subject);
-        let finder = if self.is_sandbox { finder.with_follower_watermarks() } else { finder };
+        let records = self.is_sandbox.then(|| beats::KeyRecords::of(history, history.interventions()));
+        let finder =
+            records.map_or(finder, |records| finder.with_follower_watermarks().with_key_records(records));
+        let snapshot = |sim: &Sim| match records {
+            Some(records) => crate::key_records::snapshot(sim, subject, records),
+            None => Snapshot::of(sim, subject),
+        };
         let beats = finder.between(history, stretch, false);
         let (from, until) = stretch;
         let names = history.names();
@@ -86,7 +93,7 @@ impl Findings {
             if screens.is_empty() {
                 continue;
             }
-            let snapshots = snapshots(history, subject, &beat);
+            let snapshots = snapshots(history, &beat, snapshot);
             let lag =
                 if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
             for screen in screens {
@@ -159,12 +166,12 @@ fn verdicts(
 }
 
 /// The cluster before and after a beat, or at each sample of one in which only time passes.
-fn snapshots(history: &mut History, subject: Subject, beat: &Beat) -> Vec<Snapshot> {
+fn snapshots(history: &mut History, beat: &Beat, snapshot: impl Fn(&Sim) -> Snapshot) -> Vec<Snapshot> {
     history.seek(beat.from.event);
     if !beat.is_lapse() {
-        let before = Snapshot::of(history.sim(), subject);
+        let before = snapshot(history.sim());
         history.seek(beat.to.event);
-        return vec![before, Snapshot::of(history.sim(), subject)];
+        return vec![before, snapshot(history.sim())];
     }
     let sample = |progress| {
         while history.event() < beat.to.event
@@ -172,7 +179,7 @@ fn snapshots(history: &mut History, subject: Subject, beat: &Beat) -> Vec<Snapsh
         {
             history.step();
         }
-        Snapshot::of(history.sim(), subject)
+        snapshot(history.sim())
     };
     SAMPLES.map(sample).into()
 }
@@ -369,6 +376,8 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
     let is_at = |parcel: &Item, area: Rect| match subject {
         // There, every record stops at the same distance from a card.
         Subject::Cluster => area.grow(20.0).contains(parcel.shift),
+        // An icon stands for a record that is too wide for its track, and stays in the middle of that.
+        _ if matches!(parcel.shapes[0].form, Form::Icon(..)) => area.grow(20.0).contains(parcel.shift),
         _ => touches(parcel, area),
     };
     if beat.kind == Kind::Read && !late.is_empty() {

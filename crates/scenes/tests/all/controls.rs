@@ -9,6 +9,7 @@ use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 const SIZES: [(f64, f64); 3] = [(1366.0, 558.0), (1022.0, 558.0), (390.0, 456.0)];
+const SEND: Setting = Setting::Sending(NodeId::producer(1));
 const ACKS: Setting = Setting::Acks(NodeId::producer(1));
 
 fn run(setup: &str, script: &str) -> History {
@@ -26,7 +27,10 @@ fn draw(
 ) -> (Picture, Vec<Control>) {
     let words = Words { lang, mode: history.genesis().mode, topics: &history.names() };
     let stage = Stage::new(words, Subject::parse(scene, words.topics).expect("a scene"), size);
-    let snapshot = Snapshot::of(history.sim(), stage.subject);
+    let mut snapshot = Snapshot::of(history.sim(), stage.subject);
+    if settings.contains(&SEND) {
+        snapshot.add_send_button(NodeId::producer(1));
+    }
     let mut picture = stage.still(&snapshot, history.now());
     let controls = stage.add_controls(&mut picture, &snapshot.view, settings);
     (picture, controls)
@@ -34,20 +38,20 @@ fn draw(
 
 #[test]
 fn every_scene_that_shows_a_setting_has_its_control_in_every_language() {
-    let both = [ACKS, Setting::MinIsr(TopicPartition::default())];
+    let all = [SEND, ACKS, Setting::MinIsr(TopicPartition::default())];
     let mut missing = Vec::new();
     for script in ["", "acks producer-1 1\ncrash broker-2\ncrash broker-3\nrun 20s"] {
         let history = run("consumer topics orders group billing", script);
         for (scene, shown) in [
-            ("cluster", 2),
-            ("partition orders-0", 2),
-            ("log orders-0", 1),
-            ("logs", 1),
-            ("group billing", 1),
+            ("cluster", 3),
+            ("partition orders-0", 3),
+            ("log orders-0", 2),
+            ("logs", 2),
+            ("group billing", 2),
         ] {
             for (lang, size) in Lang::ALL.into_iter().flat_map(|lang| SIZES.map(|size| (lang, size))) {
-                let (_, controls) = draw(&history, scene, lang, size, &both);
-                if !controls.iter().map(|control| &control.setting).eq(&both[..shown]) {
+                let (_, controls) = draw(&history, scene, lang, size, &all);
+                if !controls.iter().map(|control| &control.setting).eq(&all[..shown]) {
                     missing.push(format!("{scene} {lang:?} {size:?} {script:?}: {controls:?}"));
                 }
             }

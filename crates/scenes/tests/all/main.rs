@@ -21,6 +21,7 @@ mod elections;
 mod explanations;
 mod folds;
 mod group_and_log;
+mod key_records;
 mod labels;
 mod lanes;
 mod limits;

@@ -5,7 +5,7 @@ use super::state::{Row, State};
 use super::{Drawing, LINE, SMALL, describe, links};
 use crate::canvas::Canvas;
 use crate::clients::{bar, holdup};
-use crate::controls::CARET_WIDTH;
+use crate::controls::{self, CARET_WIDTH};
 use crate::geometry::Rect;
 use crate::layout::space;
 use crate::partitions::high_watermark;
@@ -42,9 +42,15 @@ pub(super) const fn height(lines: usize) -> f64 {
     (lines + 1) as f64 * LINE + 2.0 * space::TIGHT
 }
 
-pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, area: Rect, detail: Detail) {
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, area: Rect, mut detail: Detail) {
     let view = state.view;
     let canvas = &mut drawing.canvas;
+    let has_button = state.scene.insight(id).has_send_button;
+    // In a low card, the button shares the only line.
+    let has_button_line = has_button && detail.lines > 1;
+    if has_button_line {
+        detail.lines -= 1;
+    }
     let producer = view
         .producers
         .iter()
@@ -75,6 +81,11 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
         && !state.scene.is_peer(id)
     {
         shapes.extend(add_acks(state, client, &mut card.lines, title, detail));
+    }
+    if has_button_line {
+        controls::draw_send(canvas, id, &mut rest.cut_bottom(LINE));
+    } else if has_button {
+        controls::draw_send(canvas, id, &mut rest);
     }
     card.lines.resize(detail.lines, Phrase::new([], Paint::Quiet));
     shapes.extend(card.lines.iter().map(|line| line.status(rest.cut_top(LINE))));

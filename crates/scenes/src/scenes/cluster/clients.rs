@@ -202,7 +202,9 @@ pub(super) fn min_height_beside(state: &State<'_>, frame: Frame) -> f64 {
 }
 
 fn producer_lines(state: &State<'_>) -> usize {
-    if state.scene.shows(Sign::Acks) { client::LINES_WITH_ACKS } else { USUAL_LINES }
+    let has_button = state.scene.machines.iter().any(|machine| machine.insight.has_send_button);
+    let lines = if state.scene.shows(Sign::Acks) { client::LINES_WITH_ACKS } else { USUAL_LINES };
+    lines + usize::from(has_button)
 }
 
 /// The space below a card beside the rows.

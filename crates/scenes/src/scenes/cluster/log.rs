@@ -6,12 +6,13 @@ use super::phrase::Phrase;
 use super::state::{Condition, Row, State};
 use super::{Drawing, SMALL};
 use crate::canvas::{Canvas, Cell};
+use crate::columns::{self, Columns};
 use crate::geometry::{Curve, Rect};
 use crate::hearsay;
 use crate::landmarks::Landmark;
 use crate::layout::{space, stroke};
 use crate::partitions::{crowned, framed, high_watermark};
-use crate::parts::{self, look};
+use crate::parts;
 use crate::picture::{Layer, Paint, Shape};
 use crate::place::{Place, Replica};
 use crate::text::{bold_width_of, fit_number, width_of};
@@ -74,8 +75,7 @@ struct Window<'v> {
     /// The least start and the greatest end of its logs.
     start: u64,
     end: u64,
-    first: u64,
-    count: u64,
+    columns: Columns,
     record_width: f64,
 }
 
@@ -94,13 +94,20 @@ impl<'v> Window<'v> {
         // A point of view has a question mark after the records that it knows of.
         let spare = u64::from(state.scene.belief.is_some() && count > 1);
         let usual = (end + spare).saturating_sub(count);
-        let first = state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
-        Window { framed, start, end, first, count, record_width }
+        let mut first =
+            state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
+        // To make room for a long backlog, all logs would first be emptied, as if they were lost.
+        let own_end = row.view.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
+        if !state.scene.is_after && count > 1 && start < own_end && own_end <= first {
+            first = own_end.saturating_sub(count).max(start);
+        }
+        let columns = Columns::new(first, count).with_pin(state.scene, row.view.partition);
+        Window { framed, start, end, columns, record_width }
     }
 
     fn cell(&self, log: Rect, offset: Offset) -> Rect {
-        let x = log.x + (offset.0 - self.first) as f64 * (self.record_width + RECORD_GAP);
-        Rect { x, w: self.record_width, ..log }
+        let x = log.x + self.columns.index(offset) as f64 * (self.record_width + RECORD_GAP);
+        Rect { x: x - self.columns.outdent(offset), w: self.record_width, ..log }
     }
 
     /// What a log says if none of its records is in the window.
@@ -110,14 +117,14 @@ impl<'v> Window<'v> {
         let own_end = copy.log.end.max(framed.unwrap_or(copy).log.end).0;
         // A log must not claim to be behind the record that is travelling to the leader.
         let is_behind =
-            own_end <= self.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
+            own_end <= self.columns.first && row.view.copies.iter().any(|other| other.log.end > copy.log.end);
         let distance =
             self.framed.shown().map_or(0, |leader| leader.log.end.0.saturating_sub(copy.log.end.0));
-        if is_behind && self.first > 0 && distance > 0 {
+        if is_behind && self.columns.first > 0 && distance > 0 {
             let texts = [canvas.stage.count("row.behind", distance), canvas.stage.text("row.behind.short")];
             return Some(Phrase::new(texts, if copy.in_isr { Paint::Lead } else { Paint::Bad }));
         }
-        let is_empty = own_end + self.first == 0 || self.end == self.start;
+        let is_empty = own_end + self.columns.first == 0 || self.end == self.start;
         is_empty.then(|| Phrase::new([canvas.stage.text("row.empty")], Paint::Quiet))
     }
 }
@@ -134,7 +141,7 @@ pub(super) fn draw(
     let replica = Replica { partition: row.view.partition, broker };
     let window = Window::of(state, row, broker, log.w, *frame);
     let mut has_removed = false;
-    for offset in (window.first..window.first + window.count).map(Offset) {
+    for offset in window.columns.offsets() {
         let area = window.cell(log, offset);
         canvas.cells.push(Cell { replica, offset, area });
         if frame.is_spacious && (offset < copy.log.end || canvas.removed.contains(&(replica, offset))) {
@@ -142,25 +149,28 @@ pub(super) fn draw(
         }
         if canvas.removed.contains(&(replica, offset)) {
             has_removed = true;
-        } else if let Some(cell) = copy.log.cells.iter().find(|cell| cell.offset == offset) {
-            let look = look(state.scene, row.view, copy, cell);
+        } else if let Some((cell, look)) = columns::record(state.scene, row.view, copy, offset) {
             let colour = parts::epoch_paint(canvas, cell.epoch.0);
             legend.note_record(cell, colour);
             if look.diverged {
                 legend.note(Entry::Diverged(colour));
             }
             parts::stored(canvas, replica.partition, broker, area, cell, look);
-        } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.first) {
+        } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.columns.first) {
             hearsay::unknown_records(canvas, replica, area);
         }
     }
     // A large log whose records are all out of view would otherwise look empty.
-    let has_dots = frame.is_spacious || window.first < copy.log.end.0;
-    if has_dots && copy.log.start.0 < window.first.min(copy.log.end.0) {
+    let has_dots = frame.is_spacious || window.columns.first < copy.log.end.0;
+    let first = window.cell(log, Offset(window.columns.first));
+    if has_dots
+        && window.columns.skips_before(copy.log.end)
+        && copy.log.start.0 < window.columns.first.min(copy.log.end.0)
+    {
         legend.note(Entry::Earlier);
-        parts::earlier_records(canvas, replica, window.cell(log, Offset(window.first)));
+        parts::earlier_records(canvas, replica, first);
     }
-    let last = Offset(window.first + window.count - 1);
+    let last = Offset(window.columns.end - 1);
     if copy.log.end > last.next() {
         parts::later_records(canvas, replica, window.cell(log, last));
     }
@@ -168,11 +178,13 @@ pub(super) fn draw(
         && !state.scene.is_peer(broker)
         && let Some(note) = window.note(canvas, row, copy)
     {
-        let text = note.optional().regular(log.inset(space::HAIR, 0.0));
+        let text = note
+            .optional()
+            .regular(Rect::spanning(first.at(0.0, 0.0), log.at(1.0, 1.0)).inset(space::HAIR, 0.0));
         canvas.add(format!("note {} {broker}", row.place()), Layer::Record, Some(broker), vec![text]);
     }
     let hw = high_watermark(row.view);
-    let is_in_window = window.end > 0 && (window.first..=window.first + window.count).contains(&hw.0);
+    let is_in_window = window.end > 0 && (window.columns.shows(hw) || hw.0 == window.columns.end);
     let is_stalled = row.condition == Condition::Waiting && state.scene.stage.hidden.is_empty();
     let is_wanted = if frame.is_spacious {
         state.scene.shows(Sign::HighWatermark)

@@ -4,6 +4,7 @@ use super::layout::{RowAreas, SlotPosition};
 use super::record::{Record, Status};
 use super::state::Row;
 use crate::canvas::{Canvas, Cell, Scene};
+use crate::columns::{self, Columns};
 use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
@@ -25,25 +26,30 @@ const NARROW_PITCH: f64 = 34.0;
 #[derive(Clone, Copy)]
 struct Ruler {
     area: Rect,
-    first: Offset,
-    count: u64,
+    columns: Columns,
 }
 
 impl Ruler {
     fn ending_at(end: Offset, records: Rect, min_pitch: f64) -> Ruler {
         let area = records.inset(-space::HAIR, 0.0);
         let count = ((area.w / min_pitch) as u64).clamp(2, crate::CELLS.into());
-        Ruler { area, first: Offset(end.0.saturating_sub(count)), count }
+        Ruler { area, columns: Columns::new(end.0.saturating_sub(count), count) }
+    }
+
+    /// Whether an offset has scrolled out of view.
+    fn is_past(self, offset: Offset) -> bool {
+        offset.0 < self.columns.first && !self.columns.shows(offset)
     }
 
     /// The middle of the gap before an offset, or the nearest end of the row.
     fn x(self, offset: Offset) -> f64 {
-        let index = offset.0.saturating_sub(self.first.0).min(self.count);
-        self.area.x + self.area.w * index as f64 / self.count as f64
+        let index = self.columns.index(offset);
+        self.area.x + self.area.w * index as f64 / self.columns.count() as f64 - self.columns.outdent(offset)
     }
 
     fn cell(self, offset: Offset) -> Rect {
-        Rect { x: self.x(offset), w: self.area.w / self.count as f64, ..self.area }.inset(stroke::MEDIUM, 0.0)
+        Rect { x: self.x(offset), w: self.area.w / self.columns.count() as f64, ..self.area }
+            .inset(stroke::MEDIUM, 0.0)
     }
 
     /// A line before an offset, from this fraction of the row's height down.
@@ -70,8 +76,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     title(scene, canvas, row, areas);
     let Some(copy) = row.view.shown() else { return };
     let end = partitions::framed(scene.framing, row.view).shown().unwrap_or(copy).log.end;
-    let ruler = Ruler::ending_at(end, areas.records, if canvas.narrow { NARROW_PITCH } else { WIDE_PITCH });
-    records(canvas, row, copy, ruler);
+    let mut ruler =
+        Ruler::ending_at(end, areas.records, if canvas.narrow { NARROW_PITCH } else { WIDE_PITCH });
+    ruler.columns = ruler.columns.with_pin(scene, partition);
+    records(scene, canvas, row, copy, ruler);
     markers(scene, canvas, row, ruler);
 
     let texts = progress(canvas, row, ruler, areas.progress);
@@ -135,21 +143,21 @@ fn location(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, copy: &ReplicaView) -> F
         .or_brief(broker)
 }
 
-fn records(canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ruler) {
+fn records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ruler) {
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let place = Place::Partition(replica.partition);
-    if copy.log.start < ruler.first {
-        parts::earlier_records(canvas, replica, ruler.cell(ruler.first));
+    if copy.log.start.0 < ruler.columns.first {
+        parts::earlier_records(canvas, replica, ruler.cell(Offset(ruler.columns.first)));
     }
     let high_watermark = partitions::high_watermark(row.view);
-    for offset in (ruler.first.0..ruler.first.0 + ruler.count).map(Offset) {
+    for offset in ruler.columns.offsets() {
         let area = ruler.cell(offset);
         canvas.cells.push(Cell { replica, offset, area });
         if canvas.removed.contains(&(replica, offset)) {
             continue;
         }
         let shapes = if (copy.log.start..copy.log.end).contains(&offset) {
-            let cell = copy.log.cells.iter().find(|cell| cell.offset == offset);
+            let cell = columns::record(scene, row.view, copy, offset).map(|(cell, _)| cell);
             let look = Look {
                 committed: offset < high_watermark,
                 offline: copy.health == Health::Down,
@@ -193,18 +201,18 @@ fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler:
     if let Some(committed) = row.committed {
         // Where the two lines meet, each has one half.
         let top = if shows_hw && committed == hw { 0.5 } else { 0.0 };
-        let opacity = if committed < ruler.first { 0.0 } else { 1.0 };
+        let opacity = if ruler.is_past(committed) { 0.0 } else { 1.0 };
         let line = ruler.marker(committed, top, Paint::Consumer).faded(opacity);
         canvas.add(format!("committed {place}"), Layer::Marker, None, vec![line]);
     }
     let from = row.committed.unwrap_or(row.position);
-    if row.lag > 0 && hw > ruler.first {
+    if row.lag > 0 && hw.0 > ruler.columns.first {
         let y = ruler.area.bottom() + space::TIGHT;
         let left = Point::new(ruler.x(from) + space::TIGHT, y);
         let right = Point::new(ruler.x(hw) - space::TIGHT, y);
         // A bracket that starts out of view is open there.
         let start =
-            if from < ruler.first { left.by(-space::TIGHT, 0.0) } else { left.by(0.0, -space::TIGHT) };
+            if ruler.is_past(from) { left.by(-space::TIGHT, 0.0) } else { left.by(0.0, -space::TIGHT) };
         let bracket = Curve::bends(&[start, left, right, right.by(0.0, -space::TIGHT)]);
         canvas.add(
             format!("lag {place}"),
@@ -242,7 +250,7 @@ fn progress(canvas: &Canvas<'_>, row: &Row<'_>, ruler: Ruler, mut area: Rect) ->
 
 /// The longest wording of a committed offset that fits this width.
 fn committed_text(canvas: &Canvas<'_>, offset: Offset, ruler: Ruler, width: f64) -> Option<String> {
-    let arrow = if offset < ruler.first { "← " } else { "" };
+    let arrow = if ruler.is_past(offset) { "← " } else { "" };
     let wordings = [
         canvas.stage.count("committed-at", offset),
         canvas.stage.count("committed-at.brief", offset),

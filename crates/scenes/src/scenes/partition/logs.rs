@@ -33,7 +33,7 @@ pub(super) fn draw(
         let Some(copy) = row.shown() else { continue };
         let place = Place::replica(row.partition, copy.broker);
         let log = &framed(scene.framing, row).shown().unwrap_or(copy).log;
-        let window = Window::new(canvas, lane.records, log.start, log.end);
+        let window = Window::new(canvas, lane.records, log.start, log.end).with_pin(scene, row);
         canvas.alias(Place::Partition(row.partition), place);
         canvas.alias(copy.broker, place);
         ports.push(lane.port(place, window, copy.log.end));

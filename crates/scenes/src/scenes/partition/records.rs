@@ -2,15 +2,15 @@
 
 use super::lane::Lane;
 use crate::canvas::{Canvas, Cell, Scene};
+use crate::columns::{self, Columns};
 use crate::geometry::{Point, Rect};
 use crate::layout::{Viewport, radius, space, stroke};
 use crate::partitions::high_watermark;
-use crate::parts::{self, look};
 use crate::picture::{Layer, Paint, Shape};
 use crate::place::{Place, Replica};
 use crate::script::Target;
 use crate::text::{fit_number, width_of};
-use crate::{CELLS, hearsay, tier};
+use crate::{CELLS, hearsay, parts, tier};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
@@ -35,8 +35,7 @@ const DRAWN_GROWTH: u64 = 5;
 /// The offsets that a lane shows.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Window {
-    first: u64,
-    count: u64,
+    columns: Columns,
     x: f64,
     pitch: f64,
 }
@@ -57,7 +56,7 @@ impl Window {
             count = most.min(needed.next_multiple_of(DRAWN_GROWTH)).max(count);
         }
         let first = (end.0 + 1).saturating_sub(count).max(start.0.min(end.0));
-        Window { first, count, x: area.x, pitch: area.w / count as f64 }
+        Window { columns: Columns::new(first, count), x: area.x, pitch: area.w / count as f64 }
     }
 
     /// The left edge of the first record.
@@ -67,7 +66,8 @@ impl Window {
 
     /// The middle of the gap before an offset, or before the nearest one that is shown.
     pub(super) fn boundary(self, offset: Offset) -> f64 {
-        (self.x + offset.0.saturating_sub(self.first).min(self.count) as f64 * self.pitch - GAP / 2.0).floor()
+        let column = self.x + self.columns.index(offset) as f64 * self.pitch;
+        (column - self.columns.outdent(offset) - GAP / 2.0).floor()
     }
 
     /// The part of `line` that belongs to an offset. Whole pixels keep its edges sharp and its markup short.
@@ -78,20 +78,21 @@ impl Window {
     /// The first free cell of a log that ends at `end`. For a log that has scrolled out of view, it is clear of the note
     /// that says so.
     pub(super) fn free_cell(self, end: Offset, line: Rect) -> Rect {
-        self.cell(if end.0 < self.first { Offset(self.first + self.count - 2) } else { end }, line)
+        self.cell(if end.0 < self.columns.first { Offset(self.columns.end - 2) } else { end }, line)
     }
 
     /// The same, scrolled back as far as is needed to show an offset.
     pub(super) fn including(self, offset: Offset) -> Window {
-        Window { first: self.first.min(offset.0), ..self }
+        Window { columns: Columns::new(self.columns.first.min(offset.0), self.columns.count()), ..self }
+    }
+
+    /// The same with the record that stays in view.
+    pub(super) fn with_pin(self, scene: &Scene<'_, '_>, row: &PartitionView) -> Window {
+        Window { columns: self.columns.with_pin(scene, row.partition), ..self }
     }
 
     pub(super) fn shows(self, offset: Offset) -> bool {
-        (self.first..self.first + self.count).contains(&offset.0)
-    }
-
-    fn offsets(self) -> impl Iterator<Item = Offset> {
-        (self.first..self.first + self.count).map(Offset)
+        self.columns.shows(offset)
     }
 }
 
@@ -111,7 +112,7 @@ pub(super) fn ruler(
     let line = Rect { h: line.h - stroke::THICK, ..line };
     let place = Place::Partition(row.partition);
     let size = canvas.fonts.small;
-    for offset in window.offsets() {
+    for offset in window.columns.offsets() {
         let cell = window.cell(offset, line);
         let number = fit_number(&offset.to_string(), cell.w - space::NORMAL, size);
         let text = Shape::text(cell.middle(), number, size, Paint::Quiet).centred();
@@ -158,13 +159,14 @@ pub(super) fn draw(
     let name = Place::Replica(replica).to_string();
     let owner = Some(copy.broker);
     let log = &copy.log;
-    for offset in window.offsets() {
+    for offset in window.columns.offsets() {
         let area = window.cell(offset, lane.records);
         canvas.cells.push(Cell { replica, offset, area });
-        if let Some(cell) = log.cells.iter().find(|cell| cell.offset == offset) {
-            parts::stored(canvas, row.partition, copy.broker, area, cell, look(scene, row, copy, cell));
+        if let Some((cell, look)) = columns::record(scene, row, copy, offset) {
+            parts::stored(canvas, row.partition, copy.broker, area, cell, look);
         } else if scene.is_peer(copy.broker) {
-            if offset.0 <= log.end.0.max(window.first) && !canvas.removed.contains(&(replica, offset)) {
+            if offset.0 <= log.end.0.max(window.columns.first) && !canvas.removed.contains(&(replica, offset))
+            {
                 hearsay::unknown_records(canvas, replica, area);
             }
         } else if !tier::placeholder(canvas, &name, log, offset, area) && offset == log.end {
@@ -173,10 +175,11 @@ pub(super) fn draw(
         }
     }
     let start = log.log_start();
-    if window.first > start.0 && log.end > start {
-        parts::earlier_records(canvas, replica, Rect { x: window.x, ..lane.records });
+    let first = window.cell(Offset(window.columns.first), lane.records);
+    if window.columns.first > start.0 && log.end > start && window.columns.skips_before(log.end) {
+        parts::earlier_records(canvas, replica, first);
     }
-    if log.end.0 > window.first + window.count {
+    if log.end.0 > window.columns.end {
         canvas.add(
             format!("later {name}"),
             Layer::Record,
@@ -184,11 +187,11 @@ pub(super) fn draw(
             parts::ellipsis(lane.records.at(1.0, 0.5).by(-space::HAIR, 0.0)),
         );
     }
-    if log.end.0 < window.first
+    if log.end.0 < window.columns.first
         && !scene.is_peer(copy.broker)
         && canvas.removed.iter().all(|removed| removed.0 != replica)
     {
-        let start = lane.records.at(0.0, 0.5).by(space::NORMAL, 0.0);
+        let start = first.at(0.0, 0.5).by(space::NORMAL, 0.0);
         let text = Shape::text(start, canvas.stage.count("behind", log.end), canvas.fonts.small, Paint::Bad);
         let ground = parts::body(
             text.text_area().unwrap_or_default().grow(space::HAIR),

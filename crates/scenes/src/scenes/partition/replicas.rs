@@ -154,9 +154,13 @@ fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane:
     let [own_start, own_end] = extent(row);
     // To make room for a long backlog, all logs would first be emptied, as if they were lost.
     if !scene.is_after && own_start < own_end && own_end < end && !window.shows(Offset(own_end.0 - 1)) {
-        return Window::new(canvas, lane.records, own_start, own_end);
+        return Window::new(canvas, lane.records, own_start, own_end).with_pin(scene, row);
     }
-    confirmed_record(scene, row).map_or(window, |offset| window.including(offset))
+    let pinned = window.with_pin(scene, row);
+    match confirmed_record(scene, row) {
+        Some(offset) if !pinned.shows(offset) => window.including(offset),
+        _ => pinned,
+    }
 }
 
 /// The last record that the beat commits or acknowledges, if the snapshot has it.

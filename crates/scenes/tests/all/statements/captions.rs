@@ -84,7 +84,11 @@ fn waits(key: &str, sentence: &Sentence, Moment { beat, before, after, .. }: &Mo
     })
 }
 
-fn records(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment) -> Option<bool> {
+fn records(
+    key: &str,
+    sentence: &Sentence,
+    Moment { beat, before, after, reads, .. }: &Moment,
+) -> Option<bool> {
     let at = || sentence.node("at");
     let last = || Offset(sentence.number("last"));
     let has_last = |broker| after.log(broker).end > last();
@@ -140,6 +144,13 @@ fn records(key: &str, sentence: &Sentence, Moment { before, after, .. }: &Moment
                 .iter()
                 .any(|(partition, next)| *partition == after.partition && *next > last())
         }),
+        "read.again" | "read.again.why" => {
+            let (_, offsets) = beat.reread()?;
+            let was_read = |offset: u64| {
+                reads.iter().any(|(partition, read)| *partition == after.partition && read.contains(&offset))
+            };
+            (offsets.start.0..offsets.end.0).all(was_read)
+        }
         "read.several" => everyone(sentence, |it| after.consumer(it).consumed > before.consumer(it).consumed),
         "sent-earlier" => before.health[&sentence.node("node")] == Health::Down,
         "duplicate.why" => {

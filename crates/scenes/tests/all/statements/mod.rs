@@ -56,6 +56,8 @@ struct Moment {
     earlier: Sim,
     /// The notes of an idle beat, without its edges.
     notes: Vec<NoteLog>,
+    /// The offsets that were read before a beat that reads.
+    reads: Vec<(TopicPartition, std::ops::Range<u64>)>,
 }
 
 impl Moment {
@@ -147,7 +149,12 @@ fn moment(history: &mut History, stage: &Stage<'_>, beat: Beat) -> (Moment, Vec<
         _ => before.sim.clone(),
     };
     let notes = idle::notes(history, &beat);
-    (Moment { beat, before, after, earlier, notes }, remarks)
+    let end = if beat.kind == Kind::Read { history.first_note(beat.from.event.next()) } else { 0 };
+    let reads = Vec::from_iter(history.notes(0..end).filter_map(|log| match log.note {
+        Note::RecordsConsumed { partition, from, to } => Some((partition, from.0..to.0)),
+        _ => None,
+    }));
+    (Moment { beat, before, after, earlier, notes, reads }, remarks)
 }
 
 fn check(audit: &mut Audit, Run { name, mut history, subjects, has_workload_beats, max_repeats }: Run) {
@@ -160,8 +167,10 @@ fn check(audit: &mut Audit, Run { name, mut history, subjects, has_workload_beat
         history.seek(end.event);
         let stage = Stage::new(words, subject, DESKTOP);
         let mut repeats = BTreeMap::new();
-        for beat in
-            Finder::new(subject).with_follower_watermarks().between(&history, stretch, has_workload_beats)
+        for beat in Finder::new(subject)
+            .with_follower_watermarks()
+            .with_key_records(Default::default())
+            .between(&history, stretch, has_workload_beats)
         {
             let Beat { kind, from, to, .. } = beat;
             let mut said = captioned(&stage, &beat);
