@@ -1,16 +1,19 @@
 //! The user's actions on the cluster. Every input method produces the same actions, and each can be undone.
 
+use super::experiment::Scope;
 use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, Popup};
 use crate::i18n::caption::ActionGroup;
 use crate::i18n::{actions, capital};
 use crate::run::select::{Selection, WindowPoint};
+use crate::run::sending;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::ScriptRunner;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::{Line, Scenario};
+use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::Health;
@@ -20,9 +23,13 @@ use kraftscope_core::view::Health;
 pub enum ActMsg {
     /// Perform these actions now, as one undoable step.
     Do(Vec<Action>),
+    /// Inject a fault, and then send the record that shows its effect on this partition.
+    Demonstrate(Box<ActMsg>, TopicPartition),
     /// Crash the active controller, and pause in the close-up of the election that follows.
     StartElection(NodeId),
-    /// Skip to the next response to a write of this producer, and lose it.
+    /// Crash this consumer when it has read its next record. A record is sent if none is due.
+    CrashBeforeCommit(NodeId),
+    /// Lose the response to the next write of this producer. A record is sent if none is due.
     LoseAcknowledgement(NodeId),
     /// Cause a split vote, and pause in the close-up of its election.
     SplitVote,
@@ -56,7 +63,25 @@ type NoticeArgs = Vec<(&'static str, String)>;
 
 impl Model {
     pub(crate) fn on_act(&mut self, msg: ActMsg) -> Vec<Effect> {
+        let is_first_screen = self.welcome;
+        let past = self.session.past();
+        self.apply(msg);
+        if is_first_screen && self.session.past() != past {
+            self.end_steady_writes();
+        }
+        vec![Effect::Save]
+    }
+
+    fn apply(&mut self, msg: ActMsg) {
         match msg {
+            ActMsg::Demonstrate(fault, partition) => {
+                let past = self.session.past();
+                self.apply(*fault);
+                if self.session.past() != past {
+                    self.follow_with_record(partition);
+                }
+            }
+            ActMsg::CrashBeforeCommit(consumer) => self.crash_before_commit(consumer),
             ActMsg::Do(actions) => {
                 if let [Action::Call(producer, Command::SetAcks(_))] = actions[..] {
                     self.finish_open_write(producer);
@@ -98,7 +123,6 @@ impl Model {
             }),
             ActMsg::Cut => self.cut_selected(),
         }
-        vec![Effect::Save]
     }
 
     fn start_election(&mut self, controller: NodeId) {
@@ -108,7 +132,7 @@ impl Model {
         self.act(&[Action::Crash(controller, Loss::Nothing)]);
         // A live cluster does not wait, and a refusal or a fork has its own notice.
         if !self.is_live() && self.notice.as_ref().is_none_or(|notice| notice.key == "notice.done") {
-            self.player.playing = false;
+            self.pause_after_move();
             self.notify(Notice::good("notice.election", Vec::new()).with_button("notice.undo", ActMsg::Undo));
         }
     }
@@ -150,7 +174,7 @@ impl Model {
             Err(refusal) => self.notify(Notice::refusal(refusal)),
             Ok(done) => {
                 self.follow();
-                self.reel.show_action(&self.session, before);
+                self.show_action(before);
                 // The quiet shell has no other cue that the run needs to be playing.
                 if self.is_quiet() && !self.presentation.is_on {
                     self.player.playing = true;
@@ -159,8 +183,35 @@ impl Model {
                 }
                 self.record_move(position, actions);
                 self.explain_delayed_close(actions);
+                self.explain_unknown_partitions(actions);
                 self.report_gap(gaps);
             }
+        }
+    }
+
+    /// Shows the actions that have led from `before` to the cursor as a beat. In free play, a record leaves at once.
+    pub(super) fn show_action(&mut self, before: Sim) {
+        self.find_key_records();
+        let is_send = self.session.log().is_some_and(|log| sending::is_send(log.action));
+        let is_free = self.scope() == Some(Scope::Free);
+        if is_send && is_free && self.moves_by_beats() && !self.session.is_large() {
+            self.reel.show_action(&self.session, before.clone());
+            self.reel.show_delivery(&self.session, before, self.beat_finder());
+        } else {
+            self.reel.show_action(&self.session, before);
+        }
+    }
+
+    /// Clients ignore a new partition for minutes, so a notice gives the reason and offers the wait.
+    fn explain_unknown_partitions(&mut self, actions: &[Action]) {
+        if matches!(actions, [Action::Call(_, Command::AddPartitions { .. })])
+            && self.scope() == Some(Scope::Free)
+        {
+            let span = self.session.genesis().settings.metadata_max_age;
+            let notice =
+                Notice::good("notice.partition-added", vec![("span", self.words(|words| words.span(span)))]);
+            let wait = ActMsg::Line(format!("run {}ms", span.as_millis()));
+            self.notify(notice.with_button("notice.partition-added.wait", wait));
         }
     }
 

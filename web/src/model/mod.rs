@@ -29,6 +29,7 @@ pub mod opening;
 pub mod page;
 pub mod panels;
 pub mod presentation;
+pub mod restart;
 pub mod result;
 pub mod run;
 pub mod sequence;

@@ -67,16 +67,30 @@ impl Activity for Home {
     }
 }
 
-/// A new visitor's cluster: the first screen's, but so slow that the records which wait during a failover fit the picture.
+/// A new visitor's cluster: the first screen's, but its producer sends only what the user tells it to.
 pub(crate) fn sandbox_genesis() -> Genesis {
     let mut genesis = welcome::genesis();
     for producer in &mut genesis.producers {
-        producer.interval = Span::secs(2);
+        producer.interval = Span::ZERO;
     }
     genesis
 }
 
+/// The same with a steady producer, as in the runs that earlier releases have saved.
+#[cfg(test)]
+pub(crate) fn steady_genesis() -> Genesis {
+    let mut genesis = sandbox_genesis();
+    genesis.producers[0].interval = Span::secs(2);
+    genesis
+}
+
 impl Model {
+    /// A sandbox with that cluster.
+    #[cfg(test)]
+    pub(crate) fn steady() -> Model {
+        Model::playing(steady_genesis(), Lang::English, Theme::Auto)
+    }
+
     /// A new visitor's sandbox, which has the first screen's single partition.
     pub(crate) fn for_newcomer(lang: Lang, theme: Theme) -> Model {
         Model::playing(sandbox_genesis(), lang, theme)
@@ -97,7 +111,7 @@ impl Model {
 
     /// Whether a first visit has done nothing to its cluster, which is then not worth keeping.
     pub fn is_untouched_welcome(&self) -> bool {
-        self.welcome && !self.is_guided() && self.session.interventions().is_empty()
+        self.welcome && !self.is_guided() && self.session.shown_interventions().is_empty()
     }
 
     /// Replaces an untouched welcome screen's cluster with the sandbox's.
@@ -177,7 +191,8 @@ impl Model {
             self.show_scene(Subject::Cluster);
         }
         // A run with actions stays at the moment that the user left.
-        self.player.playing |= is_elsewhere && !self.is_live() && self.session.interventions().is_empty();
+        self.player.playing |=
+            is_elsewhere && !self.is_live() && self.session.shown_interventions().is_empty();
         vec![Effect::Save]
     }
 }

@@ -5,7 +5,9 @@ use super::why::BUTTON;
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, TimeMsg, WhyMsg};
 use crate::i18n::tr;
 use crate::run::report::{Form, Report};
+use kraftscope_core::beats::RecordCopy;
 use kraftscope_core::time::Span;
+use kraftscope_scenes::Hit;
 use std::rc::Rc;
 
 /// The element id of the form.
@@ -26,6 +28,14 @@ impl Model {
     /// The form, while it is on the stage.
     pub fn form(&self) -> Option<Form> {
         if self.shows_form() { Some(Form::of(&*self.report()?, self.lang, Span::ZERO)) } else { None }
+    }
+
+    /// The copies of the first record that the result of an experiment names as harmed.
+    pub(super) fn harmed_record(&self) -> Vec<Hit> {
+        let first = || Some(self.experiment_report()?.runs.first()?.sheet.harms.first()?.records.first()?.1);
+        let copies =
+            first().into_iter().flat_map(|record| RecordCopy::all(self.session.history().sim(), record));
+        copies.map(|copy| Hit::Record(copy.partition, copy.broker, copy.offset)).collect()
     }
 
     /// Whether *Why?* is pressed.

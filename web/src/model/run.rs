@@ -3,6 +3,7 @@
 use super::job::{Job, PlanReport};
 use super::mode::genesis_in;
 use super::navigation::sandbox_genesis;
+use super::restart::Restart;
 use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
 use crate::run::session::Session;
@@ -15,6 +16,8 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::release::{Release, StandIn};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::{Health, PartitionView};
 
 /// Messages for the run as a whole.
 #[derive(Clone, Debug, PartialEq)]
@@ -39,10 +42,8 @@ pub enum RunMsg {
     Again(Box<Genesis>),
     /// Spread a cluster like this one over three racks, and crash the brokers of the first.
     LoseRack,
-    /// Start a new run in which another consumer joins a group.
-    AddConsumer,
-    /// Start a new run with idempotence on or off.
-    Idempotence(bool),
+    /// Start a new run that differs from this one in one respect.
+    Restart(Restart),
     /// Play the run with this text from its first action up to this event.
     Counterexample(String, StepId),
     /// Return to the previous run.
@@ -90,8 +91,7 @@ impl Model {
             RunMsg::Begin(genesis) => self.begin(*genesis),
             RunMsg::Again(genesis) => self.again(*genesis),
             RunMsg::LoseRack => self.lose_rack(),
-            RunMsg::AddConsumer => self.add_consumer(),
-            RunMsg::Idempotence(is_on) => self.set_idempotence(is_on),
+            RunMsg::Restart(change) => drop(self.restart(change)),
             RunMsg::Counterexample(text, end) => self.show_counterexample(&text, end),
             RunMsg::Swap if self.is_guided() => self.leave_guided(),
             RunMsg::Swap => {
@@ -214,12 +214,23 @@ impl Model {
     }
 
     fn lose_rack(&mut self) {
-        let mut genesis = genesis_in(&Genesis::default(), self.session.genesis().mode);
+        let mut genesis = genesis_in(&sandbox_genesis(), self.session.genesis().mode);
         genesis.brokers = 6;
         genesis.settings.broker_rack = Racks::parse("a,b,c,a,b,c").unwrap_or(Racks::NONE);
-        genesis.topics.iter_mut().for_each(|topic| topic.first_broker = None);
+        for topic in &mut genesis.topics {
+            topic.first_broker = None;
+            topic.partitions = 3;
+        }
         self.begin(genesis);
+        self.session.seek_time(self.session.now() + Span::secs(1));
+        self.follow();
+        let view = self.session.view();
         self.on_act(ActMsg::Line("crash rack:a".into()));
+        let is_hit =
+            |row: &&PartitionView| row.leader.is_some_and(|leader| self.health(leader) == Health::Down);
+        self.follow_with_record(
+            view.partitions.iter().find(is_hit).map(|row| row.partition).unwrap_or_default(),
+        );
         self.notify(Notice::good("notice.racks", Vec::new()).with_way_back());
     }
 

@@ -68,7 +68,7 @@ impl Model {
             self.follow();
             self.reel.show_action(&self.session, before);
         }
-        self.player.playing = false;
+        self.pause_after_move();
         self.notify(Notice::good("touch.split", Vec::new()).with_button("notice.undo", ActMsg::Undo));
     }
 }

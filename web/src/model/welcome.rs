@@ -1,7 +1,7 @@
 //! Continues the first screen where its keyframes are (`static/welcome.js`), so that nothing jumps when the simulator
 //! starts.
 
-use super::Model;
+use super::{ActMsg, Model};
 use crate::run::reel::Timing;
 use kraftscope_scenes::welcome::Suggestion;
 
@@ -27,7 +27,9 @@ impl Model {
         for played in 0..playback.beats {
             self.finish_beat();
             match Suggestion::of(&self.session.view(), self.subject()) {
-                Some(crash) if playback.crash_after == Some(played) => self.act(&[crash.action()]),
+                Some(crash) if playback.crash_after == Some(played) => {
+                    drop(self.on_act(ActMsg::Do(vec![crash.action()])))
+                }
                 _ => drop(self.start_beat(|| true)),
             }
         }

@@ -11,5 +11,6 @@ pub mod reel;
 pub mod report;
 pub mod same;
 pub mod select;
+pub mod sending;
 pub mod session;
 pub mod variant;

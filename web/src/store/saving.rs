@@ -36,7 +36,8 @@ impl Store {
         self.next_save_time.set(wall + pause);
         let (text, outcome) = self.save_state();
         self.router.keep(&text, self.model().view_name());
-        let is_at_stake = |model: &Model| model.is_guided() || !model.session.interventions().is_empty();
+        let is_at_stake =
+            |model: &Model| model.is_guided() || !model.session.shown_interventions().is_empty();
         if outcome.is_refused && is_at_stake(&self.model()) && storage::take_first_warning() {
             self.with(Model::warn_not_stored);
         }

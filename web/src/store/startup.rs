@@ -9,6 +9,7 @@ use crate::i18n::Lang;
 use crate::model::{Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
 use crate::platform::storage::run::{LESSON, OWN, SCENE, SESSION};
 use crate::platform::{dom, files, storage};
+use crate::run::session::has_actions;
 use kraftscope_core::compare::Dimension;
 use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::{Lesson, Level};
@@ -85,7 +86,7 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
                     router::arrive(&fragment);
                     model.restore_view(scene.as_deref());
                     model.update(WhyMsg::Open(explanation).into());
-                    if let Some(own) = own_run().filter(|own| own.contains("\n@") && *own != model.text()) {
+                    if let Some(own) = own_run().filter(|own| has_actions(own) && *own != model.text()) {
                         model.keep_own_run(own);
                     }
                     if let Some(lang) = link_lang {

@@ -310,7 +310,7 @@ impl ActivityMsg for ShowBeside {
 fn begin(model: &mut Model) {
     let session = &model.session;
     let example =
-        Setup::built_in("leader-crash", default_modes()).filter(|_| session.interventions().is_empty());
+        Setup::built_in("leader-crash", default_modes()).filter(|_| session.shown_interventions().is_empty());
     let setup = example.unwrap_or_else(|| Setup::of_run(session, default_modes()));
     open(model, setup, Cursor::default());
 }

@@ -2,7 +2,7 @@ use super::*;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;
-use crate::model::{ActMsg, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg, WhyMsg};
+use crate::model::{ActMsg, PageMsg, PresentMsg, RunMsg, TimeMsg, WhyMsg};
 use crate::run::report::Report;
 use kraftscope_core::account::partition_status;
 use kraftscope_scenes::chart::Part;
@@ -27,7 +27,7 @@ fn result_of(mut model: Model, lines: &str) -> Model {
 }
 
 fn sandbox() -> Model {
-    Model::for_newcomer(Lang::English, Theme::Auto)
+    Model::steady()
 }
 
 /// The captions after *Why?* and *Show me*.

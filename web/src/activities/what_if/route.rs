@@ -6,7 +6,8 @@ use super::script::{Instruction, ScriptLine};
 use super::script_run::{MAX_WAIT_EVENTS, ScriptRun};
 use super::variation::Variation;
 use crate::i18n::outcome::{self, Run};
-use kraftscope_core::beats::{self, Beat, Kind, Position, Subject};
+use crate::run::sending;
+use kraftscope_core::beats::{self, Beat, Finder, KeyRecords, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::net::Link;
@@ -61,7 +62,7 @@ impl Route {
         let script_end = run.history.event();
         let is_final = settle(&mut run.history);
         let (story_end, end) = find_ends(&run.history, scene, start, script_end);
-        let beats = beats::between(&run.history, scene, (start, story_end), false);
+        let beats = finder(&run.history, scene).between(&run.history, (start, story_end), false);
         let beat_starts = beats.iter().map(|beat| beat.from).collect();
         Ok(Route {
             choices,
@@ -74,6 +75,15 @@ impl Route {
             beat_starts,
             is_final,
         })
+    }
+}
+
+fn finder(history: &History, subject: Subject) -> Finder {
+    let finder = Finder::new(subject);
+    if sending::is_steady(&history.sim().view(0)) {
+        finder.with_key_records(KeyRecords::of(history, history.interventions()))
+    } else {
+        finder
     }
 }
 
@@ -161,8 +171,8 @@ fn demonstration(view: &ClusterView, variation: Variation, subject: Subject) -> 
 fn find_ends(history: &History, subject: Subject, start: Position, script_end: StepId) -> (Position, StepId) {
     let last_action = history.interventions().last().map_or(start.event, |done| done.event.max(start.event));
     let end_of = |beats: &[Beat]| last_news(beats).unwrap_or(script_end).max(last_action);
-    let beats = beats::between(history, subject, (start, Position::of(history)), false);
-    // A steady workload has no beats, but the outcome can be about one of its records.
+    let beats = finder(history, subject).between(history, (start, Position::of(history)), false);
+    // Most records of a steady workload have no beats, but the outcome can be about one of them.
     let end = outcome::evidence(subject, Run::new(history, start), end_of(&beats));
     let limit = beats.partition_point(|beat| beat.to.event <= script_end) + MAX_BEATS;
     let told = end_of(&beats[..limit.min(beats.len())]);

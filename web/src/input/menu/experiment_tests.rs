@@ -1,9 +1,9 @@
-//! The textbook experiments in a new sandbox, with only the items that a menu starts with; and what menus leave out.
+//! The textbook experiments under steady traffic, with only the items that a menu starts with; and what menus leave out.
 
 use super::{faults, of, setting};
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
-use crate::model::{ActMsg, Model, RunMsg};
+use crate::model::{ActMsg, Model};
 use crate::run::select::Selection;
 use crate::run::session::Session;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -35,7 +35,7 @@ fn names(model: &Model, node: NodeId) -> Vec<&'static str> {
 
 #[test]
 fn a_record_with_acks_1_is_lost_in_three_choices() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     set(&mut model, Setting::Acks(PRODUCER), "acks=1");
     choose(&mut model, NodeId::broker(1), "cut-followers", "acked >= 13");
     assert!(model.notice.as_ref().is_some_and(|notice| notice.args[0].1.contains("2 and 3")));
@@ -44,7 +44,7 @@ fn a_record_with_acks_1_is_lost_in_three_choices() {
 
 #[test]
 fn writes_are_refused_below_the_minimum_that_the_picture_sets() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     set(&mut model, Setting::MinIsr(TopicPartition::default()), "min.insync.replicas=3");
     choose(&mut model, NodeId::broker(3), "crash", "isr orders-0 = 1,2");
     model.send(ActMsg::Line("run 1s".into()));
@@ -54,7 +54,7 @@ fn writes_are_refused_below_the_minimum_that_the_picture_sets() {
 #[test]
 fn a_slow_follower_leaves_the_isr_and_rejoins_it() {
     for (node, repair) in [(Some(NodeId::broker(2)), "unslow"), (None, "heal-network")] {
-        let mut model = Model::after(RunMsg::Fresh);
+        let mut model = Model::steady();
         choose(&mut model, None, "slow-follower", "isr orders-0 = 1,3 and unfenced broker-2");
         choose(&mut model, node, repair, "isr orders-0 = 1,2,3");
     }
@@ -62,7 +62,7 @@ fn a_slow_follower_leaves_the_isr_and_rejoins_it() {
 
 #[test]
 fn a_broker_offers_the_election_that_it_would_win() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     let [first, second, third] = [1, 2, 3].map(NodeId::broker);
     assert!(!names(&model, first).iter().any(|name| name.starts_with("elect")));
     choose(&mut model, first, "crash", "leader orders-0 = broker-2");
@@ -76,7 +76,7 @@ fn a_broker_offers_the_election_that_it_would_win() {
 
 #[test]
 fn the_quorum_is_lost_and_restored() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     choose(&mut model, None, "lose-quorum", "controller = none and time > 60s");
     choose(&mut model, None, "start-all", "controller exists");
 }
@@ -84,7 +84,7 @@ fn the_quorum_is_lost_and_restored() {
 /// Source: KIP-98.
 #[test]
 fn a_lost_acknowledgement_makes_a_duplicate_only_without_idempotence() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     for (name, has_duplicate) in [("idempotence-off", true), ("idempotence-on", false)] {
         choose(&mut model, PRODUCER, name, "ready");
         choose(&mut model, PRODUCER, "lose-ack", "acked >= 35");
@@ -97,19 +97,26 @@ fn a_lost_acknowledgement_makes_a_duplicate_only_without_idempotence() {
 }
 
 #[test]
-fn an_added_consumer_takes_a_partition_from_the_first() {
-    let mut model = Model::after(RunMsg::Fresh);
+fn an_added_consumer_takes_a_partition_from_the_first_and_changes_nothing_else() {
+    let mut model = Model::steady();
+    set(&mut model, Setting::Acks(PRODUCER), "acks=1");
+    model.send(ActMsg::Line("add-partitions orders 2".into()));
+    model.send(ActMsg::Line("run 1s".into()));
     let owned =
         |model: &Model| model.session.view().consumers[0].membership.as_ref().map(|it| it.owned.len());
     choose(&mut model, NodeId::consumer(1), "add-consumer", "running consumer-2");
     assert_eq!(owned(&model), Some(2));
     model.send(ActMsg::Line("run 15s".into()));
     assert_eq!(owned(&model), Some(1));
+    choose(&mut model, NodeId::consumer(1), "add-consumer", "running consumer-3");
+    let genesis = model.session.genesis();
+    assert_eq!((genesis.topics[0].partitions, genesis.producers[0].keys), (2, 0));
+    assert_eq!(genesis.producers[0].acks, Some(kraftscope_core::config::Acks::One));
 }
 
 #[test]
 fn the_start_of_an_added_consumer_is_the_only_action_even_after_a_reload() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     choose(&mut model, NodeId::consumer(1), "add-consumer", "running consumer-2");
     let reloaded = Session::load(&model.text()).expect("a run");
     for session in [&model.session, &reloaded] {
@@ -120,7 +127,7 @@ fn the_start_of_an_added_consumer_is_the_only_action_even_after_a_reload() {
 
 #[test]
 fn a_menu_has_only_what_fits_its_node() {
-    let mut model = Model::after(RunMsg::Fresh);
+    let mut model = Model::steady();
     let menu = of(Selection::Node(PRODUCER), &model);
     for label in menu.first.iter().chain(&menu.rest).map(|item| menu.label(item, model.lang)) {
         assert!(
@@ -138,7 +145,10 @@ fn a_menu_has_only_what_fits_its_node() {
 #[test]
 fn a_task_offers_no_forbidden_or_unrelated_action_and_does_not_lead_with_its_answer() {
     let model = Model::after(ChallengeMsg::Open("18-even-with-acks-all".into()));
-    assert_eq!(setting::changeable(&model), [Setting::MinIsr(TopicPartition::default())]);
+    assert_eq!(
+        setting::changeable(&model),
+        [Setting::Sending(PRODUCER), Setting::MinIsr(TopicPartition::default())]
+    );
     assert!(!names(&model, PRODUCER).contains(&"acks"));
     assert!(!names(&model, NodeId::broker(1)).iter().any(|name| name.ends_with("-disk")));
     let mut model = Model::after(LessonMsg::OpenAt("09-zombie-leader".into(), 0));

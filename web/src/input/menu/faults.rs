@@ -4,7 +4,8 @@ use super::{Item, active, clients, harm, item, page, rack, replica, site, split,
 use crate::activities::compare::CompareMsg;
 use crate::model::{ActMsg, Model, Msg, RunMsg};
 use crate::run::select::Selection;
-use kraftscope_core::id::NodeId;
+use crate::run::sending;
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
@@ -23,8 +24,9 @@ pub fn faults(model: &Model) -> Vec<Item> {
         items.extend(
             of_replicas(model, &view, &["slow-replica"]).map(|it| Item { name: "slow-follower", ..it }),
         );
-        let of_producer = view.producers.iter().take(1).flat_map(|it| clients::items(it.id, model));
-        items.extend(of_producer.filter(|item| item.harm));
+        let of_client = |node| clients::items(node, model).into_iter().find(|item| item.harm);
+        items.extend(view.producers.first().and_then(|it| of_client(it.id)));
+        items.extend(view.consumers.iter().find_map(|it| of_client(it.id)));
         items.extend(controller(model, &view));
         items.extend(lose_quorum(&view));
         if view.sites.is_empty() && view.links.iter().all(|link| !link.cut) {
@@ -37,6 +39,9 @@ pub fn faults(model: &Model) -> Vec<Item> {
         }
         items.extend(site::faults(&view));
         items.extend(store::items(&view));
+        if let Some(partition) = demonstrated_partition(model) {
+            items.iter_mut().filter(|item| item.harm).for_each(|item| add_record(item, partition));
+        }
         items.extend(repairs(&view));
         items.extend(of_replicas(model, &view, &["elect", "elect-unclean"]));
         items.retain(|item| task::fits_challenge(item, model));
@@ -47,6 +52,22 @@ pub fn faults(model: &Model) -> Vec<Item> {
     );
     items.extend(is_own.then(|| page("healthy", RunMsg::Fresh)));
     items
+}
+
+/// The partition to which a record is sent after a fault, if the run is the user's own and nothing else writes.
+pub fn demonstrated_partition(model: &Model) -> Option<TopicPartition> {
+    let view = model.session.view();
+    if !model.is_private_run() || sending::is_steady(&view) {
+        return None;
+    }
+    sending::producer(&view)?;
+    Some(partition(model, &view)?.partition)
+}
+
+fn add_record(item: &mut Item, partition: TopicPartition) {
+    if let Msg::Act(fault @ (ActMsg::Do(_) | ActMsg::StartElection(_) | ActMsg::SplitVote)) = item.msg() {
+        item.msg = Some(ActMsg::Demonstrate(Box::new(fault), partition).into());
+    }
 }
 
 /// The partition that is selected or shown, or else the first one.
@@ -62,7 +83,14 @@ fn partition<'v>(model: &Model, view: &'v ClusterView) -> Option<&'v PartitionVi
 fn of_replicas(model: &Model, view: &ClusterView, names: &[&str]) -> Option<Item> {
     let row = partition(model, view)?;
     let items = |broker| model.words(|words| replica::items(row.partition, broker, view, words));
-    row.replicas.iter().flat_map(items).find(|item| names.contains(&item.name))
+    plain_brokers_first(row, view).flat_map(items).find(|item| names.contains(&item.name))
+}
+
+/// A partition's brokers, with the one that is also the controller last. A fault of its link would block ISR changes too.
+fn plain_brokers_first(row: &PartitionView, view: &ClusterView) -> impl Iterator<Item = NodeId> {
+    let mut brokers = Vec::from_iter(row.replicas.iter());
+    brokers.sort_by_key(|broker| Some(*broker) == active(view));
+    brokers.into_iter()
 }
 
 /// Crashes as many voters as it takes to leave less than a majority, if that is more than one.
@@ -85,11 +113,8 @@ fn of_partition(model: &Model, view: &ClusterView) -> Vec<Item> {
         is_up(leader).then(|| (harm("crash-leader", vec![Action::Crash(leader, Loss::Nothing)]), leader));
     let is_linked = |from| !view.links.iter().any(|link| link.cut && (link.from, link.to) == (from, leader));
     // A Raft group has no ISR.
-    let mut followers = row
-        .copies
-        .iter()
-        .map(|copy| copy.broker)
-        .filter(|node| row.isr.is_empty() || row.isr.contains(*node));
+    let mut followers =
+        plain_brokers_first(row, view).filter(|node| row.isr.is_empty() || row.isr.contains(*node));
     let cut = followers
         .find(|node| *node != leader && is_up(*node) && is_linked(*node) && is_up(leader))
         .map(|follower| {

@@ -15,6 +15,7 @@ mod metadata;
 mod producer;
 mod rack;
 mod replica;
+pub mod sending;
 pub mod setting;
 mod site;
 #[cfg(test)]
@@ -28,7 +29,7 @@ mod timeout;
 mod touch_tests;
 
 pub use card::of_card;
-pub use faults::{faults, split_vote};
+pub use faults::{demonstrated_partition, faults, split_vote};
 pub use message::of_message;
 pub use split::network_commands;
 pub use target::{Menu, of};

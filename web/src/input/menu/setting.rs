@@ -1,6 +1,6 @@
 //! The settings that are changed in the picture. Their values are items of a producer's or a partition's menu.
 
-use super::{Item, of_partition, producer, task};
+use super::{Item, of_partition, producer, sending, task};
 use crate::i18n::{t, tr};
 use crate::model::Model;
 use crate::model::activity::Act;
@@ -34,14 +34,18 @@ pub fn changeable(model: &Model) -> Vec<Setting> {
     let view = model.session.view();
     let partition =
         model.subject().partition().or_else(|| Some(Subject::Logs.partitions(&view).next()?.partition));
-    let acks = view.producers.iter().map(|producer| Setting::Acks(producer.id));
-    acks.chain(partition.map(Setting::MinIsr)).filter(|setting| !items(*setting, model).is_empty()).collect()
+    let of_producers = view.producers.iter().flat_map(|it| [Setting::Acks(it.id), Setting::Sending(it.id)]);
+    of_producers
+        .chain(partition.map(Setting::MinIsr))
+        .filter(|setting| !items(*setting, model).is_empty())
+        .collect()
 }
 
 /// The values of a setting in ascending order, including the current one.
 pub fn values(setting: Setting, model: &Model) -> Vec<Value> {
     let view = model.session.view();
     let (key, arg, current) = match setting {
+        Setting::Sending(_) => return Vec::new(),
         Setting::Acks(node) => {
             let producer = view.producers.iter().find(|producer| producer.id == node);
             ("acks", "acks", producer.map(|producer| show_acks(producer.acks).to_owned()))
@@ -56,7 +60,7 @@ pub fn values(setting: Setting, model: &Model) -> Vec<Value> {
         label: format!("{key}={text}"),
         meaning: match setting {
             Setting::Acks(_) => tr(model.lang, &format!("menu.acks.{text}")),
-            Setting::MinIsr(_) => t(model.lang, "menu.min-isr", &[("n", text)]),
+            _ => t(model.lang, "menu.min-isr", &[("n", text)]),
         },
         item,
     };
@@ -72,6 +76,7 @@ pub fn values(setting: Setting, model: &Model) -> Vec<Value> {
 fn items(setting: Setting, model: &Model) -> Vec<Item> {
     let view = model.session.view();
     match setting {
+        Setting::Sending(node) => sending::items(node, model),
         Setting::Acks(node) => {
             let producer = view.producers.iter().find(|producer| producer.id == node);
             task::offered(producer.map(producer::acks).unwrap_or_default(), Selection::Node(node), model)

@@ -31,13 +31,18 @@ const USUAL: &[&str] = &[
     "unclean-on",
     "unclean-off",
     "min-isr",
+    "partitions",
     "send",
     "send-follow",
     "acks",
     "idempotence-off",
     "idempotence-on",
     "lose-ack",
+    "join-group",
     "add-consumer",
+    "add-group",
+    "crash-member",
+    "crash-new-member",
     "close",
     "reset-earliest",
     "delete-group",
@@ -97,6 +102,9 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     if let Selection::Node(node) = target {
         all.extend(producer::delete_oldest_keys(node, model).unwrap_or_default());
         all.extend(clients::items(node, model));
+    }
+    if let Selection::Partition(_) = target {
+        all.extend(clients::more_partitions(model));
     }
     let limits = &model.session.history().sim().world().machines.configs;
     if target.node().is_none_or(|node| limits.limits_of(node).next().is_none()) {

@@ -1,21 +1,21 @@
 //! Moving through a run beat by beat, and choosing the scene.
 
+mod folding;
 mod narration;
 mod recall;
 #[cfg(test)]
 mod tests;
 
-use super::Model;
+pub(super) use narration::UNEVENTFUL_SPAN;
+
+use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{actions, what_if};
 use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
 use crate::run::select::Selection;
-use kraftscope_core::beats::{Beat, Fact, Finder, Position, Stretch, Subject};
+use kraftscope_core::beats::{Beat, Fact, Position, Stretch, Subject};
 use kraftscope_core::id::{NodeKind, StepId, TopicPartition};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::time::Span;
-use kraftscope_core::view::PartitionView;
 use kraftscope_scenes::{Hit, Viewer, choice, welcome};
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
@@ -24,8 +24,6 @@ use std::rc::Rc;
 const SLICES_AT_ONCE: u32 = 320;
 /// The maximum number of beats that "next notable" skips.
 const MAX_SKIPPED_BEATS: u32 = 200;
-/// How long after a link has healed a replica is expected back in the ISR.
-const CATCH_UP_SPAN: Span = Span::secs(5);
 /// How many times the page around a scene is redrawn during a wait, when nearly every frame has new events.
 const DRAWINGS_PER_WAIT: f64 = 16.0;
 
@@ -51,6 +49,7 @@ impl Model {
         let caption = self.words(|words| what_if::caption(words, self.session.history(), beat, caption));
         let caption = self.activity.caption(self, beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
+        caption.why = self.partition_choice(beat).unwrap_or(caption.why);
         let viewer = Viewer { applications: self.profile().applications, ..Viewer::default() };
         for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
             *text = self.words(|words| viewer.rename(words, text));
@@ -76,7 +75,9 @@ impl Model {
 
     /// What the picture frames as the cause.
     pub fn causes(&self) -> Vec<Hit> {
-        (self.activity.hooks().causes)(self)
+        let mut causes = (self.activity.hooks().causes)(self);
+        causes.extend(self.harmed_record());
+        causes
     }
 
     /// Brings the cluster beside the run to the run's time.
@@ -179,35 +180,9 @@ impl Model {
         Position { event, time: self.session.history().time_of(event).unwrap_or_default() }
     }
 
-    /// Only free play stops for a follower's high watermark. A prepared run has another point to make.
-    pub(crate) fn beat_finder(&self) -> Finder {
-        let mut finder = Finder::new(self.subject());
-        if !self.welcome && self.player.stop_at.is_none() && self.activity.scope().is_some() {
-            finder = finder.with_late_messages();
-        }
-        let is_prepared = self.welcome || self.is_guided() || self.is_comparing() || self.followed.is_some();
-        if is_prepared { finder } else { finder.with_follower_watermarks() }
-    }
-
-    /// A script is narrated without its workload. A live cluster has no known future.
-    pub(crate) fn stretch(&self) -> Stretch {
-        let end = self.player.stop_at.or(self.session.is_fed().then(|| self.session.end()));
-        let is_script = self.player.stop_at.is_some() && self.followed.is_none();
-        Stretch {
-            until: end.map(|event| self.position_of(event)),
-            workload: !is_script && !self.is_catching_up() && !self.is_clearing_backlog(),
-        }
-    }
-
-    /// Whether a replica is about to rejoin an ISR, which the backlog of records would bury under dozens of beats.
-    fn is_catching_up(&self) -> bool {
-        let latest = self.session.interventions().iter().rfind(|done| done.event <= self.session.event());
-        let has_healed = latest.is_some_and(|done| {
-            matches!(done.action, Action::HealAll | Action::Heal(_) | Action::Rejoin(_))
-                && self.session.now() < done.time + CATCH_UP_SPAN
-        });
-        let is_short = |row: &PartitionView| (1..row.replicas.len()).contains(&row.isr.len());
-        has_healed && self.followed.is_none() && self.session.view().partitions.iter().any(is_short)
+    /// Whether both playback and a step advance by beats.
+    pub(super) fn moves_by_beats(&self) -> bool {
+        self.step == StepSize::Beat && matches!(self.player.pace, Pace::Beats(_))
     }
 
     /// Whether the beat player, rather than the clock, is driving the run.
@@ -239,6 +214,7 @@ impl Model {
                 } else {
                     self.session.event() != before && !self.session.is_large()
                 };
+                self.conclude_step();
                 has_news || !self.reel.is_moving()
             }
             None if self.waits_for_menu() => false,
@@ -270,6 +246,23 @@ impl Model {
         if self.session.skip_preparation() {
             self.player.jump(self.session.now());
         }
+        self.find_key_records();
+        if let Some(at) = self.follow_up_position() {
+            let until_due = Stretch { until: Some(at), ..stretch };
+            let mut next = self.reel.next(
+                &self.session,
+                self.position().time,
+                self.beat_finder(),
+                until_due,
+                &mut *go_on,
+            );
+            if next == Next::End {
+                next = self.follow_up();
+            }
+            if next != Next::End {
+                return next;
+            }
+        }
         let previous = self.reel.shot().cloned();
         self.reel.finds_deadlines = self.may_stop();
         let next = self.reel.next(&self.session, self.position().time, self.beat_finder(), stretch, go_on);
@@ -290,6 +283,7 @@ impl Model {
             self.start_beat(|| true);
         }
         self.finish_beat();
+        self.conclude_step();
     }
 
     /// Pauses and plays the next beat. A beat that was paused halfway is played to its end first.
@@ -341,6 +335,7 @@ impl Model {
         let prepared = self.session.prepared_start();
         let floor = floor.max(prepared);
         let until = until.max(prepared.unwrap_or_default());
+        self.find_key_records();
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
         let time = self.reel.show_before(&mut self.session, until, floor, finder, workload);

@@ -3,16 +3,20 @@
 use super::plain;
 use crate::i18n::caption::{self, Caption};
 use crate::i18n::{t, tr};
-use crate::model::{Model, StepSize};
-use crate::run::player::Pace;
+use crate::model::Model;
+use crate::model::experiment::Scope;
 use crate::run::reel::{self, Shot};
-use kraftscope_core::beats::{Beat, Kind, Pulse, Timeout};
+use crate::run::sending;
+use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout};
+use kraftscope_core::net::Link;
+use kraftscope_core::node::Command;
+use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
 use kraftscope_scenes::states_result;
 
 /// An idle beat of this length leads to nothing in a run without an end: the search for a fact has given up.
-const UNEVENTFUL_SPAN: Span = Span::secs(4);
+pub(in crate::model) const UNEVENTFUL_SPAN: Span = Span::secs(4);
 
 impl Model {
     /// The caption to show now, if there is a beat, a row or a prompt.
@@ -70,13 +74,38 @@ impl Model {
             {
                 return None;
             }
+            None if self.waits_for_record() => {
+                return Some(self.words(|words| caption::from_key(words, "moment.quiet", &[], &[])));
+            }
             None => tr(self.lang, "moment.routine"),
         };
         Some(plain(text, String::new()))
     }
 
-    /// Names a message that is still delayed although its link has been restored.
-    fn settling_caption(&self) -> Caption {
+    /// Whether the scene of a sandbox has a producer with nothing to do.
+    fn waits_for_record(&self) -> bool {
+        let view = self.session.view();
+        let is_idle = sending::producer(&view).is_some_and(|it| it.queued == 0 && it.in_flight.is_empty());
+        let has_clients = !matches!(self.subject(), Subject::Quorum | Subject::Voters(_) | Subject::METADATA);
+        is_idle && has_clients && !sending::is_steady(&view) && self.scope() == Some(Scope::Free)
+    }
+
+    /// How the producer has chosen among several partitions for the records that the user sends in this beat.
+    pub(super) fn partition_choice(&self, beat: &Beat) -> Option<String> {
+        let Fact::Action(Action::Call(_, Command::Send { topic, partition: None, key, .. })) =
+            beat.parts.first()?.fact
+        else {
+            return None;
+        };
+        if beat.kind != Kind::Append || self.is_guided() {
+            return None;
+        }
+        self.session.view().partitions.iter().filter(|row| row.partition.topic == topic).nth(1)?;
+        Some(tr(self.lang, if key.is_empty() { "moment.without-key" } else { "moment.with-key" }))
+    }
+
+    /// A message that is still delayed although its link has been restored.
+    pub(super) fn delayed_message(&self) -> Option<Link> {
         let view = self.session.view();
         let delayed = view.flights.iter().find(|flight| {
             let is_faulty = view.links.iter().any(|link| (link.from, link.to) == (flight.from, flight.to));
@@ -84,13 +113,14 @@ impl Model {
                 && !flight.lost
                 && !flight.blocked
                 && flight.deliver_at.since(flight.sent_at) > UNEVENTFUL_SPAN
-        });
-        let why = delayed.map(|flight| {
+        })?;
+        Some(Link { from: delayed.from, to: delayed.to })
+    }
+
+    fn settling_caption(&self) -> Caption {
+        let why = self.delayed_message().map(|Link { from, to }| {
             self.words(|words| {
-                words.tell(
-                    "moment.delayed",
-                    &[("from", words.node(flight.from)), ("to", words.node(flight.to))],
-                )
+                words.tell("moment.delayed", &[("from", words.node(from)), ("to", words.node(to))])
             })
         });
         plain(tr(self.lang, "moment.settling"), why.unwrap_or_default())
@@ -123,8 +153,10 @@ impl Model {
 
     /// Whether a still picture is described by its events, because the user inspects them or moves by them.
     pub fn shows_events(&self) -> bool {
-        let moves_by_beats = self.step == StepSize::Beat && matches!(self.player.pace, Pace::Beats(_));
-        !moves_by_beats || self.shows_dock() || self.session.is_fed() || self.player.loop_range.is_some()
+        !self.moves_by_beats()
+            || self.shows_dock()
+            || self.session.is_fed()
+            || self.player.loop_range.is_some()
     }
 
     /// A still picture keeps the caption of the beat that led to it, once that beat has been found.

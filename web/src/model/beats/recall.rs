@@ -3,7 +3,11 @@
 use super::SLICES_AT_ONCE;
 use crate::model::Model;
 use crate::run::reel::{Latest, Recall, SLICES, Shot};
+use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Position, Stretch, Subject};
+
+/// About a minute of a small cluster, which can be searched within one frame or two.
+const MAX_FOLDED_EVENTS: u64 = 8000;
 
 impl Model {
     /// Shows another scene at the user's request. If a beat was paused, that scene's latest beat takes its place.
@@ -77,7 +81,10 @@ impl Model {
     }
 
     pub(crate) fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
-        self.reel.recall = Some(self.new_recall(stretch));
+        self.find_key_records();
+        // The beats before a result are folded, and those after it are not.
+        let workload = stretch.workload && !self.is_between_beats();
+        self.reel.recall = Some(self.new_recall(Stretch { workload, ..stretch }));
         self.reel.is_recall_exact = is_exact;
         let mut slices = if self.session.is_large() { 0..0 } else { 0..SLICES_AT_ONCE };
         self.continue_recall(|| slices.next().is_some());
@@ -98,6 +105,12 @@ impl Model {
             }
         }
         let is_exact = self.reel.is_recall_exact;
+        if is_exact
+            && !recall.is_exact()
+            && let Some(folded) = self.folded_recall()
+        {
+            recall = folded;
+        }
         let shot = recall.into_shot(&self.session);
         (self.activity.hooks().show_recalled)(self, shot, is_exact);
         if is_exact && let Some(shot) = self.reel.shot() {
@@ -105,6 +118,20 @@ impl Model {
             self.player.jump(shot.beat.to.time.max(self.session.now()));
         }
         true
+    }
+
+    /// The beat at which a link was made during an experiment, whose steady workload was folded.
+    fn folded_recall(&self) -> Option<Recall> {
+        self.session.key_records()?;
+        let action =
+            self.session.shown_interventions().iter().rfind(|done| done.event <= self.session.event())?;
+        if !is_steady(&self.session.view()) || self.session.event().0 - action.event.0 > MAX_FOLDED_EVENTS {
+            return None;
+        }
+        let start = Position { event: action.event, time: action.time };
+        let mut recall = Recall::new(self.beat_finder(), Stretch::default(), start, self.position());
+        while !recall.advance(self.session.history(), MAX_FOLDED_EVENTS) {}
+        recall.is_exact().then_some(recall)
     }
 
     pub(crate) fn show_recalled(&mut self, shot: Option<Shot>, is_exact: bool) {

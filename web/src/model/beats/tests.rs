@@ -74,7 +74,7 @@ fn the_first_screen_has_one_partition_and_is_kept_only_if_the_user_has_touched_i
             act(&mut model, line);
         }
         model.send(PageMsg::Sandbox);
-        assert_eq!(model.session.interventions().len(), actions);
+        assert_eq!(model.session.shown_interventions().len(), actions);
         assert_eq!(
             (model.session.view().partitions.len(), model.session.genesis().producers[0].keys),
             (1, 0)

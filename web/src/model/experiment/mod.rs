@@ -3,6 +3,7 @@
 //! A stop is between two beats. It changes neither the run nor its beats, so links and scripts do not know of it.
 //! `prompt` has its caption and its buttons, and `forecast` finds out whether a goal needs another action.
 
+mod follow_up;
 mod forecast;
 mod overview;
 mod prompt;
@@ -12,11 +13,14 @@ mod window;
 
 pub use prompt::{Prompt, PromptButton};
 
+use super::beats::UNEVENTFUL_SPAN;
 use super::{Model, Overlay, Popup};
 use crate::run::deadline::Expiry;
 use crate::run::player::Pace;
 use crate::run::reel::{Shot, Timing};
+use crate::run::sending::{self, is_send};
 use forecast::Forecast;
+use kraftscope_core::account::{State, is_repair, partition_status, write_status};
 use kraftscope_core::beats::{Kind, Position, Subject, has_settled};
 use kraftscope_core::id::{NodeKind, StepId, TopicPartition};
 use kraftscope_core::node::Command;
@@ -29,8 +33,6 @@ const RESULT_HOLD_MS: f64 = 6000.0;
 /// The duration of an idle beat while the goal is further away than [`NEAR_GOAL`], in milliseconds.
 const HURRIED_MS: f64 = 200.0;
 const NEAR_GOAL: Span = Span::secs(8);
-/// The beats of one write, with the pause before it.
-const WRITE_BEATS: usize = 6;
 
 /// The kind of experiment that an activity is.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,6 +77,7 @@ pub struct Experiment {
     /// The user has gone back to the last stop, and may go further back.
     has_gone_back: bool,
     forecast: Option<Forecast>,
+    follow_up: Option<follow_up::FollowUp>,
 }
 
 /// One action of the user.
@@ -85,6 +88,10 @@ struct Move {
     event: StepId,
     /// Whether it turns free play into an experiment.
     disturbs: bool,
+    /// Whether the page has paused after it.
+    was_paused: bool,
+    /// Records that are sent to a cluster in good order need no verdict.
+    needs_result: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -121,16 +128,39 @@ impl Model {
         if !self.player.playing {
             self.take_control();
         }
+        let is_plain_write = actions.iter().all(|action| is_send(*action))
+            && self.scope() == Some(Scope::Free)
+            && self.impaired_partition().is_none();
         let experiment = &mut self.experiment;
         experiment.has_gone_back = false;
         experiment.moves.retain(|earlier| earlier.event <= before.event);
         experiment.stops.retain(|stop| stop.at <= before);
         let disturbs = actions.iter().any(starts_experiment);
-        experiment.moves.push(Move { before, event: self.session.event(), disturbs });
+        experiment.moves.push(Move {
+            before,
+            event: self.session.event(),
+            disturbs,
+            was_paused: false,
+            needs_result: !is_plain_write,
+        });
         self.player.playing |= experiment.interrupted_at.take() == Some(before);
         if self.may_stop() && self.wire_prompt().is_some() && !self.is_task_finishing() {
             self.interrupt();
+            self.pause_after_move();
         }
+    }
+
+    /// The first partition of the scene where something is in the way of the producer's writes.
+    fn impaired_partition(&self) -> Option<TopicPartition> {
+        let view = self.session.view();
+        let sim = self.session.history().sim();
+        let producer = sending::producer(&view)?.id;
+        let mut partitions = self.subject().partitions(&view).map(|row| row.partition);
+        partitions.find(|&it| {
+            [partition_status(sim, it), write_status(sim, producer, it)]
+                .iter()
+                .any(|status| status.state != State::Works)
+        })
     }
 
     /// Whether playback or a step would stop for a choice.
@@ -187,6 +217,20 @@ impl Model {
         true
     }
 
+    /// Ends a step through an uneventful wait with the result, which saves a press.
+    pub(super) fn conclude_step(&mut self) {
+        let Some(Shot { beat, progress: 1.0, .. }) = self.reel.shot() else { return };
+        let is_uneventful = beat.kind == Kind::Idle && beat.to.time.since(beat.from.time) >= UNEVENTFUL_SPAN;
+        let is_own_step = !self.player.playing && self.player.has_stops && self.scope() == Some(Scope::Free);
+        if is_uneventful
+            && is_own_step
+            && self.prompt().is_none()
+            && let Some(prompt) = self.result()
+        {
+            self.show_stop(prompt);
+        }
+    }
+
     /// Shortens the idle beats before a goal that needs only more time, of which there can be hundreds.
     fn hurry_to_goal(&mut self) {
         let Some(shot) = self.reel.shot().filter(|shot| shot.beat.kind == Kind::Idle) else { return };
@@ -219,6 +263,20 @@ impl Model {
         self.experiment.stops.iter().filter(move |stop| stop.at.event >= since).map(|stop| &stop.prompt)
     }
 
+    /// Whether playback has stopped since the user's last move, or they have pressed Play after it.
+    fn has_had_choice(&self) -> bool {
+        let is_resumed = self.player.playing && self.moves().next_back().is_some_and(|last| last.was_paused);
+        is_resumed || self.recent_prompts().any(|prompt| matches!(prompt, Prompt::Deadline(_)))
+    }
+
+    /// Pauses after the user's last move, which is then the only stop before its result.
+    pub(super) fn pause_after_move(&mut self) {
+        self.player.playing = false;
+        if let Some(last) = self.experiment.moves.last_mut() {
+            last.was_paused = true;
+        }
+    }
+
     /// The choice that the new beat would take away by skipping time.
     fn choice(&mut self) -> Option<Prompt> {
         if !self.may_stop()
@@ -226,6 +284,11 @@ impl Model {
             || !self.reel.shot()?.beat.is_lapse()
             || self.is_task_finishing()
         {
+            return None;
+        }
+        let last = self.session.interventions().iter().rfind(|done| done.event <= self.session.event());
+        let has_repaired = last.is_some_and(|done| is_repair(done.action));
+        if self.scope()? == Scope::Free && (has_repaired || self.has_had_choice()) {
             return None;
         }
         if let Some(deadline) = self.reel.deadline() {
@@ -249,9 +312,10 @@ impl Model {
     }
 
     /// The start of the moves since the last result.
-    fn untold_start(&self) -> Option<Position> {
+    pub(super) fn untold_start(&self) -> Option<Position> {
         let last = self.experiment.stops.iter().rfind(|stop| matches!(stop.prompt, Prompt::Result(_)));
-        let first = self.moves().find(|it| last.is_none_or(|last| it.before >= last.at))?;
+        let first =
+            self.moves().find(|it| it.needs_result && last.is_none_or(|last| it.before >= last.at))?;
         Some(first.before)
     }
 
@@ -260,28 +324,15 @@ impl Model {
         self.is_experimenting() && self.untold_start().is_some()
     }
 
-    /// Whether only a backlog of records, which can take dozens of beats, lies between a change and the result. The first
-    /// writes to a new leader are part of the story.
-    pub(super) fn is_clearing_backlog(&self) -> bool {
-        let is_change = |kind: &Kind| *kind >= Kind::Isr && *kind != Kind::Violation;
-        let change = self.reel.played().map(|beat| beat.kind).find(is_change);
-        (matches!(change, Some(Kind::Isr | Kind::Fence | Kind::Activate)) || self.is_repeating_writes())
-            && self.followed.is_none()
-            && !matches!(self.scope(), Some(Scope::Task(_)))
-            && self.awaits_result()
-    }
-
-    /// Whether free play has shown a whole ordinary write since the last change.
-    fn is_repeating_writes(&self) -> bool {
-        let kinds = self.reel.played().map(|beat| beat.kind);
-        let routine: Vec<Kind> = kinds.take_while(|kind| kind.is_traffic() || *kind == Kind::Idle).collect();
-        routine.len() >= WRITE_BEATS && routine.contains(&Kind::Idle) && self.scope() == Some(Scope::Free)
+    /// Whether the key records stand for a steady workload, which would put dozens of beats before the result.
+    pub(super) fn folds_workload(&self) -> bool {
+        self.followed.is_none() && !matches!(self.scope(), Some(Scope::Task(_))) && self.awaits_result()
     }
 
     /// The result of those moves, if only routine follows.
     fn result(&mut self) -> Option<Prompt> {
         let next = &self.reel.shot()?.beat;
-        let is_routine = next.is_lapse() || next.kind.is_traffic();
+        let is_routine = next.is_lapse() || (next.kind.is_traffic() && !self.folds_workload());
         if !is_routine || !self.awaits_result() {
             return None;
         }

@@ -191,6 +191,12 @@ impl Model {
         if (is_missed || self.experiment.has_gone_back) && self.last_choice().is_some() {
             buttons.push(button("last-stop", &[], "", ActMsg::LastStop.into()));
         }
+        if let Prompt::Result(_) = prompt
+            && let Some(send) = self.impaired_partition().and_then(|it| self.missing_record(it))
+            && self.scope() == Some(Scope::Free)
+        {
+            buttons.push(button("send", &[], "", ActMsg::Do(vec![send]).into()));
+        }
         let play = TimeMsg::Play.into();
         match prompt {
             Prompt::Wire(wire) => {

@@ -87,7 +87,7 @@ impl Edits {
     }
 
     fn has_actions(&self) -> bool {
-        self.own_run.contains("\n@")
+        crate::run::session::has_actions(&self.own_run)
     }
 }
 

@@ -48,6 +48,7 @@ impl Controls {
         let id = match setting {
             Setting::Acks(_) => "setting-acks",
             Setting::MinIsr(_) => "setting-min-isr",
+            Setting::Sending(_) => "send-menu",
         };
         set(&element, "data-testid", id);
         set(&element, "aria-haspopup", "dialog");

@@ -12,7 +12,7 @@ pub use recall::{Latest, Recall};
 
 use super::deadline::{Deadline, DeadlineSearch};
 use super::session::Session;
-use kraftscope_core::beats::{Beat, Finder, Position, Progress, Search, Stretch, Subject};
+use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 pub use kraftscope_scenes::caption;
@@ -231,7 +231,7 @@ impl Reel {
                 },
                 Some(Preparation::Found(beat, after, Some(_))) => Preparation::Found(beat, after, None),
                 Some(Preparation::Found(beat, Some(after), None)) => {
-                    Preparation::Viewed(beat, Snapshot::of(&after, subject), Some(after))
+                    Preparation::Viewed(beat, session.snapshot_of(&after, subject), Some(after))
                 }
                 Some(Preparation::Viewed(beat, after, Some(_))) => Preparation::Viewed(beat, after, None),
                 Some(Preparation::Found(beat, None, None))
@@ -267,13 +267,25 @@ impl Reel {
     pub fn show_action(&mut self, session: &Session, before: Sim) {
         let history = session.history();
         let subject = self.subject;
-        let ends = Some((Snapshot::of(&before, subject), session.snapshot(subject)));
+        let ends = Some((session.snapshot_of(&before, subject), session.snapshot(subject)));
         let stretch = Stretch { until: Some(Position::of(history)), workload: false };
         if let Progress::Found(beat, _) =
             Search::new(before, session.now(), subject, stretch).advance(history, u64::MAX)
         {
             self.start(*beat, ends);
             self.stepping = true;
+        }
+    }
+
+    /// Continues the beat of a send that [`Reel::show_action`] has started until its records arrive or are held up.
+    pub fn show_delivery(&mut self, session: &Session, before: Sim, finder: Finder) {
+        let Some(shot) = self.shot.as_mut().filter(|shot| shot.beat.kind == Kind::Send) else { return };
+        let mut search = finder.search(before, session.now(), Stretch::default());
+        if let Progress::Found(beat, Some(after)) = search.advance(session.history(), u64::MAX)
+            && let Some(ends) = &mut shot.ends
+        {
+            *ends = Rc::new((ends.0.clone(), session.snapshot_of(&after, self.subject)));
+            shot.beat = beat.into();
         }
     }
 

@@ -12,7 +12,6 @@ use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::StepId;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::Snapshot;
 use std::rc::Rc;
 
 /// How many events before the cursor each attempt starts.
@@ -96,6 +95,13 @@ impl Recall {
         self.is_done
     }
 
+    /// Whether the search has found a whole beat that ends at the cursor.
+    pub fn is_exact(&self) -> bool {
+        let last =
+            self.attempt.as_ref().filter(|attempt| !attempt.is_cut).and_then(|attempt| attempt.last.as_ref());
+        last.is_some_and(|(beat, _)| beat.to.event == self.cursor.event)
+    }
+
     /// The last frame of the beat that was found. It can end shortly before the cursor, and a wait can end after the
     /// cursor's time. `None` if there is no beat, or if the cursor has moved.
     pub fn into_shot(self, session: &Session) -> Option<Shot> {
@@ -109,7 +115,7 @@ impl Recall {
             beat.to = beat.to.max(self.cursor);
         } else {
             let subject = self.finder.subject();
-            ends = Some(Rc::new((Snapshot::of(&before, subject), session.snapshot(subject))));
+            ends = Some(Rc::new((session.snapshot_of(&before, subject), session.snapshot(subject))));
         }
         Some(Shot { beat: Rc::new(beat), ends, origin: None, progress: 1.0 })
     }

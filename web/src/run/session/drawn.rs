@@ -2,6 +2,8 @@
 //! not played.
 
 use super::Session;
+use super::opening::is_opening_write;
+use crate::run::sending::is_send;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::StepId;
@@ -17,8 +19,9 @@ impl Session {
     /// The end of the preparation: a drawn state, or the moment before a client joins late. Every client starts with
     /// the cluster, so such a client is stopped until the `baseline`.
     pub fn prepared_start(&self) -> Option<Position> {
-        if let [stop, end, ..] = self.interventions()
+        if let [stop, rest @ ..] = self.interventions()
             && matches!(stop.action, Action::Crash(node, _) if node.is_client())
+            && let Some(end) = rest.iter().find(|done| !is_send(done.action))
             && end.action == Action::Baseline
         {
             return Some(Position { event: end.event, time: end.time });
@@ -31,11 +34,12 @@ impl Session {
         self.prepared_start().unwrap_or_default().event
     }
 
-    /// The interventions after any preparation.
+    /// The interventions after any preparation, and after the write that a new run opens with.
     pub fn shown_interventions(&self) -> &[Intervention] {
         let first = self.first_event();
         let all = self.interventions();
-        &all[all.partition_point(|done| done.event <= first)..]
+        let opening = usize::from(all.first().is_some_and(is_opening_write));
+        &all[all.partition_point(|done| done.event <= first).max(opening)..]
     }
 
     /// Whether the run has a drawn state, and actions after it.

@@ -6,13 +6,16 @@
 
 mod drawn;
 mod feed;
+mod key_records;
 mod notable;
+mod opening;
 mod plan;
 mod recheck;
 mod sites;
 mod view;
 
 pub use feed::{Feed, FeedUpdate};
+pub use opening::{COMMIT_SPAN, has_actions};
 pub use plan::Plan;
 
 use super::conditions;
@@ -28,7 +31,7 @@ use kraftscope_core::scenario::{self, Condition, MAX_EVENTS_PER_LINE, ScenarioEr
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::adapt::together;
 use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_core::time::{Span, Time};
+use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
 use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::Lesson;
@@ -66,6 +69,8 @@ pub struct Session {
     feed: Option<Box<Feed>>,
     /// The checks that were deferred, once they have begun.
     recheck: Option<Box<recheck::MarkedRecheck>>,
+    /// `None` unless playback follows the records of the latest actions.
+    key_records: Option<key_records::Known>,
 }
 
 impl Session {
@@ -125,16 +130,6 @@ impl Session {
         if self.feed.is_some() { 0 } else { events }
     }
 
-    /// Creates the page's initial run, advanced until the cluster is up and running.
-    pub fn opening(genesis: Genesis) -> Result<Session, String> {
-        let mut session = Session::new(genesis)?;
-        session.until("ready", MAX_STEP_EVENTS)?;
-        if session.genesis().producers.iter().any(|producer| producer.interval != Span::ZERO) {
-            session.until(kraftscope_scenes::welcome::OPENING, MAX_STEP_EVENTS)?;
-        }
-        Ok(session)
-    }
-
     /// Wraps this history.
     pub fn of(mut history: History) -> Session {
         history.stay_small();
@@ -150,6 +145,7 @@ impl Session {
             same_until: StepId(0),
             feed: None,
             recheck: None,
+            key_records: None,
         };
         session.marks.extend(&session.history);
         session
@@ -384,6 +380,14 @@ impl Session {
         Ok(done)
     }
 
+    /// Makes the last two user actions one, so that they are undone together.
+    pub fn join_last_actions(&mut self) {
+        if let [.., first, (end, count)] = &mut self.user_actions[..] {
+            *first = (*end, first.1 + *count);
+            self.user_actions.pop();
+        }
+    }
+
     /// Parses actions from a line of scenario text.
     pub fn read(&self, line: &str) -> Result<Vec<Action>, String> {
         history::read(&self.history, line.trim())
@@ -405,7 +409,7 @@ impl Session {
     pub fn undo(&mut self) -> bool {
         let cursor = self.event();
         let last = self.interventions().iter().rev().find(|done| done.event <= cursor).map(|done| done.event);
-        if last.is_some_and(|event| event <= self.first_event()) {
+        if last.is_some_and(|event| self.shown_interventions().first().is_none_or(|own| event < own.event)) {
             return false;
         }
         // The cursor can be between the interventions of one action, which are consecutive events.

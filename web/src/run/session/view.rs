@@ -50,7 +50,8 @@ impl Session {
 
     /// The cluster state at the cursor that a scene needs.
     pub fn snapshot(&self, subject: Subject) -> Snapshot {
-        Snapshot::with_view(self.history.sim(), self.view().0, subject)
+        let sim = self.history.sim();
+        self.with_key_record(sim, Snapshot::with_view(sim, self.view().0, subject))
     }
 
     /// The same for a frame while beats play. A large cluster keeps the view that was built last, and what was derived

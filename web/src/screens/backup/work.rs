@@ -4,7 +4,7 @@ use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::PROGRESS;
 use crate::platform::storage;
-use crate::run::session::Session;
+use crate::run::session::{Session, has_actions};
 use crate::screens::whiteboard::Whiteboard;
 use crate::screens::{Screens, assign, drill, editor, plan};
 use kraftscope_core::sim::genesis::Genesis;
@@ -94,7 +94,6 @@ fn own_runs(model: &Model) -> Vec<String> {
 }
 
 fn is_default_run(text: &str) -> bool {
-    let has_actions = text.contains("\n@");
     let defaults = [Genesis::default(), crate::model::navigation::sandbox_genesis()];
-    !has_actions && Session::begin(text).is_ok_and(|(session, _)| defaults.contains(session.genesis()))
+    !has_actions(text) && Session::begin(text).is_ok_and(|(session, _)| defaults.contains(session.genesis()))
 }

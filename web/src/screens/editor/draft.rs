@@ -20,7 +20,7 @@ pub(super) struct Pending {
 impl Editor {
     /// Starts with the sandbox's run if the user has acted in it, and otherwise with a copy of a lesson.
     pub(in crate::screens) fn open(&mut self, cx: &mut Context<'_>) {
-        let has_acted = cx.model.is_private_run() && !cx.model.session.interventions().is_empty();
+        let has_acted = cx.model.is_private_run() && !cx.model.session.shown_interventions().is_empty();
         if has_acted && !self.is_open() {
             self.request_draft(true, cx);
         } else {

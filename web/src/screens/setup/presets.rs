@@ -131,6 +131,13 @@ pub(super) fn set_tiers(genesis: &mut Genesis, is_on: bool) -> Result<(), String
         let default = defaults.get(key).map(|value| value.to_string()).unwrap_or_default();
         genesis.settings.set(key, if is_on { value } else { &default }).map_err(|error| error.to_string())?;
     }
+    // Without steady writes, no segment would be closed.
+    if is_on
+        && let [producer] = &mut genesis.producers[..]
+        && producer.interval == Span::ZERO
+    {
+        producer.interval = Span::secs(1);
+    }
     for topic in &mut genesis.topics {
         let mut logs = topic.logs;
         for (key, value) in [

@@ -55,6 +55,10 @@ pub(super) fn popup(
         Popup::Mode => ("modes", list.modes(model)),
         Popup::Faults => ("faults", list.faults(model)),
         Popup::Speed => ("speed", list.speed(model)),
+        Popup::Setting(Setting::Sending(producer)) => {
+            list.items(menu::sending::items(producer, model));
+            ("sending", "scene.send")
+        }
         Popup::Setting(setting) => ("setting", list.setting(setting, model)),
         Popup::Board(menu) => {
             let (key, entries) = whiteboard::menu(menu, &screens.whiteboard, model.lang);
@@ -166,7 +170,15 @@ impl List<'_> {
     }
 
     fn faults(&mut self, model: &Model) -> &'static str {
-        for item in menu::faults(model) {
+        if menu::demonstrated_partition(model).is_some() {
+            self.entries.push(text("li", "note", tr(self.lang, "menu.sends-record")));
+        }
+        self.items(menu::faults(model));
+        "toolbar.break"
+    }
+
+    fn items(&mut self, items: Vec<menu::Item>) {
+        for item in items {
             let send = self.send.clone();
             let msg = item.msg();
             let close = PageMsg::Close;
@@ -176,7 +188,6 @@ impl List<'_> {
             });
             self.entries.push(line(item.label(self.lang), &item, onclick, false));
         }
-        "toolbar.break"
     }
 
     fn speed(&mut self, model: &Model) -> &'static str {

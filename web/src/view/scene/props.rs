@@ -109,6 +109,11 @@ impl SceneProps {
     /// What is drawn of a snapshot.
     pub(super) fn visible<'s>(&self, snapshot: &'s Snapshot) -> Cow<'s, Snapshot> {
         let mut snapshot = Cow::Borrowed(snapshot);
+        for setting in &self.settings {
+            if let Setting::Sending(producer) = setting {
+                snapshot.to_mut().add_send_button(*producer);
+            }
+        }
         if self.withholds_losses {
             snapshot.to_mut().withhold_losses();
         }

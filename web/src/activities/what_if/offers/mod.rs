@@ -5,10 +5,10 @@ mod setups;
 mod timing;
 
 use super::assumption::Assumption;
+use crate::run::sending;
 use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::node::Command;
+use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
 
@@ -34,21 +34,7 @@ pub(super) fn partition(view: &ClusterView, subject: Subject) -> Option<&Partiti
 
 /// The action that writes one record to that partition.
 pub(super) fn send(view: &ClusterView, subject: Subject) -> Option<Action> {
-    let producer = view
-        .producers
-        .first()
-        .filter(|producer| producer.health == Health::Up && producer.transaction.is_none())?;
-    let row = partition(view, subject)?;
-    let target = row.partition;
-    // A compacted topic rejects a record without a key.
-    let is_compacted = row.copies.iter().any(|copy| copy.log.clean_until.is_some());
-    let command = Command::Send {
-        topic: target.topic,
-        partition: Some(target.partition),
-        key: if is_compacted { Text::new("key-1")? } else { Text::default() },
-        count: 1,
-    };
-    Some(Action::Call(producer.id, command))
+    Some(sending::record(sending::producer(view)?, partition(view, subject)?))
 }
 
 /// The faults and repairs that any scene offers at the cursor.

@@ -8,7 +8,7 @@ use crate::activities::visit::Visit;
 use crate::i18n::outcome::Sheet;
 use crate::input::menu;
 use crate::model::TimeMsg;
-use crate::model::navigation::sandbox_genesis;
+use crate::model::navigation::steady_genesis;
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::account::HarmKind;
 use kraftscope_core::beats::Kind;
@@ -454,7 +454,7 @@ fn the_baseline_of_unclean_election_has_no_unclean_election() {
 /// The replicas in the picture beside the outcome of these choices in a new sandbox, and that outcome.
 fn sandbox_ending(choices: &[&str]) -> (Vec<ReplicaView>, String) {
     let mut model = Model::sample();
-    let cluster = print_genesis(&sandbox_genesis());
+    let cluster = print_genesis(&steady_genesis());
     model.send(RunMsg::Load(format!("{cluster}----\nuntil acked >= 12\n")));
     model.send(PresentMsg::Toggle);
     choices.iter().for_each(|choice| choose(&mut model, choice));

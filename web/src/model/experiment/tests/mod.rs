@@ -1,5 +1,7 @@
 //! Experiments, played frame by frame at the pace of someone who reads every caption.
 
+mod pointing;
+
 use super::{Driver, Prompt};
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
@@ -13,11 +15,9 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 
 const FRAME_MS: f64 = 100.0;
-/// The most presses of → from an action to its result.
-const MAX_PRESSES: usize = 20;
 
 fn sandbox() -> Model {
-    Model::for_newcomer(Lang::English, Theme::Auto)
+    Model::steady()
 }
 
 fn act(model: &mut Model, line: &str) {
@@ -377,67 +377,6 @@ fn the_result_of_a_large_cluster_counts_its_partitions() {
         "Result: Writes with acks=all are blocked in 140 of 210 partitions. 140 partitions are under-replicated. \
          No record is committed while fewer than 2 replicas are in sync (min.insync.replicas)."
     );
-}
-
-/// Performs one line of `textbook.txt`.
-fn perform(model: &mut Model, line: &str) -> Result<(), String> {
-    let (verb, rest) = line.split_once(' ').unwrap_or((line, ""));
-    match verb {
-        "break" => choose_fault(model, rest),
-        "press" => press(model, rest),
-        "append" => {
-            step_to(model, Kind::Append);
-        }
-        "stop" => {
-            model.send(TimeMsg::Play);
-            next_stop(model);
-        }
-        "result" => {
-            let seen = step_to_result(model);
-            let is_told =
-                rest.split(" … ").all(|part| whole_result(model).contains(part)) && seen.len() <= MAX_PRESSES;
-            return if is_told {
-                Ok(())
-            } else {
-                Err(format!("no '{rest}' in '{}' after {seen:#?}", whole_result(model)))
-            };
-        }
-        _ => {
-            let node = model.session.genesis().nodes_named(verb)?[0];
-            let items = menu::of(Selection::Node(node), model).first;
-            let item = items.iter().find(|item| item.name == rest || item.label(model.lang).contains(rest));
-            model.send(item.ok_or(format!("no menu starts with '{line}'"))?.msg());
-        }
-    }
-    Ok(())
-}
-
-#[test]
-fn a_student_who_points_and_steps_is_told_the_result_of_each_textbook_experiment() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/model/experiment/textbook.txt");
-    let mut problems = String::new();
-    for experiment in std::fs::read_to_string(path).unwrap().split("\n\n") {
-        let mut model = sandbox();
-        for line in experiment.lines().filter(|line| !line.starts_with('#')) {
-            if let Err(problem) = perform(&mut model, line) {
-                problems += &format!("{}: {problem}\n", experiment.lines().next().unwrap());
-            }
-        }
-    }
-    assert!(problems.is_empty(), "{problems}");
-}
-
-#[test]
-fn the_retry_after_a_lost_acknowledgement_and_the_wait_after_a_slow_link_are_shown() {
-    for (lines, expected) in [
-        (&["producer-1 idempotence-off", "break lose-ack"][..], "retries"),
-        (&["break slow-follower", "result ISR", "broker-2 unslow"], "still delayed"),
-    ] {
-        let mut model = sandbox();
-        lines.iter().for_each(|line| perform(&mut model, line).unwrap());
-        let seen = step_to_result(&mut model).join("\n");
-        assert!(seen.contains(expected), "{seen}");
-    }
 }
 
 /// Source: `unclean.leader.election.interval.ms`.

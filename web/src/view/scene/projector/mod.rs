@@ -175,7 +175,7 @@ impl Projector {
             Some((_, animation)) if shot.is_some_and(|shot| shot.ends.is_some()) => animation.landmarks(),
             _ => self.landmarks.get_or_init(|| {
                 let stage = props.stage(props.fit.with_cards(props.subject, self.size).size, inputs);
-                stage.landmarks(shot.map(|shot| &*shot.beat), &inputs.now, inputs.time)
+                stage.landmarks(shot.map(|shot| &*shot.beat), &props.visible(&inputs.now), inputs.time)
             }),
         }
     }

@@ -1,0 +1,53 @@
+//! The menu of a producer's button *Send*.
+
+use super::{Item, clients, item, task};
+use crate::model::Model;
+use crate::run::select::Selection;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::id::{NodeId, Text};
+use kraftscope_core::node::Command;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::Health;
+
+/// In a topic with three partitions, each of these keys has its own.
+const KEYS: [&str; 3] = ["ada", "bob", "joe"];
+const SEVERAL_RECORDS: u32 = 3;
+/// The interval of *Keep sending*. Each write is over before the next begins.
+const STEADY_INTERVAL: Span = Span::secs(2);
+
+/// The items for the scene's first topic. A lesson has its own menus, and a transaction needs more than a send.
+pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
+    let view = model.session.view();
+    let mut running = view.producers.iter().filter(|it| it.health == Health::Up);
+    let producer = running.find(|it| it.id == node && it.outside.is_none() && it.transaction.is_none());
+    let row = model.subject().partitions(&view).next();
+    let Some((producer, row)) = producer.zip(row) else { return Vec::new() };
+    let is_internal = Subject::Logs.partitions(&view).all(|other| other.partition != row.partition);
+    if model.profile().is_narrated || is_internal {
+        return Vec::new();
+    }
+    let topic = row.partition.topic;
+    let send = |partition, key, count| Action::Call(node, Command::Send { topic, partition, key, count });
+    let mut items = Vec::new();
+    // A compacted topic rejects records without a key.
+    if row.copies.iter().all(|copy| copy.log.clean_until.is_none()) {
+        let shown = model.subject().partition().map(|it| it.partition);
+        items.push(item("send-one", vec![send(shown, Text::EMPTY, 1)]));
+        items.push(
+            item("send-several", vec![send(shown, Text::EMPTY, SEVERAL_RECORDS)]).with("n", SEVERAL_RECORDS),
+        );
+    }
+    let keys = KEYS.into_iter().filter_map(Text::new);
+    items.extend(keys.clone().map(|key| item("send-with-key", vec![send(None, key, 1)]).with("key", key)));
+    items.push(item("send-each-key", keys.map(|key| send(None, key, 1)).collect()));
+    let set_rate = |interval| vec![Action::Call(node, Command::SetRate { interval })];
+    items.push(if producer.interval == Span::ZERO {
+        item("keep-sending", set_rate(STEADY_INTERVAL))
+            .with("every", model.words(|words| words.span(STEADY_INTERVAL)))
+    } else {
+        item("stop-sending", set_rate(Span::ZERO))
+    });
+    items.extend(clients::more_partitions(model));
+    task::offered(items, Selection::Node(node), model)
+}
