@@ -34,7 +34,8 @@ pub struct Step {
     pub title: String,
     /// A new cluster for this card, as scenario text; if empty, the card continues where the previous one ended.
     pub genesis: String,
-    /// The lines of the card's `scene` and `beats` blocks, followed by its takeaway and the length of its premise.
+    /// The lines of the card's `scene` and `beats` blocks, followed by entries that start with three backticks,
+    /// such as its takeaway and the length of its premise.
     pub staging: Vec<String>,
     /// The content shown before the script runs.
     pub before: Scene,

@@ -61,6 +61,7 @@ mod reproduction;
 mod review;
 pub mod scorm;
 mod script;
+mod spot;
 #[doc(hidden)]
 pub mod storyboard;
 mod syllabus;
@@ -99,6 +100,8 @@ pub use query::Query;
 pub use questions::{Format, Question, Quiz};
 pub use reproduction::Reproduction;
 pub use review::count_words;
+#[doc(hidden)]
+pub use spot::Spot;
 pub use syllabus::{Syllabus, action_kind};
 pub use track::{TRACKS, Track, TrackKind, course};
 

@@ -8,7 +8,7 @@
 //! - `scene`: what the picture shows from this card on
 //! - `focus`: what to highlight besides the things named in the text
 //! - `holds`: conditions that are true at that moment
-//! - `predict`: a question, with answers written as `- [x] answer :: explanation`
+//! - `predict`: a question, with answers written as `- [x] answer :: explanation`, and their [places](crate::spot)
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered; those above a line
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
@@ -23,7 +23,7 @@ use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scen
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::ASK;
 use crate::storyboard::{Direction, is_direction};
-use crate::{drawing, prose, script, takeaway, timing};
+use crate::{drawing, prose, script, spot, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::collections::BTreeMap;
@@ -152,6 +152,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
         }
         if let Some(step) = lesson.steps.last_mut() {
             read_takeaway(section, step)?;
+            step.read_spots(block_lines(section, "predict"))?;
             read_premise(section, step)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
@@ -298,7 +299,7 @@ fn text(fence: &Fence<'_>) -> String {
 
 fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
     let mut predict = Predict { question: Vec::new(), answers: Vec::new() };
-    for line in fence.entries() {
+    for line in fence.entries().filter(|line| spot::in_line(line.text).is_none()) {
         let wrong = LessonError {
             line: line.number,
             message:

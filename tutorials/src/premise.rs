@@ -3,7 +3,7 @@
 //! The line `ask` ends it. [`Step::script`] has the lines of both parts, so playing whole scripts gives the same run.
 
 use crate::level::{is_waiting, verb};
-use crate::{Block, Lesson, Run, Step, takeaway};
+use crate::{Block, Lesson, Run, Step};
 use kraftscope_core::history::History;
 
 /// The line of a `scenario` block at which the question is asked.
@@ -46,7 +46,7 @@ impl Step {
         let last = self.staging.split_last();
         let split = last.and_then(|(mark, rest)| Some((rest, mark.strip_prefix(MARK)?.parse().ok()?)));
         let (lines, premise) = split.unwrap_or((self.staging.as_slice(), 0));
-        let count = lines.iter().take_while(|line| !line.starts_with(takeaway::MARK)).count();
+        let count = lines.iter().take_while(|line| !line.starts_with("```")).count();
         (&lines[..count], premise)
     }
 

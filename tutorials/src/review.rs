@@ -31,6 +31,8 @@ mod picture;
 mod tests;
 mod trials;
 
+pub(crate) use picture::check_node;
+
 use crate::focus::{Thing, things};
 use crate::glossary::{Term, places};
 use crate::lesson::{Lesson, Predict, Scene, SceneTracker, Step};
@@ -238,9 +240,7 @@ impl Lesson {
             if !(step.scene_lines().is_empty() && step.genesis.is_empty()) {
                 let asked = self.why(number, &history.names()).and_then(|query| query.node);
                 for node in asked.into_iter().chain(self.viewpoint(number)) {
-                    found.extend(
-                        picture::check_node(node, &history).map(|problem| format!("{card}: {problem}")),
-                    );
+                    found.extend(check_node(node, &history).map(|problem| format!("{card}: {problem}")));
                 }
             }
             match scenes.scene(&history.names()) {

@@ -7,6 +7,8 @@ use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
 use crate::parse::{self, LessonError};
 use crate::premise::ASK;
+use crate::review::check_node;
+use crate::spot::{self, Spot};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
 use kraftscope_core::scenario::words::fold_line;
@@ -39,6 +41,8 @@ struct Script {
     goals: Vec<(u32, String)>,
     /// The lines of the `scene` blocks, with their line numbers.
     scenes: Vec<(u32, String)>,
+    /// The places that options stand for, with their line numbers.
+    spots: Vec<(u32, String)>,
 }
 
 impl Script {
@@ -84,6 +88,9 @@ impl Script {
                 }
                 ("scenario", _) if folded != ASK => self.put(number, &folded),
                 ("scene", _) => self.scenes.push((number, folded.into_owned())),
+                ("predict", _) => {
+                    self.spots.extend(spot::in_line(text).map(|spots| (number, spots.to_owned())))
+                }
                 ("holds", _) => self.put(number, &format!("expect {}", text.trim())),
                 ("goal", Some(("solution", action))) => self.put(number, action.trim()),
                 ("goal", Some(("reached" | "wrong", goal))) => {
@@ -128,6 +135,19 @@ impl Script {
             line: if error.line == 0 { 1 } else { self.offset + error.line.saturating_sub(self.generated) },
             message: error.message,
         }
+    }
+
+    /// Checks the `at` lines against the completed run.
+    fn check_spots(&self, history: &History) -> Result<(), LessonError> {
+        let names = history.names();
+        for (line, text) in &self.spots {
+            let wrong = |message| LessonError { line: *line, message };
+            let spots = Spot::parse_list(text, &names).map_err(wrong)?;
+            if let Some(problem) = spots.iter().find_map(|spot| check_node(spot.node()?, history)) {
+                return Err(wrong(problem));
+            }
+        }
+        Ok(())
     }
 
     /// Checks the `scene` blocks against the completed run.
@@ -220,6 +240,7 @@ impl Lesson {
                 return Err(LessonError { line: 1, message });
             }
             script.check_scenes(&history)?;
+            script.check_spots(&history)?;
             left = left.saturating_sub(history.end().0 * weight);
         }
         Ok(())

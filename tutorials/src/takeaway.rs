@@ -7,7 +7,7 @@ use crate::{Run, Step, prose};
 /// The key of the line in a `goal` block.
 pub(crate) const KEY: &str = "takeaway";
 /// Starts the entry of [`Step::staging`] that has the takeaway's text.
-pub(crate) const MARK: &str = "```takeaway :: ";
+const MARK: &str = "```takeaway :: ";
 
 impl Step {
     /// What the card's task showed. The student must not see it before the goal is reached.

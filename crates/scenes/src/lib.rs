@@ -47,7 +47,7 @@ pub use scenes::sequence;
 pub use script::arrow;
 #[doc(hidden)]
 pub use state::wire;
-pub use state::{belief, choice, packet};
+pub use state::{belief, choice, guess, packet};
 
 pub use motion::Take;
 pub use parts::canvas::{NARROW_BELOW, WIDE};

@@ -36,8 +36,8 @@ pub(super) fn check_variant(variant: &Variant, own: &Genesis) -> Option<String> 
     other.err().map(|why| format!("the cluster of the 'compare' line is not usable: {why}"))
 }
 
-/// Reports a node of a `why` or `see-as` line that the cluster does not have.
-pub(super) fn check_node(node: NodeId, history: &History) -> Option<String> {
+/// Reports a node of a `why`, `see-as` or `at` line that the cluster does not have.
+pub(crate) fn check_node(node: NodeId, history: &History) -> Option<String> {
     let names: Vec<String> = history.sim().world().slots.iter().map(|slot| slot.id.to_string()).collect();
     if names.contains(&node.to_string()) {
         return None;

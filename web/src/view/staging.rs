@@ -4,6 +4,7 @@ use super::chart::ChartView;
 use super::props::Dispatcher;
 use super::scene::{Fit, Scene, SceneProps};
 use crate::activities::compare::ShowBeside;
+use crate::activities::lesson::pointing;
 use crate::activities::live;
 use crate::i18n::{t, tr};
 use crate::model::Model;
@@ -12,6 +13,7 @@ use crate::run::select::Ask;
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_scenes::chart::Part;
+use kraftscope_scenes::guess::GuessStatus;
 use kraftscope_scenes::{Reply, lag_history};
 use yew::prelude::*;
 
@@ -19,7 +21,7 @@ use yew::prelude::*;
 pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
     let frames = &send.store().frames;
     let second = &send.store().beside_frames;
-    let own = scene(model, &model.session, frames.clone(), ask.clone());
+    let own = with_guesses(scene(model, &model.session, frames.clone(), ask.clone()), model, send);
     let label = tr(model.lang, "stage.label");
     let Some(beside) = model.beside.as_ref() else {
         return html! { <section class="stage" aria-label={label} data-testid="stage"><Scene ..own /></section> };
@@ -114,8 +116,21 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         hides_routine: model.is_between_beats() || (is_premise && model.subject() == Subject::Cluster),
         hides_keys: model.profile().hides_keys,
         explains: model.explains_clicks(),
+        guesses: Vec::new(),
+        on_guess: None,
         on,
     }
+}
+
+/// Marks the options of a lesson's question. Exports and a second cluster have no marks.
+fn with_guesses(scene: SceneProps, model: &Model, send: &Dispatcher) -> SceneProps {
+    let guesses = pointing::guesses(model);
+    let is_presented = model.presentation.is_on;
+    let on_guess = guesses.iter().any(|guess| guess.status == GuessStatus::Open).then(|| {
+        let send = send.clone();
+        Callback::from(move |option| send.now(pointing::choose(is_presented, option)))
+    });
+    SceneProps { guesses, on_guess, ..scene }
 }
 
 fn fit(model: &Model) -> Fit {

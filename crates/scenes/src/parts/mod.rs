@@ -11,6 +11,7 @@ pub(crate) mod countdown;
 pub(crate) mod election;
 pub(crate) mod facts;
 pub(crate) mod gauges;
+pub(crate) mod guesses;
 pub(crate) mod handles;
 pub(crate) mod hearsay;
 pub(crate) mod landmarks;

@@ -131,6 +131,7 @@ impl Stage<'_> {
             None => shown.overdue(time).is_some(),
         };
         stranded::draw(&mut canvas, view, script, !has_clock);
+        parts::guesses::draw(&mut canvas);
         canvas
     }
 }

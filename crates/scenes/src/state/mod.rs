@@ -3,6 +3,7 @@
 pub mod belief;
 pub mod choice;
 pub(crate) mod committed;
+pub mod guess;
 pub(crate) mod insight;
 pub(crate) mod machine;
 pub(crate) mod metadata;

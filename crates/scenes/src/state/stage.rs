@@ -1,5 +1,6 @@
 //! Which scene is drawn, and for whom.
 
+use crate::guess::Guess;
 use crate::layout::Viewport;
 use crate::picture::Hit;
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject};
@@ -46,6 +47,8 @@ pub struct Viewer<'a> {
     pub lag: &'a [(Time, u64)],
     /// Whether the scene is one of several that are compared.
     pub is_pane: bool,
+    /// The options of a lesson's question that are marked.
+    pub guesses: &'a [Guess],
 }
 
 impl Viewer<'_> {

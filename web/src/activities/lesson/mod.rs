@@ -15,6 +15,7 @@ mod pacing;
 #[cfg(test)]
 mod pacing_tests;
 pub mod passage;
+pub mod pointing;
 mod result;
 pub(crate) mod resume;
 mod state;

@@ -14,7 +14,8 @@ use crate::view::props::Dispatcher;
 use crate::widgets::choice::{Choice, choice, choices};
 use crate::widgets::memo::memo;
 use crate::widgets::prose::ProseRenderer;
-use kraftscope_tutorials::{Goal, Predict, Scene};
+use kraftscope_scenes::guess::letter;
+use kraftscope_tutorials::{Goal, Predict, Scene, Step};
 use yew::prelude::*;
 
 /// Props of [`lesson`].
@@ -114,7 +115,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         (_, predict) if !progress.ran || *watching => html! {
             <>
                 { scene(lang, &step.before, &renderer, "before") }
-                { for predict.as_ref().map(|predict| question(lang, predict, progress.answer, &renderer, send)) }
+                { for predict.as_ref().map(|predict| question(lang, step, predict, progress.answer, &renderer, send)) }
             </>
         },
         (_, predict) => html! {
@@ -219,13 +220,14 @@ fn scene(lang: Lang, scene: &Scene, renderer: &ProseRenderer<'_>, id: &'static s
 
 fn question(
     lang: Lang,
+    step: &Step,
     predict: &Predict,
     answer: Option<usize>,
     renderer: &ProseRenderer<'_>,
     send: &Dispatcher,
 ) -> Html {
     let answers = predict.answers.iter().enumerate().map(|(number, given)| {
-        let text = renderer.runs(&given.text);
+        let text = html! { <>{ badge(step, number) }{ renderer.runs(&given.text) }</> };
         let is_chosen = answer == Some(number);
         let shown =
             Choice { number, text, why: None, is_chosen, verdict: "open", is_settled: answer.is_some() };
@@ -237,6 +239,11 @@ fn question(
             { choices(tr(lang, "lesson.predict"), answers) }
         </div>
     }
+}
+
+/// The letter of an option's mark in the picture, if it has one.
+pub fn badge(step: &Step, option: usize) -> Html {
+    html! { if step.has_spots(option) { <i class="guess-badge" aria-hidden="true" data-letter={letter(option)} /> } }
 }
 
 /// The question and the chosen answer, without a verdict.

@@ -37,6 +37,15 @@ fn query_finder(
     move |event| projector.try_borrow().ok()?.query_at(&props, spot(event))
 }
 
+/// Finds the option under the pointer, while a question is open.
+fn guess_finder(
+    projector: &Rc<RefCell<Projector>>,
+    props: &SceneProps,
+) -> impl Fn(&MouseEvent) -> Option<usize> + use<> {
+    let projector = props.on_guess.is_some().then(|| Rc::clone(projector));
+    move |event| projector.as_ref()?.try_borrow().ok()?.guess_at(spot(event))
+}
+
 /// The scene; it fills its parent. The Cluster scene has too many things for a tab stop each, so it has one stop, and the
 /// arrow keys move within it.
 #[component]
@@ -86,16 +95,25 @@ pub fn Scene(props: &SceneProps) -> Html {
     let onclick = {
         let query_at = query_finder(&projector, props);
         let on = props.on.clone();
-        move |event: MouseEvent| match query_at(&event) {
-            Some(query) if event.detail() > 0 => on.emit(Ask::Why(query)),
+        let guess_at = guess_finder(&projector, props);
+        let on_guess = props.on_guess.clone().unwrap_or_default();
+        move |event: MouseEvent| match (guess_at(&event), query_at(&event)) {
+            (Some(option), _) if event.detail() > 0 => on_guess.emit(option),
+            (_, Some(query)) if event.detail() > 0 => on.emit(Ask::Why(query)),
             _ => click(&event, (event.detail() > 0).then(|| spot(&event))),
         }
     };
     let is_over_query = use_state_eq(|| false);
+    let is_over_guess = use_state_eq(|| false);
     let onmousemove = {
         let query_at = query_finder(&projector, props);
         let is_over_query = is_over_query.setter();
-        move |event: MouseEvent| is_over_query.set(query_at(&event).is_some())
+        let guess_at = guess_finder(&projector, props);
+        let is_over_guess = is_over_guess.setter();
+        move |event: MouseEvent| {
+            is_over_query.set(query_at(&event).is_some());
+            is_over_guess.set(guess_at(&event).is_some());
+        }
     };
     let onkeydown = {
         let frame = frame.clone();
@@ -112,7 +130,7 @@ pub fn Scene(props: &SceneProps) -> Html {
     let shown_tip = if is_cluster { (*tip).clone() } else { None };
     html! {
         <div class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Projected | Fit::AboveBars | Fit::ProjectedAboveBars).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
-            {onclick} {onmousemove} data-asks={is_over_query.then_some("")}
+            {onclick} {onmousemove} data-asks={is_over_query.then_some("")} data-guesses={is_over_guess.then_some("")}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={|event: MouseEvent| focus::decline(&event)}
             onpointermove={move |event: PointerEvent| hover(&event, Some(spot(&event)), event.pointer_type() == "mouse")}

@@ -12,6 +12,7 @@ use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::controls::Setting;
+use kraftscope_scenes::guess::Guess;
 use kraftscope_scenes::{Hit, Reply, Snapshot};
 use kraftscope_tutorials::Sign;
 use std::borrow::Cow;
@@ -92,6 +93,12 @@ pub struct SceneProps {
     /// Whether routine and undeliverable messages are left out, because they would distract from a stop or a question.
     #[prop_or_default]
     pub hides_routine: bool,
+    /// The options of a lesson's question that are marked.
+    #[prop_or_default]
+    pub guesses: Vec<Guess>,
+    /// Receives the option whose mark was clicked, while the question is open.
+    #[prop_or_default]
+    pub on_guess: Option<Callback<usize>>,
     /// Receives clicks.
     #[prop_or_default]
     pub on: Callback<Ask>,

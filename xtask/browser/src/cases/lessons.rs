@@ -7,6 +7,7 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "every lesson can be taken to its end by its buttons", run: can_be_taken },
     Case { name: "a prediction is judged after the run and not before", run: judges_late },
+    Case { name: "a prediction is made by pointing at a broker", run: points },
     Case { name: "a paused card continues with its main button", run: continues },
     Case { name: "a wrong action is explained, and a skipped task is not done", run: retries },
     Case { name: "the text of every card fits its strip without scrolling", run: text_fits },
@@ -127,6 +128,21 @@ fn judges_late(page: &mut Page) -> Result<()> {
     // Answering starts the script; one click skips to its end.
     skip(page)?;
     page.wait_until("document.querySelector('[data-verdict=right]')")
+}
+
+fn points(page: &mut Page) -> Result<()> {
+    let has_badge = |letter: char| {
+        format!(
+            "[...document.querySelectorAll('.sc-svg text')].some((text) => text.textContent === '{letter}')"
+        )
+    };
+    page.open("#lesson=03-leader-dies&card=successor")?;
+    page.wait_until(&has_badge('A'))?;
+    page.observe(&format!("{} && !{}", has_badge('C'), has_badge('A')), || {
+        page.click_over_css(".sc-target[aria-label^='Broker 2,']")
+    })?;
+    skip(page)?;
+    page.wait_until("document.querySelector('[data-testid=explanation][data-verdict=right]')")
 }
 
 /// Native tests cover when a card pauses by itself, so this case does not wait for that.

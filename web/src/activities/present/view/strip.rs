@@ -8,6 +8,7 @@ use crate::activities::challenge::view::ChallengeView;
 use crate::activities::claim::ClaimState;
 use crate::activities::lesson::LessonState;
 use crate::activities::lesson::stops::Stop;
+use crate::activities::lesson::view::badge;
 use crate::activities::what_if::view::list_button;
 use crate::i18n::{Lang, tr};
 use crate::model::job::Progress;
@@ -20,7 +21,7 @@ use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
 use crate::widgets::share;
-use kraftscope_tutorials::{Answer, Block, Goal, Predict, Run, Scene};
+use kraftscope_tutorials::{Answer, Block, Goal, Predict, Run, Scene, Step};
 use yew::prelude::*;
 
 /// Props of [`strip`].
@@ -133,7 +134,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
         if let Some(caption) = key_caption { <p class="strip-key">{ crate::view::caption::sentence(caption) }</p> }
     };
     match (stop, &card.predict) {
-        (Stop::Asked, Some(asked)) => columns(opening, question(lang, asked, lecture.vote, send)),
+        (Stop::Asked, Some(asked)) => columns(opening, question(lang, card, asked, lecture.vote, send)),
         (Stop::Opening | Stop::Asked, _) => opening,
         (Stop::Watched, Some(asked)) => {
             html! { <>{ moment(narration) }{ prediction(lang, asked, lecture.vote) }</> }
@@ -158,11 +159,11 @@ fn columns(left: Html, right: Html) -> Html {
     html! { <div class="strip-columns"><div>{ left }</div><div>{ right }</div></div> }
 }
 
-fn question(lang: Lang, asked: &Predict, vote: Option<usize>, send: &Dispatcher) -> Html {
+fn question(lang: Lang, card: &Step, asked: &Predict, vote: Option<usize>, send: &Dispatcher) -> Html {
     let choice = |(i, choice): (usize, &Answer)| {
         html! {
             <button key={i} class="strip-answer" role="radio" data-testid={format!("vote-{}", i + 1)} aria-checked={(vote == Some(i)).to_string()}
-                onclick={send.on_click(PresentMsg::Vote(i as u8 + 1))}><kbd>{ i + 1 }</kbd><span>{ runs(&choice.text) }</span></button>
+                onclick={send.on_click(PresentMsg::Vote(i as u8 + 1))}><kbd>{ i + 1 }</kbd><span>{ runs(&choice.text) }</span>{ badge(card, i) }</button>
         }
     };
     html! {

@@ -36,6 +36,12 @@ impl Projector {
         })
     }
 
+    /// The option that a click at this position chooses.
+    pub(crate) fn guess_at(&self, at: WindowPoint) -> Option<usize> {
+        let (left, top) = self.screen.as_ref()?.corner();
+        self.picture.guess_at(Point::new(at.x - left, at.y - top))
+    }
+
     fn control_at(&self, at: WindowPoint) -> Option<&Control> {
         let (left, top) = self.screen.as_ref()?.corner();
         let point = Point::new((at.x - left) / self.picture.scale, (at.y - top) / self.picture.scale);

@@ -1,0 +1,32 @@
+//! The options of a question that are marked in the picture.
+
+use kraftscope_tutorials::Spot;
+
+/// One such option.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Guess {
+    /// Its index among the question's options.
+    pub option: usize,
+    /// What it stands for.
+    pub spots: Vec<Spot>,
+    /// How it is marked.
+    pub status: GuessStatus,
+}
+
+/// How far an option has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GuessStatus {
+    /// It can be chosen.
+    Open,
+    /// It was chosen, and the run has yet to show the answer.
+    Chosen,
+    /// The run has confirmed it.
+    Right,
+    /// It was chosen, and the run has refuted it.
+    Wrong,
+}
+
+/// The letter that links an option in a list to its mark. A digit would look like a broker or an offset.
+pub fn letter(option: usize) -> String {
+    ('A'..='Z').nth(option).map(String::from).unwrap_or_default()
+}
