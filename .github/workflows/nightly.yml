@@ -84,7 +84,7 @@ jobs:
       - run: rustup toolchain install
       - name: Check that the page's figures for 100,000 partitions are current
         run: |
-          cargo run --release --package kraftscope-cli -- measure scale --modes zookeeper,kraft --partitions 10,100000 --json > web/compare/scale.json
+          cargo run --release --package kraftscope-cli -- measure scale --modes zookeeper,kraft --partitions 10,1000,10000,30000,100000 --json > web/compare/scale.json
           git diff --exit-code web/compare/scale.json
   zoo:
     runs-on: ubuntu-24.04

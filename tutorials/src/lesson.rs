@@ -3,6 +3,7 @@
 //! A card has text for two moments: before its script runs and after. Each is a [`Scene`]. A lesson uses a single run;
 //! see `parse` for the file format.
 
+use crate::extras::Extra;
 use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
@@ -308,6 +309,9 @@ pub(crate) fn read_scene_line(
 ) -> Result<(), String> {
     if line.starts_with(COMPARE) {
         return read_variant(line).map(drop);
+    }
+    if let Some(extra) = Extra::parse(line) {
+        return extra.map(drop);
     }
     if let Some(text) = argument(line, WHY) {
         return Query::parse(text, names).map(drop);

@@ -34,6 +34,7 @@ pub mod consequence;
 #[doc(hidden)]
 pub mod drawing;
 pub mod drill;
+mod extras;
 mod files;
 mod focus;
 mod glossary;
@@ -80,6 +81,8 @@ pub use beginning::Beginning;
 pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
+#[doc(hidden)]
+pub use extras::{CardChart, RecordLabel};
 #[doc(hidden)]
 pub use files::set_lesson_loader;
 pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary, level};

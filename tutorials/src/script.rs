@@ -291,6 +291,8 @@ mod tests {
             ("```scene\npartition orders-0\nhide everything\n```", "line 16: "),
             ("```scene\npartition orders-7\n```", "line 15: "),
             ("```scene\nsequence quorum\n```", "line 15: 'sequence' needs a line of its own"),
+            ("```scene\nlabel keys\n```", "line 15: 'label keys' names no label"),
+            ("```scene\nchart\n```", "line 15: 'chart' names no chart"),
             ("```scene\ngroup nobody\n```", "line 15: "),
             ("```genesis\nbrokers 3\ntopic a replicas 5\ntopic b\n```", "line 16: "),
             // Valid syntax, but fails when run.

@@ -22,13 +22,16 @@ pub(crate) fn add(body: &mut Body, text: &ArticleText, english: &Lesson, topic: 
         let (anchor, aliases) = anchors::of_card(&topic.name(), index);
         body.heading_at(&card.title, anchor, &aliases);
         body.text(&card.before);
+        let url = simulator_url(&format!("lesson={name}&card={}", CardNames::of(name).label(index)), lang);
         let figures = match text.controls.get(&index) {
             Some(control) => figure_with_control(body, control, card.asked.is_some()),
+            None if text.lesson.chart(index).is_some() => {
+                Ok(html! { p { a href=(url) { (tr(lang, "article.chart")) } } })
+            }
             None => figures(body, &text.lesson, index),
         };
         let figures = figures.map_err(|error| format!("'{}': {error}", card.title))?;
         let more = card.more.concat();
-        let url = simulator_url(&format!("lesson={name}&card={}", CardNames::of(name).label(index)), lang);
         let outcome = html! {
             (body.prose.blocks(&card.after))
             @if !more.is_empty() { div.more { (body.prose.blocks(&more)) } }

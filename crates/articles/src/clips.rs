@@ -59,6 +59,7 @@ pub(crate) fn of_card(lesson: &Lesson, card: usize) -> Result<CardClips, String>
     };
     let source = ClipSource::new(&history, from, subject, &hidden)
         .with_beats(lines)
+        .with_record_label(lesson.record_label(card))
         .with_viewpoint(lesson.viewpoint(card));
     let own = Side { source, mode: history.genesis().mode };
     let Some(variant) = lesson.compared(card) else { return Ok(CardClips { own, other: None }) };

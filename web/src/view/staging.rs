@@ -107,6 +107,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
             _ => Vec::new(),
         },
         is_pane: false,
+        record_label: model.profile().card.and_then(|(lesson, card)| lesson.record_label(card)),
         opens_messages: model.may_explain(),
         opens_timers: (model.presentation.is_on || !model.is_quiet() || model.invites_touch())
             && !model.is_recording(),

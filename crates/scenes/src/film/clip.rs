@@ -12,7 +12,7 @@ use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::storyboard::{BeatStep, Storyboard};
-use kraftscope_tutorials::{Sign, pack, unpack};
+use kraftscope_tutorials::{RecordLabel, Sign, pack, unpack};
 use kraftscope_words::Lang;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
@@ -39,6 +39,9 @@ pub struct ClipSource {
     /// The node whose point of view is shown: `broker-1`.
     #[serde(default)]
     viewpoint: Option<String>,
+    /// The number that a lesson shows on each record.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    record_label: Option<RecordLabel>,
 }
 
 impl ClipSource {
@@ -51,6 +54,7 @@ impl ClipSource {
             from: (from.event.0, from.time.0),
             beats: Vec::new(),
             viewpoint: None,
+            record_label: None,
         }
     }
 
@@ -64,6 +68,12 @@ impl ClipSource {
     #[doc(hidden)]
     pub fn with_viewpoint(self, node: Option<NodeId>) -> ClipSource {
         ClipSource { viewpoint: node.map(|node| node.to_string()), ..self }
+    }
+
+    /// The same stretch with a number on each record.
+    #[doc(hidden)]
+    pub fn with_record_label(self, record_label: Option<RecordLabel>) -> ClipSource {
+        ClipSource { record_label, ..self }
     }
 
     /// Simulates the run and finds the clip's beats.
@@ -93,6 +103,7 @@ impl ClipSource {
             names,
             subject,
             ends: [from, to],
+            record_label: self.record_label,
         })
     }
 }
@@ -114,6 +125,7 @@ pub struct Clip {
     names: Names,
     subject: Subject,
     hidden: Vec<Sign>,
+    record_label: Option<RecordLabel>,
     lag: Vec<(Time, u64)>,
 }
 
@@ -125,7 +137,7 @@ impl Clip {
             subject: self.subject,
             room: size,
             hidden: &self.hidden,
-            viewer: Viewer { lag: &self.lag, ..Viewer::default() },
+            viewer: Viewer { lag: &self.lag, record_label: self.record_label, ..Viewer::default() },
         }
     }
 

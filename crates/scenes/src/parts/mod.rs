@@ -16,6 +16,7 @@ pub(crate) mod handles;
 pub(crate) mod hearsay;
 pub(crate) mod landmarks;
 pub(crate) mod links;
+mod numbered;
 pub(crate) mod phases;
 pub(crate) mod sites;
 pub(crate) mod slots;
@@ -217,7 +218,8 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     if canvas.has_small_records {
         return vec![ground, hatch, edge, small_record::text(area, cell, ink)];
     }
-    let [first, second] = record_texts(canvas, area, cell, ink);
+    let [first, second] =
+        numbered::texts(canvas, area, cell, ink).unwrap_or_else(|| record_texts(canvas, area, cell, ink));
     vec![ground, hatch, edge, first, second]
 }
 
@@ -331,6 +333,9 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
     let (mut first, second) = record_lines(canvas.stage, cell);
     if canvas.is_drawn {
         first = canvas.stage.count("epoch", cell.epoch);
+    }
+    if let Some([number, _]) = numbered::wordings(canvas, cell) {
+        first = format!("{number}, {first}");
     }
     let state = if cell.removed {
         "removed"

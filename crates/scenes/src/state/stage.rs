@@ -8,7 +8,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Rule;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::Sign;
+use kraftscope_tutorials::{RecordLabel, Sign};
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 use kraftscope_words::{capital, t};
@@ -47,6 +47,8 @@ pub struct Viewer<'a> {
     pub lag: &'a [(Time, u64)],
     /// Whether the scene is one of several that are compared.
     pub is_pane: bool,
+    /// The number that a lesson shows on each record.
+    pub record_label: Option<RecordLabel>,
     /// The options of a lesson's question that are marked.
     pub guesses: &'a [Guess],
 }

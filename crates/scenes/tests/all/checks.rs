@@ -30,6 +30,8 @@ pub(crate) struct Findings {
     beats: usize,
     /// Whether to check the beats and the details that only the sandbox shows.
     is_sandbox: bool,
+    /// The number that a lesson shows on each record.
+    pub(crate) record_label: Option<kraftscope_tutorials::RecordLabel>,
 }
 
 pub(crate) type CheckResult = Result<(), String>;
@@ -106,6 +108,7 @@ impl Findings {
                         lag: &lag,
                         is_pane: screen.is_pane(),
                         details: self.is_sandbox,
+                        record_label: self.record_label,
                         ..Viewer::default()
                     },
                 };

@@ -74,6 +74,7 @@ fn every_lesson_card_renders_valid_beats() {
             let (subject, hidden) = lesson.scene(number, &history.names()).unwrap();
             let name = format!("{} card {}", chapter.name, number + 1);
             let until = Position::of(&history);
+            findings.record_label = lesson.record_label(number);
             findings.check_frames(&name, &mut history, subject, &hidden, (from, until));
         }
     }

@@ -12,7 +12,7 @@ mod lessons;
 mod link;
 mod playback;
 mod result;
-mod scale;
+pub(crate) mod scale;
 mod setup;
 mod staging;
 mod story;

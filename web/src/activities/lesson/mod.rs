@@ -7,6 +7,7 @@
 
 mod activity;
 mod buttons;
+pub mod chart;
 #[cfg(test)]
 mod course_tests;
 mod goal;
@@ -311,7 +312,9 @@ fn stage_card(model: &mut Model) {
     let variant = state.lesson.compared(state.step);
     let start = state.start.time;
     model.viewpoint = state.lesson.viewpoint(state.step);
-    model.sequence_view.is_open = state.lesson.shows_sequence(state.step);
+    // A class sees both, the sequence first.
+    let prefers_chart = state.lesson.chart(state.step).is_some() && !model.presentation.is_on;
+    model.sequence_view.is_open = state.lesson.shows_sequence(state.step) && !prefers_chart;
     model.set_lesson_question(card_query(model));
     model.beside = variant.and_then(|variant| Beside::of(&model.session, variant, start, subject));
     if sends && let Some(beside) = &mut model.beside {

@@ -14,7 +14,7 @@ use kraftscope_core::wire::Api;
 use kraftscope_scenes::controls::Setting;
 use kraftscope_scenes::guess::Guess;
 use kraftscope_scenes::{Hit, Reply, Snapshot};
-use kraftscope_tutorials::Sign;
+use kraftscope_tutorials::{RecordLabel, Sign};
 use std::borrow::Cow;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -69,6 +69,9 @@ pub struct SceneProps {
     /// Whether the scene is one of several that are compared.
     #[prop_or_default]
     pub is_pane: bool,
+    /// The number that a lesson shows on each record.
+    #[prop_or_default]
+    pub record_label: Option<RecordLabel>,
     /// Whether messages can be clicked.
     #[prop_or_default]
     pub opens_messages: bool,

@@ -8,6 +8,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "every lesson can be taken to its end by its buttons", run: can_be_taken },
     Case { name: "a prediction is judged after the run and not before", run: judges_late },
     Case { name: "a prediction is made by pointing at a broker", run: points },
+    Case { name: "the slider for partitions drives the failover bars", run: slides },
     Case { name: "a paused card continues with its main button", run: continues },
     Case { name: "a wrong action is explained, and a skipped task is not done", run: retries },
     Case { name: "the text of every card fits its strip without scrolling", run: text_fits },
@@ -143,6 +144,17 @@ fn points(page: &mut Page) -> Result<()> {
     })?;
     skip(page)?;
     page.wait_until("document.querySelector('[data-testid=explanation][data-verdict=right]')")
+}
+
+fn slides(page: &mut Page) -> Result<()> {
+    let shows =
+        |text: &str| format!("document.querySelector('.card-chart svg')?.textContent.includes('{text}')");
+    page.open("#lesson=11-zookeeper-to-kraft&card=scale")?;
+    page.wait_until(&shows("15.4 s"))?;
+    page.click("partition-slider")?;
+    page.wait_until(&shows("17.3 s"))?;
+    page.press(&[crate::webdriver::key::RIGHT])?;
+    page.wait_until(&shows("23.8 s"))
 }
 
 /// Native tests cover when a card pauses by itself, so this case does not wait for that.

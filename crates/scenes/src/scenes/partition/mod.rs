@@ -30,7 +30,7 @@ use crate::layout::space;
 use gutter::SharedTrack;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::PartitionView;
-use kraftscope_tutorials::Sign;
+use kraftscope_tutorials::{RecordLabel, Sign};
 use plan::Plan;
 use ports::{NARROW_TOKEN_WIDTH, TOKEN_WIDTH};
 use std::rc::Rc;
@@ -115,7 +115,9 @@ fn shows_election(scene: &Scene<'_, '_>) -> bool {
     scene.is_raft_group() && scene.shows(Sign::Votes) && !scene.is_seen_by_client()
 }
 
-/// Whether epochs are named above the records. A drawing's records name their own.
+/// Whether epochs are named above the records. A drawing's records and labelled records name their own.
 fn names_epochs(scene: &Scene<'_, '_>) -> bool {
-    scene.shows(Sign::Epochs) && !scene.is_drawn()
+    scene.shows(Sign::Epochs)
+        && !scene.is_drawn()
+        && scene.stage.viewer.record_label != Some(RecordLabel::Epoch)
 }

@@ -200,6 +200,7 @@ impl SceneProps {
             applications: &self.applications,
             lag: &self.lag,
             is_pane: self.is_pane,
+            record_label: self.record_label,
             guesses: &self.guesses,
         };
         Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer }

@@ -1,0 +1,72 @@
+//! What a `scene` block can add to its picture: a number on each record, or a chart in its place.
+
+use crate::Lesson;
+
+/// The number that records show below their values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum RecordLabel {
+    /// `label epochs`: the leader epoch.
+    Epoch,
+    /// `label sequences`: an idempotent producer's sequence number.
+    Sequence,
+}
+
+/// A chart that takes the place of the picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CardChart {
+    /// `chart failover`: recorded controller failovers, with a slider for the number of partitions.
+    Failover,
+    /// `chart designs`: a table of the three designs.
+    Designs,
+}
+
+/// One such line.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Extra {
+    Label(RecordLabel),
+    Chart(CardChart),
+}
+
+impl Extra {
+    /// `None` for any other line of a `scene` block.
+    pub(crate) fn parse(line: &str) -> Option<Result<Extra, String>> {
+        let mut words = line.split_whitespace();
+        Some(match (words.next()?, words.next(), words.next()) {
+            ("label", Some("epochs"), None) => Ok(Extra::Label(RecordLabel::Epoch)),
+            ("label", Some("sequences"), None) => Ok(Extra::Label(RecordLabel::Sequence)),
+            ("label", ..) => {
+                Err(format!("'{line}' names no label: write 'label epochs' or 'label sequences'"))
+            }
+            ("chart", Some("failover"), None) => Ok(Extra::Chart(CardChart::Failover)),
+            ("chart", Some("designs"), None) => Ok(Extra::Chart(CardChart::Designs)),
+            ("chart", ..) => {
+                Err(format!("'{line}' names no chart: write 'chart failover' or 'chart designs'"))
+            }
+            _ => return None,
+        })
+    }
+}
+
+fn extras(lines: &[String]) -> impl Iterator<Item = Extra> {
+    lines.iter().rev().filter_map(|line| Extra::parse(line)?.ok())
+}
+
+impl Lesson {
+    /// The number that this card shows on its records.
+    #[doc(hidden)]
+    pub fn record_label(&self, card: usize) -> Option<RecordLabel> {
+        extras(self.staging(card)).find_map(|extra| match extra {
+            Extra::Label(label) => Some(label),
+            Extra::Chart(_) => None,
+        })
+    }
+
+    /// The chart of this card. Unlike the rest of a `scene` block, it does not carry over to later cards.
+    #[doc(hidden)]
+    pub fn chart(&self, card: usize) -> Option<CardChart> {
+        extras(self.steps.get(card)?.scene_lines()).find_map(|extra| match extra {
+            Extra::Chart(chart) => Some(chart),
+            Extra::Label(_) => None,
+        })
+    }
+}
