@@ -3,13 +3,14 @@
 //! A card has text for two moments: before its script runs and after. Each is a [`Scene`]. A lesson uses a single run;
 //! see `parse` for the file format.
 
+use crate::compared::read_variant;
 use crate::extras::Extra;
 use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use crate::query::Query;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::compare::{Dimension, Variant};
+use kraftscope_core::compare::Variant;
 use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::words::{Names, fold_line};
@@ -289,16 +290,6 @@ pub(crate) const SEQUENCE: &str = "sequence";
 fn argument<'a>(line: &'a str, keyword: &str) -> Option<&'a str> {
     let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
     (first == keyword).then(|| rest.trim())
-}
-
-fn read_variant(line: &str) -> Result<Variant, String> {
-    match Dimension::parse(line).map(|parsed| parsed.variants()).as_deref() {
-        Some([variant]) => Ok(variant.clone()),
-        _ => Err(format!(
-            "'{line}' must name one other cluster: write 'compare modes zookeeper', 'compare releases 3.9' or \
-             'compare set acks 1'"
-        )),
-    }
 }
 
 /// Applies one line of a `scene` block to the subject and the hidden signs.

@@ -30,6 +30,8 @@ pub mod card_names;
 mod cards;
 mod challenges;
 mod claims;
+#[doc(hidden)]
+pub mod compared;
 pub mod consequence;
 #[doc(hidden)]
 pub mod drawing;

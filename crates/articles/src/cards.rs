@@ -10,7 +10,7 @@ use crate::sequence;
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{ArticleText, Block, CardText, Control, Lesson, Predict};
-use kraftscope_words::{Lang, side_title, tr};
+use kraftscope_words::{Lang, side_title, t, tr};
 use maud::{Markup, html};
 
 /// Adds every card of a lesson. The reader can try its goals in the topic's lesson.
@@ -84,9 +84,18 @@ fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Markup, Stri
     let clips::CardClips { own, other } = clips::of_card(lesson, card)?;
     let Some(other) = other else { return body.figure(&[own.source], &html! {}, has_question) };
     let compared = other.mode;
+    let differs_in_size = own.partitions != other.partitions;
+    let lang = body.lang;
+    let name = |side: &clips::Side| {
+        if differs_in_size {
+            t(lang, "compare.partition-count", &[("n", side.partitions.to_string())])
+        } else {
+            mode_title(side.mode, compared, lang)
+        }
+    };
     Ok(html! {
         @for side in [own, other] {
-            @let title = html! { p.figure-title { (mode_title(side.mode, compared, body.lang)) } };
+            @let title = html! { p.figure-title { (name(&side)) } };
             (body.figure(&[side.source], &title, has_question)?)
         }
     })

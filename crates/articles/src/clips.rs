@@ -13,8 +13,8 @@ use kraftscope_core::scenario::MAX_EVENTS_PER_LINE;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::ClipSource;
 use kraftscope_scenes::{CELLS, choice};
-use kraftscope_tutorials::Lesson;
 use kraftscope_tutorials::storyboard::{BeatName, BeatStep};
+use kraftscope_tutorials::{Lesson, compared};
 
 /// The most beats that a claim's figure shows before its point of interest.
 const CLAIM_BEATS: usize = 6;
@@ -39,6 +39,7 @@ pub(crate) struct CardClips {
 pub(crate) struct Side {
     pub(crate) source: ClipSource,
     pub(crate) mode: Mode,
+    pub(crate) partitions: u32,
 }
 
 pub(crate) fn of_card(lesson: &Lesson, card: usize) -> Result<CardClips, String> {
@@ -61,13 +62,24 @@ pub(crate) fn of_card(lesson: &Lesson, card: usize) -> Result<CardClips, String>
         .with_beats(lines)
         .with_record_label(lesson.record_label(card))
         .with_viewpoint(lesson.viewpoint(card));
-    let own = Side { source, mode: history.genesis().mode };
+    let own = Side {
+        source,
+        mode: history.genesis().mode,
+        partitions: compared::partition_count(history.genesis()),
+    };
     let Some(variant) = lesson.compared(card) else { return Ok(CardClips { own, other: None }) };
 
     let (history, from) = repeat(&history, &variant, from.time)?;
     let lines = default_lines(&beats_from(&history, from));
     let source = ClipSource::new(&history, from, subject, &hidden).with_beats(lines);
-    Ok(CardClips { own, other: Some(Side { source, mode: history.genesis().mode }) })
+    Ok(CardClips {
+        own,
+        other: Some(Side {
+            source,
+            mode: history.genesis().mode,
+            partitions: compared::partition_count(history.genesis()),
+        }),
+    })
 }
 
 /// The last beats of a claim's run, whose cursor is at the point of interest.
@@ -123,7 +135,7 @@ fn key_at_end(beats: &[Beat]) -> Option<String> {
 
 /// A run of another cluster with the same actions at the same times, and its position at `start`.
 fn repeat(own: &History, variant: &Variant, start: Time) -> Result<(History, Position), String> {
-    let mut other = History::new(variant.of(own.genesis())?).map_err(|error| error.0)?;
+    let mut other = History::new(compared::cluster(variant, own.genesis())?).map_err(|error| error.0)?;
     let mut from = None;
     let actions = own.interventions().iter().map(|done| (done.time, Some(done.action)));
     for (time, action) in actions.chain([(own.now(), None)]) {

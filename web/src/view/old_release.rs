@@ -2,6 +2,7 @@
 
 use crate::i18n::cluster_caveat;
 use crate::model::Model;
+use kraftscope_tutorials::compared;
 use yew::prelude::*;
 
 /// The stage, below the label if a card runs on an old release or in kafkaraft mode.
@@ -14,7 +15,7 @@ pub(super) fn framed(stage: Html, model: &Model) -> Html {
 fn label(model: &Model) -> Option<String> {
     let (lesson, card) = model.profile().card?;
     let genesis = model.session.genesis();
-    let other = lesson.compared(card).and_then(|variant| variant.of(genesis).ok());
+    let other = lesson.compared(card).and_then(|variant| compared::cluster(&variant, genesis).ok());
     let label = cluster_caveat(model.lang, genesis)?;
     other.is_none_or(|other| cluster_caveat(model.lang, &other).as_ref() == Some(&label)).then_some(label)
 }

@@ -53,3 +53,14 @@ fn a_card_shows_the_deciding_values_and_opens_no_second_panel() {
         assert!(model.why_contents().is_none());
     }
 }
+
+#[test]
+fn six_idle_raft_groups_are_counted_beside_one() {
+    let mut model = open(Lang::English, "12-why-not-raft-per-partition", 6);
+    for msg in [LessonMsg::Answer(2), LessonMsg::Skip] {
+        model.send(msg);
+        model.follow_beside();
+    }
+    let beside = model.beside.as_ref().expect("the card compares");
+    assert_eq!([&model.session, &beside.session].map(|run| beside.messages(run)), [360, 60]);
+}

@@ -8,15 +8,16 @@ use super::script::Script;
 use super::{act, mode_title, title};
 use kraftscope_core::account::{Account, Breakdown, HORIZON};
 use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::compared;
 
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, side_title, tr};
+use crate::i18n::{Lang, side_title, t, tr};
 use crate::run::player::Player;
 use crate::run::reel::Shot;
 use crate::run::session::{MAX_STEP_EVENTS, Session};
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::Variant;
-use kraftscope_core::id::StepId;
+use kraftscope_core::id::{NodeId, NodeKind, StepId};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use std::rc::Rc;
@@ -58,7 +59,7 @@ fn slowest_write(session: &Session, start: Time, end: Time) -> Option<Breakdown>
 impl Beside {
     /// `None` if the card's cluster has no such variant.
     pub(crate) fn of(own: &Session, variant: Variant, start: Time, subject: Subject) -> Option<Beside> {
-        let mut session = Session::new(variant.of(own.genesis()).ok()?).ok()?;
+        let mut session = Session::new(compared::cluster(&variant, own.genesis()).ok()?).ok()?;
         for step in Script::of_actions(own, own.end_time()).steps {
             session.seek_time(step.at);
             act(&mut session, step.at, &step.line);
@@ -95,6 +96,11 @@ impl Beside {
     /// Whether the card has bars instead of two panes.
     pub fn has_bars(&self) -> bool {
         !self.writes.is_empty()
+    }
+
+    /// Whether a bar has anything to show.
+    pub fn has_writes(&self) -> bool {
+        self.writes.iter().any(|(_, wait)| wait.is_some())
     }
 
     /// Shows the cluster of the bar with this index.
@@ -151,6 +157,10 @@ impl Beside {
 
     /// The titles of the card's own cluster and of this one.
     pub fn titles(&self, lang: Lang, own: &Genesis) -> [String; 2] {
+        if compared::partitions(&self.variant).is_some() {
+            let counts = [own, self.session.genesis()].map(compared::partition_count);
+            return counts.map(|count| t(lang, "compare.partition-count", &[("n", count.to_string())]));
+        }
         let value = |key: &String| Some((key.clone(), own.settings.get(key)?.to_string()));
         let same = Variant {
             mode: self.variant.mode.map(|_| own.mode),
@@ -163,12 +173,15 @@ impl Beside {
         })
     }
 
-    /// How many messages a run has delivered between the start of the card and its cursor.
+    /// How many messages a run's brokers have exchanged between the start of the card and its cursor.
     pub fn messages(&self, session: &Session) -> usize {
+        let is_broker = |node: NodeId| node.kind() == NodeKind::Broker;
         let steps = session.history().steps(StepId(1)..session.event().next()).rev();
         steps
             .take_while(|(_, step)| step.time > self.start)
-            .filter(|(_, step)| step.delivered.is_some())
+            .filter(|(_, step)| {
+                step.node.is_some_and(is_broker) && step.delivered.is_some_and(|it| is_broker(it.from))
+            })
             .count()
     }
 }
