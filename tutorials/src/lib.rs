@@ -50,6 +50,7 @@ mod lesson;
 mod level;
 pub mod markdown;
 mod moment;
+mod optional;
 mod packed;
 mod parse;
 #[doc(hidden)]

@@ -12,6 +12,7 @@
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered; those above a line
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
+//! - `optional`: an empty block that takes the card out of the [main path](crate::optional)
 //! - `goal`: the conditions to meet, hints, a solution, the other right and wrong actions, and a takeaway
 //!
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
@@ -23,7 +24,7 @@ use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scen
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::ASK;
 use crate::storyboard::{Direction, is_direction};
-use crate::{drawing, prose, script, spot, takeaway, timing};
+use crate::{drawing, optional, prose, script, spot, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::collections::BTreeMap;
@@ -150,14 +151,16 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                 (Piece::Fence(fence), Some(step)) => read_fence(fence, step)?,
             }
         }
+        let is_last = lesson.steps.len() + 1 == sections.len();
+        let is_first_or_last = is_last || lesson.steps.len() == 1;
         if let Some(step) = lesson.steps.last_mut() {
+            read_optional(section, step, is_first_or_last)?;
             read_takeaway(section, step)?;
             step.read_spots(block_lines(section, "predict"))?;
             read_premise(section, step)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
         if let Some((line, name)) = recap {
-            let is_last = lesson.steps.len() + 1 == sections.len();
             read_recap(&mut lesson, cards_by_name.get(name).copied(), is_last)
                 .map_err(|message| error(line, message))?;
         }
@@ -187,6 +190,19 @@ fn block_lines<'a>(section: &'a Section<'a>, kind: &'a str) -> impl Iterator<Ite
         _ => None,
     });
     fences.flat_map(|fence| fence.entries())
+}
+
+fn read_optional(section: &Section<'_>, step: &mut Step, is_first_or_last: bool) -> Result<(), LessonError> {
+    for element in &section.elements {
+        if let Element::Fence(fence) = element
+            && fence.kind() == optional::KEYWORD
+        {
+            return step
+                .set_optional(is_first_or_last)
+                .map_err(|message| LessonError { line: fence.line, message: message.into() });
+        }
+    }
+    Ok(())
 }
 
 fn read_takeaway(section: &Section<'_>, step: &mut Step) -> Result<(), LessonError> {
@@ -255,6 +271,8 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         "scenario" => step.script.extend(lines().map(String::from)),
         "predict" => step.predict = Some(predict(fence)?),
         "goal" => step.goal = Some(goal(fence)?),
+        // `read_optional` stores it on the card.
+        optional::KEYWORD => {}
         timing::KEYWORD => {
             let message = "the timing applies to the whole lesson: move this block above the first card";
             return Err(LessonError { line: fence.line, message: message.into() });
@@ -267,7 +285,7 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         }
         other => {
             let message = format!(
-                "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, scenario, beats or goal"
+                "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, scenario, beats, goal or optional"
             );
             return Err(LessonError { line: fence.line, message });
         }

@@ -293,6 +293,7 @@ mod tests {
             ("```scene\nsequence quorum\n```", "line 15: 'sequence' needs a line of its own"),
             ("```scene\nlabel keys\n```", "line 15: 'label keys' names no label"),
             ("```scene\nchart\n```", "line 15: 'chart' names no chart"),
+            ("```optional\n```", "line 14: the first card, the last card and a task"),
             ("```scene\ngroup nobody\n```", "line 15: "),
             ("```genesis\nbrokers 3\ntopic a replicas 5\ntopic b\n```", "line 16: "),
             // Valid syntax, but fails when run.

@@ -16,6 +16,7 @@ mod pacing;
 #[cfg(test)]
 mod pacing_tests;
 pub mod passage;
+mod path;
 pub mod pointing;
 mod result;
 pub(crate) mod resume;
@@ -129,8 +130,8 @@ impl ActivityMsg for LessonMsg {
             }
             LessonMsg::Run => run_script(model),
             LessonMsg::Skip => model.skip(),
-            LessonMsg::Next => turn_page(model, 1),
-            LessonMsg::Previous => turn_page(model, -1),
+            LessonMsg::Next => turn_page(model, path::distance(model, 1)),
+            LessonMsg::Previous => turn_page(model, path::distance(model, -1)),
             LessonMsg::Again => turn_page(model, 0),
             LessonMsg::Card(card) => {
                 let step = model.activity.get::<LessonState>().map_or(card, |state| state.step);

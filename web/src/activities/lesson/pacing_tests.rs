@@ -118,6 +118,8 @@ fn every_lesson_waits_for_its_reader_and_explains_each_step_once() {
                 match main_label(&model) {
                     _ if state(&model).open_question().is_some() => model.send(LessonMsg::Answer(0)),
                     "lesson.skip-task" => model.send(LessonMsg::Solve),
+                    // The button would pass optional cards.
+                    "lesson.next" => model.send(LessonMsg::Card(state(&model).step + 1)),
                     _ => press(&mut model),
                 }
                 let stretches = watch_all(&mut model, &mut seen);

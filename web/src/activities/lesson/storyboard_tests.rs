@@ -47,7 +47,7 @@ fn every_card_rests_on_its_key_beat_within_two_presses() {
                 model.activity.get_mut::<LessonState>().expect("a lesson is open").shown_texts =
                     std::rc::Rc::default();
                 problems.extend(play_card(&mut model).map(|problem| format!("{place} {problem}")));
-                model.send(LessonMsg::Next);
+                model.send(LessonMsg::Card(next));
                 let start = state(&model).lesson.opening(next).expect("the lesson runs");
                 assert!(state(&model).now().sums_up() || model.session.text() == start.to_text(), "{place}");
             }

@@ -92,7 +92,9 @@ pub fn lesson(props: &LessonProps) -> Html {
     let lang = *lang;
     let step = lesson_state.now();
     let progress = lesson_state.progress();
-    let place = [("n", (lesson_state.step + 1).to_string()), ("of", lesson_state.steps.len().to_string())];
+    let path = lesson_state.path(props.is_homework);
+    let number = |card: usize| path.partition_point(|other| *other <= card).to_string();
+    let place = [("n", number(lesson_state.step)), ("of", path.len().to_string())];
     let is_concluded = progress.ran && !*watching && !step.after.text.is_empty();
     let renderer = ProseRenderer::new(
         &lesson_state.terms,
@@ -139,7 +141,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         if lesson_state.has_next() || props.is_homework { None } else { lesson_state.skipped_goal() };
     html! {
         <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
-            <progress class="lesson-progress" max={lesson_state.steps.len().to_string()} value={(lesson_state.step + 1).to_string()} aria-label={t(lang, "lesson.step", &place)} />
+            <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-label={t(lang, "lesson.step", &place)} />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
             <div class="narration-words" tabindex="0" role="group" aria-label={t(lang, "lesson.step", &place)}>
                 if is_passage {
@@ -150,9 +152,10 @@ pub fn lesson(props: &LessonProps) -> Html {
                 <div class="narration-text" aria-live={if *watching { "off" } else { "polite" }}>
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
+                    { for optional_cards(props) }
                     if let Some(goal) = open_goal { { target(props, goal, &renderer) } }
                     if let Some(card) = skipped_goal {
-                        <p class="goal-note" data-testid="task-skipped">{ t(lang, "lesson.task-skipped", &[("n", (card + 1).to_string())]) }</p>
+                        <p class="goal-note" data-testid="task-skipped">{ t(lang, "lesson.task-skipped", &[("n", number(card))]) }</p>
                     }
                 </div>
             </div>
@@ -164,7 +167,10 @@ pub fn lesson(props: &LessonProps) -> Html {
 /// The end of a lesson: the student's predictions, and what comes next. A prediction is made before its idea is taught,
 /// so wrong ones do not count against the student.
 fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Html {
-    let options = lesson_state.lesson.correct_options();
+    let mut options = lesson_state.lesson.correct_options();
+    options.retain(|&(card, _)| {
+        !lesson_state.lesson.steps[card].is_optional() || lesson_state.steps[card].answer.is_some()
+    });
     let right = options
         .iter()
         .filter(|(card, option)| lesson_state.steps.get(*card).is_some_and(|it| it.answer == Some(*option)))
@@ -204,6 +210,15 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
             if let Some(outlook) = outlook { <span class="finish-next">{ outlook }</span> }
         </p>
     }
+}
+
+/// The way to the optional cards that the student has passed.
+fn optional_cards(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Option<Html> {
+    let card = lesson_state.passed_card()?;
+    let label = t(*lang, "lesson.optional", &[("title", lesson_state.lesson.steps[card].title.clone())]);
+    (!is_homework).then(|| html! {
+        <button class="optional-cards" data-testid="lesson-optional" onclick={send.on_click(LessonMsg::Card(card))}>{ label }</button>
+    })
 }
 
 /// The text of one moment, and the details behind *More*.
