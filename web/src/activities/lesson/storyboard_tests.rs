@@ -131,3 +131,15 @@ fn a_solution_ticks_each_goal_as_soon_as_the_picture_shows_it() {
     assert_eq!(counts.first(), Some(&0));
     assert!(counts.last() > Some(&0), "{counts:?}");
 }
+
+#[test]
+fn the_timer_race_plays_unfolded_and_no_step_after_a_question_is_called_skipped() {
+    let mut model = open(Lang::English, "12-why-not-raft-per-partition", 1);
+    model.send(LessonMsg::Answer(1));
+    model.pass(100.0, || true);
+    assert!(model.reel.shot().is_some_and(|shot| shot.beat.is_lapse() && shot.origin.is_none()));
+    while model.plays_beats() {
+        assert!(model.shown_caption().is_none_or(|caption| !caption.sentence().starts_with("Skipping")));
+        model.pass(100.0, || true);
+    }
+}

@@ -34,8 +34,11 @@ impl Model {
             return None;
         }
         let beat = &*shot.beat;
+        // A folded step plays its last beat in full. After a question, that is no detail to skip.
+        let is_asked = self.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].predict.is_some());
+        let is_skipping = shot.origin.is_some() && !is_asked;
         let mut pending = self.words(|words| {
-            if shot.origin.is_some() {
+            if is_skipping {
                 caption::from_key(words, "moment.pending.folded", &[], &[])
             } else if states_result(beat) {
                 caption::pending(words, beat)
@@ -44,7 +47,7 @@ impl Model {
             }
         });
         if let Some(syllabus) = self.profile().syllabus {
-            if shot.origin.is_none() && !states_result(beat) {
+            if !is_skipping && !states_result(beat) {
                 pending = self.words(|words| caption::in_lesson(words, beat, pending, syllabus, true));
             }
             if syllabus.untaught(&pending.sentence()).is_some() {

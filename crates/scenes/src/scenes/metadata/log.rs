@@ -84,6 +84,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         panel.draw_line(canvas, &line, row);
         rows.push((line.offsets, row));
     }
+    panel.draw_compaction(canvas, &rows);
     panel.draw_watermark(canvas, &rows, columns.right());
     let tail = divergent(log).map(|replica| {
         let row = inner.cut_top(heights.typed_record);
@@ -319,6 +320,30 @@ impl Panel<'_> {
         }
         canvas.add(format!("{key} {}", offsets.start), Layer::Record, None, shapes);
         (area, label)
+    }
+
+    /// In the beat that takes a snapshot, a box around the lines that it replaces shrinks to the snapshot's own line.
+    /// The log would otherwise be blank after those lines have faded out, until the snapshot fades in.
+    fn draw_compaction(&self, canvas: &mut Canvas<'_>, rows: &[(Range<Offset>, Rect)]) {
+        let Store::Log(outcome) = &self.context.outcome.store else { return };
+        let mut replaced =
+            rows.iter().filter(|(offsets, _)| offsets.start < outcome.start).map(|(_, row)| row);
+        let Some(first) = replaced.next() else { return };
+        let last = replaced.next_back().unwrap_or(first);
+        let area =
+            Rect::spanning(first.at(0.0, 0.0).by(self.ruler, 0.0), last.at(1.0, 1.0)).inset(0.0, space::HAIR);
+        // It has to be in both pictures to move, but a snapshot that has been folded away has no box.
+        let is_compacting = self.log.start < outcome.start;
+        let opacity = if is_compacting {
+            1.0
+        } else if area.h > WIDE.fold {
+            0.4
+        } else {
+            0.0
+        };
+        let ground =
+            Shape::rect(area, radius::RECORD, GROUND).edged(Paint::Heart, stroke::THIN).faded(opacity);
+        canvas.add("compaction", Layer::Body, None, vec![ground]);
     }
 
     /// The line below the committed records.
