@@ -92,12 +92,34 @@ impl<'a> ProseRenderer<'a> {
             self.explained.borrow_mut().push(term);
             pieces.push(html! { { text[end..from].to_owned() } });
             pieces.push(html! {
-                <span class="term" tabindex="0">{ text[from..to].to_owned() }<span class="term-tip" role="tooltip">{ self.terms[term].in_short() }</span></span>
+                <DefinedTerm word={text[from..to].to_owned()} meaning={self.terms[term].in_short()} />
             });
             end = to;
         }
         pieces.push(html! { { text[end..].to_owned() } });
         html! { <>{ for pieces }</> }
+    }
+}
+
+#[derive(Debug, PartialEq, Properties)]
+struct DefinedTermProps {
+    word: String,
+    meaning: String,
+}
+
+/// A term with its definition. That opens once the pointer moves on it, and not when new text appears under a resting one.
+#[component]
+fn DefinedTerm(DefinedTermProps { word, meaning }: &DefinedTermProps) -> Html {
+    let pointed = use_state_eq(|| None::<String>);
+    let point = |word: Option<String>| {
+        let pointed = pointed.setter();
+        move |_: MouseEvent| pointed.set(word.clone())
+    };
+    let class = classes!("term", (pointed.as_ref() == Some(word)).then_some("is-pointed"));
+    html! {
+        <span {class} tabindex="0" onmousemove={point(Some(word.clone()))} onmouseleave={point(None)}>
+            { word }<span class="term-tip" role="tooltip" data-term={word.clone()}>{ meaning }</span>
+        </span>
     }
 }
 
