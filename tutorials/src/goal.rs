@@ -98,6 +98,31 @@ impl Goal {
         self.needs(line) || self.alternatives.iter().any(|pattern| matches(pattern, line))
     }
 
+    /// Whether these actions are the start of the solution, which has more.
+    #[doc(hidden)]
+    pub fn is_begun_by(&self, actions: &[String]) -> bool {
+        actions.len() < self.actions().count()
+            && self.actions().zip(actions).all(|(own, line)| matches(own, line))
+    }
+
+    /// The states that the solution waits for before a further action.
+    #[doc(hidden)]
+    pub fn milestones(&self) -> impl Iterator<Item = &str> {
+        let earlier = self.solution.iter().rev().skip_while(|line| is_waiting(line));
+        earlier
+            .filter_map(|line| line.strip_prefix("until "))
+            .filter(|condition| !condition.contains("note "))
+    }
+
+    /// The conditions that end an attempt.
+    #[doc(hidden)]
+    pub fn failures(&self) -> impl Iterator<Item = &str> {
+        self.mistakes.iter().filter_map(|mistake| match &mistake.trigger {
+            Trigger::State(condition) => Some(condition.as_str()),
+            Trigger::Actions(_) => None,
+        })
+    }
+
     /// Whether this action is neither expected nor the repair of a fault.
     pub fn is_detour(&self, line: &str) -> bool {
         !self.expects(line) && !is_repair(line)

@@ -4,7 +4,7 @@
 //! process. Left out: longer detours, links between single processes, and other orders of the solution's actions.
 
 use crate::goal::actions_since;
-use crate::lesson::{Goal, Lesson, Trigger};
+use crate::lesson::{Goal, Lesson};
 use crate::level::is_waiting;
 use crate::syllabus::Syllabus;
 use crate::{Chapter, Clickable};
@@ -71,14 +71,10 @@ impl<'a> Trials<'a> {
         let mut solved = start.clone();
         Lesson::play(&mut solved, &goal.solution).ok()?;
         let min = if start.sim().view(0).groups.is_empty() { MIN_WAIT } else { MIN_GROUP_WAIT };
-        let parse = |text: &String| Condition::parse(text, &solved.names()).ok();
-        let failures = goal.mistakes.iter().filter_map(|mistake| match &mistake.trigger {
-            Trigger::State(text) => parse(text),
-            Trigger::Actions(_) => None,
-        });
+        let parse = |text: &str| Condition::parse(text, &solved.names()).ok();
         Some(Trials {
             parts: goal.parts.iter().map(|part| parse(&part.condition)).collect::<Option<_>>()?,
-            failures: failures.collect(),
+            failures: goal.failures().filter_map(parse).collect(),
             patience: min.max(solved.now().since(start.now())),
             goal,
             start,

@@ -45,6 +45,7 @@ pub(super) fn check_goal(model: &mut Model) {
             None => Attempt::Started,
         },
     };
+    let is_on_course = goal.is_begun_by(&actions);
     state.parts = parts(Some(goal), &model.session);
     state.progress_mut().attempt = attempt;
     if matches!(attempt, Attempt::Failed { .. }) {
@@ -64,7 +65,7 @@ pub(super) fn check_goal(model: &mut Model) {
         }
         report_goal(model);
     }
-    super::result::look_ahead(model);
+    super::result::look_ahead(model, is_on_course);
 }
 
 /// Pauses, but lets the beat on the screen play to its end.

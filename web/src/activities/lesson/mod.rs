@@ -29,6 +29,8 @@ mod storyboard_tests;
 mod tests;
 mod time;
 pub mod view;
+#[cfg(test)]
+mod wrong_move_tests;
 
 pub use buttons::{Button, Buttons};
 pub use state::{Attempt, LessonState, PartProgress, Progress};

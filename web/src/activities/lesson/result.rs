@@ -4,15 +4,20 @@ use super::goal::{PAYOFF, check_goal};
 use super::{Attempt, LessonState};
 use crate::model::Model;
 
-/// Finds out whether waiting solves the task, once the student has acted.
-pub(super) fn look_ahead(model: &mut Model) {
+/// Finds out whether waiting solves the task, once the student has acted. `is_on_course` says that they are partway
+/// through its solution.
+pub(super) fn look_ahead(model: &mut Model, is_on_course: bool) {
     let is_attempting =
         model.activity.get::<LessonState>().map(LessonState::progress).is_some_and(|progress| {
-            matches!(progress.attempt, Attempt::Started | Attempt::Unneeded) && !progress.shown
+            matches!(progress.attempt, Attempt::Started | Attempt::Unneeded)
+                && !progress.shown
+                && !progress.reached
         });
     let event = if is_attempting { model.goal_event() } else { None };
+    let is_stalled = is_attempting && !is_on_course && !model.advances_by_waiting();
     if let Some(state) = model.activity.get_mut::<LessonState>() {
         state.pending_result = event;
+        state.progress_mut().is_stalled = is_stalled;
     }
 }
 

@@ -35,6 +35,8 @@ pub struct Progress {
     pub solved: bool,
     /// How the student is doing on the goal.
     pub attempt: Attempt,
+    /// The attempt has left the solution, or used up its actions, and waiting brings the goal no nearer.
+    pub is_stalled: bool,
 }
 
 impl Progress {
@@ -217,6 +219,17 @@ impl LessonState {
     pub fn mistake(&self) -> Option<&[Run]> {
         let Attempt::Failed { mistake, .. } = self.progress().attempt else { return None };
         Some(&self.now().goal.as_ref()?.mistakes.get(mistake)?.text)
+    }
+
+    /// The key of the remark on an attempt that has no mistake, but is getting nowhere. It comes with *Try again*.
+    pub fn setback(&self, is_playing: bool) -> Option<&'static str> {
+        let progress = self.progress();
+        match progress.attempt {
+            _ if progress.reached => None,
+            Attempt::Unneeded => Some("lesson.detour"),
+            Attempt::Started if progress.is_stalled && !is_playing => Some("lesson.stalled"),
+            Attempt::Untouched | Attempt::Started | Attempt::Failed { .. } => None,
+        }
     }
 
     /// What the card's task showed, once its goal is reached.

@@ -349,9 +349,9 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
             { for hint.map(|hint| html! { <p class="goal-note" data-testid="hint-text">{ renderer.runs(hint) }</p> }) }
             if let Some(text) = lesson_state.mistake() {
                 <div class="verdicts" data-testid="goal-mistake"><p data-verdict="wrong"><b>{ "✗ " }{ tr(lang, "lesson.wrong") }</b>{ " " }{ renderer.runs(text) }</p></div>
-            } else if progress.attempt == Attempt::Unneeded && !progress.reached {
+            } else if let Some(key) = lesson_state.setback(props.playing) {
                 <p class="goal-note" data-testid="goal-detour">
-                    { tr(lang, "lesson.detour") }{ " " }
+                    { tr(lang, key) }{ " " }
                     <button class="button quiet" data-testid="lesson-retry" onclick={props.send.on_click(LessonMsg::Retry)}>{ tr(lang, "lesson.retry") }</button>
                 </p>
             }

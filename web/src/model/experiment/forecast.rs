@@ -8,6 +8,7 @@ use kraftscope_core::history::Replay;
 use kraftscope_core::id::StepId;
 use kraftscope_core::scenario::Condition;
 use kraftscope_core::time::Span;
+use kraftscope_tutorials::Goal;
 use std::ops::Range;
 
 /// How many events after each advance are searched for the next: a few minutes of a small cluster.
@@ -19,27 +20,37 @@ pub(super) struct Forecast {
     past: u64,
     /// The events that were examined.
     events: Range<StepId>,
-    /// The last position at which a further part of the goal is met.
+    /// The last position at which a further part of the goal, or a milestone, is met.
     last_advance: Option<Position>,
     /// Whether all parts are met together at the last advance.
     is_reached: bool,
 }
 
 impl Forecast {
-    fn of(session: &Session, goal: &[String]) -> Forecast {
+    /// A lesson's `task` also advances at a milestone of its solution, and has no future after a mistake.
+    fn of(session: &Session, goal: &[String], task: Option<&Goal>) -> Forecast {
         let history = session.history();
         let parts: Vec<Condition> = goal.iter().filter_map(|part| session.condition(part).ok()).collect();
         let mut unmet: Vec<&Condition> = parts.iter().filter(|part| !history.holds(part)).collect();
+        let parse = |text: &str| session.condition(text).ok();
+        let failures: Vec<Condition> = task.into_iter().flat_map(Goal::failures).filter_map(parse).collect();
+        let mut milestones: Vec<Condition> =
+            task.into_iter().flat_map(Goal::milestones).filter_map(parse).collect();
+        milestones.retain(|milestone| !history.holds(milestone));
         let mut future = Replay::new(history.sim().clone());
         let mut last_advance = None;
         let mut is_reached = unmet.is_empty();
         let mut limit = future.event().0 + MAX_EVENTS_AHEAD;
         while !is_reached && future.event().0 < limit && future.advance_or_simulate(history) {
             let holds = |part: &Condition| part.holds(future.sim(), future.step().notes.iter());
-            let count = unmet.len();
+            if failures.iter().any(holds) {
+                break;
+            }
+            let count = unmet.len() + milestones.len();
+            milestones.retain(|milestone| !holds(milestone));
             unmet.retain(|part| !holds(part));
             is_reached = unmet.is_empty() && parts.iter().all(holds);
-            if is_reached || unmet.len() < count {
+            if is_reached || unmet.len() + milestones.len() < count {
                 last_advance = Some(Position { event: future.event(), time: future.step().time });
                 limit = future.event().0 + MAX_EVENTS_AHEAD;
             }
@@ -60,9 +71,10 @@ impl Forecast {
 impl Model {
     fn forecast(&mut self) -> Option<&Forecast> {
         let (Scope::Challenge(goal) | Scope::Task(goal)) = self.activity.scope()? else { return None };
-        let known = &mut self.experiment.forecast;
-        known.take_if(|forecast| !forecast.applies_to(&self.session));
-        Some(known.get_or_insert_with(|| Forecast::of(&self.session, &goal)))
+        if !self.experiment.forecast.as_ref().is_some_and(|known| known.applies_to(&self.session)) {
+            self.experiment.forecast = Some(Forecast::of(&self.session, &goal, self.profile().goal));
+        }
+        self.experiment.forecast.as_ref()
     }
 
     /// The event at which the whole goal is met without a further action.
