@@ -186,11 +186,11 @@ impl Heading<'_> {
         let hw = high_watermark(self.row);
         // A new leader starts with the high watermark that it had as a follower.
         let mut cells = self.row.shown().into_iter().flat_map(|copy| &copy.log.cells);
+        let is_lagging = cells.any(|cell| cell.ever_committed && cell.offset >= hw);
         let key = match scene.view.mode.replication() {
-            ReplicationPlane::Isr if cells.any(|cell| cell.ever_committed && cell.offset >= hw) => {
-                "hw.lagging"
-            }
+            ReplicationPlane::Isr if is_lagging => "hw.lagging",
             ReplicationPlane::Isr => "hw",
+            ReplicationPlane::Raft if is_lagging => "commit-index.lagging",
             ReplicationPlane::Raft => "commit-index",
         };
         (is_running && scene.shows(Sign::HighWatermark)).then(|| canvas.stage.count(key, hw))

@@ -36,7 +36,7 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     }),
     (&["isr.short", "row.too-few"], |truth, _| truth.row().isr.len() < truth.row().min_isr),
     (&["diverges", "forfeited"], has_more_than_the_leader),
-    (&["hw.lagging"], |truth, said| {
+    (&["hw.lagging", "commit-index.lagging"], |truth, said| {
         truth
             .row()
             .copies
