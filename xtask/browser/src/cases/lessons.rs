@@ -153,7 +153,7 @@ fn slides(page: &mut Page) -> Result<()> {
     page.wait_until(&shows("15.4 s"))?;
     page.click("partition-slider")?;
     page.wait_until(&shows("17.3 s"))?;
-    page.press(&[crate::webdriver::key::RIGHT])?;
+    page.press(&["ArrowRight"])?;
     page.wait_until(&shows("23.8 s"))
 }
 
