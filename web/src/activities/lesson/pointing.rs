@@ -46,7 +46,7 @@ mod tests {
     use crate::activities::lesson::pacing_tests::{open, state};
     use crate::i18n::Lang;
     use kraftscope_scenes::geometry::Point;
-    use kraftscope_scenes::{Stage, Viewer};
+    use kraftscope_scenes::{NARROW_BELOW, Stage, Viewer};
     use kraftscope_tutorials::{CHAPTERS, Chapter, TRACKS};
     use std::collections::BTreeSet;
 
@@ -107,7 +107,11 @@ mod tests {
             for card in cards_with_spots(chapter) {
                 let model = open(Lang::English, chapter.name, card);
                 for size in [(1020.0, 719.0), (956.0, 671.0), (390.0, 353.0)] {
-                    if clickable(&model, size).len() != guesses(&model).len() {
+                    // A phone has scrolled past this question's offset 0, so it offers only the list.
+                    let is_scrolled =
+                        size.0 < NARROW_BELOW && chapter.name == "19-where-the-offset-is-committed";
+                    let expected = if is_scrolled { 0 } else { guesses(&model).len() };
+                    if clickable(&model, size).len() != expected {
                         missing.push(format!("{} card {} at {size:?}", chapter.name, card + 1));
                     }
                 }

@@ -53,7 +53,7 @@ fn variations(goal: &Goal, nodes: &[NodeId]) -> Vec<Variation> {
                 add("early", &[&before[..=previous], rest]);
             }
         }
-        let Some(own) = line.split(' ').find_map(|word| NodeId::parse(word).ok()) else { continue };
+        let Some(own) = nodes.iter().copied().find(|node| line.contains(&node.to_string())) else { continue };
         for other in nodes.iter().filter(|node| node.kind() == own.kind() && **node != own) {
             let moved = Move::Line(line.replace(&own.to_string(), &other.to_string()));
             add(&other.to_string(), &[before, &[moved], &rest[1..]]);
