@@ -50,6 +50,10 @@ impl Window {
         let min_pitch = if Viewport::of(canvas.stage).is_compact { MIN_COMPACT_PITCH } else { MIN_PITCH };
         let least = if canvas.narrow { MIN_COUNT } else { MIN_COUNT.min((area.w / SQUEEZED_PITCH) as u64) };
         let mut count = if needed > usual { fitting(min_pitch).max(least) } else { usual };
+        // A phone's low records have their number beside their name.
+        if canvas.narrow && canvas.stage.viewer.record_label.is_some() {
+            count = count.min(MIN_COUNT);
+        }
         if canvas.is_drawn && needed > count {
             let pitch = if canvas.narrow { MIN_NARROW_DRAWN_PITCH } else { MIN_DRAWN_PITCH };
             let most = ((area.w / (pitch * em)) as u64).min(u64::from(CELLS) + 1);
