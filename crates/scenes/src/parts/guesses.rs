@@ -9,37 +9,55 @@ use crate::picture::{Form, Layer, Paint, Picture, Shape};
 use crate::place::Place;
 use kraftscope_tutorials::Spot;
 
-/// Starts the key of a mark. The indexes of its option and of its spot follow.
+/// Starts the key of a mark. The indexes of its option and of its area follow.
 const KEY: &str = "guess ";
 /// The radius of the badge with the option's letter, in ems of small print.
 const BADGE_EMS: f64 = 0.72;
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     let guesses = canvas.stage.viewer.guesses;
-    let is_open = guesses.iter().any(|guess| guess.status == GuessStatus::Open);
+    let all: Vec<Vec<Rect>> = guesses.iter().map(|guess| areas(canvas, guess)).collect();
     // Offering only the options that fit a small stage would steer the choice.
-    if is_open && guesses.iter().any(|guess| guess.spots.iter().all(|spot| area(canvas, spot).is_none())) {
+    if is_open(canvas) && all.iter().any(Vec::is_empty) {
         return;
     }
-    let areas: Vec<Rect> =
-        guesses.iter().flat_map(|guess| &guess.spots).filter_map(|spot| area(canvas, spot)).collect();
-    for guess in guesses {
-        for (index, spot) in guess.spots.iter().enumerate() {
-            let Some(own) = area(canvas, spot) else { continue };
+    let margin = if canvas.narrow { 0.0 } else { space::HAIR };
+    for (guess, areas) in guesses.iter().zip(&all) {
+        let owner = if let [spot] = &guess.spots[..] { spot.node() } else { None };
+        for (index, own) in areas.iter().enumerate() {
             // A frame around another one is larger, and has its badge at the far end.
-            let inner = areas.iter().find(|other| other.w < own.w && own.contains(other.middle()));
-            let frame = own.grow(if inner.is_some() { space::SNUG } else { space::HAIR });
-            let corner = match inner {
-                Some(inner) if inner.middle().x > own.middle().x => frame.at(0.0, 0.0),
-                _ => frame.at(1.0, 0.0).by(-space::TIGHT, 0.0),
+            let inner = all.iter().flatten().find(|other| other.w < own.w && own.contains(other.middle()));
+            let frame = own.grow(if inner.is_some() { margin + space::TIGHT } else { margin });
+            let badge = match inner {
+                // At a corner, it could belong to either of two lanes.
+                _ if matches!(guess.spots[..], [Spot::Node(_), ..]) => {
+                    frame.at(1.0, 0.5).by(space::HAIR, 0.0)
+                }
+                Some(inner) if inner.middle().x > own.middle().x => {
+                    frame.at(0.0, 1.0).by(space::SNUG, space::TIGHT)
+                }
+                _ => frame.at(1.0, 1.0).by(-space::SNUG, space::TIGHT),
             };
-            let shapes = mark(canvas, guess, frame, corner);
-            canvas.add(format!("{KEY}{} {index}", guess.option), Layer::Front, spot.node(), shapes);
+            let shapes = mark(canvas, guess, frame, badge);
+            canvas.add(format!("{KEY}{} {index}", guess.option), Layer::Front, owner, shapes);
         }
     }
-    if is_open {
-        invite(canvas);
+}
+
+fn is_open(canvas: &Canvas<'_>) -> bool {
+    canvas.stage.viewer.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
+}
+
+/// Where an option's spots are drawn. Neighbours share one area.
+fn areas(canvas: &Canvas<'_>, guess: &Guess) -> Vec<Rect> {
+    let mut areas: Vec<Rect> = Vec::new();
+    for next in guess.spots.iter().filter_map(|spot| area(canvas, spot)) {
+        match areas.last_mut() {
+            Some(last) if last.grow(space::WIDE).overlaps(&next) => *last = union(*last, next),
+            _ => areas.push(next),
+        }
     }
+    areas
 }
 
 fn area(canvas: &Canvas<'_>, spot: &Spot) -> Option<Rect> {
@@ -61,12 +79,11 @@ fn union(a: Rect, b: Rect) -> Rect {
     Rect::spanning(start, Point::new(a.right().max(b.right()), a.bottom().max(b.bottom())))
 }
 
-/// The frame, and a badge at `corner`.
-fn mark(canvas: &Canvas<'_>, guess: &Guess, frame: Rect, corner: Point) -> Vec<Shape> {
+/// The frame, and a badge as near to `at` as the picture allows.
+fn mark(canvas: &Canvas<'_>, guess: &Guess, frame: Rect, at: Point) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let reach = BADGE_EMS * size;
-    let centre =
-        Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach).nearest(corner);
+    let centre = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach).nearest(at);
     let name = |ink| Shape::text(centre, letter(guess.option), size, ink).bold().centred();
     let icon = |path| Shape::icon(path, centre, reach / 16.0, Paint::Panel);
     let (tone, ground, sign) = match guess.status {
@@ -83,7 +100,10 @@ fn mark(canvas: &Canvas<'_>, guess: &Guess, frame: Rect, corner: Point) -> Vec<S
 }
 
 /// Says that the marks can be chosen, unless the footer is in use.
-fn invite(canvas: &mut Canvas<'_>) {
+pub(crate) fn invite(canvas: &mut Canvas<'_>) {
+    if !is_open(canvas) || canvas.picture.guesses().next().is_none() {
+        return;
+    }
     let footer = canvas.footer;
     if canvas.picture.items.iter().flat_map(|item| item.texts()).all(|(_, text)| !text.overlaps(&footer)) {
         let text = Shape::text(footer.middle(), canvas.stage.text("point"), canvas.fonts.text, Paint::Blue);

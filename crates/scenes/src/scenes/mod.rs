@@ -34,6 +34,7 @@ impl Stage<'_> {
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
         let mut canvas = self.lay_out_at_rest(None, snapshot, time);
         countdown::draw(&mut canvas, snapshot.overdue(time), time);
+        parts::guesses::invite(&mut canvas);
         if self.subject == Subject::Cluster {
             cluster::traffic::flights(&mut canvas, &snapshot.view, time);
         }

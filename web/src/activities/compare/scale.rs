@@ -31,7 +31,12 @@ pub(crate) fn failovers(lang: Lang, partitions: u64) -> Chart {
     let bars = MODES.into_iter().filter_map(|(mode, paint)| bar(lang, mode, paint, partitions)).collect();
     let spans =
         PARTITION_COUNTS.into_iter().filter_map(|count| recorded(Mode::ZooKeeper, count, "controller"));
-    Chart { bars, axis: spans.max().unwrap_or_default(), ..blank(lang) }
+    Chart {
+        bars,
+        remarks: vec![kraftscope_words::capital(&tr(lang, "compare.scale.note"))],
+        axis: spans.max().unwrap_or_default(),
+        ..blank(lang)
+    }
 }
 
 /// The table has a column for each of `modes`.
@@ -39,7 +44,7 @@ pub(super) fn slide(lang: Lang, modes: &[Mode]) -> (Chart, Caption) {
     let topics = Names::default();
     let words = |mode: Mode| Words { lang, mode, topics: &topics };
     let sized = |what: String, size: &str| t(lang, &format!("compare.scale.{size}"), &[("what", what)]);
-    let mut chart = blank(lang);
+    let mut chart = Chart { note: tr(lang, "compare.scale.note"), ..blank(lang) };
     for (mode, paint) in MODES {
         for (partitions, size) in SIZES {
             let name = sized(mode_title(lang, mode), size);
@@ -68,12 +73,7 @@ pub(super) fn slide(lang: Lang, modes: &[Mode]) -> (Chart, Caption) {
 }
 
 fn blank(lang: Lang) -> Chart {
-    Chart {
-        heading: tr(lang, "compare.scale.question"),
-        note: tr(lang, "compare.scale.note"),
-        is_slide: true,
-        ..Chart::default()
-    }
+    Chart { heading: tr(lang, "compare.scale.question"), is_slide: true, ..Chart::default() }
 }
 
 fn bar(lang: Lang, mode: Mode, paint: Paint, partitions: u64) -> Option<Bar> {

@@ -352,7 +352,7 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
             } else if let Some(key) = lesson_state.setback(props.playing) {
                 <p class="goal-note" data-testid="goal-detour">
                     { tr(lang, key) }{ " " }
-                    <button class="button quiet" data-testid="lesson-retry" onclick={props.send.on_click(LessonMsg::Retry)}>{ tr(lang, "lesson.retry") }</button>
+                    <button class="button" data-testid="lesson-retry" onclick={props.send.on_click(LessonMsg::Retry)}>{ tr(lang, "lesson.retry") }</button>
                 </p>
             }
             if let Some(beat_caption) = shown_caption {
