@@ -322,7 +322,7 @@ impl App {
         if let Some(form) = model.form() {
             return what_if::view::framed(visit::view::form(form, model, &self.send), model, &self.send);
         }
-        if let Some(chart) = lesson::chart::stage(model) {
+        if let Some(chart) = lesson::view::chart::stage(model) {
             return chart;
         }
         let stage = if model.shows_sequence() {

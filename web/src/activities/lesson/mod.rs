@@ -7,7 +7,6 @@
 
 mod activity;
 mod buttons;
-pub mod chart;
 #[cfg(test)]
 mod course_tests;
 mod goal;

@@ -1,7 +1,7 @@
 //! The chart that a card shows instead of its cluster.
 
-use super::LessonState;
 use crate::activities::compare::scale::{PARTITION_COUNTS, failovers};
+use crate::activities::lesson::LessonState;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use crate::model::Model;

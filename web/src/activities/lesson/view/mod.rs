@@ -1,5 +1,7 @@
 //! A lesson's card, beside or below its scene: the card's text and question, then the caption of each beat, then the verdict.
 
+pub mod chart;
+
 use super::{
     Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress, is_card_concluded, storyboard, time,
 };
