@@ -65,7 +65,7 @@ impl Finder {
         Finder { omits_repeats: true, ..self }
     }
 
-    /// Leaves out what a producer is told to send and what it retries, so that a record's first beat is its append.
+    /// Leaves out what a producer is told to send and what it retries, and the last traffic of a failed process.
     #[doc(hidden)]
     #[must_use]
     pub const fn without_attempts(self) -> Finder {

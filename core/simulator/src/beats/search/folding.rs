@@ -33,9 +33,12 @@ impl Search {
             let is_rate =
                 |part: &Part| matches!(part.fact, Fact::Action(Action::Call(_, Command::SetRate { .. })));
             parts.retain(|part| !matches!(part.kind, Some(Kind::Send | Kind::Retry)) && !is_rate(part));
+            if self.is_from_failed_process() {
+                parts.retain(|part| !part.kind.is_some_and(Kind::is_traffic));
+            }
         }
         if self.workload_is_routine && self.finder.key_records.is_some() {
-            let has_key = parts.iter().any(|part| self.is_key(history, part));
+            let has_key = self.beat.kind.is_traffic() || parts.iter().any(|part| self.is_key(history, part));
             let distracts = |kind: Kind| kind == Kind::Duplicate || (has_key && kind.is_traffic());
             parts.retain(|part| !part.kind.is_some_and(distracts) || self.is_key(history, part));
         }
@@ -43,10 +46,9 @@ impl Search {
 
     /// Whether the latest event, whose facts are of this kind, belongs to the background.
     pub(super) fn is_routine(&self, history: &History, kind: Kind, parts: &[Part]) -> bool {
-        let has_failed = |message: Delivered| self.replay.sim().world().health(message.from) != Health::Up;
         let is_late = self.finder.has_late_messages
             && matches!(kind, Kind::Append | Kind::Replicate | Kind::Acknowledge | Kind::Read)
-            && self.replay.step().delivered.is_some_and(has_failed);
+            && self.is_from_failed_process();
         // A retry can be the duplicate that the user has set out to see.
         let is_retry = self.finder.has_late_messages && kind == Kind::Append && self.resent.is_some();
         self.workload_is_routine
@@ -55,6 +57,12 @@ impl Search {
             && !is_retry
             && !self.is_append_on_waking(history, parts)
             && !parts.iter().any(|part| self.is_key(history, part))
+    }
+
+    /// Whether the latest event delivers a message whose sender is no longer running.
+    fn is_from_failed_process(&self) -> bool {
+        let has_failed = |message: Delivered| self.replay.sim().world().health(message.from) != Health::Up;
+        self.replay.step().delivered.is_some_and(has_failed)
     }
 
     /// Whether a fact of the latest event is about a key record, or repeats a read.
