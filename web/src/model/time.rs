@@ -1,8 +1,10 @@
 //! The playback controls: play, step, seek and wait for a condition.
 
+use super::experiment::Prompt;
 use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, StepSize};
 use crate::run::player::Pace;
+use crate::run::reel::Skip;
 use kraftscope_core::history::MAX_EVENTS_PER_LINE;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
@@ -226,21 +228,23 @@ impl Model {
     /// Runs until the condition holds, and plays the beat of that event.
     pub(super) fn skip_until(&mut self, condition: &str) {
         let start = self.session.event();
+        let resumes = self.was_stopped_here() && matches!(self.prompt(), Some(Prompt::UncleanElection(_)));
         self.overlay = None;
         self.update_time(TimeMsg::Until(condition.to_owned()));
         if self.job.is_some() {
-            self.reel.is_skipping = true;
+            self.reel.skip = Some(Skip { resumes });
         } else if self.session.event() > start && self.session.holds(condition) {
-            self.replay_last_event();
+            self.replay_last_event(Skip { resumes });
         }
     }
 
-    fn replay_last_event(&mut self) {
+    fn replay_last_event(&mut self, skip: Skip) {
         let time = self.session.now();
         self.session.back();
         self.follow();
         self.player.jump(time);
         self.next_beat();
+        self.player.playing = skip.resumes;
     }
 
     /// Finishes a wait, because the condition holds or the limit was reached.
@@ -251,8 +255,8 @@ impl Model {
             let args = vec![("condition", condition.to_owned()), ("n", limit.to_string())];
             self.notify(Notice::bad("notice.not-reached", args));
         }
-        if came && self.reel.is_skipping {
-            self.replay_last_event();
+        if came && let Some(skip) = self.reel.skip {
+            self.replay_last_event(skip);
         } else {
             self.follow();
         }

@@ -54,6 +54,8 @@ fn flags(model: &Model) -> Vec<Flag> {
         done.retain(|action| action.is_fault() == is_fault);
         let labels = model.words(|words| match model.session.joint_sentence(words, time, &done) {
             Some(sentence) => vec![sentence],
+            // The name of a send would take the room of the fault that follows it.
+            None if done.iter().all(|action| crate::run::sending::is_send(*action)) => vec![String::new()],
             None if done.len() == 1 => vec![actions::label(words, &done[0])],
             None => {
                 let groups = ActionGroup::all(&done).into_iter().rev().take(MAX_FAULTS - flags.len());

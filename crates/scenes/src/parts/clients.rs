@@ -126,7 +126,11 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         let mut responses = scene.view.flights.iter().filter(|flight| flight.to == producer.id);
         let is_answered =
             producer.acks != Acks::All && responses.any(|flight| flight.api == Api::Produce.name());
-        let text = canvas.stage.count(if is_answered { "waiting.answered" } else { "waiting" }, waiting);
+        let text = if is_answered {
+            canvas.stage.count("waiting.answered", waiting)
+        } else {
+            waiting_text(scene, producer.id, waiting)
+        };
         card.facts.push(Fact::new(text, Paint::Producer).or_brief(canvas.stage.count("waiting", waiting)));
     }
     card.facts
@@ -134,7 +138,25 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if producer.failed > 0 {
         card.facts.push(Fact::new(canvas.stage.count("failed", producer.failed), Paint::Bad));
     }
+    card.facts.extend(idempotence(scene, producer.id).map(|text| Fact::new(text, Paint::Quiet)));
     card
+}
+
+/// `2 waiting`. Where the user sends the records, a single one is named, because no log may have it yet.
+pub(crate) fn waiting_text(scene: &Scene<'_, '_>, producer: NodeId, count: u32) -> String {
+    let insight = scene.insight(producer);
+    match insight.waiting_value {
+        Some(value) if count == 1 && insight.has_send_button && !value.is_empty() => {
+            scene.stage.count("waiting.named", value)
+        }
+        _ => scene.stage.count("waiting", count),
+    }
+}
+
+/// Says that idempotence is off, where no lesson's text does.
+pub(crate) fn idempotence(scene: &Scene<'_, '_>, producer: NodeId) -> Option<String> {
+    let insight = scene.insight(producer);
+    (insight.lacks_idempotence && insight.has_send_button).then(|| scene.stage.text("idempotence-off"))
 }
 
 fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact {

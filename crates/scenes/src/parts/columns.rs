@@ -1,11 +1,13 @@
 //! The offsets that the logs of a partition show: consecutive ones, after an older one that may be pinned.
 
-use crate::canvas::Scene;
+use crate::canvas::{Canvas, Scene};
 use crate::layout::space;
 use crate::parts::{self, Look};
+use crate::picture::Layer;
 use crate::pin::Pin;
+use crate::place::{Place, Replica};
 use kraftscope_core::id::{Offset, TopicPartition};
-use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
+use kraftscope_core::view::{CellView, LogView, PartitionView, ReplicaView};
 
 /// The fewest columns of which one can be pinned.
 const MIN_COUNT: u64 = 3;
@@ -56,6 +58,22 @@ impl Columns {
     /// Whether a log that ends here has records that are left out before the consecutive ones.
     pub(crate) fn skips_before(self, end: Offset) -> bool {
         self.pinned.is_none_or(|pinned| pinned.next() < end)
+    }
+
+    /// Marks the records of a log that come before the pinned one. A phone has no room for that.
+    pub(crate) fn mark_start(self, canvas: &mut Canvas<'_>, replica: Replica, log: &LogView) {
+        let pinned = self.pinned.filter(|pinned| log.start < log.end.min(*pinned));
+        if !canvas.narrow
+            && let Some(area) = pinned.and_then(|pinned| canvas.cell(replica, pinned))
+        {
+            let dots = parts::ellipsis(area.at(0.0, 0.5).by(-space::HAIR, 0.0));
+            canvas.add(
+                format!("earliest {}", Place::from(replica)),
+                Layer::Record,
+                Some(replica.broker),
+                dots,
+            );
+        }
     }
 
     pub(crate) fn offsets(self) -> impl Iterator<Item = Offset> {

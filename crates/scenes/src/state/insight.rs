@@ -4,8 +4,9 @@ use crate::pin::Pin;
 use crate::{Machine, Snapshot};
 use kraftscope_core::account;
 use kraftscope_core::beats::Subject;
+use kraftscope_core::client::Producer;
 use kraftscope_core::config::{Acks, long_limit};
-use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, Text, TopicPartition};
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
@@ -40,6 +41,10 @@ pub(crate) struct Insight {
     pub(crate) has_restarted: bool,
     /// A broker's copy of the record that stays in view.
     pub(crate) pin: Option<Box<Pin>>,
+    /// The value of the first record for which a producer has no answer yet.
+    pub(crate) waiting_value: Option<Text>,
+    /// Whether a producer with `acks=all` has idempotence turned off.
+    pub(crate) lacks_idempotence: bool,
     /// Whether a producer's card has the button *Send*.
     pub(crate) has_send_button: bool,
 }
@@ -103,6 +108,9 @@ impl Insight {
             Some(Process::Producer(producer)) => Insight {
                 cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
                 created: if producer.acks == Acks::Zero { producer.next_value } else { 0 },
+                waiting_value: first_open(producer).map(|serial| sim.value_of(slot.id, serial)),
+                lacks_idempotence: producer.acks == Acks::All
+                    && !sim.settings_of(slot.id).enable_idempotence.is_on(),
                 ..losses(sim, slot.id)
             },
             Some(process) => Insight {
@@ -114,6 +122,13 @@ impl Insight {
             None => Insight { is_starting: sim.starts_at(slot.id).is_some(), ..Insight::default() },
         }
     }
+}
+
+/// The least serial number in a producer's batches.
+fn first_open(producer: &Producer) -> Option<u32> {
+    let sent =
+        producer.in_flight.iter().flat_map(|request| &request.batches).filter_map(|sent| sent.batch.as_ref());
+    sent.chain(producer.accumulator.queues.values().flatten()).map(|batch| batch.first()).min()
 }
 
 fn retention_bytes(sim: &Sim, subject: Subject) -> Option<u64> {

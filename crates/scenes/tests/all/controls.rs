@@ -84,3 +84,19 @@ fn a_broker_is_shown_as_shutting_down_until_it_has_stopped() {
         }
     }
 }
+
+#[test]
+fn a_card_with_the_send_button_names_its_waiting_record_and_missing_idempotence() {
+    for (setup, script, expected) in [
+        ("", "crash leader:orders-0\nsend producer-1 orders - value figs\nrun 1s", "“figs” is waiting"),
+        ("set enable.idempotence false", "", "idempotence off"),
+    ] {
+        for scene in ["cluster", "partition orders-0"] {
+            let shows = |history: History| {
+                let (picture, _) = draw(&history, scene, Lang::English, SIZES[0], &[SEND]);
+                picture.items.iter().flat_map(Item::texts).any(|(text, _)| text == expected)
+            };
+            assert!(shows(run(setup, script)) && !shows(run("", "")), "{scene}: {expected}");
+        }
+    }
+}

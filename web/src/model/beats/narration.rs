@@ -129,8 +129,8 @@ impl Model {
         plain(tr(self.lang, "moment.settling"), why.unwrap_or_default())
     }
 
-    /// Whether the beat's reason says more than a warning in its place would: why a dead process's message arrives, or
-    /// how a Raft group with a running majority elects its leader.
+    /// Whether the beat's reason says more than a warning in its place would: why a dead process's message arrives, how
+    /// a repair takes effect, or how a Raft group with a running majority elects its leader.
     pub fn prefers_reason(&self) -> bool {
         let Some(beat) = self.reel.shot().map(|shot| &*shot.beat) else { return false };
         let is_election = beat.countdown.is_some_and(|timer| timer.timeout == Timeout::RaftElection)
@@ -139,7 +139,7 @@ impl Model {
                 .iter()
                 .any(|part| matches!(part.kind, Some(Kind::PreVote | Kind::Candidate | Kind::Ballot)));
         if !is_election || !self.subject().is_raft_group(self.session.genesis().mode) {
-            return beat.stopped_sender().is_some();
+            return beat.stopped_sender().is_some() || (!beat.is_lapse() && self.is_recovering());
         }
         let view = self.session.view();
         self.subject().partitions(&view).any(|row| {

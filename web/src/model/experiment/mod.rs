@@ -7,6 +7,7 @@ mod follow_up;
 mod forecast;
 mod overview;
 mod prompt;
+mod safeguard;
 #[cfg(test)]
 mod tests;
 mod window;
@@ -286,9 +287,7 @@ impl Model {
         {
             return None;
         }
-        let last = self.session.interventions().iter().rfind(|done| done.event <= self.session.event());
-        let has_repaired = last.is_some_and(|done| is_repair(done.action));
-        if self.scope()? == Scope::Free && (has_repaired || self.has_had_choice()) {
+        if self.scope()? == Scope::Free && (self.is_recovering() || self.has_had_choice()) {
             return None;
         }
         if let Some(deadline) = self.reel.deadline() {
@@ -317,6 +316,17 @@ impl Model {
         let first =
             self.moves().find(|it| it.needs_result && last.is_none_or(|last| it.before >= last.at))?;
         Some(first.before)
+    }
+
+    /// Whether the latest action is a repair whose result is yet to be told.
+    pub(super) fn is_recovering(&self) -> bool {
+        let last = self.session.interventions().iter().rfind(|done| done.event <= self.session.event());
+        last.is_some_and(|done| is_repair(done.action)) && self.awaits_result()
+    }
+
+    /// Whether a stop has interrupted playback here.
+    pub(super) fn was_stopped_here(&self) -> bool {
+        self.experiment.interrupted_at == Some(self.position())
     }
 
     /// Whether a result is yet to be told.

@@ -169,6 +169,11 @@ impl Model {
             }
             Report::of(outcome::of_run(words, self.subject(), Run::new(history, start)), &[String::new()])
         });
+        if self.scope() == Some(Scope::Free)
+            && report.runs.first().is_some_and(|run| run.sheet.harms.is_empty())
+        {
+            self.words(|words| super::safeguard::explain(words, history, start, &mut report));
+        }
         if let Some(syllabus) = self.profile().syllabus {
             report.restrict(self.lang, syllabus);
         }

@@ -65,6 +65,13 @@ impl Timing {
     }
 }
 
+/// A wait that is skipped.
+#[derive(Clone, Copy, Debug)]
+pub struct Skip {
+    /// Whether playback continues after the beat that ends it.
+    pub resumes: bool,
+}
+
 /// The result of requesting the next beat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
@@ -106,7 +113,7 @@ pub struct Reel {
     /// The beat at the cursor is to be shown when the run has loaded.
     pub is_recall_due: bool,
     /// The running job skips a wait, and the beat of its last event is to be played.
-    pub is_skipping: bool,
+    pub skip: Option<Skip>,
     /// The search for the beat at the cursor.
     pub recall: Option<Recall>,
     /// Whether its result counts only if it ends at the cursor.

@@ -210,9 +210,13 @@ fn splits(page: &mut Page) -> Result<()> {
 pub(super) fn loses_a_record(page: &mut Page) -> Result<()> {
     page.reset()?;
     page.open("?newcomer#sandbox")?;
-    let append = "const k = kraftscope; k.pause(); k.act('acks producer-1 1');
-        for (let beats = 0; beats < 12 && k.beat().kind !== 'append'; beats += 1);";
-    page.run(append, &[])?;
+    let prepare = "const k = kraftscope; k.pause(); k.seekTime(16000); k.act('acks producer-1 1')";
+    page.run(prepare, &[])?;
+    page.click("send-menu")?;
+    page.click("do-send-one")?;
+    page.wait_until(
+        "kraftscope.at().beat?.kind === 'append' && kraftscope.view().partitions[0].copies[0].log.end === 2",
+    )?;
     page.click("break-menu")?;
     page.click("do-crash-leader")?;
     page.click("lose-copies")?;

@@ -4,7 +4,7 @@ use super::phrase::{Phrase, advance};
 use super::state::{Row, State};
 use super::{Drawing, LINE, SMALL, describe, links};
 use crate::canvas::Canvas;
-use crate::clients::{bar, holdup};
+use crate::clients::{bar, holdup, idempotence, waiting_text};
 use crate::controls::{self, CARET_WIDTH};
 use crate::geometry::Rect;
 use crate::layout::space;
@@ -163,7 +163,11 @@ fn producer(state: &State<'_>, canvas: &Canvas<'_>, client: &ProducerView, detai
     }
     if waiting > 0 {
         let brief = canvas.stage.count("waiting", waiting);
-        let whole = if detail.lines == 1 { after_acked(brief.clone()) } else { brief.clone() };
+        let whole = if detail.lines == 1 {
+            after_acked(brief.clone())
+        } else {
+            waiting_text(state.scene, client.id, waiting)
+        };
         counts.push(Phrase::new([whole, brief], Paint::Producer));
     }
     // A single line shows trouble first. One waiting record is normal for a producer that writes steadily.
@@ -173,6 +177,8 @@ fn producer(state: &State<'_>, canvas: &Canvas<'_>, client: &ProducerView, detai
     let mut lines = problems(state, canvas, client.id, client.health);
     lines.extend(counts);
     lines.extend(parts::transaction(canvas, client).map(|(text, paint)| Phrase::new([text], paint)));
+    lines
+        .extend(idempotence(state.scene, client.id).map(|text| Phrase::new([text], Paint::Quiet).optional()));
     let own_name = client.outside.filter(|name| !name.is_empty());
     let name = own_name.map_or_else(|| canvas.name(client.id), |name| name.to_string());
     Card { health: client.health, name, description: describe::producer(canvas, client, &lines), lines }

@@ -160,6 +160,7 @@ pub(super) fn draw(
             hearsay::unknown_records(canvas, replica, area);
         }
     }
+    window.columns.mark_start(canvas, replica, &copy.log);
     // A large log whose records are all out of view would otherwise look empty.
     let has_dots = frame.is_spacious || window.columns.first < copy.log.end.0;
     let first = window.cell(log, Offset(window.columns.first));

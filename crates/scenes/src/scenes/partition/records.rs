@@ -178,6 +178,7 @@ pub(super) fn draw(
             canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
         }
     }
+    window.columns.mark_start(canvas, replica, log);
     let start = log.log_start();
     let first = window.cell(Offset(window.columns.first), lane.records);
     if window.columns.first > start.0 && log.end > start && window.columns.skips_before(log.end) {

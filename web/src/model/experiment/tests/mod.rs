@@ -392,6 +392,7 @@ fn enabling_unclean_election_offers_the_wait_for_the_controllers_check() {
     model.send(TimeMsg::Play);
     assert!(next_stop(&mut model).contains("checks only every"), "{}", text(&model));
     press(&mut model, "next-check");
+    assert!(model.player.playing);
     let result = step_to_result(&mut model).pop().unwrap();
     assert!(result.contains("lost") && result.contains("not in sync"), "{result}");
 }
