@@ -122,6 +122,8 @@ pub struct Reel {
     pub latest: Latest,
     /// Whether the search for a wait also finds its deadline.
     pub finds_deadlines: bool,
+    /// The start and the options of the latest search, with which a rehearsal finds its beat again.
+    pub last_search: Option<(Position, Finder, Stretch)>,
     deadline: Option<Deadline>,
     shot: Option<Shot>,
     /// How long the beat's first frame has been shown, in milliseconds.
@@ -229,6 +231,7 @@ impl Reel {
             self.search = Some(match self.search.take() {
                 None => Preparation::Copied(Box::new(history.sim().clone())),
                 Some(Preparation::Copied(sim)) => {
+                    self.last_search = Some((Position { event: sim.event(), time }, finder, stretch));
                     Preparation::Searching(Box::new(finder.search(*sim, time, stretch)))
                 }
                 Some(Preparation::Searching(mut search)) => match search.advance(history, events) {
@@ -279,6 +282,7 @@ impl Reel {
         if let Progress::Found(beat, _) =
             Search::new(before, session.now(), subject, stretch).advance(history, u64::MAX)
         {
+            self.last_search = Some((beat.from, Finder::new(subject), stretch));
             self.start(*beat, ends);
             self.stepping = true;
         }
@@ -292,6 +296,7 @@ impl Reel {
             && let Some(ends) = &mut shot.ends
         {
             *ends = Rc::new((ends.0.clone(), session.snapshot_of(&after, self.subject)));
+            self.last_search = Some((beat.from, finder, Stretch::default()));
             shot.beat = beat.into();
         }
     }

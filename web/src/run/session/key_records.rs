@@ -34,6 +34,18 @@ impl Session {
         self.key_records.as_ref().filter(|known| known.past == self.past).map(|known| known.records)
     }
 
+    /// The start and the end of the interventions that those records belong to.
+    pub fn key_actions(&self) -> Option<(usize, usize)> {
+        let known = self.key_records.as_ref().filter(|known| known.past == self.past)?;
+        let first = self.interventions().len() - self.shown_interventions().len();
+        Some((first, first + known.count))
+    }
+
+    /// Follows the records of a rehearsal.
+    pub fn set_key_records(&mut self, records: Option<KeyRecords>) {
+        self.key_records = records.map(|records| Known { past: self.past, count: 0, records });
+    }
+
     /// What a scene needs of another state of this run.
     pub fn snapshot_of(&self, sim: &Sim, subject: Subject) -> Snapshot {
         self.with_key_record(sim, Snapshot::of(sim, subject))
