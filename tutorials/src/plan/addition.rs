@@ -1,7 +1,8 @@
 //! The lessons and runs that a lecturer adds to a plan.
 //!
 //! The step's name contains the whole addition, so a plan's link needs nothing else: `lesson:15-acks:cut-off:min-isr`,
-//! `custom:TEXT` or `run:TITLE:SCENE:TEXT`. The parts in capitals are [packed](pack). Format 3 has the
+//! `custom:TEXT`, `run:TITLE:SCENE:TEXT` or `shown:TEXT`.
+//! The parts in capitals are [packed](pack). Format 3 has the
 //! [numbers](crate::card_names) of a lesson's first and last cards instead of their names: `lesson:15-acks:3-7`.
 
 use super::{PlanStep, StepKind};
@@ -29,6 +30,8 @@ pub enum Addition {
         /// The run's text.
         text: String,
     },
+    /// The text of a demonstration that was rehearsed in the page.
+    Shown(String),
 }
 
 impl Addition {
@@ -52,6 +55,7 @@ impl Addition {
                 Addition::Lesson(lesson(name)?, Some(CardNames::of(name).span(&[first, last])?))
             }
             ["custom", text] => Addition::Custom(unpack(text).ok()?),
+            ["shown", text] => Addition::Shown(unpack(text).ok()?),
             ["run", title, scene, text] => Addition::Run {
                 title: unpack(title).ok()?,
                 scene: unpack(scene).ok()?,
@@ -79,6 +83,7 @@ impl Addition {
                     .map(|card| names.label(card.saturating_sub(1)));
                 format!("lesson:{name}:{first}:{last}")
             }
+            Addition::Shown(text) => format!("shown:{}", pack(text)),
             Addition::Custom(text) => format!("custom:{}", pack(text)),
             Addition::Run { title, scene, text } => {
                 format!("run:{}:{}:{}", pack(title), pack(scene), pack(text))
@@ -87,7 +92,9 @@ impl Addition {
         let all = 1..=usize::MAX;
         let kind = match self {
             Addition::Lesson(name, cards) => StepKind::Lesson(name.clone(), cards.clone().unwrap_or(all)),
-            Addition::Custom(_) | Addition::Run { .. } => StepKind::Lesson(String::new(), all),
+            Addition::Custom(_) | Addition::Run { .. } | Addition::Shown(_) => {
+                StepKind::Lesson(String::new(), all)
+            }
         };
         PlanStep { name, kind, minutes, ..PlanStep::default() }
     }

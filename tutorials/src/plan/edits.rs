@@ -10,12 +10,13 @@
 //!
 //! Format 2 can also add drills, as in `step drill-vote-2 6`. Format 3 can add lessons and runs, as in
 //! `step lesson:15-acks 8`, and format 4 a range of named cards (see `addition.rs`).
+//! Format 5 has the blank plan, text steps, rehearsed demonstrations and [`Annotations`].
 //! Edits are written in the lowest format that can hold them.
 //!
 //! `step` and `skip` give a step's name and minutes, in teaching order. If any step is listed, the unlisted ones are
 //! skipped. A step takes 1 to 240 minutes. A topic name starts with a letter and has at most 16 characters.
 
-use super::{Addition, Plan, PlanStep, StepKind, drill_named};
+use super::{Addition, Annotations, BLANK, Plan, PlanStep, StepKind, drill_named, text_number};
 use crate::LessonError;
 use kraftscope_core::scenario::abridge;
 
@@ -24,8 +25,10 @@ const FIRST_FORMAT: &str = "1";
 const DRILL_FORMAT: &str = "2";
 /// The format of edits with an added lesson or run.
 const ADDITION_FORMAT: &str = "3";
-/// The format of edits that name cards, and the latest one.
+/// The format of edits that name cards.
 const NAMED_FORMAT: &str = "4";
+/// The format of a lecturer's own plan, and the latest one.
+const OWN_FORMAT: &str = "5";
 /// How much of a step's name an error repeats.
 const MAX_QUOTED_CHARS: usize = 60;
 /// The longest duration of one step.
@@ -66,11 +69,22 @@ impl Edits {
     /// # Errors
     /// If a line is invalid, or the format is newer than this version.
     pub fn read(text: &str) -> Result<Edits, LessonError> {
+        Edits::read_annotated(text).map(|(edits, _)| edits)
+    }
+
+    /// Like [`Edits::read`], but keeps the lecturer's own words.
+    #[doc(hidden)]
+    pub fn read_annotated(text: &str) -> Result<(Edits, Annotations), LessonError> {
         let mut edits = Edits::default();
+        let mut annotations = Annotations::default();
         for (number, line) in (1..).zip(text.lines()) {
-            edits.read_line(line).map_err(|message| LessonError { line: number, message })?;
+            let locate = |message| LessonError { line: number, message };
+            let step = edits.steps.last().map(|step| step.name.as_str());
+            if !annotations.maybe_read_line(line, step).map_err(locate)? {
+                edits.read_line(line).map_err(locate)?;
+            }
         }
-        Ok(edits)
+        Ok((edits, annotations))
     }
 
     /// The changes that lead to this plan.
@@ -89,31 +103,52 @@ impl Edits {
 
     /// The text that [`Edits::read`] parses.
     pub fn text(&self) -> String {
-        let has_drill = self.steps.iter().any(|step| drill_named(&step.name).is_some());
-        let has_addition = self.steps.iter().any(|step| Addition::is_addition(&step.name));
-        let format = if self.steps.iter().any(|step| Addition::names_cards(&step.name)) {
-            NAMED_FORMAT
-        } else if has_addition {
-            ADDITION_FORMAT
-        } else if has_drill {
-            DRILL_FORMAT
-        } else {
-            FIRST_FORMAT
-        };
-        let mut text = format!("plan {format}\nfrom {}\n", self.plan);
+        self.annotated_text(&Annotations::default())
+    }
+
+    /// The text that [`Edits::read_annotated`] parses.
+    #[doc(hidden)]
+    pub fn annotated_text(&self, annotations: &Annotations) -> String {
+        let format = if *annotations == Annotations::default() { self.format() } else { OWN_FORMAT };
+        let mut text = format!("plan {format}\nfrom {}\n{}", self.plan, annotations.header());
         text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
         for StepEdit { name, minutes, skipped } in &self.steps {
             text += &format!("{} {name} {minutes}\n", if *skipped { "skip" } else { "step" });
+            text += &annotations.lines_of(name);
         }
         text
     }
 
+    /// Whether the plan is the blank one, or has a text step or a rehearsed demonstration.
+    #[doc(hidden)]
+    pub fn is_own(&self) -> bool {
+        self.plan == BLANK || self.has_step(|name| text_number(name).is_some() || name.starts_with("shown:"))
+    }
+
+    fn has_step(&self, fits: fn(&str) -> bool) -> bool {
+        self.steps.iter().any(|step| fits(&step.name))
+    }
+
+    fn format(&self) -> &'static str {
+        if self.is_own() {
+            OWN_FORMAT
+        } else if self.has_step(Addition::names_cards) {
+            NAMED_FORMAT
+        } else if self.has_step(Addition::is_addition) {
+            ADDITION_FORMAT
+        } else if self.has_step(|name| drill_named(name).is_some()) {
+            DRILL_FORMAT
+        } else {
+            FIRST_FORMAT
+        }
+    }
+
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
-            [] | ["plan", FIRST_FORMAT | DRILL_FORMAT | ADDITION_FORMAT | NAMED_FORMAT] => {}
+            [] | ["plan", FIRST_FORMAT | DRILL_FORMAT | ADDITION_FORMAT | NAMED_FORMAT | OWN_FORMAT] => {}
             ["plan", version] => {
                 return Err(format!(
-                    "plan format '{version}' needs a newer kraftscope: this version supports format {NAMED_FORMAT}"
+                    "plan format '{version}' needs a newer kraftscope: this version supports format {OWN_FORMAT}"
                 ));
             }
             ["from", plan] => plan.clone_into(&mut self.plan),
@@ -131,9 +166,9 @@ impl Edits {
                 self.steps.push(StepEdit { name: name.to_owned(), minutes, skipped: key == "skip" });
             }
             _ => {
-                return Err(
-                    "expected 'from PLAN', 'topic NAME', 'step NAME MINUTES' or 'skip NAME MINUTES'".into()
-                );
+                return Err("expected 'from PLAN', 'topic NAME', 'step NAME MINUTES', 'skip NAME MINUTES', \
+                     or text after 'title', 'heading', 'line', 'note', 'question', 'answer' or 'point'"
+                    .into());
             }
         }
         Ok(())
@@ -148,6 +183,7 @@ impl Edits {
         let mut rest = std::mem::take(&mut plan.steps);
         for StepEdit { name, minutes, skipped } in &self.steps {
             if plan.steps.iter().chain(&rest).all(|step| step.name != *name) {
+                rest.extend(text_number(name).map(|number| PlanStep::of_text(number, *minutes)));
                 rest.extend(drill_named(name).map(|drill| PlanStep::of_drill(drill, *minutes)));
                 rest.extend(
                     Addition::parse(name)

@@ -4,6 +4,7 @@
 //! which name a built-in plan and its steps, so an edited plan has a short link that opens in any language.
 
 mod addition;
+mod annotations;
 mod edits;
 mod parse;
 #[cfg(test)]
@@ -11,6 +12,8 @@ mod tests;
 
 #[doc(hidden)]
 pub use addition::Addition;
+#[doc(hidden)]
+pub use annotations::{Annotations, Field};
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
 use crate::drill::Drill;
@@ -32,6 +35,13 @@ macro_rules! plans {
 
 plans!["replication", "designs", "elections", "operations"];
 
+/// The name of the plan without steps, from which lecturers build their own. It is not one of [`PLANS`].
+#[doc(hidden)]
+pub const BLANK: &str = "blank";
+const BLANK_FILES: [&str; Language::WRITTEN.len()] =
+    [include_str!("../../plans/blank/en.md"), include_str!("../../plans/blank/zh.md")];
+/// The start of the name of a step that shows only the lecturer's text.
+const TEXT_PREFIX: &str = "text-";
 /// The topic in the lessons and challenges of every plan.
 pub const TOPIC: &str = "orders";
 /// The start of the name of a step that is a drill.
@@ -39,8 +49,29 @@ const DRILL_PREFIX: &str = "drill-";
 
 /// The lines of a built-in plan's closing summary, each with the name of the step that teaches it.
 pub fn takeaways(name: &str, language: Language) -> Vec<(String, Vec<Run>)> {
-    let number = PLANS.iter().position(|known| *known == name);
-    number.map(|number| parse::takeaways(FILES[number][language.of_lessons() as usize])).unwrap_or_default()
+    source(name, language).map(parse::takeaways).unwrap_or_default()
+}
+
+/// The items of a built-in plan's homework that practise this step, such as `lab vote`.
+#[doc(hidden)]
+pub fn practice(name: &str, step: &str) -> Vec<String> {
+    parse::block(source(name, Language::English).unwrap_or_default(), "practice")
+        .filter_map(|line| line.split_once(": "))
+        .filter(|(steps, _)| steps.split(' ').any(|other| other == step))
+        .map(|(_, item)| item.to_owned())
+        .collect()
+}
+
+/// The names of the lessons that students should take before a built-in plan.
+#[doc(hidden)]
+pub fn preparation(name: &str) -> Vec<String> {
+    parse::block(source(name, Language::English).unwrap_or_default(), "before").map(str::to_owned).collect()
+}
+
+fn source(name: &str, language: Language) -> Option<&'static str> {
+    let files =
+        if name == BLANK { BLANK_FILES } else { FILES[PLANS.iter().position(|known| *known == name)?] };
+    Some(files[language.of_lessons() as usize])
 }
 
 /// A class, from its opening to its homework.
@@ -105,10 +136,26 @@ impl PlanStep {
         PlanStep { name: format!("{DRILL_PREFIX}{drill}"), minutes, ..PlanStep::default() }
     }
 
+    /// The text step with this number. Its words are among the plan's [`Annotations`].
+    #[doc(hidden)]
+    pub fn of_text(number: u32, minutes: u32) -> PlanStep {
+        PlanStep { name: format!("{TEXT_PREFIX}{number}"), minutes, ..PlanStep::default() }
+    }
+
+    /// Whether it is such a step.
+    #[doc(hidden)]
+    pub fn is_text(&self) -> bool {
+        text_number(&self.name).is_some()
+    }
+
     /// The drill that the step is named after, as in `drill-vote-2`. [`Edits`] can add such a step to any plan.
     pub fn drill(&self) -> Option<Drill> {
         drill_named(&self.name)
     }
+}
+
+fn text_number(step: &str) -> Option<u32> {
+    step.strip_prefix(TEXT_PREFIX)?.parse().ok()
 }
 
 fn drill_named(step: &str) -> Option<Drill> {
@@ -121,11 +168,9 @@ impl Plan {
     /// # Errors
     /// If there is no such plan.
     pub fn built_in(name: &str, language: Language) -> Result<Plan, String> {
-        let number = PLANS
-            .iter()
-            .position(|known| *known == name)
+        let source = source(name, language)
             .ok_or_else(|| format!("there is no plan '{name}': choose one of {}", PLANS.join(", ")))?;
-        let plan = parse::plan(FILES[number][language.of_lessons() as usize], language);
+        let plan = parse::plan(source, language);
         Ok(Plan { name: name.to_owned(), ..plan.map_err(|error| error.to_string())? })
     }
 

@@ -39,7 +39,7 @@ fn read_line(
 ) -> Result<(), String> {
     match (block, plan.steps.last_mut()) {
         ("task", _) => plan.homework.extend([line.text, "\n"]),
-        ("summary", _) => {}
+        ("summary" | "practice" | "before", _) => {}
         ("step", Some(step)) => setting(step, line.text, language)?,
         (_, Some(step)) => {
             if !marked_line(step, line.raw)? {
@@ -105,10 +105,14 @@ fn setting(step: &mut PlanStep, line: &str, language: Language) -> Result<(), St
 
 /// The lines of the `summary` block, which have the form `STEP: sentence`.
 pub(super) fn takeaways(source: &str) -> Vec<(String, Vec<Run>)> {
-    let lines =
-        source.lines().skip_while(|line| *line != "```summary").skip(1).take_while(|line| *line != "```");
-    lines
+    block(source, "summary")
         .filter_map(|line| line.split_once(": "))
         .map(|(step, text)| (step.to_owned(), prose::line(text)))
         .collect()
+}
+
+/// The lines of the first block of this kind.
+pub(super) fn block<'a>(source: &'a str, kind: &'a str) -> impl Iterator<Item = &'a str> {
+    let lines = source.lines().skip_while(move |line| line.strip_prefix("```") != Some(kind));
+    lines.skip(1).take_while(|line| *line != "```")
 }

@@ -16,10 +16,16 @@ fn edited(lines: &str) -> Result<Plan, String> {
     Plan::open(&format!("plan 1\nfrom replication\n{lines}"), Language::English)
 }
 
+fn has_vote(step: &PlanStep) -> bool {
+    let StepKind::Lesson(name, cards) = &step.kind else { return false };
+    let lesson = Chapter::named(name).unwrap().lesson(Language::English).unwrap();
+    lesson.steps[cards.start() - 1..*cards.end()].iter().any(|card| card.predict.is_some())
+}
+
 #[test]
 fn the_minutes_add_up_to_the_length_of_the_class() {
     let minutes: Vec<_> = all().map(|(plan, _)| plan.minutes()).collect();
-    assert_eq!(minutes, [45, 45, 45, 45, 90, 90, 210, 210]);
+    assert_eq!(minutes, [45, 45, 45, 45, 90, 90, 240, 240]);
 }
 
 #[test]
@@ -31,7 +37,7 @@ fn every_step_has_a_name_minutes_notes_and_a_question_and_the_homework_is_last()
         for (place, step) in plan.steps.iter().enumerate() {
             let asks = !matches!(step.kind, StepKind::Break | StepKind::Homework);
             assert!(!step.name.is_empty() && step.minutes > 0 && !step.notes.is_empty(), "{}", step.title);
-            assert_eq!(!step.questions.is_empty(), asks, "{}", step.title);
+            assert_eq!(!step.questions.is_empty() || has_vote(step), asks, "{}", step.title);
             assert_eq!(step.kind == StepKind::Homework, place + 1 == plan.steps.len(), "{}", step.title);
         }
     }
@@ -65,6 +71,7 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
                     let mut lesson = Chapter::named(name).expect(name).lesson(language).unwrap();
                     lesson.steps = lesson.steps[cards.start() - 1..*cards.end()].to_vec();
                     assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
+                    assert!(!lesson.steps.iter().any(crate::Step::is_optional), "{}", step.title);
                     // A class needs longer than a student who reads alone.
                     assert!(step.minutes > lesson.minutes(), "{}", step.title);
                     let needed = lesson.class_minutes() + step.questions.len() as u32;
@@ -95,6 +102,11 @@ fn the_homework_is_a_task_whose_items_exist() {
                 (_, name) => kraftscope_core::rule::Point::parse(name).is_some(),
             };
             assert!(exists, "{item}");
+            let mut taught = plan.steps.iter().filter(|step| !step.skipped);
+            assert!(
+                taught.any(|step| practice(&plan.name, &step.name).contains(&item)),
+                "no step teaches {item}"
+            );
         }
     }
 }
@@ -107,7 +119,7 @@ fn edits_reorder_drop_and_retime_steps_and_keep_the_homework_last() {
     assert_eq!((taught, plan.minutes()), (vec!["isr", "failover", "homework"], 39));
     assert_eq!(
         (&*plan.steps[1].name, plan.steps.len(), plan.topic.as_deref()),
-        ("opening", 8, Some("grades"))
+        ("opening", 11, Some("grades"))
     );
     assert_eq!(edited("topic grades\n").map(|plan| plan.minutes()), Ok(45));
 }
@@ -115,7 +127,10 @@ fn edits_reorder_drop_and_retime_steps_and_keep_the_homework_last() {
 #[test]
 fn invalid_edits_are_rejected_with_the_reason() {
     for (lines, reason) in [
-        ("plan 5\n", "line 3: plan format '5' needs a newer kraftscope"),
+        ("plan 6\n", "line 3: plan format '6' needs a newer kraftscope"),
+        ("note early\n", "line 3: 'note' belongs to a step"),
+        ("id x\n", "line 3: an id is a number"),
+        ("without me\n", "write 'without summary'"),
         ("step lesson:nothing 5\n", "the step 'lesson:nothing'"),
         ("step lesson:15-acks:0-2 5\n", "the step 'lesson:15-acks:0-2'"),
         ("step run:a:b:c 5\n", "the step 'run:a:b:c'"),
@@ -172,7 +187,7 @@ fn the_short_plan_elects_a_controller_unless_a_link_lists_its_steps_without_the_
     let listed = "step opening 3\nstep replicas 11\nstep failover 12\nstep isr 10\nstep challenge 4\nstep review 3\n\
         step homework 2\n";
     assert_eq!(taught(listed), listed);
-    assert!(taught("").contains("step election "));
+    assert!(taught("").contains("step majority "));
 }
 
 #[test]
@@ -190,4 +205,34 @@ fn a_range_in_format_3_still_has_the_cards_that_had_its_numbers() {
         |cards: &str| edited(&format!("step lesson:{lesson}:{cards} 8\n")).unwrap().steps.remove(0).kind;
     assert_eq!(kind("3-4"), kind("two-down-raft:two-down-isr"));
     assert_eq!(kind("8"), kind("figure-8:summary"));
+}
+
+#[test]
+fn the_steps_that_shorter_ones_have_replaced_keep_their_cards_and_questions() {
+    for (plan, step, cards) in [
+        ("replication", "failover", 1..=7),
+        ("replication", "election", 1..=5),
+        ("elections", "failover", 1..=7),
+        ("designs", "zookeeper", 1..=5),
+        ("designs", "log", 1..=5),
+        ("designs", "takeover", 1..=5),
+        ("designs", "kafkaraft", 1..=6),
+    ] {
+        let text = format!("plan 1\nfrom {plan}\nstep {step} 9\nstep homework 1\n");
+        let plan = Plan::open(&text, Language::English).unwrap();
+        assert!(matches!(&plan.steps[0].kind, StepKind::Lesson(_, found) if *found == cards), "{step}");
+        assert!(plan.minutes() == 10 && !plan.steps[0].questions.is_empty(), "{step}");
+        assert_eq!(Edits::read_annotated(&text).unwrap().1, Annotations::default());
+    }
+}
+
+#[test]
+fn own_words_survive_a_link_even_if_they_look_like_its_keywords() {
+    let edits = Edits::read("plan 5\nfrom blank\nstep text-1 2\n").unwrap();
+    let mut annotations = Annotations::default();
+    annotations.set("text-1", Field::Lines, "step isr 5\nend 0\n<b>宕机</b>".into());
+    annotations.title = "plan 9".into();
+    let text = crate::unpack(&crate::pack(&edits.annotated_text(&annotations))).unwrap();
+    assert!(text.starts_with("plan 5\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
+    assert_eq!(Edits::read_annotated(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
 }
