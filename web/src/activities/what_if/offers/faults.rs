@@ -247,6 +247,20 @@ impl Situation<'_> {
         assumptions
     }
 
+    /// The loss of one ZooKeeper server, and of its majority.
+    pub(super) fn zookeeper_faults(&self) -> Vec<Assumption> {
+        let servers = self.view.zookeepers.iter().map(|server| server.id);
+        let running: Vec<NodeId> = servers.filter(|node| self.is_up(*node)).collect();
+        let minority = self.view.zookeepers.len() / 2;
+        if running.len() <= minority {
+            return Vec::new();
+        }
+        let one =
+            Assumption { scene: Some(Subject::Quorum), ..single(Action::Crash(running[0], Loss::Nothing)) };
+        let outage = self.during_write("no-zookeeper", &[], crashes(&running[minority..]));
+        outage.map(|it| Assumption { scene: Some(Subject::Cluster), ..it }).into_iter().chain([one]).collect()
+    }
+
     pub(super) fn client_events(&self) -> Vec<Assumption> {
         let mut assumptions = Vec::from_iter(send(self.view, self.subject).map(single));
         if self.shows_consumers

@@ -70,6 +70,7 @@ impl Situation<'_> {
         } else if let Some(row) = partition(self.view, self.subject) {
             all.extend(self.replica_faults(row));
             all.extend(self.controller_faults(row));
+            all.extend(self.zookeeper_faults());
             all.extend(self.client_events());
         }
         all.extend(self.repairs());
@@ -88,6 +89,9 @@ impl Situation<'_> {
         let names: &[&str] = match kind {
             _ if self.is_election() && self.running_voters().len() > 3 => {
                 &["crash-two", "crash-three", "isolate-two"]
+            }
+            _ if self.shows_zookeeper() && !self.is_what_if => {
+                &["no-zookeeper", "crash-controller", "crash-leader", "return"]
             }
             Kind::Elected => &["return", "timeout-first", "controllers", "lose-vote"],
             Kind::Candidate | Kind::Ballot => &["lose-vote", "timeout-first", "controllers"],
@@ -115,6 +119,10 @@ impl Situation<'_> {
 
     fn is_election(&self) -> bool {
         self.subject == Subject::Quorum && !self.view.controllers.is_empty()
+    }
+
+    fn shows_zookeeper(&self) -> bool {
+        matches!(self.subject, Subject::Quorum | Subject::METADATA) && !self.view.zookeepers.is_empty()
     }
 
     fn is_up(&self, node: NodeId) -> bool {

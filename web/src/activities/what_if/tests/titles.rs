@@ -108,6 +108,9 @@ fn happens(route: &Route, assumption: &Assumption) -> Option<bool> {
             matches!(survivors[..], [node] if !isr.contains(node) && end_of(node) < end_of(leader?))
         }
         "no-controller" => voters.iter().all(is_down),
+        "no-zookeeper" => {
+            2 * view.zookeepers.iter().filter(|server| !is_down(server.id)).count() <= view.zookeepers.len()
+        }
         "no-majority" => account::working_controller(history.sim()).is_none(),
         "outage" => {
             let mut brokers = view.brokers.iter().filter(|broker| broker.health != Health::Down);
