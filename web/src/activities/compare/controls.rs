@@ -2,11 +2,11 @@
 
 use super::setup::Setup;
 use super::staging::open;
-use super::{Compare, Cursor, Screen, close_compare, playback};
+use super::{Compare, CompareMsg, Cursor, Screen, close_compare, playback};
 use crate::activities::what_if::WhatIfMsg;
 use crate::model::job::Job;
 use crate::model::{
-    ActMsg, Effect, Model, Msg, Notice, Overlay, PageMsg, Popup, PresentMsg, RunMsg, TimeMsg,
+    ActMsg, ActivityMsg, Effect, Model, Msg, Notice, Overlay, PageMsg, Popup, PresentMsg, RunMsg, TimeMsg,
 };
 use crate::run::select::WindowPoint;
 use kraftscope_core::scenario::Line;
@@ -47,9 +47,23 @@ pub(super) fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
     let cursor = playback::cursor(model);
     match msg {
         _ if model.shows_slide() => model.on_present(msg),
+        _ if let Some(variation) = next_variation(model, &msg) => variation.apply(model),
         PresentMsg::Advance(pressed) if cursor.screen == Screen::Story => model.update_time(pressed),
         PresentMsg::Back(pressed) if cursor != Cursor::default() => model.update_time(pressed),
         msg => model.on_present(msg),
+    }
+}
+
+/// A remote cannot click, so after the result of a failover it leads to equal sessions, and then to a large cluster.
+fn next_variation(model: &Model, msg: &PresentMsg) -> Option<CompareMsg> {
+    let compare =
+        model.activity.get::<Compare>().filter(|it| it.screen == Screen::Result && it.setup.is_failover())?;
+    match (msg, compare.setup.has_equal_sessions()) {
+        (PresentMsg::Advance(TimeMsg::Forward), true) => Some(CompareMsg::Scale),
+        (PresentMsg::Advance(TimeMsg::Forward), false) | (PresentMsg::Back(_), true) => {
+            Some(CompareMsg::EqualSessions)
+        }
+        _ => None,
     }
 }
 

@@ -212,9 +212,17 @@ pub(crate) fn caption(model: &Model) -> Option<Caption> {
     }
 }
 
-/// Opens the comparison of a plan at its start, or at its result.
+/// Opens the comparison of a plan at its start, or at its last conclusion.
 pub(crate) fn present(model: &mut Model, text: &str, at_end: bool) {
-    load(model, text, if at_end { Cursor::RESULT } else { Cursor::default() });
+    match link::setup(text) {
+        Ok(mut setup) if at_end && setup.is_failover() => {
+            if !setup.has_equal_sessions() {
+                setup.toggle_equal_sessions();
+            }
+            open(model, setup, Cursor { screen: Screen::Scale, ..Cursor::RESULT });
+        }
+        _ => load(model, text, if at_end { Cursor::RESULT } else { Cursor::default() }),
+    }
 }
 
 impl Activity for Compare {

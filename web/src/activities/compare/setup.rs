@@ -69,6 +69,12 @@ impl Setup {
         script_title(lang, &self.name)
     }
 
+    /// Whether it is a built-in crash in both of Kafka's designs.
+    pub(super) fn is_failover(&self) -> bool {
+        let Dimension::Modes(modes) = &self.difference else { return false };
+        self.name.ends_with("-crash") && modes.contains(&Mode::ZooKeeper) && modes.contains(&Mode::KRaft)
+    }
+
     pub(super) fn has_equal_sessions(&self) -> bool {
         let settings = &self.script.base.settings;
         settings.zookeeper_session_timeout == settings.broker_session_timeout

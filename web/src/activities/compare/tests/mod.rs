@@ -208,13 +208,16 @@ fn a_link_from_0_1_0_opens_at_its_time_with_all_its_modes() {
 fn a_plan_presents_the_whole_comparison_before_it_continues() {
     let cues = vec![Cue::Comparison(text_of_step("compare-leader-crash").expect("built in")), Cue::Slide];
     let mut model = Model::after(PlanMsg::Start("replication".into(), cues, 0));
-    for _ in 0..11 {
+    for _ in 0..13 {
         assert_eq!(model.cue_index(), Some(0));
         model.send(PresentMsg::Advance(TimeMsg::Forward));
     }
     assert!(model.shows_slide());
-    model.send(PresentMsg::Back(TimeMsg::Back));
-    assert_eq!((model.cue_index(), state(&model).screen), (Some(0), Screen::Result));
+    for expected in [(Screen::Scale, true), (Screen::Result, true), (Screen::Result, false)] {
+        model.send(PresentMsg::Back(TimeMsg::Back));
+        assert_eq!(model.cue_index(), Some(0));
+        assert_eq!((state(&model).screen, state(&model).setup.has_equal_sessions()), expected);
+    }
 }
 
 #[test]
