@@ -275,10 +275,15 @@ impl Model {
         }
     }
 
-    /// Whether a menu or Escape changes the scene. In the quiet shell the lesson chooses it.
-    pub fn may_zoom(&self) -> bool {
+    /// Whether a menu changes the scene. In the quiet shell the lesson chooses it.
+    pub fn may_choose_scene(&self) -> bool {
         let permissions = self.permissions();
-        !self.is_quiet() && !self.presentation.is_on && permissions.close_up && permissions.inspect
+        !self.is_quiet() && permissions.close_up && permissions.inspect
+    }
+
+    /// Whether Escape does too. It would end a presentation instead.
+    pub fn may_zoom(&self) -> bool {
+        self.may_choose_scene() && !self.presentation.is_on
     }
 
     /// Whether the dock is visible. A comparison and a recording have none.

@@ -124,8 +124,12 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     first.splice(0..0, metadata::why(target, model));
     first.extend(see_as(target, model));
     first.extend(metadata::scene(target, model));
-    let close_up = model.scene_of(target).filter(|scene| model.may_zoom() && *scene != model.subject());
+    let close_up =
+        model.scene_of(target).filter(|scene| model.may_choose_scene() && *scene != model.subject());
     first.extend(close_up.map(|scene| page("zoom", PageMsg::Scene(scene.show(&model.session.names())))));
+    if model.presentation.is_on && model.may_choose_scene() && model.subject() != Subject::Cluster {
+        first.push(page("zoom-out", PageMsg::Scene("cluster".to_owned())));
+    }
     if !model.is_quiet() && !model.presentation.is_on {
         first.push(page("inspect", PageMsg::Inspect(target)));
         // The Cluster scene has a target for the replica itself.
