@@ -1,6 +1,7 @@
 //! The course: one track with a picture for each lesson, the other tracks, and the claims.
 
 mod claims;
+pub(super) mod sketch;
 mod view;
 
 pub use claims::claims;
@@ -28,7 +29,7 @@ struct Preview {
     minutes: u32,
     cards: usize,
     summary: Vec<Block>,
-    /// SVG without any text.
+    /// SVG: the lesson's sketch, or a scene without its text.
     picture: Rc<str>,
 }
 
@@ -89,7 +90,8 @@ impl Learn {
         if let Some((name, lesson)) =
             loaded.iter().find_map(|(name, text)| Some((*name, Lesson::read(text).ok()?)))
         {
-            let picture = thumbnail(&lesson, lang).unwrap_or_default().into();
+            let picture =
+                sketch::of_lesson(name).or_else(|| thumbnail(&lesson, lang)).unwrap_or_default().into();
             self.previews.push(Preview {
                 name,
                 lang,
@@ -118,7 +120,11 @@ mod tests {
         }
         let pictures: std::collections::BTreeSet<_> =
             page.screens.learn.previews.iter().map(|it| &*it.picture).collect();
-        assert!(pictures.iter().all(|picture| picture.contains("<rect") && !picture.contains("<text")));
+        for Preview { name, picture, .. } in &page.screens.learn.previews {
+            let is_sketched =
+                TRACKS[..2].iter().flat_map(Track::chapters).any(|chapter| chapter.name == *name);
+            assert!(picture.contains("<rect") && picture.contains("<text") == is_sketched, "{name}");
+        }
         assert_eq!(pictures.len(), kraftscope_tutorials::CHAPTERS.len());
     }
 
