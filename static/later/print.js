@@ -1,5 +1,5 @@
 /**
- * Prints the picture alone, a sequence as a worksheet, or the open lesson as a handout.
+ * Prints the picture alone, a sequence as a worksheet, or a lesson or a plan as a handout.
  *
  * The printout is built in a separate element, and the page is hidden while printing. Pictures are SVG, so they keep
  * their layout and stay sharp. Every sheet fits both A4 and Letter.
@@ -45,6 +45,10 @@ const STYLE = `
     .printed-key { width: 186mm; }
     .printed-key.is-long { columns: 2; column-gap: 8mm; }
     .printed-key h1 { column-span: all; }
+    .printed-plan img { max-height: 80mm; }
+    .printed-plan :is(p, h1, h2, li, aside) { overflow-wrap: anywhere; }
+    .printed-plan a { color: inherit; }
+    .printed-plan li a { font-size: 8pt; word-break: break-all; }
     .name { float: right; width: 70mm; border-bottom: 0.3mm solid; }
     .leaf + .leaf, div + .landscape, .printed-key { break-before: page; }
     .landscape { page: landscape; }

@@ -15,6 +15,7 @@
 mod buffer;
 pub mod bug_search;
 pub mod catalog;
+pub mod demonstration;
 pub mod files;
 pub mod grading;
 pub mod incident;
@@ -73,9 +74,11 @@ pub enum Request {
     /// List the built-in teaching plans.
     Plans(Language),
     /// Open a plan's name or edited text. With `rehearse`, also check that its material runs.
-    Plan { address: String, lang: Language, rehearse: bool },
+    Plan { address: String, texts: Texts, rehearse: bool },
     /// Check a lesson or a run that is added to a plan with this topic.
-    PlanStep { addition: kraftscope_tutorials::plan::Addition, topic: Option<String>, lang: Language },
+    PlanStep { addition: kraftscope_tutorials::plan::Addition, topic: Option<String>, texts: Texts },
+    /// Make a step of a plan from what the lecturer has rehearsed.
+    RehearsedStep(demonstration::Demonstration),
     /// Write a lesson about this run.
     Draft(String, Texts),
     /// Write a lesson that starts from the drawing with this text. The title may be empty.

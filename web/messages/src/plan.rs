@@ -1,7 +1,8 @@
 //! Teaching plans.
 
+use crate::demonstration::Demonstration;
 use kraftscope_tutorials::Run;
-use kraftscope_tutorials::plan::Plan;
+use kraftscope_tutorials::plan::{Annotations, Plan};
 use serde::{Deserialize, Serialize};
 
 /// A plan with everything that its class shows. The topic is already renamed.
@@ -10,6 +11,10 @@ pub struct OpenPlan {
     pub plan: Plan,
     /// One entry for each step.
     pub material: Vec<Material>,
+    /// The lecturer's own words, which `plan` does not include.
+    pub annotations: Annotations,
+    /// The names of the lessons to take before the class.
+    pub preparation: Vec<String>,
 }
 
 /// What belongs to one step.
@@ -23,4 +28,8 @@ pub struct Material {
     pub hints: Vec<Vec<Run>>,
     /// Its line in the summary.
     pub takeaway: Vec<Run>,
+    /// The items of the built-in homework that practise it.
+    pub practice: Vec<String>,
+    /// The frames of a rehearsal or a saved run.
+    pub demonstration: Option<Demonstration>,
 }

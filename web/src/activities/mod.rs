@@ -8,6 +8,7 @@ pub mod challenge;
 pub mod claim;
 pub mod compare;
 pub mod consequence;
+pub mod demonstration;
 pub mod drawn;
 pub mod exercise;
 pub mod lesson;

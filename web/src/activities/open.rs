@@ -122,6 +122,7 @@ fn go(model: &mut Model, address: Address) -> Vec<Effect> {
 
 fn open_text(model: &mut Model, text: String) -> Vec<Effect> {
     match text {
+        _ if Edits::is_edits(&text) => model.show_page(Page::Plan(text)),
         _ if let Some(found) = Consequence::read(&text) => {
             consequence::open(model, found.run, Some(found.harm))
         }
@@ -129,7 +130,6 @@ fn open_text(model: &mut Model, text: String) -> Vec<Effect> {
         _ if Level::is_level(&text) => open_authored(model, ChallengeMsg::Play(text.clone()), &text),
         _ if Lesson::is_lesson(&text) => open_authored(model, LessonMsg::Read(text.clone()), &text),
         _ if Task::is_task(&text) => TaskMsg::Open(text).apply(model),
-        _ if Edits::is_edits(&text) => model.show_page(Page::Plan(text)),
         _ if text.starts_with("drawing ") || Drawing::parse(&text).is_ok() => {
             model.update(PageMsg::Show(Page::Whiteboard(text)).into())
         }

@@ -59,6 +59,7 @@ pub const LECTURE: &[(&str, &str)] = &[
     ("Q", "keys.code"),
     ("B .", "keys.black"),
     ("N", "keys.notes"),
+    ("T", "keys.text"),
 ];
 
 /// Maps a key press to a message. `None` leaves the key to the browser. In presentation mode the remote's keys take
@@ -89,6 +90,7 @@ fn of_lecture(press: Press<'_>) -> Option<PresentMsg> {
         ("Home", _) => PresentMsg::Begin,
         ("b" | "B" | ".", _) => PresentMsg::Black,
         ("F5", _) => PresentMsg::Light,
+        ("t" | "T", _) => PresentMsg::Text,
         ("n" | "N", _) => PresentMsg::Notes,
         (digit, _) => PresentMsg::Vote(digit.parse().ok().filter(|number| *number <= 9)?),
     })

@@ -2,12 +2,14 @@
 
 use super::{Effect, Handover, Model, Notice};
 use crate::address::Place;
+use crate::i18n::Lang;
+use crate::i18n::words::Words;
 use crate::run::reel::Shot;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
-use kraftscope_scenes::Snapshot;
+use kraftscope_scenes::{Picture, Snapshot, Stage};
 use kraftscope_tutorials::{CardRun, Sign};
 use std::rc::Rc;
 
@@ -45,6 +47,17 @@ pub struct Still {
 }
 
 impl Still {
+    /// The picture on a stage of this size.
+    pub fn draw(&self, lang: Lang, size: (f64, f64)) -> Picture {
+        let words = Words { lang, mode: self.now.view.mode, topics: &self.names };
+        let stage = Stage { hidden: &self.hidden, ..Stage::new(words, self.subject, size) };
+        match &self.shot {
+            Some(Shot { beat, ends: Some(ends), .. }) => stage.take(beat, &ends.0, &ends.1).frame(1.0),
+            Some(Shot { beat, .. }) => stage.lapse(beat, &self.now, 1.0),
+            None => stage.still(&self.now, self.time),
+        }
+    }
+
     /// A card after this many of its beats; 0 is the card's opening picture. With a `viewpoint`, it shows only what
     /// that node knows.
     pub fn of_card(run: &mut CardRun, beats: usize, viewpoint: Option<NodeId>) -> Option<Still> {

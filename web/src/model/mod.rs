@@ -254,6 +254,9 @@ impl Model {
     /// Applies a message and returns the effects for the browser to perform.
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
+        if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
+            self.close_menu();
+        }
         let intercept = self.activity.hooks().intercept;
         let steered = self.steer_result(&msg).or_else(|| self.steer_excursion(&msg));
         if let Some(effects) = steered.or_else(|| intercept(self, &msg)) {

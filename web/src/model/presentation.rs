@@ -5,7 +5,10 @@
 //! also lead from one cue to the next.
 
 use crate::address::{Page, Place};
+use crate::i18n::caption::{self, Caption};
 use crate::model::{Effect, Model, Notice, PageMsg, Sheet, Tab, TimeMsg};
+use kraftscope_messages::demonstration::Demonstration;
+use std::rc::Rc;
 
 /// Messages for presentation mode.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,6 +27,8 @@ pub enum PresentMsg {
     Black,
     /// Turn the black screen off.
     Light,
+    /// Toggle between a card's headline and its full text, in a plan.
+    Text,
     /// Toggle the speaker's window.
     Notes,
     /// The browser blocked the speaker's window.
@@ -39,6 +44,8 @@ pub struct Presentation {
     pub is_on: bool,
     /// The state of the presentation.
     pub lecture: Lecture,
+    /// In a plan, the audience sees a card's paragraphs instead of its headline.
+    pub shows_text: bool,
     /// The teaching plan that is being presented.
     pub plan: Option<PlanState>,
     /// Where the last presentation ended.
@@ -91,6 +98,8 @@ pub enum Cue {
     Challenge(String),
     /// The text of a comparison.
     Comparison(String),
+    /// A rehearsal, or a saved run.
+    Demonstration(Rc<Demonstration>),
     /// An incident and its seed.
     Incident(String, u32),
     /// A slide, which the plan's screen draws.
@@ -105,6 +114,8 @@ pub struct PlanState {
     pub(crate) cues: Vec<Cue>,
     /// The index of the current cue.
     pub(crate) index: usize,
+    /// An answer from *Search* has taken the place of that cue.
+    pub(crate) is_suspended: bool,
     /// Opens the activity of a cue, with the flag at its end.
     pub(crate) open_cue: fn(&mut Model, Cue, bool),
 }
@@ -151,6 +162,10 @@ impl Model {
             PresentMsg::Black => {
                 self.presentation.lecture.black = !self.presentation.lecture.black;
                 self.player.playing &= !self.presentation.lecture.black;
+                Vec::new()
+            }
+            PresentMsg::Text => {
+                self.presentation.shows_text = !self.presentation.shows_text;
                 Vec::new()
             }
             PresentMsg::Notes => {
@@ -205,13 +220,22 @@ impl Model {
         close.into_iter().chain([Effect::ApplyAppearance]).collect()
     }
 
+    /// The caption of a stop before a timeout. The usual one would tell the audience what is about to happen.
+    pub(crate) fn question_for_room(&self) -> Caption {
+        self.words(|words| caption::from_key(words, "prompt.ask", &[], &[]))
+    }
+
     /// The index of the cue that is being presented.
     pub fn cue_index(&self) -> Option<usize> {
         self.presentation.plan.as_ref().map(|plan| plan.index)
     }
 
     pub(crate) fn cue(&self) -> Option<&Cue> {
-        self.presentation.plan.as_ref().and_then(|plan| plan.cues.get(plan.index))
+        self.presentation
+            .plan
+            .as_ref()
+            .filter(|plan| !plan.is_suspended)
+            .and_then(|plan| plan.cues.get(plan.index))
     }
 
     /// Whether a slide covers the current activity.
@@ -245,6 +269,7 @@ impl Model {
         let Some(cue) = plan.cues.get(index).cloned() else { return };
         let open_cue = plan.open_cue;
         plan.index = index;
+        plan.is_suspended = false;
         self.skip();
         self.job = None;
         self.notice = None;

@@ -194,6 +194,7 @@ impl Screens {
             }
             AppMsg::Model(msg) if msg == TaskMsg::Restart.into() => homework::restart_challenge(cx),
             AppMsg::Model(Msg::Present(PresentMsg::Vote(digit))) if self.plan.type_vote(digit, cx.model) => {}
+            AppMsg::Model(msg) if self.plan.maybe_return(&msg, cx) => {}
             AppMsg::Model(msg) => cx.send(msg),
             AppMsg::Alert(alert) => self.alerts.update(alert),
             AppMsg::Search(msg) => self.search.update(msg, cx),

@@ -21,7 +21,7 @@ use crate::activities::drawn::{self, DrawnState};
 use crate::activities::exercise::ExerciseState;
 use crate::activities::present::view::{lecture, remote};
 use crate::activities::visit::{self, VisitState};
-use crate::activities::{exercise, lesson, live, what_if};
+use crate::activities::{demonstration, exercise, lesson, live, what_if};
 use crate::address::Page;
 use crate::i18n::{actions, sentence, tr};
 use crate::model::{Model, PageMsg, Tab};
@@ -178,7 +178,7 @@ impl App {
                 screens::practice::view(page, &all.drill, model, send)
             }
             Page::Teach => screens::teach::view(all, model, send),
-            Page::Plan(_) => screens::plan::view(all, model.lang, send),
+            Page::Plan(_) => screens::plan::view(all, model, send),
             Page::Assign => screens::assign::view(all, model, send),
             Page::Exam => screens::exam::view(&all.exam, model.lang, send),
             Page::Whiteboard(_) => screens::whiteboard::view(&all.whiteboard, model, send),
@@ -232,7 +232,10 @@ impl App {
             </>
         };
         let main = html! { <>{ sidebar(model, &screens.setup, send) }{ stage }{ self.inspector(model, &warnings) }</> };
-        Body { look: "", toolbar: toolbar(model, send), main, footer }
+        let toolbar = [toolbar(model, send), screens::plan::rehearsal_bar(&screens.plan, model, send)]
+            .into_iter()
+            .collect();
+        Body { look: "", toolbar, main, footer }
     }
 
     /// The first screen, or a lesson.
@@ -322,6 +325,9 @@ impl App {
         if let Some(form) = model.form() {
             return what_if::view::framed(visit::view::form(form, model, &self.send), model, &self.send);
         }
+        if let Some(chart) = demonstration::chart(model) {
+            return demonstration::view::framed(visit::view::form(chart.into(), model, &self.send), model);
+        }
         if let Some(chart) = lesson::view::chart::stage(model) {
             return chart;
         }
@@ -334,6 +340,7 @@ impl App {
         let stage = super::old_release::framed(stage, model);
         let stage = compare::view::framed(stage, model, &self.send);
         let stage = drawn::view::framed(stage, model, &self.send);
+        let stage = demonstration::view::framed(stage, model);
         cards::beside(what_if::view::framed(stage, model, &self.send), model, &self.send)
     }
 
@@ -374,7 +381,7 @@ fn cut_off(session: &Session, event: StepId) -> Option<Action> {
 
 /// The text for the cursor position. `stuck` says what blocks the cluster.
 pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
-    if let Some(caption) = compare::caption(model) {
+    if let Some(caption) = compare::caption(model).or_else(|| demonstration::caption(model)) {
         return caption.into();
     }
     if let Some(caption) = model.prompt_caption() {

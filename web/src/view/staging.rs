@@ -5,7 +5,7 @@ use super::props::Dispatcher;
 use super::scene::{Fit, Scene, SceneProps};
 use crate::activities::compare::ShowBeside;
 use crate::activities::lesson::pointing;
-use crate::activities::live;
+use crate::activities::{demonstration, live};
 use crate::i18n::{t, tr};
 use crate::model::Model;
 use crate::platform::frame::Frames;
@@ -114,7 +114,9 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         settings: crate::input::menu::setting::changeable(model),
         withholds_losses: model.profile().has_open_question,
-        hides_routine: model.is_between_beats() || (is_premise && model.subject() == Subject::Cluster),
+        hides_routine: model.is_between_beats()
+            || demonstration::is_still(model)
+            || (is_premise && model.subject() == Subject::Cluster),
         hides_keys: model.profile().hides_keys,
         explains: model.explains_clicks(),
         guesses: Vec::new(),

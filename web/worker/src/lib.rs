@@ -4,6 +4,7 @@
 //! the page's tests run the same code natively.
 
 mod bug_search;
+mod demonstration;
 mod draft;
 mod export;
 mod grading;
@@ -82,11 +83,15 @@ impl Worker {
             },
             Request::Report(query) => Reply::Report(Box::new(report::report(*query)?)),
             Request::Plans(lang) => Reply::Plans(catalog::plans(lang)?),
-            Request::Plan { address, lang, rehearse } => {
-                Reply::Plan(Box::new(plan::open(&address, lang, rehearse)?))
+            Request::Plan { address, texts, rehearse } => {
+                Reply::Plan(Box::new(plan::open(&address, learn(&texts)?, rehearse)?))
             }
-            Request::PlanStep { addition, topic, lang } => {
-                let (step, material) = plan::new_step(addition, topic.as_deref(), lang)?;
+            Request::RehearsedStep(rehearsed) => {
+                let (step, material) = plan::rehearsed_step(&rehearsed)?;
+                Reply::PlanStep(Box::new(step), Box::new(material))
+            }
+            Request::PlanStep { addition, topic, texts } => {
+                let (step, material) = plan::new_step(addition, topic.as_deref(), learn(&texts)?)?;
                 Reply::PlanStep(Box::new(step), Box::new(material))
             }
             Request::Draft(run, texts) => Reply::Draft(draft::lesson(&run, learn(&texts)?)?),

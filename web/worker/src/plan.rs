@@ -1,12 +1,15 @@
 //! Reads teaching plans, and prepares their material.
 
-use crate::draft;
+use crate::{demonstration, draft};
 use kraftscope_catalog::plain;
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::{History, is_whole, seal};
 use kraftscope_core::scenario::Scenario;
+use kraftscope_messages::demonstration::Demonstration;
 use kraftscope_messages::plan::{Material, OpenPlan};
-use kraftscope_tutorials::plan::{Addition, MAX_STEP_MINUTES, Plan, PlanStep, StepKind, TOPIC, takeaways};
+use kraftscope_tutorials::plan::{
+    Addition, Edits, MAX_STEP_MINUTES, Plan, PlanStep, StepKind, TOPIC, practice, preparation, takeaways,
+};
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, rename_in_scenario};
 use kraftscope_tutorials::{Block, Challenge, Chapter, Lesson, Level, Run, challenges, level};
 use kraftscope_words::Lang;
@@ -15,6 +18,8 @@ use kraftscope_words::Lang;
 const MAX_LESSON_EVENTS: u64 = 1_000_000;
 /// The least time that a new step gets.
 const MIN_ADDED_MINUTES: u32 = 3;
+/// How many pictures of a demonstration a lecturer explains in a minute.
+const FRAMES_PER_MINUTE: usize = 5;
 
 pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan, String> {
     let mut plan = Plan::open(address, lang)?;
@@ -27,9 +32,10 @@ pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan
         let mut found = material_of(step, &challenges, lang);
         found.takeaway =
             takeaways.iter().find(|(name, _)| *name == step.name).map(|it| it.1.clone()).unwrap_or_default();
+        found.practice = practice(&plan.name, &step.name);
         if let Some(addition) = Addition::parse(&step.name)
             && !maybe_compare(&addition, step)
-            && let Err(why) = read_addition(&addition, step, &mut found)
+            && let Err(why) = read_addition(&addition, step, &mut found, lang)
         {
             // A run from another release may no longer play. The rest of the plan still opens.
             step.kind = StepKind::Discussion;
@@ -38,10 +44,17 @@ pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan
         apply_topic(step, &mut found, topic, rehearse)?;
         material.push(found);
     }
-    Ok(OpenPlan { plan, material })
+    // The name of a built-in plan has none.
+    let (_, annotations) = Edits::read_annotated(address).unwrap_or_default();
+    Ok(OpenPlan { preparation: preparation(&plan.name), plan, material, annotations })
 }
 
-/// The step for a lesson or a run. It gets half as long again as a student who reads alone, and time for its votes.
+/// The step for a rehearsal, which has its own words and its own topics.
+pub(crate) fn rehearsed_step(rehearsed: &Demonstration) -> Result<(PlanStep, Material), String> {
+    new_step(Addition::Shown(demonstration::write(rehearsed)?), None, Lang::English)
+}
+
+/// The step for a lesson or a run.
 pub(crate) fn new_step(
     mut addition: Addition,
     topic: Option<&str>,
@@ -54,11 +67,8 @@ pub(crate) fn new_step(
     let mut material = material_of(&step, &[], lang);
     let is_comparison = maybe_compare(&addition, &mut step);
     if !is_comparison {
-        let lesson = read_addition(&addition, &mut step, &mut material)?;
-        step.minutes = (lesson.minutes() * 3)
-            .div_ceil(2)
-            .max(lesson.class_minutes())
-            .clamp(MIN_ADDED_MINUTES, MAX_STEP_MINUTES);
+        let minutes = read_addition(&addition, &mut step, &mut material, lang)?;
+        step.minutes = minutes.clamp(MIN_ADDED_MINUTES, MAX_STEP_MINUTES);
     }
     // A file may have been edited, but a run in a link must match its checksum.
     if let Addition::Run { text, .. } = &mut addition
@@ -101,16 +111,34 @@ fn resealed(text: &str) -> Result<String, String> {
     Ok(seal(lines.flat_map(|line| [line, "\n"]).collect()))
 }
 
-/// Fills in the title, the cards and the text of an added step. Returns a lesson with only those cards.
+/// Fills in the title and the material of an added step. Returns the minutes that it needs.
 fn read_addition(
     addition: &Addition,
     step: &mut PlanStep,
     material: &mut Material,
-) -> Result<Lesson, String> {
-    if let Addition::Run { title, scene, text } = addition {
-        step.title.clone_from(title);
-        material.text = draft::replay(text, title, scene)?;
-    } else if let Addition::Custom(text) = addition {
+    lang: Lang,
+) -> Result<u32, String> {
+    let shown = match addition {
+        Addition::Run { title, scene, text } => {
+            step.title.clone_from(title);
+            demonstration::of_run(text, title, scene, lang)?
+        }
+        Addition::Shown(text) => demonstration::read(text)?,
+        _ => {
+            let lesson = read_lesson(addition, step, material)?;
+            // A class needs half as long again as a student who reads alone, and time for its votes.
+            return Ok((lesson.minutes() * 3).div_ceil(2).max(lesson.class_minutes()));
+        }
+    };
+    let minutes = 1 + shown.frames.len().div_ceil(FRAMES_PER_MINUTE) as u32;
+    step.title.clone_from(&shown.title);
+    material.demonstration = Some(shown);
+    Ok(minutes)
+}
+
+/// Fills in the title, the cards and the text of an added lesson. Returns a lesson with only those cards.
+fn read_lesson(addition: &Addition, step: &mut PlanStep, material: &mut Material) -> Result<Lesson, String> {
+    if let Addition::Custom(text) = addition {
         Lesson::rehearse(text, draft::MAX_CUSTOM_EVENTS).map_err(|error| error.to_string())?;
         material.text.clone_from(text);
         step.notes = draft::drawing::notes(text);

@@ -75,6 +75,9 @@ impl ActivityMsg for OpenPassage {
             Ok(state) => begin_lesson(model, state),
             Err(error) => return model.on_open_error(error),
         }
+        if let Some(plan) = &mut model.presentation.plan {
+            plan.is_suspended = true;
+        }
         run_script(model);
         if self.start != Start::Playing {
             model.skip();

@@ -1,14 +1,19 @@
-//! The exact place within a presented lesson or challenge, which outlasts the activity itself.
+//! The exact place within a cue of a plan, which outlasts the activity itself.
 
 use crate::activities::challenge::{ChallengeMsg, ChallengeState};
+use crate::activities::compare::CompareMsg;
+use crate::activities::demonstration::{self, DemonstrationState};
 use crate::activities::lesson::{LessonMsg, LessonState, stops};
+use crate::model::presentation::Cue;
 use crate::model::{ActivityMsg, Model};
 use kraftscope_core::beats::Position;
 
 /// A card, its stop and its beat.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct CuePlace {
-    /// The 0-based card.
+    /// The text of a comparison, with its setup and its cursor.
+    pub(crate) comparison: Option<String>,
+    /// The 0-based card, or frame of a demonstration.
     pub(crate) card: usize,
     pub(crate) answer: Option<usize>,
     pub(crate) vote: Option<usize>,
@@ -22,8 +27,20 @@ pub(crate) struct CuePlace {
 
 /// The place within the current cue. `None` during a what-if, and on a slide.
 pub(crate) fn cue_place(model: &Model) -> Option<CuePlace> {
-    if model.shows_slide() {
-        return None;
+    match model.cue()? {
+        Cue::Slide | Cue::Incident(..) => return None,
+        Cue::Comparison(_) => {
+            return model
+                .is_comparing()
+                .then(|| CuePlace { comparison: Some(model.text()), ..CuePlace::default() });
+        }
+        Cue::Demonstration(_) => {
+            return Some(CuePlace {
+                card: model.activity.get::<DemonstrationState>()?.index,
+                ..CuePlace::default()
+            });
+        }
+        Cue::Lesson(..) | Cue::Challenge(_) => {}
     }
     let beat = model.player.stop_at.map(|_| model.reel.shot().map_or(model.position(), |shot| shot.beat.to));
     if let Some(attempt) = model.activity.get::<ChallengeState>() {
@@ -32,6 +49,7 @@ pub(crate) fn cue_place(model: &Model) -> Option<CuePlace> {
     let lesson = stops::planned_cards(model).and(model.activity.get::<LessonState>())?;
     let lecture = &model.presentation.lecture;
     Some(CuePlace {
+        comparison: None,
         card: lesson.step,
         answer: lesson.progress().answer,
         vote: lecture.vote,
@@ -43,8 +61,25 @@ pub(crate) fn cue_place(model: &Model) -> Option<CuePlace> {
     })
 }
 
+/// Whether the lecturer has opened something else during a class, such as an answer from *Search*.
+pub(crate) fn has_left_cue(model: &Model) -> bool {
+    let has_place = !matches!(model.cue(), Some(Cue::Slide | Cue::Incident(..)));
+    model.cue_index().is_some() && has_place && model.origin().is_none() && cue_place(model).is_none()
+}
+
 /// Goes to a place within the current cue, if it has such a place.
 pub(crate) fn go_to_cue_place(model: &mut Model, place: CuePlace) {
+    match model.cue().cloned() {
+        Some(Cue::Demonstration(shown)) => demonstration::show(model, &shown, place.card),
+        Some(Cue::Comparison(_)) if let Some(text) = place.comparison.clone() => {
+            drop(CompareMsg::Load(text).apply(model))
+        }
+        Some(Cue::Lesson(..) | Cue::Challenge(_)) => go_to_beat(model, &place),
+        _ => {}
+    }
+}
+
+fn go_to_beat(model: &mut Model, place: &CuePlace) {
     let is_planned =
         stops::planned_cards(model).is_some_and(|(first, last)| (first..=last).contains(&place.card));
     if is_planned || stops::closing_sequence(model) == Some(place.card) {
@@ -64,7 +99,7 @@ pub(crate) fn go_to_cue_place(model: &mut Model, place: CuePlace) {
     }
 }
 
-fn replay_card(model: &mut Model, place: CuePlace) {
+fn replay_card(model: &mut Model, place: &CuePlace) {
     LessonMsg::Card(place.card).apply(model);
     if let Some(lesson) = model.activity.get_mut::<LessonState>() {
         lesson.progress_mut().answer = place.answer;

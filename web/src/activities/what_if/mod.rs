@@ -187,7 +187,7 @@ impl ActivityMsg for WhatIfMsg {
 }
 
 /// The what-ifs of this moment. A student gets only those whose words the course has taught.
-fn what_if_offers(model: &Model) -> Offers {
+pub(crate) fn what_if_offers(model: &Model) -> Offers {
     if !model.offers_what_ifs() {
         return Offers::default();
     }
@@ -388,7 +388,7 @@ fn what_if_progress(model: &Model) -> Option<(usize, usize)> {
 }
 
 /// The question that the what-if answers.
-fn what_if_title(model: &Model, what_if: &WhatIfState) -> String {
+pub(super) fn what_if_title(model: &Model, what_if: &WhatIfState) -> String {
     let run = &what_if.route.run;
     let and = tr(model.lang, "detour.and");
     let label = |assumption: &Assumption| model.words(|words| assumption.label(words));

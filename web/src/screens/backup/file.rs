@@ -2,7 +2,8 @@
 //!
 //! Format 1 is the line `kraftscope work 1` and a JSON object with the `pieces` and their `checksum`. Line breaks within a
 //! piece are escaped, so an editor or a mail program that changes the file's line endings does not change the work.
-//! Format 2 adds the pieces `whiteboard` and `plan.NAME`. A file without them is still written in format 1.
+//! Format 2 adds the pieces `whiteboard` and `plan.NAME`. Format 3 can have a lecturer's own plans.
+//! A file is written in the lowest format that can hold it.
 
 use super::work::{PLAN, WHITEBOARD, Work, is_known};
 use serde_json::{Value, json};
@@ -10,7 +11,7 @@ use serde_json::{Value, json};
 pub(super) const NAME: &str = "kraftscope-work.txt";
 const HEADER: &str = "kraftscope work ";
 /// It must be raised when the format of any piece changes.
-const FORMAT: u64 = 2;
+const FORMAT: u64 = 3;
 
 /// Why a file cannot be loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,7 +28,14 @@ pub fn is_backup(text: &str) -> bool {
 
 pub(super) fn write(work: &Work) -> String {
     let is_added = |name: &String| name == WHITEBOARD || matches!(name.split_once('.'), Some((PLAN, _)));
-    let format = if work.keys().any(is_added) { FORMAT } else { 1 };
+    let has_own_plan = work.iter().any(|(name, text)| name.starts_with(PLAN) && text.starts_with("plan 5"));
+    let format = if has_own_plan {
+        FORMAT
+    } else if work.keys().any(is_added) {
+        2
+    } else {
+        1
+    };
     format!("{HEADER}{format}\n{:#}\n", json!({ "checksum": checksum(work), "pieces": work }))
 }
 

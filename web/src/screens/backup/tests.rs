@@ -272,7 +272,7 @@ fn a_wrong_damaged_or_newer_file_changes_nothing() {
         (&FORMAT_1[..60], FileError::Damaged),
         (&FORMAT_1.replace("0,1", "0,2"), FileError::Damaged),
         (&FORMAT_1.replace("work 1", "work one"), FileError::Damaged),
-        (&FORMAT_1.replace("work 1", "work 3"), FileError::Newer),
+        (&FORMAT_1.replace("work 1", "work 4"), FileError::Newer),
         (&file_with(&[("progress.a", "a 1"), ("quiz.a", "1")]), FileError::Newer),
     ] {
         drop_file(&mut page, text);
@@ -286,4 +286,15 @@ fn a_run_that_does_not_load_is_reported() {
     let mut page = TestPage::open("learn");
     drop_file(&mut page, &file_with(&[("run", "format 99\n")]));
     assert_eq!(page.model.notice.map(|notice| notice.key), Some("notice.not-loaded"));
+}
+
+#[test]
+fn a_lecturers_own_plan_moves_to_another_browser_in_format_3() {
+    let mut page = TestPage::open("plan=blank");
+    page.send(PlanEditorMsg::Title("Week 3".into()));
+    let plans = crate::screens::plan::edited_plans();
+    let text = saved(&mut TestPage::open("teach"));
+    assert!(text.starts_with("kraftscope work 3\n") && text.contains("title Week 3"), "{text}");
+    drop_file(&mut other_browser("teach"), &text);
+    assert_eq!(storage::testing::Tab::default().enter(crate::screens::plan::edited_plans), plans);
 }

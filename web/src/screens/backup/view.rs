@@ -98,6 +98,9 @@ fn conflicts(choice: &Choice, model: &Model, link: &Link) -> Vec<Html> {
 
 /// The title of the material or the task that a piece is about.
 fn title(subject: &str, model: &Model) -> String {
+    if let Some(title) = crate::screens::plan::kept_title(subject) {
+        return title;
+    }
     // An incident in homework is named `task-ID-INCIDENT`.
     let name =
         subject.strip_prefix("task-").and_then(|rest| rest.split_once('-')).map_or(subject, |(_, name)| name);

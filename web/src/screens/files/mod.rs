@@ -16,6 +16,7 @@ use kraftscope_core::keyboard::fold;
 use kraftscope_core::scenario::{Scenario, decode};
 use kraftscope_messages::files::{Contents, File};
 use kraftscope_messages::{Reply, Request, Response};
+use kraftscope_tutorials::plan::Edits;
 use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_tutorials::{Lesson, Level};
 use yew::prelude::*;
@@ -126,6 +127,8 @@ impl Files {
             open_answers(files, cx);
         } else if text_of(&files).is_some_and(|text| backup::is_backup(&text)) {
             cx.forward(BackupMsg::Read(files));
+        } else if let Some(text) = text_of(&files).filter(|text| Edits::is_edits(text)) {
+            cx.send(OpenMsg::Text(text));
         } else if matches!(cx.model.page, Some(Page::Plan(_)))
             && text_of(&files).is_some_and(|text| is_run(&text) && !Level::is_level(&text))
         {

@@ -1,22 +1,33 @@
 //! Puts the steps that the worker has checked into the open plan.
 
 use super::picker::Picked;
-use super::{PickerMsg, Plans, Source, memory};
-use crate::address::{MAX_FRAGMENT_LEN, Page};
+use super::step::element_id;
+use super::{FIRST_PLAN, PickerMsg, PlanEditorMsg, Plans, Source, memory};
+use crate::activities::compare::CompareMsg;
+use crate::address::Page;
 use crate::i18n::tr;
 use crate::model::PageMsg;
 use crate::screens::{Client, Context};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::plan::{Addition, Edits};
+use kraftscope_tutorials::plan::{Addition, PlanStep};
 
-/// The part of a link that is kept free for later edits.
-const SPARE_LINK_CHARS: usize = 1000;
-/// The plan that gets a drawing if none has been opened.
-const DEFAULT_PLAN: &str = "replication";
+/// The duration of a text step that the lecturer has just added.
+const TEXT_MINUTES: u32 = 2;
+
+/// A text step whose name none of these has.
+pub(super) fn text_step(steps: &[PlanStep]) -> PlanStep {
+    let mut candidates = (1..).map(|number| PlanStep::of_text(number, TEXT_MINUTES));
+    candidates.find(|new| steps.iter().all(|step| step.name != new.name)).unwrap_or_default()
+}
 
 impl Plans {
     pub(super) fn pick(&mut self, msg: PickerMsg, cx: &mut Context<'_>) {
-        match self.picker.update(msg, cx.model) {
+        match self.picker.update(msg, cx.model, &self.rehearsal) {
+            Some(Picked::Rehearsal(shown)) => cx.ask(Client::PlanStep, Request::RehearsedStep(shown)),
+            Some(Picked::Plan(text)) => {
+                self.picker.clear();
+                cx.send(PageMsg::Show(Page::Plan(text)));
+            }
             Some(Picked::Addition(addition)) => self.check_step(addition, cx),
             Some(Picked::Drawing { drawing, title }) => {
                 cx.ask(Client::PlanStep, Request::DraftDrawing { drawing, title, texts: cx.texts() });
@@ -27,26 +38,38 @@ impl Plans {
 
     fn check_step(&self, addition: Addition, cx: &mut Context<'_>) {
         let topic = self.opened().and_then(|open| open.plan.topic.clone());
-        cx.ask(Client::PlanStep, Request::PlanStep { addition, topic, lang: cx.model.lang });
+        cx.ask(Client::PlanStep, Request::PlanStep { addition, topic, texts: cx.texts() });
     }
 
-    pub(super) fn open_with_drawing(&mut self, drawing: String, cx: &mut Context<'_>) {
-        let address = match (&self.key, self.opened()) {
+    /// The address of the plan that was last open.
+    pub(super) fn latest_address(&self) -> String {
+        match (&self.key, self.opened()) {
             (Some((address, _)), Some(_)) => address.clone(),
-            _ => memory::address(DEFAULT_PLAN),
-        };
-        self.drawing = Some(drawing);
-        cx.send(PageMsg::Show(Page::Plan(address)));
+            _ => memory::address(FIRST_PLAN),
+        }
     }
 
-    pub(super) fn add_waiting_drawing(&mut self, cx: &mut Context<'_>) {
+    pub(super) fn open_and_add(&mut self, source: Source, cx: &mut Context<'_>) {
+        self.deferred = Some(PlanEditorMsg::Picker(PickerMsg::Add(source)));
+        cx.send(PageMsg::Show(Page::Plan(self.latest_address())));
+    }
+
+    pub(super) fn handle_deferred(&mut self, cx: &mut Context<'_>) {
         if !matches!(cx.model.page, Some(Page::Plan(_))) {
-            self.drawing = None;
+            self.deferred = None;
         } else if self.opened().is_some()
-            && let Some(drawing) = self.drawing.take()
+            && let Some(msg) = self.deferred.take()
         {
-            self.pick(PickerMsg::Add(Source::Drawing(drawing)), cx);
+            self.update(msg, cx);
         }
+    }
+
+    pub(super) fn rehearse(&mut self, cx: &mut Context<'_>) {
+        cx.send(PageMsg::Sandbox);
+        cx.send(CompareMsg::Close);
+        cx.model.player.playing = false;
+        self.rehearsal.restart();
+        self.is_rehearsing = true;
     }
 
     pub(in crate::screens) fn receive_step(&mut self, response: Response, cx: &mut Context<'_>) {
@@ -71,22 +94,23 @@ impl Plans {
         else {
             return Err(tr(cx.model.lang, "plan.add.left"));
         };
-        let mut plan = open.plan.clone();
+        let plan = &mut open.plan;
         if plan.steps.iter().any(|known| known.name == step.name) {
             return Err(tr(cx.model.lang, "plan.add.duplicate"));
         }
         // A lecturer who comes from the whiteboard has yet to see the end of the list.
-        let button = self.picker.is_from_whiteboard.then(|| format!("plan-up-{}", step.name));
-        plan.steps.insert(plan.steps.len() - 1, *step);
-        // A reload would lose a plan that does not fit the address bar.
-        if Page::Plan(Edits::of(&plan).text()).to_string().len() + SPARE_LINK_CHARS > MAX_FRAGMENT_LEN {
-            return Err(tr(cx.model.lang, "plan.add.full"));
+        let mut focused = self.picker.is_from_whiteboard.then(|| element_id("up", &step));
+        if step.name.starts_with("shown:") {
+            self.rehearsal.clear();
+            self.new_step.clone_from(&step.name);
+            focused = Some(element_id("heading", &step));
         }
-        open.plan = plan;
+        plan.steps.insert(plan.steps.len() - 1, *step);
+        open.annotations.adapts_homework = true;
         open.material.push(*material);
         self.save_edits(cx);
-        if let Some(button) = button {
-            cx.focus(&button);
+        if let Some(focused) = focused {
+            cx.focus(&focused);
         }
         Ok(())
     }
@@ -94,9 +118,9 @@ impl Plans {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Entry, PlanEditorMsg};
+    use super::super::Entry;
     use super::*;
-    use crate::activities::compare::{self, CompareMsg};
+    use crate::activities::compare;
     use crate::address::Place;
     use crate::model::{ActMsg, PresentMsg, TimeMsg};
     use crate::screens::test_page::TestPage;
@@ -136,22 +160,22 @@ mod tests {
             page.screens.plan.opened().map(|open| &open.plan),
             editor.screens.plan.opened().map(|open| &open.plan)
         );
-        page.send(PlanEditorMsg::Present(Entry::Step(7)));
+        page.send(PlanEditorMsg::Present(Entry::Step(10)));
         let mut seen = Vec::new();
         for _ in 0..300 {
-            let lesson = page.model.activity.lesson().expect("a lesson");
-            let crash =
-                lesson.now().script.iter().find_map(|line| line.strip_prefix('@')?.split_once(" crash "));
-            seen.push(match crash {
-                Some((_, node)) => page.model.scene_name().unwrap_or_else(|| node.to_owned()),
-                None => format!("{}:{}", lesson.chapter.name, lesson.step + 1),
+            let model = &page.model;
+            let run = model.session.text();
+            let crashed = run.lines().find_map(|line| line.split_once(" crash ")).unwrap_or_default().1;
+            seen.push(match model.activity.lesson() {
+                Some(lesson) => format!("{}:{}", lesson.chapter.name, lesson.step + 1),
+                None => model.scene_name().unwrap_or_else(|| crashed.to_owned()),
             });
             page.send(PresentMsg::Advance(TimeMsg::Forward));
             page.model.complete_step();
         }
         seen.dedup();
         assert_eq!(seen, ["15-acks:2", "15-acks:3", "broker-1", "broker-2", "quorum", "own:1"]);
-        (0..6).for_each(|_| editor.send(PlanEditorMsg::Remove(7)));
+        (0..6).for_each(|_| editor.send(PlanEditorMsg::Remove(10)));
         assert_eq!(editor.screens.plan.opened().map(|open| open.plan.minutes()), Some(45));
     }
 
@@ -176,6 +200,7 @@ mod tests {
         for variants in [2, 3, 2] {
             assert_eq!(compare::slide(&page.model).map(|(chart, _)| chart.bars.len()), Some(variants));
             page.send(TimeMsg::ToEnd);
+            page.send(CompareMsg::Scale);
             page.send(PresentMsg::Advance(TimeMsg::Forward));
         }
         assert!(page.model.shows_slide());

@@ -1,16 +1,17 @@
 //! One run through a plan: what the audience sees in order, and the clock.
 
 use super::poll::{Poll, question_count};
-use super::{homework, link_to, minutes_before};
+use super::{link_to, minutes_before, outline};
 use crate::activities::compare;
 use crate::address::Place;
+use crate::i18n::Lang;
 use crate::model::presentation::Cue;
 use crate::platform::{self, date, storage};
 use crate::screens::json::{self, object};
 use kraftscope_messages::QrCode;
 use kraftscope_messages::plan::{Material, OpenPlan};
 use kraftscope_tutorials::drill::Question;
-use kraftscope_tutorials::plan::{Plan, PlanStep, StepKind};
+use kraftscope_tutorials::plan::{Field, Plan, PlanStep, StepKind};
 use std::rc::Rc;
 
 pub(super) const MINUTE_MS: f64 = 60_000.0;
@@ -24,6 +25,8 @@ pub(super) enum Part {
     Title,
     /// The lesson, challenge or incident.
     Material,
+    /// The lecturer's heading and lines.
+    Text,
     /// A break, or a link to open.
     Sign,
     Question(usize),
@@ -72,6 +75,7 @@ impl Bookmark {
 
 #[derive(Debug)]
 pub(super) struct Class {
+    /// Its plan is the [outline](outline::of).
     pub(super) open: OpenPlan,
     /// Each cue's step and part.
     pub(super) parts: Vec<(usize, Part)>,
@@ -95,25 +99,31 @@ pub(super) fn material<'a>(open: &'a OpenPlan, step: &PlanStep) -> Option<&'a Ma
 
 impl Class {
     /// A class, and the index of its first cue.
-    pub(super) fn begin(open: OpenPlan, start: Option<&Bookmark>, seed: u32) -> (Class, usize) {
-        let mut parts = Vec::new();
+    pub(super) fn begin(open: OpenPlan, start: Option<&Bookmark>, seed: u32, lang: Lang) -> (Class, usize) {
+        let mut parts =
+            vec![(open.plan.steps.iter().position(|step| !step.skipped).unwrap_or(0), Part::Title)];
+        let mut ending = Vec::new();
+        if !outline::summary(&open, lang).is_empty() {
+            ending.push(Part::Summary);
+        }
+        if !open.plan.homework.is_empty() {
+            ending.push(Part::Sign);
+        }
         for (index, step) in open.plan.steps.iter().enumerate().filter(|(_, step)| !step.skipped) {
             let shown: &[Part] = match step.kind {
                 StepKind::Lesson(..) | StepKind::Challenge(_) => &[Part::Material],
                 StepKind::Incident(_) => &[Part::Sign, Part::Material],
                 StepKind::Discussion if compare::text_of_step(&step.name).is_some() => &[Part::Material],
+                StepKind::Discussion if outline::own(&open, step, Field::Lines).is_some() => &[Part::Text],
+                // The slide of a question has the heading too.
+                StepKind::Discussion if step.is_text() && step.questions.is_empty() => &[Part::Text],
                 StepKind::Discussion => &[],
                 StepKind::Break => &[Part::Sign],
-                StepKind::Homework => &[Part::Summary, Part::Sign],
+                StepKind::Homework => &ending,
             };
-            let title = parts.is_empty().then_some(Part::Title);
             let drill = (0..question_count(step))
                 .flat_map(|number| [false, true].map(|is_revealed| Part::Drill { number, is_revealed }));
-            let all = title
-                .into_iter()
-                .chain(shown.iter().copied())
-                .chain(drill)
-                .chain((0..step.questions.len()).map(Part::Question));
+            let all = shown.iter().copied().chain(drill).chain((0..step.questions.len()).map(Part::Question));
             parts.extend(all.map(|part| (index, part)));
         }
         let class = Class {
@@ -140,7 +150,9 @@ impl Class {
         let cue = |&(index, part): &(usize, Part)| {
             let step = &self.open.plan.steps[index];
             let text = material(&self.open, step).map(|material| material.text.clone()).unwrap_or_default();
+            let shown = material(&self.open, step).and_then(|material| material.demonstration.as_ref());
             match (&step.kind, part) {
+                (_, Part::Material) if let Some(shown) = shown => Cue::Demonstration(Rc::new(shown.clone())),
                 (StepKind::Lesson(name, cards), Part::Material) => {
                     let name = if self.open.plan.topic.is_some() { String::new() } else { name.clone() };
                     Cue::Lesson(name, text, cards.start().saturating_sub(1), cards.end().saturating_sub(1))
@@ -160,7 +172,7 @@ impl Class {
     pub(super) fn links(&self) -> Vec<String> {
         let link = |step: &PlanStep| match &step.kind {
             StepKind::Incident(name) => link_to(&Place::Incident(name.clone(), Some(self.seed))),
-            StepKind::Homework => link_to(&Place::Task(homework(&self.open.plan))),
+            StepKind::Homework => link_to(&Place::Task(self.open.plan.homework.clone())),
             _ => String::new(),
         };
         self.open.plan.steps.iter().map(link).collect()

@@ -1,5 +1,6 @@
 //! What a tab remembers beyond the step of a class: each plan's latest edits, and the card and beat within the step.
 
+use super::shelf;
 use crate::activities::lesson::LessonState;
 use crate::activities::present::place::CuePlace;
 use crate::model::Model;
@@ -39,18 +40,22 @@ pub(super) fn address(plan: &str) -> String {
     load()[&format!("plan {plan}")].as_str().unwrap_or(plan).to_owned()
 }
 
-/// The name and the address of each plan that this tab has edited.
+/// The name and the address of each plan that this tab has edited, and of the lecturer's own.
 pub(in crate::screens) fn edited_plans() -> Vec<(String, String)> {
     let entry = load();
     let fields = entry.as_object().into_iter().flatten();
     fields
         .filter_map(|(field, address)| Some((field.strip_prefix("plan ")?.to_owned(), json::text(address))))
         .filter(|(plan, address)| plan != address)
+        .chain(shelf::plans())
         .collect()
 }
 
 /// Records a plan's address from a backup.
 pub(in crate::screens) fn import(plan: &str, address: &str) -> Result<(), ReadError> {
+    if shelf::is_own(plan) {
+        return shelf::import(plan, address);
+    }
     read()?;
     save_address(plan, address);
     Ok(())
@@ -61,10 +66,11 @@ fn card_names(model: &Model) -> CardNames<'static> {
     model.activity.get::<LessonState>().map(|state| CardNames::of(state.chapter.name)).unwrap_or_default()
 }
 
-pub(super) fn save_place(step: &str, place: CuePlace, model: &Model) {
+pub(super) fn save_place(step: &str, place: &CuePlace, model: &Model) {
     let fields = vec![
         ("step", step.into()),
         ("card-name", card_names(model).label(place.card).into()),
+        ("comparison", place.comparison.clone().into()),
         ("answer", place.answer.into()),
         ("vote", place.vote.into()),
         ("ran", place.has_run.into()),
@@ -90,6 +96,7 @@ pub(super) fn place(step: &str, model: &Model) -> Option<CuePlace> {
         None => names.renumber(json::index(&stored["card"])?),
     };
     Some(CuePlace {
+        comparison: stored["comparison"].as_str().map(str::to_owned),
         card,
         answer: json::index(&stored["answer"]),
         vote: json::index(&stored["vote"]),

@@ -6,34 +6,49 @@
 mod additions;
 mod class;
 mod editor;
+mod handout;
+mod list;
 mod memory;
+mod outline;
 mod participation;
 mod picker;
 mod poll;
+mod rehearsing;
+mod saving;
+mod shelf;
 mod slides;
+mod step;
 #[cfg(test)]
 mod tests;
 
-pub use editor::{list, view};
+pub use editor::view;
+pub use list::list;
 pub(super) use memory::{edited_plans, import};
 pub use picker::{PickerMsg, Source};
-pub use slides::{notes, slide, takeaway};
+pub use rehearsing::{rehearsal_bar, rehearsal_button};
+pub(super) use shelf::kept_title;
+pub use slides::{has_headlines, notes, slide, step_title, takeaway};
 
 use super::{AppMsg, Client, Command, Context, assign};
+use crate::activities::demonstration::{DemonstrationState, Rehearsal};
 use crate::activities::present::place::{self, CuePlace};
 use crate::activities::present::plan::PlanMsg;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::input::keys::Press;
-use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};
+use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use crate::platform::{self, files};
 use class::{Bookmark, Class, Part};
 use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};
-use kraftscope_tutorials::plan::{Addition, Edits, MAX_STEP_MINUTES, Plan, PlanStep, TOPIC, is_topic};
-use kraftscope_tutorials::task::Task;
+use kraftscope_tutorials::plan::{Addition, Edits, Field, MAX_STEP_MINUTES, Plan, PlanStep, TOPIC, is_topic};
+
+/// The plan for a first class. It also gets a drawing if no plan has been opened.
+const FIRST_PLAN: &str = "replication";
+/// The pause in typing after which the text is saved, in milliseconds.
+const SAVE_DELAY_MS: u32 = 700;
 
 /// Messages for the editor. Steps are identified by their index.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -50,6 +65,28 @@ pub enum PlanEditorMsg {
     Remove(usize),
     /// Go to the plan that was last open, and add the drawing with this text.
     AddDrawing(String),
+    /// Go to the sandbox, and start a new rehearsal.
+    Rehearse,
+    /// Go to the plan that was last open, and add the rehearsal.
+    AddShown,
+    /// Add a text step.
+    AddText,
+    /// The plan's title so far.
+    Title(String),
+    /// The text of a step's field so far.
+    Write(usize, Field, String),
+    /// Save what has been typed.
+    Save,
+    /// Leave out the summary, or include it again.
+    ToggleSummary,
+    /// Leave out the homework, or include it again.
+    ToggleHomework,
+    /// Save the plan as a file.
+    Download,
+    /// Print the handout.
+    Print,
+    /// Open the plan for a first class, and start it.
+    PresentFirst,
     /// Add this drill before the homework.
     AddDrill(Drill),
     /// Enter the room's answer to a drill's question, and show Kafka's.
@@ -60,7 +97,7 @@ pub enum PlanEditorMsg {
     RenameTopic,
     /// Copy the plan's link, or with `true` the link to its homework.
     Copy(bool),
-    /// Discard all edits.
+    /// Discard all edits, or delete the lecturer's own plan.
     Reset,
     /// Start the class.
     Present(Entry),
@@ -88,8 +125,17 @@ pub struct Plans {
     open: Option<Result<Box<OpenPlan>, String>>,
     topic: String,
     picker: picker::Picker,
-    /// The drawing to add as soon as the plan is open.
-    drawing: Option<String>,
+    /// The message to handle as soon as the plan is open.
+    deferred: Option<PlanEditorMsg>,
+    rehearsal: Rehearsal,
+    /// The lecturer has left the editor to rehearse.
+    is_rehearsing: bool,
+    /// The address lacks the latest keystrokes.
+    has_unsaved_text: bool,
+    /// The address does not fit in a link.
+    is_too_long: bool,
+    /// The name of the text step or the rehearsal that was just added, whose fields are open.
+    new_step: String,
     /// The address with a new topic, while the worker checks it.
     checking: Option<String>,
     /// The key of what is wrong with the topic's name.
@@ -109,11 +155,7 @@ fn minutes_before(plan: &Plan, index: usize) -> u32 {
 }
 
 fn is_added(step: &PlanStep) -> bool {
-    step.drill().is_some() || Addition::is_addition(&step.name)
-}
-
-fn homework(plan: &Plan) -> String {
-    Task::read(&plan.homework).map_or_else(|_| plan.homework.clone(), |task| task.text())
+    step.drill().is_some() || step.is_text() || Addition::is_addition(&step.name)
 }
 
 fn link_to(place: &Place) -> String {
@@ -137,7 +179,7 @@ impl Plans {
             return None;
         }
         if let Some(Page::Plan(_)) = model.page {
-            let entry = match Bookmark::load(&self.opened()?.plan) {
+            let entry = match Bookmark::load(&outline::of(self.opened()?, model.lang)) {
                 _ if model.is_interrupted()
                     && self.class.as_ref().is_some_and(|class| class.began.is_none()) =>
                 {
@@ -163,17 +205,37 @@ impl Plans {
         if let Some(Page::Plan(address)) = &cx.model.page
             && self.key.as_ref().is_none_or(|(open, open_lang)| (open, *open_lang) != (address, lang))
         {
-            let address = address.clone();
+            let mut address = address.clone();
+            if self.has_unsaved_text {
+                self.save_edits(cx);
+                if let Some(Page::Plan(saved)) = &cx.model.page {
+                    address.clone_from(saved);
+                }
+            }
+            self.is_too_long = !saving::fits_link(&address);
+            self.new_step.clear();
             self.key = Some((address.clone(), lang));
             self.open = None;
             self.checking = None;
             cx.cancel(Client::Topic);
             cx.cancel(Client::PlanStep);
             self.picker.clear();
-            cx.ask(Client::Plan, Request::Plan { address, lang, rehearse: false });
+            cx.ask(Client::Plan, Request::Plan { address, texts: cx.texts(), rehearse: false });
             cx.load_catalog();
         }
-        self.add_waiting_drawing(cx);
+        self.rehearsal.observe(cx.model);
+        if matches!(cx.model.page, Some(Page::Plan(_))) {
+            self.is_rehearsing = false;
+        } else {
+            self.picker.range = None;
+        }
+        // A demonstration has no controls outside its class.
+        if cx.model.cue_index().is_none() && cx.model.activity.get::<DemonstrationState>().is_some() {
+            let page = cx.model.page.take();
+            cx.model.leave_guided();
+            cx.model.page = page;
+        }
+        self.handle_deferred(cx);
         if let Some((class, cue)) = self.class.as_mut().zip(cx.model.cue_index()) {
             class.reach(cue);
             self.had_notes = cx.model.presentation.lecture.notes;
@@ -182,12 +244,35 @@ impl Plans {
     }
 
     fn store_place(&mut self, cx: &Context<'_>) {
-        let Some((cue, place)) = cx.model.cue_index().zip(place::cue_place(cx.model)) else { return };
-        if self.stored_place.replace((cue, place)) != Some((cue, place))
-            && let Some(step) = self.step_name(cue)
+        let Some(current) = cx.model.cue_index().zip(place::cue_place(cx.model)) else { return };
+        if self.stored_place.as_ref() != Some(&current)
+            && let Some(step) = self.step_name(current.0)
         {
-            memory::save_place(step, place, cx.model);
+            memory::save_place(step, &current.1, cx.model);
+            self.stored_place = Some(current);
         }
+    }
+
+    /// Returns to the class from what the lecturer has opened during it. Returns whether the message has done that.
+    pub(super) fn maybe_return(&self, msg: &Msg, cx: &mut Context<'_>) -> bool {
+        let model = &mut *cx.model;
+        let Some(cue) = model.cue_index() else { return false };
+        let returns = match msg {
+            Msg::Page(PageMsg::Return) => true,
+            // A remote leaves an answer that has played.
+            Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_)) => {
+                model.cue().is_none() && model.player.stop_at.is_none()
+            }
+            _ => false,
+        };
+        if !returns || model.presentation.lecture.black || !place::has_left_cue(model) {
+            return false;
+        }
+        model.show_cue(cue, false);
+        if let Some((_, place)) = self.stored_place.clone().filter(|(stored, _)| *stored == cue) {
+            place::go_to_cue_place(model, place);
+        }
+        true
     }
 
     fn step_name(&self, cue: usize) -> Option<&str> {
@@ -208,10 +293,38 @@ impl Plans {
     }
 
     pub(super) fn update(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
-        if let PlanEditorMsg::AddDrawing(drawing) = msg {
-            return self.open_with_drawing(drawing, cx);
+        if !matches!(msg, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..)) {
+            self.save_typed_text(cx);
         }
+        match msg {
+            PlanEditorMsg::AddDrawing(drawing) => self.open_and_add(Source::Drawing(drawing), cx),
+            PlanEditorMsg::AddShown => self.open_and_add(Source::Shown, cx),
+            PlanEditorMsg::PresentFirst => {
+                self.deferred = Some(PlanEditorMsg::Present(Entry::Title(false)));
+                cx.send(PageMsg::Show(Page::Plan(memory::address(FIRST_PLAN))));
+            }
+            PlanEditorMsg::Rehearse => self.rehearse(cx),
+            PlanEditorMsg::Picker(msg) => self.pick(msg, cx),
+            PlanEditorMsg::Choose(choice) => self.choose(choice, cx),
+            PlanEditorMsg::TypeTopic(name) => self.topic = name,
+            PlanEditorMsg::RenameTopic => self.check_topic(cx),
+            PlanEditorMsg::Copy(is_homework) => self.copy_link(is_homework, cx),
+            PlanEditorMsg::Download => self.download(cx),
+            PlanEditorMsg::Print if let Some(open) = self.opened() => {
+                self.set_homework();
+                cx.run(Command::Draw("print.lesson", handout::write(open, cx.model.lang)));
+            }
+            PlanEditorMsg::Reset => self.discard(cx),
+            PlanEditorMsg::Present(entry) => self.present(entry, cx),
+            msg => self.edit(msg, cx),
+        }
+    }
+
+    fn edit(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
         let Some(Ok(open)) = &mut self.open else { return };
+        let is_keystroke = matches!(msg, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..));
+        let annotations = &mut open.annotations;
+        annotations.adapts_homework |= matches!(msg, PlanEditorMsg::Toggle(_) | PlanEditorMsg::AddDrill(_));
         let steps = &mut open.plan.steps;
         let mut edit =
             |index: usize, edit: &dyn Fn(&mut PlanStep)| steps.get_mut(index).into_iter().for_each(edit);
@@ -227,12 +340,21 @@ impl Plans {
                 cx.focus(&format!("plan-{}-{}", if to < from { "up" } else { "down" }, steps[from].name));
                 steps.swap(from, to);
             }
-            PlanEditorMsg::Swap(..) => return,
-            PlanEditorMsg::Picker(msg) => return self.pick(msg, cx),
             PlanEditorMsg::Remove(index) if steps.get(index).is_some_and(is_added) => {
-                drop(steps.remove(index))
+                annotations.remove(&steps.remove(index).name)
             }
-            PlanEditorMsg::Remove(_) | PlanEditorMsg::AddDrawing(_) => return,
+            PlanEditorMsg::AddText => {
+                let step = additions::text_step(steps);
+                cx.focus(&step::element_id(Field::Heading.keyword(), &step));
+                self.new_step.clone_from(&step.name);
+                steps.insert(steps.len() - 1, step);
+            }
+            PlanEditorMsg::Title(title) => annotations.title = title,
+            PlanEditorMsg::Write(index, field, text) if index < steps.len() => {
+                annotations.set(&steps[index].name, field, text)
+            }
+            PlanEditorMsg::ToggleSummary => annotations.omits_summary = !annotations.omits_summary,
+            PlanEditorMsg::ToggleHomework => annotations.omits_homework = !annotations.omits_homework,
             PlanEditorMsg::AddDrill(drill) => {
                 match steps.iter_mut().find(|step| step.drill() == Some(drill)) {
                     Some(step) => step.skipped = false,
@@ -240,35 +362,13 @@ impl Plans {
                 }
                 poll::describe_drills(&mut open.plan, cx.model.lang);
             }
-            PlanEditorMsg::Choose(choice) => return self.choose(choice, cx),
-            PlanEditorMsg::TypeTopic(name) => {
-                self.topic = name;
-                return;
-            }
-            PlanEditorMsg::RenameTopic => return self.check_topic(cx),
-            PlanEditorMsg::Copy(is_homework) => {
-                let place =
-                    if is_homework { Some(Place::Task(homework(&open.plan))) } else { cx.model.place() };
-                place.iter().for_each(|place| cx.copy(link_to(place)));
-                return;
-            }
-            PlanEditorMsg::Reset => {
-                memory::save_address(&open.plan.name, &open.plan.name);
-                return cx.send(PageMsg::Show(Page::Plan(open.plan.name.clone())));
-            }
-            PlanEditorMsg::Present(entry) => return self.present(entry, cx),
+            _ => return,
+        }
+        if is_keystroke {
+            self.has_unsaved_text = true;
+            return cx.run(Command::Debounce(SAVE_DELAY_MS, PlanEditorMsg::Save.into()));
         }
         self.save_edits(cx);
-    }
-
-    fn save_edits(&mut self, cx: &mut Context<'_>) {
-        let Some(open) = self.opened() else { return };
-        let address = Edits::of(&open.plan).text();
-        self.move_to(address, cx);
-        // The check was for the steps as they were.
-        if self.checking.is_some() {
-            self.check_topic(cx);
-        }
     }
 
     fn choose(&mut self, choice: Choice, cx: &mut Context<'_>) {
@@ -281,27 +381,19 @@ impl Plans {
         }
     }
 
-    fn move_to(&mut self, address: String, cx: &mut Context<'_>) {
-        if let Some(open) = self.opened() {
-            memory::save_address(&open.plan.name, &address);
-        }
-        self.key = Some((address.clone(), cx.model.lang));
-        cx.send(PageMsg::Show(Page::Plan(address)));
-    }
-
     fn check_topic(&mut self, cx: &mut Context<'_>) {
-        let Some(OpenPlan { plan, .. }) = self.opened() else { return };
+        let Some(open @ OpenPlan { plan, .. }) = self.opened() else { return };
         let topic =
             Some(fold(self.topic.trim()).into_owned()).filter(|name| !name.is_empty() && name != TOPIC);
         let is_new = topic != plan.topic;
         let is_valid = topic.as_deref().is_none_or(is_topic);
-        let address = Edits { topic, ..Edits::of(plan) }.text();
+        let address = saving::text_of(open, &Edits { topic, ..Edits::of(plan) });
         self.topic_error = (!is_valid).then_some("plan.topic.invalid");
         self.checking = None;
         cx.cancel(Client::Topic);
         if is_new && is_valid {
             self.checking = Some(address.clone());
-            cx.ask(Client::Topic, Request::Plan { address, lang: cx.model.lang, rehearse: true });
+            cx.ask(Client::Topic, Request::Plan { address, texts: cx.texts(), rehearse: true });
         }
     }
 
@@ -314,14 +406,18 @@ impl Plans {
             return cx.focus("plan-topic");
         }
         let (Some(open), Some((address, _))) = (self.opened(), self.key.clone()) else { return };
-        memory::save_address(&open.plan.name, &address);
+        if open.annotations.id.is_none() {
+            memory::save_address(&open.plan.name, &address);
+        }
+        self.set_homework();
+        let open = OpenPlan { plan: outline::of(open, cx.model.lang), ..open.clone() };
         let start = match entry {
             Entry::Title(_) => None,
             Entry::Step(index) => Bookmark::at_step(&open.plan, index),
             Entry::Bookmark => Bookmark::load(&open.plan),
         };
         let seed = start.as_ref().map_or_else(|| platform::random(1000), |start| start.seed);
-        let (class, first) = Class::begin(open.clone(), start.as_ref(), seed);
+        let (class, first) = Class::begin(open, start.as_ref(), seed, cx.model.lang);
         cx.send(PlanMsg::Start(address, class.cues(), first));
         self.class = Some(class);
         self.stored_place = None;
@@ -356,15 +452,22 @@ impl Plans {
             }
             (_, Ok(Reply::Plan(mut open))) => {
                 poll::describe_drills(&mut open.plan, cx.model.lang);
-                assign::remember(&homework(&open.plan));
+                // The lecturer may have typed during the check of a topic.
+                if let Some(edited) = self.opened() {
+                    open.annotations.clone_from(&edited.annotations);
+                }
+                if let Some((address, _)) = &self.key {
+                    saving::adopt(&open, address);
+                }
                 self.topic = open.plan.topic.clone().unwrap_or_else(|| TOPIC.to_owned());
                 self.topic_error = None;
+                if !open.plan.homework.is_empty() {
+                    assign::remember(&outline::built_in_task(&open).text());
+                }
                 self.open = Some(Ok(open));
                 match self.checking.take() {
-                    Some(address) if matches!(cx.model.page, Some(Page::Plan(_))) => {
-                        self.move_to(address, cx)
-                    }
-                    _ => cx.focus(crate::widgets::HEADING),
+                    Some(_) => self.save_edits(cx),
+                    None => cx.focus(crate::widgets::HEADING),
                 }
             }
             (Client::Plans, Err(why)) => self.all = Some(Err(why)),

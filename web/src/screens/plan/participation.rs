@@ -1,8 +1,8 @@
 //! What the audience can open and vote on at the current cue, and what becomes of its answer to a drill.
 
+use super::Plans;
 use super::class::Part;
 use super::slides::current;
-use super::{Plans, homework};
 use crate::activities::lesson::stops;
 use crate::activities::open::OpenMsg;
 use crate::address::round::RoundKind;
@@ -39,7 +39,9 @@ impl Plans {
                 Place::Challenge(name.clone())
             }
             StepKind::Incident(name) => Place::Incident(name.clone(), Some(class.seed)),
-            StepKind::Homework => Place::Task(homework(&class.open.plan)),
+            StepKind::Homework if !class.open.plan.homework.is_empty() => {
+                Place::Task(class.open.plan.homework.clone())
+            }
             _ if is_slide => Place::Page(Page::LEARN),
             _ => return None,
         })

@@ -1,6 +1,7 @@
-//! The part of the editor that adds a step: a lesson, a drill, a drawing, or a run from the sandbox, a file or a link.
+//! The part of the editor that adds a step: text, a rehearsal, a lesson, a drill, a drawing or a saved run.
 
 use super::PlanEditorMsg;
+use crate::activities::demonstration::Rehearsal;
 use crate::activities::lesson;
 use crate::address::round::RoundKind;
 use crate::address::{Address, AddressError, Page, Place};
@@ -10,9 +11,10 @@ use crate::screens::files::{Accept, chooser, text_of};
 use crate::screens::{AppMsg, Link, whiteboard};
 use crate::widgets::{self, button, message, row, section};
 use kraftscope_core::compare::Dimension;
+use kraftscope_messages::demonstration::Demonstration;
 use kraftscope_messages::files::File;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
-use kraftscope_tutorials::plan::Addition;
+use kraftscope_tutorials::plan::{Addition, Edits};
 use kraftscope_tutorials::{CHAPTERS, Chapter, Lesson};
 use yew::prelude::*;
 
@@ -29,6 +31,8 @@ pub enum PickerMsg {
     Title(String),
     /// The link so far.
     Link(String),
+    /// The indexes of the first and the last frame to take from the rehearsal.
+    Range(usize, usize),
     /// Add a step.
     Add(Source),
 }
@@ -40,6 +44,8 @@ pub enum Source {
     Lesson,
     /// The user's own run.
     Sandbox,
+    /// The rehearsal, or the open comparison.
+    Shown,
     /// The pasted link.
     Link,
     /// A saved run, a custom lesson or a drawing.
@@ -52,6 +58,9 @@ pub enum Source {
 #[derive(Debug)]
 pub(super) enum Picked {
     Addition(Addition),
+    Rehearsal(Demonstration),
+    /// The text of another plan, which opens instead.
+    Plan(String),
     /// It becomes a custom lesson.
     Drawing {
         drawing: String,
@@ -80,6 +89,8 @@ pub(super) struct Picker {
     cards: String,
     title: String,
     link: String,
+    /// `None` for the whole rehearsal.
+    pub(super) range: Option<(usize, usize)>,
     /// The worker is checking a step.
     pub(super) is_busy: bool,
     /// That step was added on the whiteboard.
@@ -89,16 +100,17 @@ pub(super) struct Picker {
 }
 
 impl Picker {
-    pub(super) fn update(&mut self, msg: PickerMsg, model: &Model) -> Option<Picked> {
+    pub(super) fn update(&mut self, msg: PickerMsg, model: &Model, rehearsal: &Rehearsal) -> Option<Picked> {
         match msg {
             PickerMsg::Drill(name) => self.drill = name.parse().ok(),
             PickerMsg::Lesson(name) => self.lesson = Chapter::named(&name),
             PickerMsg::Cards(text) => self.cards = text,
             PickerMsg::Title(text) => self.title = text,
             PickerMsg::Link(text) => self.link = text,
+            PickerMsg::Range(first, last) => self.range = Some((first.min(last), first.max(last))),
             PickerMsg::Add(source) => {
                 self.is_from_whiteboard = matches!(source, Source::Drawing(_));
-                let addition = self.read(source, model);
+                let addition = self.read(source, model, rehearsal);
                 self.error = addition.as_ref().err().map(|key| tr(model.lang, key));
                 self.is_busy |= addition.is_ok();
                 return addition.ok();
@@ -117,7 +129,7 @@ impl Picker {
     }
 
     /// The error is a text key.
-    fn read(&self, source: Source, model: &Model) -> Result<Picked, &'static str> {
+    fn read(&self, source: Source, model: &Model, rehearsal: &Rehearsal) -> Result<Picked, &'static str> {
         let lang = model.lang;
         match source {
             Source::Lesson => {
@@ -127,7 +139,20 @@ impl Picker {
                 };
                 Ok(Picked::Addition(Addition::Lesson(self.lesson_name().to_owned(), cards)))
             }
-            Source::Sandbox if model.is_comparing() => Ok(self.read_text(model.text(), None, lang)),
+            Source::Sandbox | Source::Shown if model.is_comparing() => {
+                Ok(self.read_text(model.text(), None, lang))
+            }
+            Source::Shown => {
+                let title = match self.title.trim() {
+                    "" => tr(lang, "plan.kind.shown"),
+                    title => title.to_owned(),
+                };
+                let (first, last) = self.range_in(rehearsal);
+                rehearsal
+                    .demonstration(title, first..=last)
+                    .map(Picked::Rehearsal)
+                    .ok_or("plan.add.shown.none")
+            }
             Source::Sandbox => {
                 let (text, scene) = model.sandbox_run();
                 Ok(self.read_text(text, scene, lang))
@@ -136,9 +161,14 @@ impl Picker {
             Source::Link => self.read_link(&self.link, lang),
             Source::Files(files) => match text_of(&files).ok_or("plan.add.file.invalid")? {
                 link if link.trim_start().starts_with("http") => self.read_link(&link, lang),
+                text if Edits::is_edits(&text) => Ok(Picked::Plan(text)),
                 text => Ok(self.read_text(text, None, lang)),
             },
         }
+    }
+
+    fn range_in(&self, rehearsal: &Rehearsal) -> (usize, usize) {
+        self.range.unwrap_or((0, rehearsal.frames().len().saturating_sub(1)))
     }
 
     fn read_link(&self, link: &str, lang: Lang) -> Result<Picked, &'static str> {
@@ -177,7 +207,7 @@ impl Picker {
         Picked::Addition(Addition::Run { title, scene, text })
     }
 
-    pub(super) fn view(&self, lang: Lang, link: &Link) -> Html {
+    pub(super) fn view(&self, rehearsal: &Rehearsal, lang: Lang, link: &Link) -> Html {
         let label = |name: &str| tr(lang, &format!("plan.add.{name}"));
         let field = |name: &str, value: &str, make: fn(String) -> PickerMsg| {
             html! {
@@ -203,6 +233,17 @@ impl Picker {
         let draw = button("plan-add-drawing", "", label("drawing"), link.on_click(whiteboard.open()));
         let error = self.error.clone().map(|why| t(lang, "plan.add.failed", &[("why", why)]));
         let parts = vec![
+            row(vec![
+                button("plan-add-text", "", label("text"), link.on_click(PlanEditorMsg::AddText)),
+                button(
+                    "plan-rehearse",
+                    "",
+                    tr(lang, "plan.rehearse"),
+                    link.on_click(PlanEditorMsg::Rehearse),
+                ),
+                add("shown", Source::Shown),
+            ]),
+            self.range_fields(rehearsal, lang, link),
             row(vec![lessons, field("cards", &self.cards, PickerMsg::Cards), add("lesson", Source::Lesson)]),
             self.drills(lang, link),
             row(vec![field("title", &self.title, PickerMsg::Title), add("sandbox", Source::Sandbox), file]),
@@ -215,6 +256,38 @@ impl Picker {
             },
         ];
         section("plan-picker", tr(lang, "plan.add"), parts)
+    }
+
+    /// Where the rehearsal starts and ends.
+    fn range_fields(&self, rehearsal: &Rehearsal, lang: Lang, link: &Link) -> Html {
+        if rehearsal.frames().len() < 2 {
+            return Html::default();
+        }
+        let (first, last) = self.range_in(rehearsal);
+        let field = |name: &str, chosen: usize, other: usize| {
+            let label = tr(lang, &format!("plan.add.{name}"));
+            let options = rehearsal
+                .frames()
+                .enumerate()
+                .map(|(index, frame)| (index.to_string(), format!("{}. {}", index + 1, frame.sentence())));
+            let choose =
+                link.on_change(move |index| PickerMsg::Range(index.parse().unwrap_or(chosen), other));
+            widgets::labelled(
+                label.clone(),
+                widgets::select(
+                    &format!("plan-{name}"),
+                    label,
+                    options.collect(),
+                    &chosen.to_string(),
+                    choose,
+                ),
+            )
+        };
+        widgets::parent(
+            "div",
+            "stack plan-range",
+            vec![field("first", first, last), field("last", last, first)],
+        )
     }
 
     fn drills(&self, lang: Lang, link: &Link) -> Html {

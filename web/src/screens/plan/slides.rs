@@ -1,9 +1,11 @@
 //! The slides between a plan's lessons, and the plan's part of the speaker window.
 
 use super::class::{Class, Part, material};
+use super::outline::{self, taught};
 use super::{Plans, minutes_before};
 use crate::activities::challenge::ChallengeState;
 use crate::activities::lesson::stops;
+use crate::activities::present::place;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::platform::{files, time_of_day};
@@ -12,17 +14,13 @@ use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{count, parent, qr_code, tagged, text};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::Run;
-use kraftscope_tutorials::plan::{PlanStep, StepKind};
+use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
 use kraftscope_tutorials::task::Task;
 use yew::prelude::*;
 
 pub(super) fn current<'a>(plans: &'a Plans, model: &Model) -> Option<(&'a Class, usize, Part)> {
     let class = plans.class.as_ref()?;
     class.parts.get(model.cue_index()?).map(|(index, part)| (class, *index, *part))
-}
-
-fn taught(open: &OpenPlan) -> impl Iterator<Item = &PlanStep> {
-    open.plan.steps.iter().filter(|step| !step.skipped)
 }
 
 fn line(tag: &'static str, line: &[Run]) -> Html {
@@ -46,19 +44,24 @@ pub fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
                 vec![
                     text("h1", "", &open.plan.title),
                     parent("ol", "", topics.map(|step| text("li", "", &step.title)).collect()),
+                    text("p", "plan-keys", tr(lang, "plan.keys")),
                 ],
             )
         }
         (Part::Summary, _) => {
-            let takeaways =
-                taught(open).filter_map(|step| material(open, step)).filter(|it| !it.takeaway.is_empty());
+            let points = outline::summary(open, lang);
             (
                 "summary",
                 vec![
                     text("h1", "", tr(lang, "plan.summary")),
-                    parent("ul", "bullets", takeaways.map(|it| line("li", &it.takeaway)).collect()),
+                    parent("ul", "bullets", points.iter().map(|point| line("li", point)).collect()),
                 ],
             )
+        }
+        (Part::Text, _) => {
+            let lines =
+                outline::own_lines(open, step, Field::Lines).into_iter().map(|line| text("li", "", line));
+            ("text", vec![text("h1", "", &step.title), parent("ul", "bullets", lines.collect())])
         }
         (Part::Question(number), _) => {
             ("question", vec![text("p", "plan-above", &step.title), line("h1", &step.questions[number].0)])
@@ -86,6 +89,24 @@ pub fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
         _ => ("incident", invitation(class, index, tr(lang, "plan.join"), lang)),
     };
     html! { <div class="plan-host"><section class="plan-slide" data-testid="plan-slide" data-show={name}>{ for parts }</section></div> }
+}
+
+/// The step whose material is on the stage.
+fn staged_step<'a>(plans: &'a Plans, model: &Model) -> Option<&'a PlanStep> {
+    let (class, index, _) = current(plans, model)?;
+    place::cue_place(model)?;
+    class.open.plan.steps.get(index)
+}
+
+/// The title of that step.
+pub fn step_title(plans: &Plans, model: &Model) -> Option<String> {
+    Some(staged_step(plans, model)?.title.clone())
+}
+
+/// Whether the audience gets headlines instead of paragraphs. A lecturer's own lesson keeps its text.
+pub fn has_headlines(plans: &Plans, model: &Model) -> bool {
+    staged_step(plans, model)
+        .is_some_and(|step| matches!(&step.kind, StepKind::Lesson(name, _) if !name.is_empty()))
 }
 
 /// What the presented challenge shows, once its solution has ended.
@@ -192,6 +213,10 @@ pub fn notes(plans: &Plans, model: &Model) -> Html {
     let card_notes = step.card_notes.iter().filter(|(of, _)| card.is_some_and(|(_, card)| card + 1 == *of));
     let own = [
         text("h2", "", &step.title),
+        outline::own_lines(&class.open, step, Field::Note)
+            .into_iter()
+            .map(|line| text("p", "", line))
+            .collect(),
         if opens { introduction(&class.open, step, lang) } else { Html::default() },
     ];
     let next = if part != Part::Title { steps[index + 1..].iter().find(|step| !step.skipped) } else { None };

@@ -2,11 +2,12 @@
 
 mod offline;
 
-use super::{Link, Screens, backup, plan};
+use super::files::{Accept, FilesMsg, chooser};
+use super::{Link, Screens, backup, learn, plan};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, tr};
 use crate::model::{Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
-use crate::widgets::{heading, page, parent, section, text};
+use crate::widgets::{button, heading, markup, page, parent, row, section, text};
 use yew::prelude::*;
 
 fn words(lang: Lang, key: &str, what: &str) -> Html {
@@ -36,16 +37,19 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
         ),
         action("teach-lesson", "teach.lesson", "teach.lesson.what", RunMsg::ExportAs("lesson.edit").into()),
     ];
+    let file = chooser("teach-open", "teach-file", tr(lang, "plan.open"), Accept::One, link, |files| {
+        FilesMsg::Read(Ok(files)).into()
+    });
     let parts = vec![
-        parent(
-            "div",
-            "page-head",
-            vec![heading(tr(lang, "teach.title")), text("p", "lead", tr(lang, "teach.what"))],
-        ),
+        invitation(lang, link),
         section(
             "stack",
             tr(lang, "plan.list"),
-            vec![text("p", "note", tr(lang, "plan.list.what")), plan::list(&screens.plan, lang, link)],
+            vec![
+                text("p", "note", tr(lang, "plan.list.what")),
+                plan::list(&screens.plan, lang, link),
+                row(vec![file]),
+            ],
         ),
         section("stack", tr(lang, "teach.assess"), vec![parent("div", "tiles", homework)]),
         section("stack", tr(lang, "teach.own"), vec![parent("div", "tiles", own)]),
@@ -53,6 +57,24 @@ pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
         backup::reminder(model, link),
     ];
     page("teach", "", parts)
+}
+
+/// A question from the first class, and the button that starts it.
+fn invitation(lang: Lang, link: &Link) -> Html {
+    let words = vec![
+        heading(tr(lang, "teach.title")),
+        text("p", "lead", tr(lang, "teach.what")),
+        button(
+            "teach-first",
+            "primary",
+            tr(lang, "teach.first"),
+            link.on_click(plan::PlanEditorMsg::PresentFirst),
+        ),
+        text("p", "note", tr(lang, "teach.first.what")),
+    ];
+    let slide =
+        vec![markup("", &learn::sketch::first_class()), text("p", "", tr(lang, "teach.first.question"))];
+    parent("div", "teach-first", vec![parent("div", "page-head", words), parent("div", "teach-slide", slide)])
 }
 
 /// A page below this one, with a link back.

@@ -127,6 +127,7 @@ impl Whiteboard {
         match msg {
             PresentMsg::Toggle
             | PresentMsg::Black
+            | PresentMsg::Text
             | PresentMsg::Notes
             | PresentMsg::NotesRefused
             | PresentMsg::NotesClosed => {

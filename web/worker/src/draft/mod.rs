@@ -5,7 +5,7 @@
 
 pub(crate) mod drawing;
 mod question;
-mod recording;
+pub(crate) mod recording;
 mod selection;
 #[cfg(test)]
 mod tests;
@@ -14,7 +14,6 @@ use kraftscope_core::beats::{self, Beat, Kind, Subject};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::Lesson;
-use kraftscope_tutorials::drawing::{SCENE, start_of};
 use kraftscope_tutorials::storyboard::BeatName;
 use kraftscope_words::outcome::{self, Run};
 use kraftscope_words::words::Words;
@@ -26,8 +25,6 @@ use selection::Candidate;
 pub(crate) const MAX_CUSTOM_EVENTS: u64 = 100_000;
 /// How long a draft looks for the results of the last action: enough for a follower to leave the ISR.
 const DRAFT_AFTERMATH: Span = Span::secs(50);
-/// How long a replay continues after the last action: enough for a failover in every mode.
-const REPLAY_AFTERMATH: Span = Span::secs(22);
 /// How long a card continues after its decision, so that the other nodes learn of it.
 const SETTLING: Span = Span::millis(100);
 const MAX_TAKEAWAYS: usize = 3;
@@ -62,24 +59,6 @@ pub(crate) fn lesson(run: &str, lang: Lang) -> Result<String, String> {
     }
     parts.extend(takeaways(&words, &mut recording, &questions));
     checked(&parts)
-}
-
-/// A lesson of one card that plays the run from its first action.
-pub(crate) fn replay(run: &str, title: &str, scene: &str) -> Result<String, String> {
-    let mut recording = Recording::read(run, REPLAY_AFTERMATH)?;
-    if recording.is_cut {
-        return Err(recording::too_long());
-    }
-    let Recording { start, end, .. } = recording;
-    let scene = if scene == "cluster" && start_of(&recording.history).is_some() { SCENE } else { scene };
-    checked(&[
-        format!("# {title}"),
-        Lesson::TIMING_BLOCK.to_owned(),
-        recording.genesis(start),
-        format!("## {title}"),
-        fence("scene", scene),
-        recording.scenario(start, end),
-    ])
 }
 
 fn checked(parts: &[String]) -> Result<String, String> {

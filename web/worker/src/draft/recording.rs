@@ -10,18 +10,18 @@ use kraftscope_tutorials::drawing;
 /// The number of events that are read. It is below the limit of a custom lesson.
 pub(super) const MAX_EVENTS: u64 = 90_000;
 
-pub(super) struct Recording {
-    pub(super) history: History,
+pub(crate) struct Recording {
+    pub(crate) history: History,
     /// The drawn state, or else the event before the first action or, without actions, before the first decision.
-    pub(super) start: StepId,
-    pub(super) end: StepId,
+    pub(crate) start: StepId,
+    pub(crate) end: StepId,
     /// The run is longer than [`MAX_EVENTS`].
-    pub(super) is_cut: bool,
+    pub(crate) is_cut: bool,
 }
 
 impl Recording {
     /// Replays a run to its cursor, and for at least `aftermath` after its last action.
-    pub(super) fn read(text: &str, aftermath: Span) -> Result<Recording, String> {
+    pub(crate) fn read(text: &str, aftermath: Span) -> Result<Recording, String> {
         let (mut history, mut runner) = ScriptRunner::begin(text).map_err(|error| error.to_string())?;
         let is_cut = !runner.go_on(&mut history, MAX_EVENTS).map_err(|error| error.to_string())?;
         if let Some(error) = history.unplayed().first() {
@@ -40,7 +40,7 @@ impl Recording {
         Ok(Recording { history, start, end, is_cut })
     }
 
-    pub(super) fn position(&self, event: StepId) -> Position {
+    pub(crate) fn position(&self, event: StepId) -> Position {
         Position { event, time: self.history.time_of(event).unwrap_or_default() }
     }
 
@@ -77,6 +77,6 @@ pub(super) fn fence(kind: &str, lines: &str) -> String {
     format!("```{kind}\n{lines}\n```")
 }
 
-pub(super) fn too_long() -> String {
+pub(crate) fn too_long() -> String {
     format!("the run has more than {MAX_EVENTS} events: repeat its actions in a new run, with shorter waits")
 }

@@ -14,7 +14,7 @@ pub(super) const CASES: &[Case] = &[
 
 fn shows_a_code(page: &mut Page) -> Result<()> {
     open_plan(page, "replication")?;
-    present_from(page, "election")?;
+    present_from(page, "majority")?;
     page.press(&["q"])?;
     ensure!(page.text_of("code-advice")?.contains("Phones cannot reach"), "a local copy has no advice");
     page.type_into("code-address", "https://kafka.example/")?;
@@ -34,7 +34,7 @@ fn shows_a_code(page: &mut Page) -> Result<()> {
 
 fn counts(page: &mut Page) -> Result<()> {
     open_plan(page, "replication")?;
-    present_from(page, "election")?;
+    present_from(page, "majority")?;
     page.press(&["n", "h", "1", "4", "Enter", "2", "5", "Tab", "9"])?;
     page.click("hands-again")?;
     page.wait_until(NOTES)?;
@@ -79,14 +79,14 @@ fn assembles(page: &mut Page) -> Result<()> {
     page.select("plan-lesson", "15-acks")?;
     page.type_into("plan-new-cards", "2-3")?;
     page.click("plan-add-lesson")?;
-    page.wait_long_until(&has_steps(9))?;
+    page.wait_long_until(&has_steps(12))?;
     page.type_into("plan-new-title", "Our outage")?;
     page.click("plan-add-sandbox")?;
-    page.wait_long_until(&has_steps(10))?;
+    page.wait_long_until(&has_steps(13))?;
     let link = page.js_text("location.href")?;
     page.forget(&page.js_text("location.origin")?)?;
     page.open_url(&link)?;
-    page.wait_long_until(&has_steps(10))?;
+    page.wait_long_until(&has_steps(13))?;
     page.click_css("[data-testid^=plan-step-run] > summary")?;
     page.click_css("[data-testid^=plan-from-run]")?;
     ensure!(page.text_of("strip-title")? == "Our outage", "the run has lost its title");
@@ -113,10 +113,10 @@ fn drafts(page: &mut Page) -> Result<()> {
 
 fn is_accessible(page: &mut Page) -> Result<()> {
     let screens = [
-        ("the plan", "(await find('plan-step-election')).firstElementChild.click()"),
+        ("the plan", "(await find('plan-step-majority')).firstElementChild.click()"),
         (
             "the counts",
-            "await click('plan-from-election'); await click('present-hands'); await click('hands-again')",
+            "await click('plan-from-majority'); await click('present-hands'); await click('hands-again')",
         ),
         ("the code", "await click('overlay-close'); await click('present-code'); await find('code')"),
     ];

@@ -9,6 +9,8 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the remote and the speaker window keep working in an incident", run: passes_an_incident },
     Case { name: "an added drill is put to the room, and only the speaker has its answer", run: drills },
     Case { name: "a typed answer to a drill is judged, and played with every broker in view", run: types },
+    Case { name: "a lecturer's own plan is written, rehearsed, kept, presented and printed", run: builds },
+    Case { name: "the first class shows headlines, and T its text", run: shows_headlines },
     Case { name: "a wrong plan or topic name is reported", run: rejects },
     Case { name: "axe finds nothing in a plan and its slides", run: is_accessible },
 ];
@@ -64,11 +66,12 @@ fn teaches(page: &mut Page) -> Result<()> {
     }
     seen.retain(|shown| !shown.is_empty() && shown != "title");
     seen.dedup();
-    // Each lesson ends with the sequence of its summary.
-    let cards = |name: &str| (1..=7).chain([9]).map(|card| format!("{name}:{card} ")).collect::<String>();
-    let lessons = ["01-partition", "03-leader-dies"].map(cards).join("question ");
-    let election: String = (1..=5).chain([11]).map(|card| format!("02-election:{card} ")).collect();
-    let planned = format!("question {lessons}question {election}question summary homework");
+    // The first two lessons end with the sequence of their summary.
+    let cards = |name: &str, last: u8| {
+        (1..=last).chain([9]).map(|card| format!("{name}:{card} ")).collect::<String>()
+    };
+    let lessons = [cards("01-partition", 7), cards("03-leader-dies", 5)].join("question ");
+    let planned = format!("question {lessons}02-election:1 02-election:2 question summary homework");
     let seen = seen.join(" ");
     ensure!(seen == planned, "the class saw: {seen}");
     page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')")?;
@@ -87,6 +90,7 @@ fn edits(page: &mut Page) -> Result<()> {
         "plan-include-challenge",
         "plan-include-review",
         "plan-up-isr",
+        "plan-up-isr",
     ] {
         page.click(id)?;
     }
@@ -101,7 +105,7 @@ fn edits(page: &mut Page) -> Result<()> {
     page.look(View { language: "zh-CN", ..View::default() })?;
     page.open_url(&format!("{link}&lang=zh"))?;
     appears(page, "plan-total")?;
-    ensure!(page.text_of("plan-total")? == "42 分钟", "the link lost the edits: {link}");
+    ensure!(page.text_of("plan-total")? == "43 分钟", "the link lost the edits: {link}");
     page.click("plan-present")?;
     shows(page, "title")?;
     ensure!(
@@ -137,7 +141,7 @@ fn continues(page: &mut Page) -> Result<()> {
     page.press(&["n"])?;
     notes_have(page, "Compare the lengths")?;
     notes_have(page, "On schedule")?;
-    page.run("const now = Date.now; Date.now = () => now() + 8 * 60_000", &[])?;
+    page.run("const now = Date.now; Date.now = () => now() + 10 * 60_000", &[])?;
     notes_have(page, "3 min behind")?;
     page.press(&["Escape"])?;
     appears(page, "plan-continue")?;
@@ -215,6 +219,54 @@ fn types(page: &mut Page) -> Result<()> {
     page.wait_until(&format!(
         "{scene}.textContent.includes('Broker') && {scene}.scrollHeight <= {scene}.clientHeight + 1"
     ))
+}
+
+fn builds(page: &mut Page) -> Result<()> {
+    const MARKUP: &str = "<i>a</i>";
+    open_plan(page, "blank")?;
+    page.type_into("plan-title", "Week 3")?;
+    page.click("plan-add-text")?;
+    page.type_into("plan-line-text-1", MARKUP)?;
+    page.click("plan-rehearse")?;
+    appears(page, "rehearsal")?;
+    page.press(&["f", "1", "k", "PageDown", "PageDown"])?;
+    page.click("rehearsal-add")?;
+    page.wait_long_until("document.activeElement.id.startsWith('plan-heading-shown')")?;
+    page.click("to-teach")?;
+    page.reload()?;
+    appears(page, "plan-blank")?;
+    page.click_css("[data-testid^=plan-blank-]")?;
+    appears(page, "plan-handout")?;
+    page.run("window.print = () => { window.printed = true }", &[])?;
+    page.click("plan-handout")?;
+    page.wait_long_until("window.printed")?;
+    ensure!(page.count("#paper img")? == 1 && page.count("#paper i")? == 0, "the handout is wrong");
+    page.click("plan-present")?;
+    ensure!(page.text_of("plan-slide")?.contains("Week 3"), "the title is lost");
+    page.press(&["PageDown"])?;
+    page.wait_until(&format!("{SLIDE}.innerText.includes('{MARKUP}')"))?;
+    page.press(&["PageDown", "PageDown"])?;
+    page.wait_until("/roker 1/.test(document.querySelector('[data-testid=sentence]')?.innerText)")?;
+    page.press(&["End", "PageDown"])?;
+    shows(page, "summary")
+}
+
+fn shows_headlines(page: &mut Page) -> Result<()> {
+    const HAS_PREMISE: &str = "document.querySelector('.strip-words').innerText.includes('checkout')";
+    page.click("nav-teach")?;
+    page.click("teach-first")?;
+    page.wait_long_until(SLIDE)?;
+    page.press(&["n", "PageDown", "PageDown"])?;
+    notes_have(page, "checkout")?;
+    ensure!(page.js(HAS_PREMISE)? == false, "the room sees the paragraph");
+    page.press(&["t"])?;
+    page.wait_until(HAS_PREMISE)?;
+    page.press(&["t", "PageDown", "PageDown", "PageDown", "PageDown"])?;
+    appears(page, "strip-headline")?;
+    appears(page, "present-why")?;
+    page.press(&["?"])?;
+    let help = "document.querySelector('[data-testid=help]')";
+    page.wait_until(&format!("{help} && {help}.scrollWidth <= {help}.clientWidth"))
 }
 
 fn rejects(page: &mut Page) -> Result<()> {

@@ -9,7 +9,7 @@ mod tests;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::compare;
 use crate::activities::lesson::{LessonState, stops};
-use crate::activities::{exercise, lesson};
+use crate::activities::{demonstration, exercise, lesson};
 use crate::address::Place;
 use crate::model::presentation::{Cue, PlanState};
 use crate::model::{ActivityMsg, Effect, Model};
@@ -28,7 +28,7 @@ impl ActivityMsg for PlanMsg {
             return Vec::new();
         }
         let PlanMsg::Start(address, cues, index) = self;
-        model.presentation.plan = Some(PlanState { address, cues, index, open_cue });
+        model.presentation.plan = Some(PlanState { address, cues, index, is_suspended: false, open_cue });
         model.page = None;
         stops::reopen_question(model);
         let mut effects = model.begin_lecture();
@@ -79,6 +79,8 @@ fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
         Cue::Challenge(text) => drop(ChallengeMsg::Play(text).apply(model)),
         Cue::Incident(name, seed) => exercise::open_exercise(model, Place::Incident(name, Some(seed))),
         Cue::Comparison(text) => compare::present(model, &text, at_end),
+        Cue::Demonstration(shown) if at_end => demonstration::show(model, &shown, usize::MAX),
+        Cue::Demonstration(shown) => demonstration::play(model, &shown, 0),
         Cue::Slide => {}
     }
 }

@@ -6,14 +6,16 @@ mod words;
 
 use crate::activities::challenge::view::ChallengeView;
 use crate::activities::claim::ClaimState;
+use crate::activities::demonstration::DemonstrationState;
 use crate::activities::lesson::{LessonState, stops};
 use crate::activities::what_if;
 use crate::i18n::tr;
-use crate::model::Model;
+use crate::model::{Model, PresentMsg, WhyMsg};
 use crate::screens::plan;
 use crate::view::moment::{Narration, notice_bar};
 use crate::view::props::Dispatcher;
 use crate::widgets::memo::memo;
+use crate::widgets::{button, toggle};
 use notes::notes;
 use strip::{StripProps, black, strip, tools};
 use yew::prelude::*;
@@ -40,11 +42,34 @@ pub fn lecture(
     for button in what_if::view::buttons(model) {
         narration.prompt.get_or_insert_default().push(button);
     }
+    let screens = send.store().screens();
+    let has_headlines = plan::has_headlines(&screens.plan, model);
+    let mut buttons = vec![plan::rehearsal_button(&screens.plan, model, send)];
+    if has_headlines {
+        buttons.push(toggle(
+            "present-text",
+            "",
+            tr(lang, "present.text"),
+            model.presentation.shows_text,
+            send.on_click(PresentMsg::Text),
+        ));
+    }
+    // A result has its own button.
+    if model.may_explain() && model.report().is_none() {
+        buttons.push(button("present-why", "", tr(lang, "do.why"), send.on_click(WhyMsg::Toggle)));
+    }
     let props = StripProps {
+        step_title: plan::step_title(&screens.plan, model),
+        frame: model
+            .activity
+            .get::<DemonstrationState>()
+            .map(|state| (state.index + 1, state.demonstration.frames.len())),
+        shows_headline: has_headlines && !model.presentation.shows_text,
+        buttons: buttons.into_iter().collect(),
         lang,
         lesson_state: model.activity.get::<LessonState>().cloned(),
         cards: stops::planned_cards(model),
-        takeaway: plan::takeaway(&send.store().screens().plan, model),
+        takeaway: plan::takeaway(&screens.plan, model),
         stop,
         lecture: model.presentation.lecture.clone(),
         challenge,

@@ -5,7 +5,7 @@
 
 use crate::activities::lesson::LessonState;
 use crate::activities::lesson::stops::{self, Stop};
-use crate::activities::what_if;
+use crate::activities::{demonstration, what_if};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::platform::dom;
@@ -24,6 +24,9 @@ pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
     }
     let stop = stops::stop(model);
     let lesson_state = stop.and(model.activity.get::<LessonState>());
+    let coming = stops::coming_beat(model).map(|beat| model.caption_of(&beat).sentence());
+    let coming =
+        if model.shows_slide() { None } else { coming.or_else(|| demonstration::coming_sentence(model)) };
     let minutes = lesson_state
         .map(|lesson_state| t(lang, "notes.of", &[("n", lesson_state.lesson.minutes().to_string())]));
     html! {
@@ -35,7 +38,7 @@ pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
                 if lesson_state.is_none() { <p>{ tr(lang, "notes.free") }</p> }
             }
             { for lesson_state.map(|lesson_state| card(lang, lesson_state, stop, stops::planned_cards(model))) }
-            { for stops::coming_beat(model).map(|beat| html! { <p class="notes-beat" data-testid="notes-beat"><b>{ tr(lang, "notes.beat") }</b>{ " " }{ model.caption_of(&beat).sentence() }</p> }) }
+            { for coming.map(|sentence| html! { <p class="notes-beat" data-testid="notes-beat"><b>{ tr(lang, "notes.beat") }</b>{ " " }{ sentence }</p> }) }
             { what_if::view::suggestions(model, send) }
             <p class="note">{ tr(lang, "notes.keys") }</p>
         </div>

@@ -20,7 +20,7 @@ use crate::view::moment::{Narration, notice_bar, progress};
 use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
-use crate::widgets::share;
+use crate::widgets::{share, tagged};
 use kraftscope_tutorials::{Answer, Block, Goal, Predict, Run, Scene, Step};
 use yew::prelude::*;
 
@@ -31,6 +31,14 @@ pub(super) struct StripProps {
     pub(super) lesson_state: Option<LessonState>,
     /// The first and the last card that a plan shows.
     pub(super) cards: Option<(usize, usize)>,
+    /// The title of the plan's step.
+    pub(super) step_title: Option<String>,
+    /// The number of a demonstration's frame, and of all its frames.
+    pub(super) frame: Option<(usize, usize)>,
+    /// A card's paragraphs are left to the speaker.
+    pub(super) shows_headline: bool,
+    /// The buttons beside *What if…*.
+    pub(super) buttons: Html,
     /// What a solved challenge has shown.
     pub(super) takeaway: Vec<Run>,
     pub(super) stop: Option<Stop>,
@@ -74,9 +82,12 @@ pub(super) fn strip(props: &StripProps) -> Html {
         let count = last + 1 - first;
         share(lang, "present.place", (lesson_state.step + 1).saturating_sub(first).min(count), count)
     });
-    let title = lesson_state
-        .as_ref()
-        .map(|it| it.lesson.title.clone())
+    let place =
+        place.or_else(|| props.frame.map(|(number, count)| share(lang, "present.place", number, count)));
+    let title = props
+        .step_title
+        .clone()
+        .or_else(|| lesson_state.as_ref().map(|it| it.lesson.title.clone()))
         .or_else(|| challenge.as_ref().map(|it| it.attempt.words.title.clone()));
     let words = match (lesson_state.as_ref().zip(stop), challenge, claim) {
         (Some((lesson_state, stop)), ..) => card(props, lesson_state, stop),
@@ -98,6 +109,7 @@ pub(super) fn strip(props: &StripProps) -> Html {
                 { for place.map(|place| html! { <p class="strip-place">{ place }</p> }) }
                 <span class="spring" />
                 { crate::view::caption::prompt_buttons(narration.prompt.as_deref().unwrap_or_default(), &send) }
+                { props.buttons.clone() }
                 if offers_what_ifs { { list_button(lang, &send) } }
                 { tools(lang, &send) }
             </div>
@@ -126,11 +138,16 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     let lang = *lang;
     let card = lesson_state.now();
     let done = lesson_state.progress();
-    let text = |scene: &Scene, figures| ProseRenderer::presenting(figures).blocks(&scene.text);
+    let text = |scene: &Scene, figures| match stop {
+        _ if !props.shows_headline => ProseRenderer::presenting(figures).blocks(&scene.text),
+        // The title could give the answer away.
+        Stop::Asked => Html::default(),
+        _ => tagged("p", "strip-headline", "strip-headline", card.title.clone().into()),
+    };
     let opening = text(&card.before, &lesson_state.figures);
     let conclusion = text(&card.after, &lesson_state.figures_after);
     let key_caption = narration.caption.as_ref().filter(|_| !card.beat_lines().is_empty());
-    let headline = html! {
+    let key_line = html! {
         if let Some(caption) = key_caption { <p class="strip-key">{ crate::view::caption::sentence(caption) }</p> }
     };
     match (stop, &card.predict) {
@@ -141,12 +158,15 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
         }
         (Stop::Watched, None) | (Stop::Sequence, _) => moment(narration),
         (Stop::Answered, Some(asked)) => columns(
-            html! { <>{ headline }{ prediction(lang, asked, None) }</> },
+            html! { <>{ key_line }{ prediction(lang, asked, None) }</> },
             verdict(lang, asked, done.answer),
         ),
+        (Stop::Seen, _) if props.shows_headline => {
+            columns([conclusion, key_line].into_iter().collect(), props.values.clone())
+        }
         (Stop::Seen, Some(_)) => columns(conclusion, props.values.clone()),
         (Stop::Answered | Stop::Seen, None) => {
-            columns(html! { <>{ headline }{ conclusion }</> }, props.values.clone())
+            columns(html! { <>{ key_line }{ conclusion }</> }, props.values.clone())
         }
         (Stop::Goal, _) if narration.prompt.is_some() => moment(narration),
         (Stop::Goal, _) => card.goal.iter().map(|goal| sought(lang, goal, lesson_state)).collect(),

@@ -1,3 +1,7 @@
+mod own_plans;
+mod rehearsals;
+mod timing;
+
 use super::*;
 use crate::activities::consequence::ConsequenceState;
 use crate::activities::lesson::stops::{self, Stop};
@@ -7,6 +11,28 @@ use kraftscope_tutorials::plan::PLANS;
 
 fn plan(page: &TestPage) -> &Plan {
     &page.screens.plan.opened().expect("an open plan").plan
+}
+
+const NEXT: PresentMsg = PresentMsg::Advance(TimeMsg::Forward);
+const BACK: PresentMsg = PresentMsg::Back(TimeMsg::Back);
+
+/// Sends a message, and waits for the picture to come to rest.
+fn settle(page: &mut TestPage, msg: impl Into<AppMsg>) {
+    page.send(msg);
+    page.model.complete_step();
+    page.feed(crate::screens::Input::Frame(0.0));
+}
+
+fn class(page: &TestPage) -> &Class {
+    page.screens.plan.class.as_ref().expect("a class")
+}
+
+fn link(page: &TestPage) -> String {
+    page.model.place().expect("an address").to_string()
+}
+
+fn sentence(page: &TestPage) -> String {
+    crate::view::app::narration(&page.model, None).sentence
 }
 
 #[test]
@@ -86,8 +112,8 @@ fn the_45_minute_class_takes_at_most_90_presses_and_each_can_be_taken_back() {
     println!("{} presses", shown.len());
     assert!(shown.len() <= 90 && wrong_returns.is_empty(), "{wrong_returns:#?} in {shown:?}");
     let count = |stop| shown.iter().filter(|it| it.2 == Some(stop)).count();
-    assert_eq!([Stop::Asked, Stop::Answered].map(count), [13, 13]);
-    assert!(count(Stop::Sequence) >= 2, "the failover and the election end with their sequences");
+    assert_eq!([Stop::Asked, Stop::Answered].map(count), [11, 11]);
+    assert!(count(Stop::Sequence) >= 2, "the commit and the failover end with their sequences");
 }
 
 #[test]
@@ -161,7 +187,7 @@ fn f5_continues_what_escape_has_interrupted_and_otherwise_reloads() {
 fn a_number_key_selects_the_answer_to_a_drill_until_it_is_revealed() {
     let mut page = TestPage::open("plan=replication");
     page.send(PlanEditorMsg::AddDrill("vote-1".parse().expect("a drill")));
-    page.send(PlanEditorMsg::Present(Entry::Step(7)));
+    page.send(PlanEditorMsg::Present(Entry::Step(10)));
     let presses = [
         PresentMsg::Vote(1),
         PresentMsg::Vote(2),
@@ -185,7 +211,7 @@ fn an_added_drill_is_in_the_address_and_the_remote_steps_through_its_questions()
         let class = page.screens.plan.class.as_ref().expect("a class");
         (class.parts[page.model.cue_index().expect("a cue")].1, class.poll.as_ref().expect("a poll").chosen)
     };
-    page.send(PlanEditorMsg::Present(Entry::Step(7)));
+    page.send(PlanEditorMsg::Present(Entry::Step(10)));
     let key = page.screens.plan.open_question(&page.model).expect("a question").question.key;
     page.send(PlanEditorMsg::Choose(key));
     page.send(PlanEditorMsg::Choose((key == Choice::No).into()));
@@ -197,4 +223,64 @@ fn an_added_drill_is_in_the_address_and_the_remote_steps_through_its_questions()
     assert_eq!(shown(&page), (Part::Drill { number: 2, is_revealed: true }, None));
     page.send(PresentMsg::Advance(TimeMsg::Forward));
     assert_eq!(shown(&page).0, Part::Summary);
+}
+
+#[test]
+fn a_comparison_continues_at_each_of_its_presses() {
+    let mut page = TestPage::open("plan=designs");
+    page.send(PlanEditorMsg::Present(Entry::Step(3)));
+    let mut seen = Vec::new();
+    while !page.model.shows_slide() {
+        let before = (page.model.text(), sentence(&page));
+        page.send(PresentMsg::Toggle);
+        page.send(PlanEditorMsg::Present(Entry::Bookmark));
+        assert_eq!((page.model.text(), sentence(&page)), before);
+        seen.push(before.0);
+        settle(&mut page, NEXT);
+    }
+    let [.., usual, equal, scale] = &seen[..] else { panic!("{seen:?}") };
+    assert!(usual != equal && equal.contains("# show result") && scale.contains("# show scale"));
+}
+
+#[test]
+fn backspace_and_the_remote_return_from_an_answer_to_the_same_press() {
+    let mut page = TestPage::open("plan=replication");
+    page.send(PlanEditorMsg::Present(Entry::Title(false)));
+    for way_back in [Msg::from(PageMsg::Return), NEXT.into()].iter().cycle().take(6) {
+        settle(&mut page, NEXT);
+        let before = screen(&page.model);
+        page.send(Place::Passage("04-isr".into(), 2).open());
+        assert!(!page.model.shows_slide() && !has_headlines(&page.screens.plan, &page.model));
+        settle(&mut page, way_back.clone());
+        assert_eq!(screen(&page.model), before);
+    }
+    assert!(has_headlines(&page.screens.plan, &page.model));
+}
+
+#[test]
+fn a_presented_menu_changes_the_scene_and_closes_with_the_next_press() {
+    use crate::run::select::{Ask, Selection, WindowPoint};
+    let mut page = TestPage::open("sandbox");
+    page.send(PresentMsg::Toggle);
+    let partition = Selection::Partition(page.model.session.view().partitions[0].partition);
+    for (item, is_close_up) in [("zoom", true), ("zoom-out", false)] {
+        page.choose(partition, item);
+        assert_eq!(page.model.scene_name().is_some(), is_close_up);
+    }
+    page.send(PageMsg::Ask(Ask::Menu(partition, WindowPoint::default())));
+    page.send(NEXT);
+    assert_eq!(page.model.overlay, None);
+}
+
+#[test]
+fn the_lesson_on_zookeeper_suggests_losing_it() {
+    use crate::activities::what_if::{WhatIfMsg, what_if_offers};
+    let mut page = TestPage::open("plan=designs");
+    page.send(PlanEditorMsg::Present(Entry::Step(1)));
+    let first = what_if_offers(&page.model).suggested.remove(0);
+    assert_eq!(first.name, "no-zookeeper");
+    settle(&mut page, WhatIfMsg::Suppose(Box::new(first)));
+    page.send(crate::model::WhyMsg::Toggle);
+    page.send(TimeMsg::ToEnd);
+    assert!(page.model.shows_form(), "an open Why card does not hide the outcome");
 }

@@ -1,0 +1,193 @@
+//! A demonstration: what the audience sees at each press, in order.
+//!
+//! Which beats the sandbox shows depends on state that a run's text lacks, so each frame has the options of the search
+//! that found its beat. Words are stored as they were shown.
+//!
+//! Plans store these types as JSON. Changing a field needs a new format: see `docs/stability.md`.
+
+use kraftscope_core::beats::{Beat, Finder, KeyRecords, Position, Progress, Stretch, Subject};
+use kraftscope_core::history::{History, Replay};
+use kraftscope_core::id::StepId;
+use kraftscope_core::time::Time;
+use serde::{Deserialize, Serialize};
+
+/// The most events that the page replays to show a frame.
+pub const MAX_EVENTS: u64 = 400_000;
+
+type Switch = fn(Finder) -> Finder;
+
+/// The options of a [`Finder`] without a value, by their stored names.
+const SWITCHES: [(&str, Switch); 5] = [
+    ("follower-watermarks", Finder::with_follower_watermarks),
+    ("late-messages", Finder::with_late_messages),
+    ("no-repeats", Finder::without_repeats),
+    ("no-attempts", Finder::without_attempts),
+    ("long-wait", |finder| finder.with_idle_span(kraftscope_core::account::HORIZON)),
+];
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Demonstration {
+    pub title: String,
+    /// The text of the run after each action and in each what-if. A later action would change an earlier search.
+    pub runs: Vec<String>,
+    /// Never empty.
+    pub frames: Vec<Frame>,
+}
+
+/// One picture with its words.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Frame {
+    /// An index into [`Demonstration::runs`].
+    pub run: usize,
+    /// Where the picture comes to rest.
+    pub at: Moment,
+    pub view: View,
+    /// `None` for a still picture.
+    pub beat: Option<BeatSearch>,
+    /// The range of the run's interventions whose records stay in view.
+    pub key_actions: Option<(usize, usize)>,
+    /// The caption's phrases, each with its emphasis and the node that it names.
+    pub phrases: Vec<(String, bool, Option<String>)>,
+    pub reason: String,
+    /// The question of the what-if that it belongs to, or empty.
+    pub what_if: String,
+    /// The verdict if it shows a result, or empty.
+    pub verdict: String,
+    /// The partition, the broker and the offset of each record that the result points at.
+    pub marked: Vec<(String, String, u64)>,
+    /// The result's chart, if that takes the place of the scene.
+    pub timeline: Option<Timeline>,
+}
+
+/// An event and a microsecond.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Moment(pub u64, pub u64);
+
+/// How the cluster is drawn.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct View {
+    /// As in a lesson's `scene` block.
+    pub scene: String,
+    pub hidden: Vec<String>,
+    pub viewpoint: Option<String>,
+    pub is_sequence: bool,
+}
+
+/// A beat, and how to find it again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BeatSearch {
+    pub kind: String,
+    pub from: Moment,
+    pub to: Moment,
+    pub until: Option<Moment>,
+    pub has_workload: bool,
+    pub has_key_records: bool,
+    pub switches: Vec<String>,
+}
+
+/// The chart of a result. Its lengths are in microseconds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Timeline {
+    pub axis: u64,
+    pub lanes: Vec<Lane>,
+    /// Each run's name, and the kind and the text of its entries.
+    pub ledger: Vec<(String, Vec<(String, String)>)>,
+    pub remarks: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lane {
+    /// The title and the marks above it.
+    pub header: Option<(String, Vec<(u64, String)>)>,
+    pub name: String,
+    /// Each segment's length, tone and labels.
+    pub segments: Vec<(u64, String, Vec<String>)>,
+}
+
+impl Demonstration {
+    /// The index of the frame that makes its point: the last result, preferably outside the what-ifs.
+    pub fn deciding_frame(&self) -> usize {
+        let rank =
+            |frame: &Frame| (!frame.verdict.is_empty(), frame.what_if.is_empty(), frame.timeline.is_none());
+        (0..self.frames.len()).max_by_key(|index| rank(&self.frames[*index])).unwrap_or_default()
+    }
+}
+
+impl Frame {
+    /// The caption as plain text.
+    pub fn sentence(&self) -> String {
+        self.phrases.iter().map(|(text, ..)| text.as_str()).collect()
+    }
+
+    /// The records that stay in view.
+    pub fn key_records(&self, history: &History) -> Option<KeyRecords> {
+        let (first, end) = self.key_actions?;
+        Some(KeyRecords::of(history, history.interventions().get(first..end)?))
+    }
+}
+
+impl From<Position> for Moment {
+    fn from(position: Position) -> Moment {
+        Moment(position.event.0, position.time.0)
+    }
+}
+
+impl Moment {
+    pub const fn position(self) -> Position {
+        Position { event: StepId(self.0), time: Time(self.1) }
+    }
+
+    /// Moves a run's cursor here. If another release numbers the events differently, the time decides.
+    pub fn seek(self, history: &mut History) -> Moment {
+        let Position { event, time } = self.position();
+        history.seek(event.min(StepId(MAX_EVENTS)));
+        if history.now() > time || history.next_due().is_some_and(|due| due < time) {
+            history.seek_time(time, MAX_EVENTS.saturating_sub(history.end().0));
+        }
+        Moment(history.event().0, self.1)
+    }
+}
+
+impl BeatSearch {
+    /// The search that has found this beat. `records` are the frame's key records.
+    pub fn of(beat: &Beat, finder: Finder, stretch: Stretch, records: Option<KeyRecords>) -> BeatSearch {
+        let switches = SWITCHES.iter().filter(|(_, switch)| switch(finder) == finder);
+        BeatSearch {
+            kind: beat.kind.name().to_owned(),
+            from: beat.from.into(),
+            to: beat.to.into(),
+            until: stretch.until.map(Moment::from),
+            has_workload: stretch.workload,
+            has_key_records: records.is_some_and(|records| finder.with_key_records(records) == finder),
+            switches: switches.map(|(name, _)| (*name).to_owned()).collect(),
+        }
+    }
+
+    /// Finds the beat in a run that has been simulated to its end. `None` if this release has no such beat.
+    pub fn find(&self, history: &History, subject: Subject, records: Option<KeyRecords>) -> Option<Beat> {
+        let mut finder = Finder::new(subject);
+        for (name, switch) in SWITCHES {
+            if self.switches.iter().any(|other| other == name) {
+                finder = switch(finder);
+            }
+        }
+        if self.has_key_records {
+            finder = finder.with_key_records(records?);
+        }
+        let from = self.from.position();
+        let start = Replay::after(history, from.event).into_sim();
+        // After a change of scene, the page shows a beat that is cut off at the cursor.
+        [self.until, Some(self.to)].into_iter().find_map(|until| {
+            let stretch = Stretch { until: until.map(Moment::position), workload: self.has_workload };
+            let Progress::Found(mut beat, _) =
+                finder.search(start.clone(), from.time, stretch).advance(history, MAX_EVENTS)
+            else {
+                return None;
+            };
+            if beat.is_lapse() {
+                beat.to = beat.to.max(self.to.position());
+            }
+            (beat.kind.name() == self.kind && beat.to == self.to.position()).then_some(*beat)
+        })
+    }
+}

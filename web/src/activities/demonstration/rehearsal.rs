@@ -1,0 +1,317 @@
+//! Records the pictures that the sandbox and its what-ifs show, so that a plan can show them again.
+//!
+//! Stepping back or undoing an action takes pictures out. Another cluster starts a new rehearsal, and so does the first
+//! presentation, because what came before it was preparation.
+
+use super::timeline;
+use crate::activities::what_if::{WhatIfState, what_if_title};
+use crate::address::Place;
+use crate::i18n::caption::Caption;
+use crate::model::Model;
+use crate::model::beats::plain;
+use crate::model::experiment::Prompt;
+use crate::run::sending::is_steady;
+use kraftscope_core::beats::{Beat, Kind, Position, Subject};
+use kraftscope_core::history::Intervention;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_messages::demonstration::{BeatSearch, Demonstration, Frame, View};
+use kraftscope_scenes::Hit;
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+/// Older frames are dropped.
+const MAX_FRAMES: usize = 200;
+
+/// What has been shown.
+#[derive(Debug, Default)]
+pub(crate) struct Rehearsal {
+    entries: Vec<Entry>,
+    /// The lesson whose what-ifs they are; `None` for the sandbox.
+    origin: Option<Place>,
+    was_presented: bool,
+    last_sighting: Option<Sighting>,
+}
+
+#[derive(Debug)]
+struct Entry {
+    frame: Frame,
+    run: Rc<RunVersion>,
+    /// It was last seen in motion.
+    is_moving: bool,
+    /// It has no beat, stop, result or row of a sequence.
+    is_plain_still: bool,
+}
+
+/// A run between two changes.
+#[derive(Debug)]
+struct RunVersion {
+    genesis: Genesis,
+    interventions: Vec<Intervention>,
+    text: String,
+}
+
+/// What is compared in every animation frame, to notice a new picture cheaply.
+#[derive(Debug, PartialEq)]
+struct Sighting {
+    at: Position,
+    past: u64,
+    subject: Subject,
+    viewpoint: Option<NodeId>,
+    flags: [bool; 8],
+}
+
+impl Rehearsal {
+    pub(crate) fn frames(&self) -> impl ExactSizeIterator<Item = &Frame> {
+        self.entries.iter().map(|entry| &entry.frame)
+    }
+
+    /// Starts again with the picture on the stage.
+    pub(crate) fn restart(&mut self) {
+        *self = Rehearsal::default();
+    }
+
+    /// Starts again with the next picture.
+    pub(crate) fn clear(&mut self) {
+        self.entries.clear();
+        self.was_presented = false;
+    }
+
+    /// These frames, with the runs that they need.
+    pub(crate) fn demonstration(&self, title: String, range: RangeInclusive<usize>) -> Option<Demonstration> {
+        let mut runs: Vec<String> = Vec::new();
+        let mut frames = Vec::new();
+        for Entry { frame, run, .. } in self.entries.get(range)? {
+            if runs.last() != Some(&run.text) {
+                runs.push(run.text.clone());
+            }
+            frames.push(Frame { run: runs.len() - 1, ..frame.clone() });
+        }
+        Some(Demonstration { title, runs, frames })
+    }
+
+    /// Records the picture on the stage, if it is new.
+    pub(crate) fn observe(&mut self, model: &Model) {
+        if !is_recordable(model) {
+            return;
+        }
+        if model.presentation.is_on && !self.was_presented {
+            self.restart();
+            self.was_presented = true;
+        }
+        let sighting = Some(Sighting::of(model));
+        if self.last_sighting == sighting {
+            return;
+        }
+        self.last_sighting = sighting;
+        if is_background(model) {
+            return;
+        }
+        let origin = model.place_of_activity();
+        if origin != self.origin {
+            self.entries.clear();
+            self.origin = origin;
+        }
+        let frame = self.capture(model);
+        let is_plain_still = frame.beat.is_none()
+            && frame.verdict.is_empty()
+            && !model.is_between_beats()
+            && !model.shows_sequence();
+        self.add(Entry {
+            frame,
+            is_plain_still,
+            run: self.version(model),
+            is_moving: model.reel.is_moving(),
+        });
+    }
+
+    fn add(&mut self, new: Entry) {
+        let entries = &mut self.entries;
+        let is_own = |entry: &Entry| entry.frame.what_if.is_empty();
+        if is_own(&new)
+            && entries.iter().find(|old| is_own(old)).is_some_and(|old| old.run.genesis != new.run.genesis)
+        {
+            entries.clear();
+        }
+        while entries
+            .pop_if(|last| last.frame.what_if == new.frame.what_if && last.gives_way_to(&new))
+            .is_some()
+        {}
+        let is_here =
+            |old: &&Entry| old.frame.what_if == new.frame.what_if && old.frame.at.0 == new.frame.at.0;
+        if !entries.iter().rev().take_while(is_here).any(|old| old.covers(&new)) {
+            entries.push(new);
+        }
+        if entries.len() > MAX_FRAMES {
+            entries.remove(0);
+        }
+    }
+
+    fn version(&self, model: &Model) -> Rc<RunVersion> {
+        let session = &model.session;
+        match self.entries.last().map(|last| &last.run) {
+            Some(run)
+                if run.interventions == session.interventions() && run.genesis == *session.genesis() =>
+            {
+                Rc::clone(run)
+            }
+            _ => Rc::new(RunVersion {
+                genesis: session.genesis().clone(),
+                interventions: session.interventions().to_vec(),
+                text: session.text(),
+            }),
+        }
+    }
+
+    fn capture(&self, model: &Model) -> Frame {
+        let names = model.session.names();
+        let Caption { phrases, why } = resting_caption(model);
+        let mark = |hit| match hit {
+            Hit::Record(partition, broker, offset) => {
+                Some((names.show(partition), broker.to_string(), offset.0))
+            }
+            _ => None,
+        };
+        Frame {
+            run: 0,
+            at: resting_position(model).into(),
+            view: View {
+                scene: model.subject().show(&names),
+                hidden: model.hidden().iter().map(|sign| sign.word().to_owned()).collect(),
+                viewpoint: model.shown_viewpoint().map(|node| node.to_string()),
+                is_sequence: model.shows_sequence(),
+            },
+            beat: drawn_beat(model).map(|beat| self.search_of(beat, model)),
+            key_actions: model.session.key_actions(),
+            phrases: phrases
+                .into_iter()
+                .map(|it| (it.text, it.strong, it.node.map(|node| node.to_string())))
+                .collect(),
+            reason: why,
+            what_if: model
+                .activity
+                .get::<WhatIfState>()
+                .map(|it| what_if_title(model, it))
+                .unwrap_or_default(),
+            verdict: model.report().map(|report| report.verdict.clone()).unwrap_or_default(),
+            marked: model.causes().into_iter().filter_map(mark).collect(),
+            timeline: model.form().map(|form| timeline::of(form.chart)),
+        }
+    }
+
+    fn search_of(&self, beat: &Beat, model: &Model) -> BeatSearch {
+        let records = model.session.key_records();
+        if let Some((_, finder, stretch)) = model.reel.last_search.filter(|(from, ..)| *from == beat.from) {
+            return BeatSearch::of(beat, finder, stretch, records);
+        }
+        // The user has stepped back to it, or changed the scene.
+        let usual = BeatSearch::of(beat, model.beat_finder(), model.stretch(), records);
+        let mut known = self.entries.iter().filter_map(|entry| entry.frame.beat.as_ref());
+        known
+            .rfind(|it| it.from == usual.from && it.to == usual.to && it.kind == usual.kind)
+            .cloned()
+            .unwrap_or(usual)
+    }
+}
+
+impl Entry {
+    /// Whether it has been undone, or was only on the way to the new picture.
+    fn gives_way_to(&self, new: &Entry) -> bool {
+        let event = self.frame.at.position().event;
+        let [own_past, new_past] = [self, new].map(|entry| {
+            let all = &entry.run.interventions;
+            &all[..all.partition_point(|done| done.event <= event)]
+        });
+        // A run that is resumed lacks the time since its last event.
+        let is_later =
+            if new.is_plain_still { self.frame.at.0 > new.frame.at.0 } else { self.frame.at > new.frame.at };
+        let is_idle = self.frame.beat.as_ref().is_some_and(|beat| beat.kind == Kind::Idle.name());
+        let has_landed =
+            self.is_moving && self.frame.at == new.frame.at && (self.frame.beat == new.frame.beat || is_idle);
+        let is_scrubbed = self.is_plain_still && new.is_plain_still && self.frame.view == new.frame.view;
+        is_later || own_past != new_past || has_landed || is_scrubbed
+    }
+
+    /// Whether a new picture of the same event adds nothing to this one.
+    fn covers(&self, new: &Entry) -> bool {
+        let [own, other] = [&self.frame, &new.frame];
+        let is_same = own.beat.as_ref().map(|beat| beat.to) == other.beat.as_ref().map(|beat| beat.to)
+            && (own.beat.is_some() || own.phrases == other.phrases)
+            && own.verdict == other.verdict
+            && own.timeline.is_some() == other.timeline.is_some();
+        own.view == other.view && (is_same || new.is_plain_still)
+    }
+}
+
+impl Sighting {
+    fn of(model: &Model) -> Sighting {
+        Sighting {
+            at: resting_position(model),
+            past: model.session.past(),
+            subject: model.subject(),
+            viewpoint: model.viewpoint,
+            flags: [
+                drawn_beat(model).is_some(),
+                model.is_between_beats(),
+                model.reel.is_moving(),
+                model.reel.latest.beat().is_some(),
+                model.player.playing,
+                model.shows_form(),
+                model.shows_sequence(),
+                model.excursion.is_some(),
+            ],
+        }
+    }
+}
+
+fn is_recordable(model: &Model) -> bool {
+    let is_staged = model.page.is_none() && model.presentation.plan.is_none() && !model.welcome;
+    let is_busy = model.job.is_some() || model.reel.is_searching() || model.reel.recall.is_some();
+    let is_free = model.is_private_run() || model.activity.get::<WhatIfState>().is_some();
+    is_staged && is_free && !is_busy && !model.session.is_large()
+}
+
+/// Whether the run is merely playing, with nothing to demonstrate.
+fn is_background(model: &Model) -> bool {
+    let is_routine = |beat: &Beat| {
+        let is_workload =
+            beat.kind.is_traffic() && is_steady(&model.session.view()) && model.stretch().workload;
+        beat.kind == Kind::Idle || is_workload || model.session.shown_interventions().is_empty()
+    };
+    model.player.playing
+        && !model.is_between_beats()
+        && drawn_beat(model).is_none_or(|beat| !model.presentation.is_on && is_routine(beat))
+}
+
+fn drawn_beat(model: &Model) -> Option<&Beat> {
+    if model.is_between_beats() || model.shows_form() || model.shows_sequence() {
+        return None;
+    }
+    Some(&model.reel.shot()?.beat)
+}
+
+fn resting_position(model: &Model) -> Position {
+    model.reel.shot().map(|shot| shot.beat.to).unwrap_or_default().max(model.position())
+}
+
+/// What an audience reads once the motion has ended.
+fn resting_caption(model: &Model) -> Caption {
+    if matches!(model.prompt(), Some(Prompt::Deadline(_) | Prompt::Turn(_))) {
+        return model.question_for_room();
+    }
+    if let Some(caption) = model.prompt_caption() {
+        return caption;
+    }
+    if let Some(report) = model.report() {
+        return plain(report.verdict.clone(), report.reason.clone());
+    }
+    let shown = if model.reel.is_caption_pending() { model.caption() } else { model.shown_caption() };
+    let caption = shown.unwrap_or_else(|| model.still_caption());
+    if model.profile().is_narrated || model.reel.is_moving() || model.prefers_reason() {
+        return caption;
+    }
+    match model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next() {
+        Some(warning) => model.blocked_caption(&warning).unwrap_or(Caption { why: warning, ..caption }),
+        None => caption,
+    }
+}

@@ -1,0 +1,169 @@
+//! A plan on paper: each step's deciding picture and its point, and links for before and after the class.
+//!
+//! It is written here and not in the worker, because only the page has the code that draws scenes. It has none of the
+//! speaker's notes, and no answers to the questions for the room.
+
+use super::class::material;
+use super::{link_to, outline};
+use crate::activities::compare::{self, CompareMsg};
+use crate::activities::demonstration;
+use crate::address::{Address, Place};
+use crate::i18n::{Lang, cluster_caveat, tr};
+use crate::model::export::Still;
+use crate::model::{Model, Theme, TimeMsg};
+use kraftscope_messages::demonstration::Demonstration;
+use kraftscope_messages::plan::OpenPlan;
+use kraftscope_scenes::{Picture, svg};
+use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
+use kraftscope_tutorials::{Chapter, Lesson, html_line, html_text};
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+/// The stage of a picture, in CSS pixels.
+const SIZE: (f64, f64) = (900.0, 380.0);
+/// A chart has larger text than a scene.
+const CHART_WIDTH: f64 = 1300.0;
+
+struct Figure {
+    picture: Picture,
+    /// HTML.
+    caption: String,
+}
+
+/// The handout as HTML, with all text escaped.
+pub(super) fn write(open: &OpenPlan, lang: Lang) -> String {
+    let plan = outline::of(open, lang);
+    let mut html = format!("<div class=\"printed-plan\"><h1>{}</h1>", html_text(&plan.title));
+    html += &links("plan.before", preparation(open, lang), lang);
+    let mut later = Vec::new();
+    for step in plan.steps.iter().filter(|step| !step.skipped) {
+        html += &section(open, step, lang);
+        let link = match &step.kind {
+            StepKind::Lesson(name, _) if name.is_empty() => {
+                Some((tr(lang, "plan.after.sandbox"), Place::Sandbox))
+            }
+            StepKind::Lesson(name, _) => lesson_link(name, lang),
+            StepKind::Challenge(name) => Some((step.title.clone(), Place::Challenge(name.clone()))),
+            StepKind::Incident(name) => Some((step.title.clone(), Place::Incident(name.clone(), None))),
+            StepKind::Homework if !plan.homework.is_empty() => {
+                Some((step.title.clone(), Place::Task(plan.homework.clone())))
+            }
+            _ => step.drill().map(|drill| (step.title.clone(), Place::Drill(drill.to_string(), None))),
+        };
+        later.extend(link.filter(|link| !later.contains(link)));
+    }
+    html + &links("plan.after", later, lang) + "</div>"
+}
+
+/// What students open before the class. Without a prerequisite, it is the first screen, which answers no vote.
+pub(super) fn preparation(open: &OpenPlan, lang: Lang) -> Vec<(String, Place)> {
+    if open.preparation.is_empty() {
+        return vec![(tr(lang, "plan.before.home"), Place::Home)];
+    }
+    open.preparation.iter().filter_map(|name| lesson_link(name, lang)).collect()
+}
+
+fn lesson_link(name: &str, lang: Lang) -> Option<(String, Place)> {
+    Some((Chapter::named(name)?.title(lang).to_owned(), Place::Lesson(name.to_owned(), None)))
+}
+
+fn links(key: &str, links: Vec<(String, Place)>, lang: Lang) -> String {
+    if links.is_empty() {
+        return String::new();
+    }
+    let mut html = format!("<section><h2>{}</h2><ul>", html_text(&tr(lang, key)));
+    for (title, place) in links {
+        let url = html_text(&link_to(&place));
+        html += &format!("<li>{} <a href=\"{url}\">{url}</a></li>", html_text(&title));
+    }
+    html + "</ul></section>"
+}
+
+fn section(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
+    let mut body = outline::point(open, step)
+        .map(|point| format!("<p><b>{}</b></p>", html_line(&point)))
+        .unwrap_or_default();
+    for line in outline::own_lines(open, step, Field::Lines) {
+        body += &format!("<p>{}</p>", html_text(line));
+    }
+    if let Some(Figure { picture, caption }) = figure(open, step, lang) {
+        body += &format!("<figure>{}</figure><p class=\"captions\">{caption}</p>", svg::document(&picture));
+    }
+    if let Some(question) = outline::own(open, step, Field::Question) {
+        body += &format!("<aside>{}</aside>", html_text(question));
+    }
+    if body.is_empty() {
+        body
+    } else {
+        format!("<section><h2>{}</h2>{body}</section>", html_text(&step.title))
+    }
+}
+
+fn figure(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<Figure> {
+    let material = material(open, step)?;
+    match (&material.demonstration, &step.kind) {
+        (Some(shown), _) => Some(of_demonstration(shown, lang)),
+        (None, StepKind::Lesson(name, cards)) => {
+            let read = if name.is_empty() { Lesson::read_custom } else { Lesson::read };
+            of_lesson(&read(&material.text).ok()?, cards, lang)
+        }
+        _ => of_comparison(compare::text_of_step(&step.name)?, lang),
+    }
+}
+
+/// The key beat of the last card that the class votes on, unless that needs a second cluster beside it.
+fn of_lesson(lesson: &Lesson, cards: &RangeInclusive<usize>, lang: Lang) -> Option<Figure> {
+    let planned = lesson.steps.iter().enumerate().filter(|(index, _)| cards.contains(&(index + 1)));
+    let (index, card) = planned.max_by_key(|(index, card)| {
+        (
+            !card.is_optional(),
+            lesson.compared(*index).is_none(),
+            card.predict.is_some(),
+            !card.script.is_empty(),
+        )
+    })?;
+    let mut run = lesson.card_run(index).ok()?;
+    let storyboard = run.storyboard(card).unwrap_or_default();
+    let beats = storyboard.key_step().map_or(run.script_beats, |key| key.covers.end() + 1);
+    let mut caption = match &card.predict {
+        Some(asked) => {
+            let answer = asked.answers.iter().find(|answer| answer.right)?;
+            [&asked.question, &answer.text, &answer.explanation].map(|line| html_line(line)).join(" ")
+        }
+        None => html_text(&card.title),
+    };
+    if let Some(caveat) = cluster_caveat(lang, run.history.genesis()) {
+        caption += &format!("<mark>{}</mark>", html_text(&caveat));
+    }
+    Some(Figure { picture: Still::of_card(&mut run, beats, None)?.draw(lang, SIZE), caption })
+}
+
+fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
+    let index = shown.deciding_frame();
+    let mut model = Model::opening(lang, Theme::Auto);
+    demonstration::show(&mut model, &Rc::new(shown.clone()), index);
+    let mut picture = model.still().draw(lang, SIZE);
+    for record in model.causes() {
+        picture.select(record);
+    }
+    let frame = &shown.frames[index];
+    let address = Address { scene: model.scene_name(), ..Place::Run(model.session.text()).into() };
+    let url = html_text(&crate::platform::files::shared_link(&address.to_string()));
+    let words = html_text(&format!("{} {} {}", frame.what_if, frame.sentence(), frame.reason));
+    let mut caption = format!("<a href=\"{url}\">{words}</a>");
+    for other in shown.frames.iter().filter(|it| it.timeline.is_some() && it.what_if != frame.what_if) {
+        caption += &format!("<br><b>{}</b> {}", html_text(&other.what_if), html_text(&other.verdict));
+    }
+    Figure { picture, caption }
+}
+
+fn of_comparison(text: String, lang: Lang) -> Option<Figure> {
+    let mut model = Model::opening(lang, Theme::Auto);
+    model.update(CompareMsg::Load(text).into());
+    model.update(TimeMsg::ToEnd.into());
+    let (chart, caption) = compare::slide(&model)?;
+    Some(Figure {
+        picture: chart.draw(CHART_WIDTH).0,
+        caption: html_text(&format!("{} {}", caption.sentence(), caption.why)),
+    })
+}

@@ -1,0 +1,60 @@
+//! The list of plans: the lecturer's own, the built-in ones, and the blank one.
+
+use super::{Plans, memory, shelf};
+use crate::address::{Page, Place};
+use crate::i18n::{Lang, t, tr};
+use crate::screens::Link;
+use crate::widgets::prose::blocks;
+use crate::widgets::{self, count, message, parent, tagged, text};
+use kraftscope_tutorials::plan::{BLANK, Plan};
+use yew::prelude::*;
+
+/// A tile for each plan.
+pub fn list(plans: &Plans, lang: Lang, link: &Link) -> Html {
+    match &plans.all {
+        Some(Ok(all)) => parent("div", "tiles", tiles(all, lang, link)),
+        Some(Err(why)) => failure(why, lang),
+        None => parent("div", "plan-waiting", vec![widgets::busy(tr(lang, "labs.loading"))]),
+    }
+}
+
+pub(super) fn failure(why: &str, lang: Lang) -> Html {
+    message("alert", "error", "plan-wrong", t(lang, "plan.failed", &[("why", why.to_owned())]))
+}
+
+fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
+    let mut tiles = Vec::new();
+    let mut add = |name: &str, address: String, title: String, what: Html, note: String| {
+        let content =
+            [text("b", "", title), tagged("div", "tile-what", "", what), text("span", "note", note)];
+        tiles.push(link.to(
+            Place::Page(Page::Plan(address)),
+            &format!("plan-{name}"),
+            "tile",
+            false,
+            content.into_iter().collect(),
+        ));
+    };
+    for (name, address) in shelf::plans() {
+        let base = built_in.iter().find(|plan| name.starts_with(&plan.name)).map(|plan| plan.title.clone());
+        let title = shelf::kept_title(&name).or(base).unwrap_or_else(|| tr(lang, "backup.kind.plan"));
+        add(&name, address, title, tr(lang, "plan.kept").into(), String::new());
+    }
+    for plan in built_in {
+        let address = memory::address(&plan.name);
+        let length = if address == plan.name {
+            count(lang, "course.minutes", plan.minutes())
+        } else {
+            tr(lang, "plan.edited")
+        };
+        add(&plan.name, address, plan.title.clone(), blocks(&plan.summary), length);
+    }
+    add(
+        BLANK,
+        BLANK.to_owned(),
+        format!("+ {}", tr(lang, "plan.blank")),
+        tr(lang, "plan.blank.what").into(),
+        String::new(),
+    );
+    tiles
+}

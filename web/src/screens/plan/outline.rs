@@ -1,0 +1,120 @@
+//! The class that a plan describes: with the lecturer's words, and with a summary and homework for the chosen steps.
+
+use super::class::material;
+use super::{is_added, shelf};
+use crate::i18n::{Lang, t, tr};
+use kraftscope_messages::plan::OpenPlan;
+use kraftscope_tutorials::Run;
+use kraftscope_tutorials::plan::{BLANK, Field, Plan, PlanStep, StepKind};
+use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
+
+/// The plan as it is taught, under the name that it is stored with. Its homework may be empty.
+pub(super) fn of(open: &OpenPlan, lang: Lang) -> Plan {
+    let mut plan = open.plan.clone();
+    plan.name = shelf::name_of(open);
+    plan.title = title(open).to_owned();
+    plan.homework = homework(open).map(|task| task.text()).unwrap_or_default();
+    for step in &mut plan.steps {
+        step.title = heading(open, step, lang);
+        if let Some(question) = own(open, step, Field::Question) {
+            step.questions.push((plain(question), plain(own(open, step, Field::Answer).unwrap_or_default())));
+        }
+        if step.kind == StepKind::Homework {
+            step.skipped =
+                plan.homework.is_empty() && step.questions.is_empty() && summary(open, lang).is_empty();
+        }
+    }
+    plan
+}
+
+/// What the lecturer has written in a field, if anything.
+pub(super) fn own<'a>(open: &'a OpenPlan, step: &PlanStep, field: Field) -> Option<&'a str> {
+    Some(open.annotations.get(&step.name, field).trim()).filter(|text| !text.is_empty())
+}
+
+/// The same, line by line.
+pub(super) fn own_lines<'a>(open: &'a OpenPlan, step: &PlanStep, field: Field) -> Vec<&'a str> {
+    open.annotations.get(&step.name, field).lines().map(str::trim).filter(|line| !line.is_empty()).collect()
+}
+
+pub(super) fn taught(open: &OpenPlan) -> impl Iterator<Item = &PlanStep> {
+    open.plan.steps.iter().filter(|step| !step.skipped)
+}
+
+pub(super) fn summary(open: &OpenPlan, lang: Lang) -> Vec<Vec<Run>> {
+    if open.annotations.omits_summary {
+        return Vec::new();
+    }
+    let line = |step: &PlanStep| match point(open, step) {
+        Some(point) => Some(point),
+        None if !is_added(step) || step.is_text() => None,
+        None => Some(plain(&match verdict(open, step) {
+            Some(verdict) => t(lang, "compare.caption", &[("pane", heading(open, step, lang))]) + &verdict,
+            None => heading(open, step, lang),
+        })),
+    };
+    taught(open).filter_map(line).collect()
+}
+
+/// What a step teaches, in the lecturer's words or else in its author's.
+pub(super) fn point(open: &OpenPlan, step: &PlanStep) -> Option<Vec<Run>> {
+    let written = own(open, step, Field::Point).map(plain);
+    written.or_else(|| Some(material(open, step)?.takeaway.clone())).filter(|point| !point.is_empty())
+}
+
+/// `None` if it is left out, or if no chosen step has anything to practise.
+pub(super) fn homework(open: &OpenPlan) -> Option<Task> {
+    let mut task = built_in_task(open);
+    if open.annotations.adapts_homework || open.plan.name == BLANK {
+        task.items = adapted_items(open);
+    }
+    (!open.annotations.omits_homework && !task.items.is_empty()).then_some(task)
+}
+
+pub(super) fn built_in_task(open: &OpenPlan) -> Task {
+    if open.plan.name == BLANK {
+        return Task { title: title(open).to_owned(), enter: Enter::Name, ..Task::default() };
+    }
+    Task::read(&open.plan.homework).unwrap_or_default()
+}
+
+/// The built-in items that practise a chosen step, and then the added lessons and drills.
+pub(super) fn adapted_items(open: &OpenPlan) -> Vec<Item> {
+    let mut items = built_in_task(open).items;
+    items.retain(|item| {
+        taught(open).filter_map(|step| material(open, step)).any(|it| it.practice.contains(&item.to_string()))
+    });
+    for step in taught(open).filter(|step| is_added(step)) {
+        let item = match &step.kind {
+            StepKind::Lesson(name, _) if !name.is_empty() => {
+                Some(Item { kind: ItemKind::Lesson, name: name.clone() })
+            }
+            _ => step.drill().map(Item::from),
+        };
+        items.extend(item.filter(|item| !items.contains(item)));
+    }
+    items
+}
+
+fn title(open: &OpenPlan) -> &str {
+    Some(open.annotations.title.trim()).filter(|title| !title.is_empty()).unwrap_or(&open.plan.title)
+}
+
+fn heading(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
+    match own(open, step, Field::Heading) {
+        Some(heading) => heading.to_owned(),
+        None if step.is_text() => tr(lang, "plan.kind.text"),
+        None => step.title.clone(),
+    }
+}
+
+fn verdict(open: &OpenPlan, step: &PlanStep) -> Option<String> {
+    let shown = material(open, step)?.demonstration.as_ref()?;
+    let frame = &shown.frames[shown.deciding_frame()];
+    (!frame.verdict.is_empty()).then(|| format!("{} {}", frame.what_if, frame.verdict).trim().to_owned())
+}
+
+/// A text as prose. A link or a figure is recognised only within one run, so the text is split at their brackets.
+fn plain(text: &str) -> Vec<Run> {
+    text.split_inclusive([']', '{']).map(|piece| Run::Text(piece.to_owned())).collect()
+}

@@ -1,0 +1,125 @@
+//! One step in the editor: its place, its minutes, its notes, and the fields for the lecturer's own words.
+
+use super::class::material;
+use super::{Entry, PlanEditorMsg, is_added, minutes_before, poll, slides};
+use crate::activities::compare;
+use crate::i18n::{Lang, t, tr};
+use crate::screens::Link;
+use crate::widgets::prose::runs;
+use crate::widgets::{button, count, labelled, parent, row, sign_button, text};
+use kraftscope_messages::plan::OpenPlan;
+use kraftscope_tutorials::plan::{Field, Plan, PlanStep, StepKind};
+use yew::prelude::*;
+
+pub(super) fn element_id(what: &str, step: &PlanStep) -> String {
+    format!("plan-{what}-{}", step.name)
+}
+
+/// `taught` is the outline of `open`. A new step shows its fields.
+pub(super) fn view(
+    open: &OpenPlan,
+    taught: &Plan,
+    index: usize,
+    is_new: bool,
+    lang: Lang,
+    link: &Link,
+) -> Html {
+    let step = &open.plan.steps[index];
+    let last = open.plan.steps.len() - 1;
+    let id = |what: &str| element_id(what, step);
+    let label = |key: &str| format!("{}: {}", tr(lang, key), taught.steps[index].title);
+    let title = if index == last { tr(lang, "plan.ending") } else { taught.steps[index].title.clone() };
+    // The homework stays last.
+    let mover = |direction: &str, sign, to: usize| {
+        sign_button(
+            &id(direction),
+            sign,
+            label(&format!("plan.{direction}")),
+            (index.max(to) < last).then(|| link.on_click(PlanEditorMsg::Swap(index, to))),
+        )
+    };
+    let cards = step.card_notes.iter().map(|(card, note)| {
+        parent("p", "", vec![text("b", "", count(lang, "plan.card", card)), " ".into(), runs(note)])
+    });
+    let start = button(
+        &id("from"),
+        "small plan-from",
+        tr(lang, "plan.from-here"),
+        link.on_click(PlanEditorMsg::Present(Entry::Step(index))),
+    );
+    let remove = is_added(step).then(|| {
+        button(&id("remove"), "small", tr(lang, "plan.remove"), link.on_click(PlanEditorMsg::Remove(index)))
+    });
+    let buttons = row(vec![start, remove.unwrap_or_default()]);
+    let begins = minutes_before(&open.plan, index);
+    html! {
+        <li key={step.name.clone()} data-skipped={step.skipped.to_string()}>
+            <input type="checkbox" data-testid={id("include")} aria-label={label("plan.include")} checked={!taught.steps[index].skipped} disabled={index == last} onchange={link.on(PlanEditorMsg::Toggle(index).into())} />
+            { text("span", "note plan-time", if step.skipped { String::new() } else { format!("{}:{:02}", begins / 60, begins % 60) }) }
+            <details data-testid={id("step")} open={is_new}>
+                { parent("summary", "", vec![text("b", "", title), " ".into(), text("span", "note", kind(open, step, lang))]) }
+                { parent("div", "plan-prose", vec![slides::introduction(open, step, lang), cards.collect(), slides::questions(step, None, lang), fields(open, index, lang, link), buttons]) }
+            </details>
+            <span class="plan-controls">
+                <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
+                    value={step.minutes.to_string()} onchange={link.on_change(move |text| PlanEditorMsg::Minutes(index, text))} />
+                { text("span", "note", count(lang, "course.minutes", "")) }{ mover("up", "↑", index.wrapping_sub(1)) }{ mover("down", "↓", index + 1) }
+            </span>
+        </li>
+    }
+}
+
+fn kind(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
+    match &step.kind {
+        _ if let Some(shown) = material(open, step).and_then(|it| it.demonstration.as_ref()) => {
+            count(lang, "plan.kind.frames", shown.frames.len())
+        }
+        _ if step.is_text() => tr(lang, "plan.kind.text"),
+        StepKind::Lesson(_, cards) => t(
+            lang,
+            "plan.kind.lesson",
+            &[("first", cards.start().to_string()), ("last", cards.end().to_string())],
+        ),
+        StepKind::Challenge(_) => tr(lang, "plan.kind.challenge"),
+        StepKind::Incident(_) => tr(lang, "plan.kind.incident"),
+        StepKind::Discussion if step.drill().is_some() => {
+            count(lang, "plan.kind.drill", poll::question_count(step))
+        }
+        StepKind::Discussion if compare::text_of_step(&step.name).is_some() => {
+            tr(lang, "plan.kind.comparison")
+        }
+        StepKind::Discussion if is_added(step) => tr(lang, "plan.kind.broken"),
+        StepKind::Discussion => tr(lang, "plan.kind.discussion"),
+        StepKind::Break | StepKind::Homework => String::new(),
+    }
+}
+
+fn fields(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
+    let step = &open.plan.steps[index];
+    let is_offered = |field: &Field| match field {
+        Field::Lines => step.is_text(),
+        Field::Answer => !open.annotations.get(&step.name, Field::Question).is_empty(),
+        _ => true,
+    };
+    let view = |&field: &Field| {
+        let id = element_id(field.keyword(), step);
+        let value = open.annotations.get(&step.name, field).to_owned();
+        let oninput = link.on_input(move |text| PlanEditorMsg::Write(index, field, text));
+        let input = if matches!(field, Field::Lines | Field::Note) {
+            html! { <textarea class="field" data-testid={id} rows="3" {value} {oninput} /> }
+        } else {
+            let placeholder = (field == Field::Heading).then(|| step.title.clone());
+            html! { <input class="field" id={id.clone()} data-testid={id} {placeholder} {value} {oninput} /> }
+        };
+        labelled(tr(lang, &format!("plan.field.{}", field.keyword())), input)
+    };
+    // An absent field keeps its place, so that the one being typed in keeps the focus.
+    parent(
+        "div",
+        "stack",
+        Field::ALL
+            .iter()
+            .map(|field| if is_offered(field) { view(field) } else { Html::default() })
+            .collect(),
+    )
+}

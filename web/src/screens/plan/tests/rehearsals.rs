@@ -1,0 +1,215 @@
+//! A plan shows what was rehearsed.
+
+use super::*;
+use crate::activities::demonstration;
+use crate::activities::what_if::{WhatIfMsg, what_if_offers};
+use crate::model::{ActMsg, Theme};
+use kraftscope_core::beats::Kind;
+use kraftscope_scenes::{chart, svg};
+
+const ACTIONS: [&str; 8] = [
+    "crash broker-1",
+    "crash broker-2",
+    "crash controller",
+    "send producer-1 orders-0",
+    "isolate broker-3",
+    "start broker-1",
+    "pause broker-1",
+    "heal all",
+];
+const SCENES: [&str; 4] = ["partition orders-0", "cluster", "quorum", "metadata"];
+
+/// What the audience sees.
+#[derive(Clone, PartialEq)]
+struct Screen {
+    caption: String,
+    picture: String,
+}
+
+fn look(page: &TestPage) -> Screen {
+    let model = &page.model;
+    let caption =
+        if model.shows_ending() { model.report().expect("a result").verdict.clone() } else { sentence(page) };
+    if let Some(mut chart) = model.form().map(|form| form.chart).or_else(|| demonstration::chart(model)) {
+        for line in &mut chart.ledger {
+            line.entries.retain(|(entry, _)| *entry != chart::Entry::Link);
+        }
+        return Screen { caption, picture: format!("{chart:?}") };
+    }
+    let mut still = model.still();
+    if model.is_between_beats() {
+        still.shot = None;
+    }
+    let is_warned = !model.profile().is_narrated && model.prompt().is_none();
+    let warning = model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next();
+    let caption = if is_warned { crate::view::app::narration(model, warning).sentence } else { caption };
+    let picture = svg::document(&still.draw(model.lang, (1280.0, 520.0)));
+    Screen { caption, picture: format!("{picture}{:?}", model.causes()) }
+}
+
+fn rehearse(is_steady: bool, scene: &str) -> TestPage {
+    let mut page = TestPage::open("teach");
+    page.model = if is_steady { Model::steady() } else { Model::for_newcomer(Lang::English, Theme::Auto) };
+    page.go("plan=blank");
+    page.send(PlanEditorMsg::Rehearse);
+    page.send(PageMsg::Scene(scene.into()));
+    page.send(PresentMsg::Toggle);
+    page
+}
+
+/// The screens of the plan's first step in another tab. They must be the same backwards.
+fn presented(editor: &TestPage) -> Vec<Screen> {
+    assert_eq!(editor.screens.plan.picker.error, None);
+    let mut page = TestPage::open(&link(editor));
+    settle(&mut page, PlanEditorMsg::Present(Entry::Step(0)));
+    let mut screens = Vec::new();
+    while !page.model.shows_slide() && screens.len() < 300 {
+        screens.push(look(&page));
+        settle(&mut page, NEXT);
+    }
+    for (index, screen) in screens.iter().enumerate().rev() {
+        settle(&mut page, BACK);
+        if index % 8 == 3 {
+            page.send(PresentMsg::Toggle);
+            page.send(PlanEditorMsg::Present(Entry::Bookmark));
+        }
+        assert!(look(&page) == *screen, "backwards: {}", screen.caption);
+    }
+    screens
+}
+
+fn captions(screens: &[Screen]) -> Vec<&str> {
+    screens.iter().map(|screen| screen.caption.as_str()).collect()
+}
+
+fn random_message(page: &TestPage, press: usize, number: usize) -> Msg {
+    let choice = number / 16;
+    let offers = what_if_offers(&page.model).suggested;
+    match number % 16 {
+        _ if page.model.origin().is_some() => NEXT.into(),
+        _ if press == 2 => ActMsg::Line(ACTIONS[choice % 5].into()).into(),
+        0 | 1 => ActMsg::Line(ACTIONS[choice % ACTIONS.len()].into()).into(),
+        2 if !offers.is_empty() => WhatIfMsg::Suppose(Box::new(offers[choice % offers.len()].clone())).into(),
+        3 | 4 if press.is_multiple_of(3) => PageMsg::Scene(SCENES[choice % SCENES.len()].into()).into(),
+        _ => NEXT.into(),
+    }
+}
+
+#[test]
+fn random_rehearsals_are_presented_with_the_same_captions_and_pictures_in_both_directions() {
+    let mut differences = Vec::new();
+    for seed in test_support::sample(0..24_usize, 6) {
+        let mut page = rehearse(seed % 3 == 0, SCENES[seed % 5 % 4]);
+        let mut state = seed as u64;
+        let mut rehearsed = vec![look(&page)];
+        for press in 0..30 {
+            state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+            let msg = random_message(&page, press, (state >> 40) as usize);
+            settle(&mut page, msg);
+            rehearsed.push(look(&page));
+        }
+        page.send(PlanEditorMsg::AddShown);
+        let mut shown = presented(&page);
+        // A refused action leaves the screen as it is.
+        rehearsed.dedup();
+        shown.dedup();
+        if let Some(index) = (0..=rehearsed.len()).find(|index| shown.get(*index) != rehearsed.get(*index)) {
+            let around =
+                |screens| Vec::from_iter(captions(screens).into_iter().skip(index.saturating_sub(1)).take(3));
+            differences.push(format!(
+                "seed {seed}, screen {index}: {:?} became {:?}",
+                around(&rehearsed),
+                around(&shown)
+            ));
+        }
+    }
+    assert!(differences.is_empty(), "{differences:#?}");
+}
+
+fn step_until(page: &mut TestPage, is_there: fn(&Model) -> bool) {
+    for _ in 0..40 {
+        if is_there(&page.model) {
+            return;
+        }
+        settle(page, NEXT);
+    }
+    panic!("it ends at '{}'", sentence(page));
+}
+
+#[test]
+fn a_lost_record_keeps_its_write_its_acknowledgement_and_its_result() {
+    for (is_steady, source) in
+        [(false, Source::Shown), (true, Source::Shown), (false, Source::Sandbox), (true, Source::Sandbox)]
+    {
+        let mut page = rehearse(is_steady, SCENES[0]);
+        step_until(&mut page, |model| {
+            model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Acknowledge)
+        });
+        settle(&mut page, ActMsg::Line("acks producer-1 1".into()));
+        assert_eq!(page.model.refusal(), None);
+        if !is_steady {
+            settle(&mut page, ActMsg::Line("send producer-1 orders-0".into()));
+        }
+        step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Append));
+        let write = sentence(&page);
+        settle(&mut page, ActMsg::Line("crash broker-1".into()));
+        let lose = page.model.prompt_buttons().remove(0).msg;
+        settle(&mut page, lose);
+        step_until(&mut page, |model| model.report().is_some());
+        page.go("plan=blank");
+        page.send(PickerMsg::Add(source));
+        let screens = presented(&page);
+        let all = captions(&screens);
+        println!("{all:#?}");
+        let [rest @ .., result] = &all[all.iter().rposition(|it| *it == write).expect("the write")..] else {
+            unreachable!()
+        };
+        assert!(
+            rest.iter().any(|it| it.contains("acknowledgement")) && result.contains("acknowledged record")
+        );
+        assert!(all.iter().all(|it| !it.is_empty() && !it.contains("If you wait")));
+    }
+}
+
+#[test]
+fn what_was_taken_back_or_trimmed_is_left_out() {
+    let mut page = rehearse(false, SCENES[0]);
+    let mut kept = Vec::new();
+    for _ in 0..2 {
+        settle(&mut page, NEXT);
+        kept.push(look(&page));
+    }
+    for msg in
+        [Msg::from(NEXT), BACK.into(), ActMsg::Line("crash broker-2".into()).into(), ActMsg::Undo.into()]
+    {
+        settle(&mut page, msg);
+    }
+    assert_eq!(page.screens.plan.rehearsal.frames().len(), 3);
+    page.go("plan=blank");
+    page.send(PickerMsg::Range(1, 2));
+    page.send(PickerMsg::Add(Source::Shown));
+    assert!(presented(&page) == kept);
+    page.send(PickerMsg::Add(Source::Shown));
+    assert!(page.screens.plan.picker.error.is_some_and(|why| why.contains("nothing has been rehearsed")));
+}
+
+#[test]
+fn a_stored_demonstration_plays_by_its_times_and_a_damaged_one_keeps_its_place() {
+    let stored = r#"demonstration 1
+{"title":"T","runs":["brokers 3\n"],"frames":[{"run":0,"at":[5,3000000],"phrases":[["Words",false,null]],
+"view":{"scene":"cluster","hidden":[],"is_sequence":false},"reason":"","what_if":"","verdict":"","marked":[]}]}"#;
+    let open = |text: String| {
+        let name = Addition::Shown(text).step(3).name;
+        TestPage::open(&Page::Plan(format!("plan 5\nfrom blank\nstep {name} 3\n")).to_string())
+    };
+    let mut page = open(stored.into());
+    page.send(PlanEditorMsg::Present(Entry::Step(0)));
+    assert!(sentence(&page) == "Words" && page.model.session.event().0 > 5);
+    for (old, new, remedy) in [
+        ("ion 1", "ion 2", "newer kraftscope"),
+        ("\"run\":0", "\"run\":1", "rehearse it again"),
+        ("cluster", "moon", "rehearse it again"),
+    ] {
+        assert!(plan(&open(stored.replace(old, new))).steps[0].questions[0].0[0].text().contains(remedy));
+    }
+}
