@@ -90,6 +90,7 @@ impl Model {
     pub fn prompt_caption(&self) -> Option<Caption> {
         Some(match self.prompt()? {
             Prompt::Wire(wire) => self.words(|words| wire.caption(words)),
+            Prompt::Deadline(_) if self.presentation.is_on => self.question_for_room(),
             Prompt::Deadline(deadline) => self.deadline_caption(deadline),
             Prompt::Turn(Some(timeout)) => {
                 let args = [("setting", timeout.setting().to_owned())];
@@ -216,6 +217,9 @@ impl Model {
                     ));
                 }
                 buttons.extend((!self.player.playing).then(|| button("let-arrive", &args, "", play)));
+            }
+            Prompt::Deadline(_) if self.presentation.is_on => {
+                buttons.push(button("keep-waiting", &[], "", play))
             }
             Prompt::Deadline(deadline) => {
                 buttons.push(button("wait", &[("span", self.time_until(deadline))], "primary", play));
