@@ -124,8 +124,11 @@ pub(crate) fn caption(model: &Model) -> Option<Caption> {
     (!model.reel.is_caption_pending()).then(|| stored_caption(state.frame()))
 }
 
-/// The chart of a result, if it takes the place of the scene.
+/// The chart of a result, if it takes the place of the scene. *Why?* shows the scene instead.
 pub(crate) fn chart(model: &Model) -> Option<Chart> {
+    if model.why.is_some() {
+        return None;
+    }
     timeline::chart(model.activity.get::<DemonstrationState>()?.frame())
 }
 
