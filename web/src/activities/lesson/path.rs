@@ -1,6 +1,6 @@
 //! The cards that *Next* and *Back* lead through.
 
-use super::{LessonState, stops};
+use super::LessonState;
 use crate::model::Model;
 
 impl LessonState {
@@ -20,11 +20,10 @@ impl LessonState {
 }
 
 /// The number of cards to turn for `by` places along the path. Homework has points for every question, and a
-/// lecturer chooses the cards, so neither passes any, unless a plan has the lesson as a whole.
+/// lecturer chooses cards in a plan, so neither passes any.
 pub(super) fn distance(model: &Model, by: isize) -> isize {
     let Some(state) = model.activity.get::<LessonState>() else { return by };
-    let is_whole = stops::planned_cards(model) == Some((0, state.steps.len() - 1));
-    let path = state.path((model.presentation.is_on && !is_whole) || model.homework_item().is_some());
+    let path = state.path(model.presentation.is_on || model.homework_item().is_some());
     let place = path.partition_point(|card| *card < state.step).checked_add_signed(by);
     place.and_then(|place| path.get(place)).map_or(by, |card| card.cast_signed() - state.step.cast_signed())
 }
