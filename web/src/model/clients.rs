@@ -18,6 +18,35 @@ const MAX_EVENTS_AHEAD: u32 = 1500;
 /// A healthy cluster answers a write within this time.
 const MAX_WRITE_SPAN: Span = Span::millis(100);
 
+/// A fault that has to wait for a record.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum TimedFault {
+    /// The next acknowledgement to this producer is lost.
+    LostAcknowledgement(NodeId),
+    /// This consumer crashes after its next read.
+    CrashAfterRead(NodeId),
+}
+
+impl TimedFault {
+    /// Its action, if the latest event is the right moment.
+    fn action(self, future: &Replay) -> Option<Action> {
+        match self {
+            TimedFault::LostAcknowledgement(producer) => {
+                let flights = future.sim().view(0).flights;
+                let mut responses =
+                    flights.iter().filter(|it| it.to == producer && it.api == Api::Produce.name());
+                let response = responses.find(|it| it.error == ErrorCode::None && !it.lost && !it.blocked)?;
+                Some(Action::Drop(response.id))
+            }
+            TimedFault::CrashAfterRead(consumer) => {
+                let step = future.step();
+                let has_read = step.notes.iter().any(|note| matches!(note, Note::RecordsConsumed { .. }));
+                (has_read && step.node == Some(consumer)).then_some(Action::Crash(consumer, Loss::Nothing))
+            }
+        }
+    }
+}
+
 impl Model {
     /// Skips to the answer to a write that is about to be acknowledged. It would keep its old `acks`, and the user would
     /// take it for the first write with the new value.
@@ -43,15 +72,7 @@ impl Model {
         let sender = view.producers.iter().find(|it| it.id == producer && it.transaction.is_none());
         let row = self.subject().partitions(&view).chain(Subject::Logs.partitions(&view)).next();
         let record = sender.zip(row).map(|(sender, row)| sending::record(sender, row));
-        let drop = |future: &Replay| {
-            let flights = future.sim().view(0).flights;
-            let mut responses =
-                flights.iter().filter(|it| it.to == producer && it.api == Api::Produce.name());
-            responses
-                .find(|it| it.error == ErrorCode::None && !it.lost && !it.blocked)
-                .map(|it| Action::Drop(it.id))
-        };
-        if !self.inject_when(record, drop) {
+        if !self.inject_when(record, TimedFault::LostAcknowledgement(producer)) {
             self.notify(Notice::good(
                 "notice.no-acknowledgement",
                 vec![("node", self.words(|words| words.node(producer)))],
@@ -64,16 +85,10 @@ impl Model {
         let Some(own) = view.consumers.iter().find(|it| it.id == consumer) else { return };
         let row = view.partitions.iter().find(|row| own.positions.iter().any(|it| it.0 == row.partition));
         let record = sending::producer(&view).zip(row).map(|(sender, row)| sending::record(sender, row));
-        let crash = |future: &Replay| {
-            let has_read =
-                future.step().notes.iter().any(|note| matches!(note, Note::RecordsConsumed { .. }));
-            (has_read && future.step().node == Some(consumer))
-                .then_some(Action::Crash(consumer, Loss::Nothing))
-        };
         if let Some(group) = own.group {
             self.show_scene(Subject::Group(group));
         }
-        if !self.inject_when(record, crash) {
+        if !self.inject_when(record, TimedFault::CrashAfterRead(consumer)) {
             self.notify(Notice::good(
                 "notice.no-read",
                 vec![("node", self.words(|words| words.node(consumer)))],
@@ -81,28 +96,27 @@ impl Model {
         }
     }
 
-    /// Injects the first fault that `choose` finds from the cursor on, if necessary after sending `record`. Returns whether
-    /// there is one.
-    fn inject_when(&mut self, record: Option<Action>, choose: impl Fn(&Replay) -> Option<Action>) -> bool {
+    /// Injects a fault at its next moment, if necessary after sending `record`. Returns whether there is such a moment.
+    fn inject_when(&mut self, record: Option<Action>, fault: TimedFault) -> bool {
         self.close_menu();
-        if let Some((at, fault)) = self.rehearse(&choose) {
+        self.cancel_follow_up();
+        if let Some((at, action)) = self.rehearse(fault) {
             self.session.seek(at.event);
             self.follow();
-            self.act(&[fault]);
+            self.act(&[action]);
             return true;
         }
         let Some(record) = record else { return false };
         self.act(&[record]);
-        let Some((at, fault)) = self.rehearse(&choose) else { return false };
-        self.plan_follow_up(at, vec![fault]);
-        true
+        self.plan_fault(fault)
     }
 
-    fn rehearse(&self, choose: impl Fn(&Replay) -> Option<Action>) -> Option<(Position, Action)> {
+    /// The next moment for a fault, and its action.
+    pub(super) fn rehearse(&self, fault: TimedFault) -> Option<(Position, Action)> {
         let mut future = Replay::new(self.session.history().sim().clone());
         for _ in 0..MAX_EVENTS_AHEAD {
-            if let Some(fault) = choose(&future) {
-                return Some((Position { event: future.event(), time: future.sim().now() }, fault));
+            if let Some(action) = fault.action(&future) {
+                return Some((Position { event: future.event(), time: future.sim().now() }, action));
             }
             if !future.advance_or_simulate(self.session.history()) {
                 break;

@@ -222,7 +222,8 @@ impl Model {
 
     /// The caption of a stop before a timeout. The usual one would tell the audience what is about to happen.
     pub(crate) fn question_for_room(&self) -> Caption {
-        self.words(|words| caption::from_key(words, "prompt.ask", &[], &[]))
+        let question = self.words(|words| caption::from_key(words, "prompt.ask", &[], &[]));
+        Caption { why: self.records_at_stake().unwrap_or(question.why), ..question }
     }
 
     /// The index of the cue that is being presented.

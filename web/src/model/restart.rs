@@ -5,10 +5,14 @@
 use super::{ActMsg, Model, Notice};
 use crate::run::sending::is_send;
 use crate::run::session::{COMMIT_SPAN, Session};
+use kraftscope_core::account::notes_after;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::ConsumerSpec;
 use kraftscope_core::config::{EnableIdempotence, OffsetReset, Settings};
-use kraftscope_core::id::{NodeId, Text};
+use kraftscope_core::history::Intervention;
+use kraftscope_core::id::{NodeId, StepId, Text};
+use kraftscope_core::node::Command;
+use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::view::Health;
@@ -116,8 +120,11 @@ impl Model {
         genesis.consumers.push(consumer);
         let newcomer = NodeId::consumer(genesis.consumers.len() as u16);
         let past = self.session.interventions().iter().take_while(|done| done.event <= self.session.event());
-        let sends =
-            Vec::from_iter(past.map(|done| done.action).filter(|it| is_send(*it)).take(MAX_REPEATED_SENDS));
+        let sends = Vec::from_iter(
+            past.filter(|done| is_send(done.action))
+                .take(MAX_REPEATED_SENDS)
+                .map(|done| self.to_same_partition(done)),
+        );
         let session = Session::before_last_consumer(genesis, &sends);
         let session = session.map_err(|error| self.notify(Notice::refusal(error))).ok()?;
         self.show(session, "notice.new-run");
@@ -126,6 +133,24 @@ impl Model {
         self.player.playing = true;
         self.notify(notice.with_way_back());
         Some(())
+    }
+
+    /// A send that names the partition which its records went to. Without a key, another run would choose differently.
+    fn to_same_partition(&self, done: &Intervention) -> Action {
+        let mut action = done.action;
+        if let Action::Call(producer, Command::Send { topic, partition: chosen @ None, key, .. }) =
+            &mut action
+            && key.is_empty()
+        {
+            let notes = notes_after(self.session.history(), StepId(done.event.0 - 1));
+            *chosen = notes.filter(|log| log.node == Some(*producer)).find_map(|log| match log.note {
+                Note::BatchSent { partition, attempt: 1, .. } if partition.topic == *topic => {
+                    Some(partition.partition)
+                }
+                _ => None,
+            });
+        }
+        action
     }
 
     /// Lets the group commit its first record, and crashes the member that reads the next one.

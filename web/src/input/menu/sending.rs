@@ -10,8 +10,8 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
 
-/// In a topic with three partitions, each of these keys has its own.
-const KEYS: [&str; 3] = ["ada", "bob", "joe"];
+/// In a topic with three partitions, each of these keys has its own, and its own colour.
+const KEYS: [&str; 3] = ["bob", "cy", "eve"];
 const SEVERAL_RECORDS: u32 = 3;
 /// The interval of *Keep sending*. Each write is over before the next begins.
 const STEADY_INTERVAL: Span = Span::secs(2);

@@ -104,7 +104,13 @@ impl Model {
             return None;
         }
         self.session.view().partitions.iter().filter(|row| row.partition.topic == topic).nth(1)?;
-        Some(tr(self.lang, if key.is_empty() { "moment.without-key" } else { "moment.with-key" }))
+        let sends = beat.parts.iter().filter(|part| matches!(part.fact, Fact::Action(_))).count();
+        let text = match sends {
+            _ if key.is_empty() => "moment.without-key",
+            1 => "moment.with-key",
+            _ => "moment.with-keys",
+        };
+        Some(t(self.lang, text, &[("key", key.to_string())]))
     }
 
     /// A message that is still delayed although its link has been restored.

@@ -5,6 +5,7 @@
 
 use super::Driver;
 use crate::model::Model;
+use crate::model::clients::TimedFault;
 use crate::run::reel::Next;
 use crate::run::sending;
 use kraftscope_core::beats::Position;
@@ -18,6 +19,8 @@ pub(super) struct FollowUp {
     past: u64,
     at: Position,
     actions: Vec<Action>,
+    /// The fault that they stand for, whose moment is found again after another action.
+    fault: Option<TimedFault>,
 }
 
 impl Model {
@@ -49,14 +52,36 @@ impl Model {
         }
     }
 
+    /// Lets playback reach a fault. Returns whether its moment will come.
+    pub(in crate::model) fn plan_fault(&mut self, fault: TimedFault) -> bool {
+        let Some((at, action)) = self.rehearse(fault) else { return false };
+        self.plan_follow_up(at, vec![action]);
+        if let Some(planned) = &mut self.experiment.follow_up {
+            planned.fault = Some(fault);
+        }
+        true
+    }
+
+    /// Keeps a fault that was waiting before the user's latest action.
+    pub(super) fn renew_fault(&mut self) {
+        let planned = self.experiment.follow_up.take().filter(|it| it.past + 1 == self.session.past());
+        if let Some(fault) = planned.and_then(|it| it.fault) {
+            self.plan_fault(fault);
+        }
+    }
+
+    pub(in crate::model) fn cancel_follow_up(&mut self) {
+        self.experiment.follow_up = None;
+    }
+
     /// The cursor can be between the interventions of one action.
     fn after_actions(&self) -> Position {
         Position { event: self.session.end(), time: self.position().time }
     }
 
     /// Adds these actions to the user's last one when playback gets to `at`. Without beats, it skips there.
-    pub(in crate::model) fn plan_follow_up(&mut self, at: Position, actions: Vec<Action>) {
-        self.experiment.follow_up = Some(FollowUp { past: self.session.past(), at, actions });
+    fn plan_follow_up(&mut self, at: Position, actions: Vec<Action>) {
+        self.experiment.follow_up = Some(FollowUp { past: self.session.past(), at, actions, fault: None });
         if !self.moves_by_beats() || self.shows_sequence() {
             self.follow_up();
         }

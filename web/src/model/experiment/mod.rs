@@ -145,6 +145,7 @@ impl Model {
             needs_result: !is_plain_write,
         });
         self.player.playing |= experiment.interrupted_at.take() == Some(before);
+        self.renew_fault();
         if self.may_stop() && self.wire_prompt().is_some() && !self.is_task_finishing() {
             self.interrupt();
             self.pause_after_move();

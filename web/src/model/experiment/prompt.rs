@@ -133,7 +133,7 @@ impl Model {
     }
 
     /// The sentence for acknowledged records of this scene that only one broker has.
-    fn records_at_stake(&self) -> Option<String> {
+    pub(in crate::model) fn records_at_stake(&self) -> Option<String> {
         let view = self.session.view();
         let rows = self.subject().partitions(&view).filter(|_| !self.session.is_large());
         let mut counts =

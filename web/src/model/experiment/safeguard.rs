@@ -10,6 +10,12 @@ use kraftscope_core::note::{LeaderChoice, Note};
 
 /// Credits idempotence or the ISR in the reason of a result without harm.
 pub(super) fn explain(words: &Words<'_>, history: &History, start: Position, report: &mut Report) {
+    // The picture still shows an earlier loss.
+    if account::lost_count(history.sim()) > 0 {
+        let [usual, further] =
+            ["outcome.word.nothing", "prompt.nothing-further"].map(|key| words.tell(key, &[]));
+        report.verdict = report.verdict.replace(&usual, &further);
+    }
     let notes = || notes_after(history, start.event).map(|log| log.note);
     let has_lost_message =
         notes().any(|note| matches!(note, Note::MessageDropped { to, .. } if to.is_client()));

@@ -85,7 +85,7 @@ impl Session {
         }
         let value = Text::new(FIRST_VALUE)?;
         let write =
-            Command::SendValue { topic: row.partition.topic, partition: None, key: Text::EMPTY, value };
+            Command::SendValue { topic: row.partition.topic, partition: Some(0), key: Text::EMPTY, value };
         Some(Action::Call(crate::run::sending::producer(&view)?.id, write))
     }
 }

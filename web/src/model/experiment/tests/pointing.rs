@@ -200,10 +200,42 @@ fn a_result_frames_the_record_that_is_lost() {
 fn equal_keys_go_to_one_partition_and_the_caption_says_why() {
     let mut model = quiet_sandbox();
     perform_all(&mut model, "menu partitions");
-    for (key, partition) in [("ada", 2), ("bob", 0), ("ada", 2), ("joe", 1)] {
+    for (key, partition) in [("eve", 2), ("bob", 0), ("eve", 2), ("cy", 1)] {
         step_to(&mut model, Kind::Idle);
-        perform_all(&mut model, &format!("menu {key}"));
+        perform_all(&mut model, &format!("menu key {key}"));
         let caption = text(&model);
-        assert!(caption.contains(&format!("orders-{partition}")) && caption.contains("hash"), "{caption}");
+        assert!(
+            caption.contains(&format!("orders-{partition}"))
+                && caption.contains(&format!("hash of the key {key}")),
+            "{caption}"
+        );
+    }
+}
+
+#[test]
+fn an_acknowledgement_is_lost_although_the_user_sends_another_record_first() {
+    perform_all(&mut quiet_sandbox(), "break lose-ack; send; result stored once");
+}
+
+#[test]
+fn records_stay_in_their_partitions_when_consumers_are_added() {
+    let mut model = quiet_sandbox();
+    for line in ["menu partitions", "menu send-several"] {
+        perform_all(&mut model, line);
+        step_to(&mut model, Kind::Idle);
+    }
+    let ends = |model: &Model| {
+        let view = model.session.view();
+        Vec::from_iter(
+            view.partitions
+                .iter()
+                .filter(|row| row.topic.as_str() == "orders")
+                .map(|row| row.copies[0].log.end),
+        )
+    };
+    let before = ends(&model);
+    for _ in 0..3 {
+        perform_all(&mut model, "consumer-1 add-consumer");
+        assert_eq!(ends(&model), before);
     }
 }
