@@ -12,16 +12,15 @@ use crate::geometry::{Point, Rect};
 use crate::handles::{self};
 use crate::highlights::Mark;
 use crate::landmarks::{Landmark, Landmarks};
-use crate::picture::Picture;
+use crate::picture::{Hit, Picture};
 use crate::place::Place;
-use crate::script::Callout;
-use crate::script::{Phase, Schedule, Script};
+use crate::script::{Callout, Phase, Schedule, Script, Token};
 use crate::slots::{self, Label};
 use crate::timing::time_at;
 use crate::{Snapshot, Stage, countdown, hearsay};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use travel::Flight;
 use words::WireLabels;
 
@@ -200,6 +199,8 @@ fn labels(
     let others = script.labels().into_iter().filter(|callout| !beside.shows(callout));
     let (warnings, mut callouts): (Vec<&Callout>, Vec<&Callout>) =
         others.partition(|callout| callout.phase == Phase::Warning);
+    let omitted = omitted_acknowledgements(script, end);
+    callouts.extend(&omitted);
     if !crate::split::is_drawn(end) {
         callouts.extend(&script.split);
     }
@@ -214,6 +215,29 @@ fn labels(
         labels.push(label);
     }
     (labels, texts)
+}
+
+/// A label for each producer that gets an acknowledgement, but for which the Cluster scene has no room.
+/// It has no wire, so only the footer can name it.
+fn omitted_acknowledgements(script: &Script, end: &Canvas<'_>) -> Vec<Callout> {
+    if end.stage.subject != Subject::Cluster {
+        return Vec::new();
+    }
+    let is_omitted = |node: NodeId| {
+        node.kind() == NodeKind::Producer
+            && end.picture.targets.iter().all(|target| target.hit != Hit::Node(node))
+    };
+    let acknowledgements =
+        script.messages.iter().filter(|message| message.token == Token::Yes && !message.is_lost);
+    acknowledgements
+        .filter(|message| message.trip.to.node().is_some_and(is_omitted))
+        .filter_map(|message| {
+            let mut label = message.label.clone()?;
+            label.subject = message.trip.to;
+            label.phase = Phase::Result;
+            Some(label)
+        })
+        .collect()
 }
 
 /// Whether no label and no token touches an area.

@@ -379,6 +379,7 @@ fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> C
     let is_at = |parcel: &Item, area: Rect| match subject {
         // There, every record stops at the same distance from a card.
         Subject::Cluster => area.grow(20.0).contains(parcel.shift),
+        Subject::Group(_) => touches(parcel, area.grow(8.0)),
         // An icon stands for a record that is too wide for its track, and stays in the middle of that.
         _ if matches!(parcel.shapes[0].form, Form::Icon(..)) => area.grow(20.0).contains(parcel.shift),
         _ => touches(parcel, area),

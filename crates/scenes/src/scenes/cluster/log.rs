@@ -94,13 +94,7 @@ impl<'v> Window<'v> {
         // A point of view has a question mark after the records that it knows of.
         let spare = u64::from(state.scene.belief.is_some() && count > 1);
         let usual = (end + spare).saturating_sub(count);
-        let mut first =
-            state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
-        // To make room for a long backlog, all logs would first be emptied, as if they were lost.
-        let own_end = row.view.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
-        if !state.scene.is_after && count > 1 && start < own_end && own_end <= first {
-            first = own_end.saturating_sub(count).max(start);
-        }
+        let first = state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
         let columns = Columns::new(first, count).with_pin(state.scene, row.view.partition);
         Window { framed, start, end, columns, record_width }
     }
