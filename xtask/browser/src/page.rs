@@ -331,6 +331,16 @@ impl Page {
         self.drag(Pointer::Mouse, &[self.middle_of_css(css)?])
     }
 
+    /// Clicks the top left part of a process's card, because a record can be at its centre.
+    pub(crate) fn click_card(&self, css: &str) -> Result<()> {
+        let card = format!("document.querySelector({})", json!(css));
+        self.wait_until(&card)?;
+        let area = format!("{card}.getBoundingClientRect()");
+        let x = self.js_number(&format!("{area}.left + 70"))? as i64;
+        let y = self.js_number(&format!("{area}.top + 16"))? as i64;
+        self.drag(Pointer::Mouse, &[(x, y)])
+    }
+
     /// The centre of the element with this `data-testid`, in viewport CSS pixels.
     pub(crate) fn middle_of(&self, id: &str) -> Result<(i64, i64)> {
         self.middle_of_css(&test_id(id))

@@ -121,7 +121,14 @@ fn exports_pictures(page: &mut Page) -> Result<()> {
 
 fn exports_scenes(page: &mut Page) -> Result<()> {
     catch(page)?;
-    page.run("kraftscope.pause(); kraftscope.act('crash broker-1'); kraftscope.beat(2)", &[])?;
+    // The record that waits has beats of its own, whose number depends on the time of the crash.
+    let until_fenced = "kraftscope.pause();
+        kraftscope.act('crash broker-1');
+        for (let presses = 0; presses < 10; presses++) {
+          kraftscope.beat();
+          if (/fence/.test(kraftscope.at().beat.text)) break;
+        }";
+    page.run(until_fenced, &[])?;
     let words = |choices: &[(&str, &str)]| -> Result<(String, String)> {
         let svg = String::from_utf8(take(page, choices, "picture.svg")?.1)?;
         let read = page.run(READ, &[json!(svg)])?;

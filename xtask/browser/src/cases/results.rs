@@ -15,7 +15,7 @@ fn explains(page: &mut Page) -> Result<()> {
     page.click("why-button")?;
     wait_for(page, "result-table", "1 lost")?;
     ensure!(page.count("#why-card")? == 0, "another write is explained");
-    page.click("result-record-0-3")?;
+    page.click_css("[data-testid^=result-record-0-]")?;
     wait_for(page, "visit", "is lost.")?;
     page.press(&["Backspace"])?;
     page.wait_until("document.activeElement.id === 'result-form'")?;

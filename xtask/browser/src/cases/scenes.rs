@@ -214,6 +214,7 @@ pub(super) fn loses_a_record(page: &mut Page) -> Result<()> {
     page.run(prepare, &[])?;
     page.click("send-menu")?;
     page.click("do-send-one")?;
+    page.run("kraftscope.beat()", &[])?;
     page.wait_until(
         "kraftscope.at().beat?.kind === 'append' && kraftscope.view().partitions[0].copies[0].log.end === 2",
     )?;

@@ -58,7 +58,7 @@ fn opens_menus(page: &mut Page) -> Result<()> {
         page.open(address)?;
         page.run("kraftscope.pause()", &[])?;
         page.wait_for_paint()?;
-        page.click_over_css(&thing("Broker 2"))?;
+        page.click_card(&thing("Broker 2"))?;
         shows(page, "menu")?;
         ensure!(page.text_of("menu")?.to_lowercase().contains("broker 2"), "{address}: another menu");
     }
