@@ -88,7 +88,7 @@ fn a_broker_is_shown_as_shutting_down_until_it_has_stopped() {
 #[test]
 fn a_card_with_the_send_button_names_its_waiting_record_and_missing_idempotence() {
     for (setup, script, expected) in [
-        ("", "crash leader:orders-0\nsend producer-1 orders - value figs\nrun 1s", "“figs” is waiting"),
+        ("", "crash leader:orders-0\nsend producer-1 orders - value figs\nrun 1s", "figs is waiting"),
         ("set enable.idempotence false", "", "idempotence off"),
     ] {
         for scene in ["cluster", "partition orders-0"] {
