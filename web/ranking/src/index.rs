@@ -159,7 +159,9 @@ impl Index {
                 if self.entries[document].is_definition { NAMED_DEFINITION } else { EXACT_HEADING };
         }
         // A single term names a subject, and asks nothing specific about it.
-        if let Some(examples) = self.examples.as_ref().filter(|_| query.terms.len() > 1) {
+        if query.terms.len() > 1
+            && let Some(examples) = &self.examples
+        {
             examples.reorder(&query.features, &mut scores);
         }
         let mut hits = Vec::new();

@@ -100,7 +100,8 @@ fn card_still(model: &Model, place: &Array, played: &mut Option<(usize, CardRun)
         *played = Some((card, lesson.card_run(card).ok()?));
     }
     let is_asking = beats == 0 && lesson.steps[card].predict.is_some();
-    Still::of_card(&mut played.as_mut()?.1, beats, lesson.viewpoint(card).filter(|_| !is_asking))
+    let viewpoint = if is_asking { None } else { lesson.viewpoint(card) };
+    Still::of_card(&mut played.as_mut()?.1, beats, viewpoint)
 }
 
 /// Creates the object that draws pictures. See `static/later/picture.js` for its use.

@@ -29,7 +29,8 @@ pub(super) fn install(store: &Rc<Store>) {
     let own = Rc::clone(store);
     define(&host, "drawing", move |_, _| {
         let model = own.model();
-        model.place().filter(|_| model.shows_whiteboard()).map(|place| format!("#{place}")).into()
+        let place = if model.shows_whiteboard() { model.place() } else { None };
+        place.map(|place| format!("#{place}")).into()
     });
     window().inspect(|window| set(window, "kraftscopeHost", &host));
 }

@@ -37,7 +37,7 @@ impl Store {
         let tick = Tick {
             time: model.player.time(),
             view,
-            shot: model.reel.shot().filter(|_| !model.is_between_beats()).cloned(),
+            shot: if model.is_between_beats() { None } else { model.reel.shot().cloned() },
             countdowns,
             machines,
             playing: model.player.moves() || model.reel.stepping,

@@ -392,7 +392,7 @@ pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
         None if model.shows_events() => return event_narration(model, stuck),
         None => model.still_caption(),
     };
-    let stuck = stuck.filter(|_| !model.prefers_reason());
+    let stuck = if model.prefers_reason() { None } else { stuck };
     match stuck.as_deref().and_then(|warning| model.blocked_caption(warning)) {
         Some(blocked) => blocked.into(),
         None => Narration { stuck, ..caption.into() },

@@ -65,7 +65,7 @@ pub fn moment(props: &MomentProps) -> Html {
             { prompt_buttons(narration.prompt.as_deref().unwrap_or_default(), &send) }
             if !narration.routine.is_empty() { <p class="routine" data-testid="routine">{ narration.routine }</p> }
             { for narration.stuck.map(|line| html! { <p class="stuck" data-testid="stuck-line">{ line }</p> }) }
-            if let Some(percent) = checked.filter(|_| busy.is_none()) {
+            if let (Some(percent), None) = (checked, &busy) {
                 <p class="stuck" data-testid="checking">{ t(lang, "busy.check.background", &[("percent", percent.to_string())]) }</p>
             }
             { for busy.map(|busy| progress(lang, &busy, &send)) }

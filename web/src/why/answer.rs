@@ -97,10 +97,10 @@ impl Situation<'_> {
                     .iter()
                     .any(|known| it.rule.is_some() && answers(known, search.in_this_mode(*it)))
         });
+        let direct_answer = if is_direct { decisions.first() } else { None };
         Answer {
             remarks: decisions.iter().map(|decision| self.remarks(decision, words)).collect(),
-            inaction: inaction::reason(self, decisions.first().filter(|_| is_direct), words)
-                .filter(|_| query.rule.is_none()),
+            inaction: if query.rule.is_none() { inaction::reason(self, direct_answer, words) } else { None },
             decisions,
             is_direct,
             causes,

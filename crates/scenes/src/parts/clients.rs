@@ -119,7 +119,9 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         let lost = Fact::new(canvas.stage.count(key, losses), Paint::Bad);
         card.facts.push(lost.or_brief(canvas.stage.count("acked.lost.brief", losses)));
     }
-    card.facts.extend(parts::transaction(canvas, producer).filter(|_| is_running).map(Fact::from));
+    if is_running {
+        card.facts.extend(parts::transaction(canvas, producer).map(Fact::from));
+    }
     let waiting = producer.queued + producer.in_flight.iter().map(|batch| batch.count).sum::<u32>();
     if waiting > 0 {
         // Followers can copy a record before its acknowledgement arrives, which would look like `acks=all`.

@@ -104,7 +104,7 @@ fn fill_slot<'c>(
         let subject = group.callouts[0].subject;
         let is_stand_in = subject.node().is_some() && subject.node() != slot.place.node();
         let text = if is_stand_in { group.named_text(canvas) } else { group.text(canvas) };
-        let counted = group.first_of_several(canvas).filter(|_| !is_stand_in);
+        let counted = if is_stand_in { None } else { group.first_of_several(canvas) };
         let wordings = group.closed_row_text(canvas).into_iter().chain(counted).chain([text]);
         let placed = pills.len();
         for text in wordings {

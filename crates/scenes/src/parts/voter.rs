@@ -235,8 +235,10 @@ impl<'v> Voter<'v> {
     /// When its election timer runs out, if the scene shows that timer.
     pub(crate) fn deadline(&self, scene: &Scene<'_, '_>) -> Option<Time> {
         let is_running = self.health == Health::Up && self.role != QuorumRole::Leader;
-        let is_shown = is_running && !scene.is_peer(self.id) && scene.shows(Sign::Votes);
-        self.timer.as_ref().filter(|_| is_shown).map(|timer| timer.end)
+        if !is_running || scene.is_peer(self.id) || !scene.shows(Sign::Votes) {
+            return None;
+        }
+        self.timer.as_ref().map(|timer| timer.end)
     }
 
     /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.

@@ -20,7 +20,10 @@ const TONE: Paint = Paint::Heart;
 impl Writer<'_> {
     /// Returns whether the Metadata scene has its own way to show this fact.
     pub(super) fn metadata(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
-        let Some(kind) = part.kind.filter(|_| self.stage.subject == Subject::METADATA) else { return false };
+        if self.stage.subject != Subject::METADATA {
+            return false;
+        }
+        let Some(kind) = part.kind else { return false };
         match kind {
             Kind::Decide | Kind::Fence => self.metadata_decision(part, node, note),
             Kind::Elected | Kind::Activate | Kind::Renounce | Kind::Truncate | Kind::Snapshot => {

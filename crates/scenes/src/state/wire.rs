@@ -83,7 +83,9 @@ impl Wire {
             sender,
             is_frozen: health(view, sender) == Health::Paused,
             receivers: distinct(flights.iter().map(|flight| flight.to)),
-            record: record.filter(|_| flights.iter().all(|it| copied_record(view, it) == record)).copied(),
+            record: record
+                .filter(|&first| flights.iter().all(|it| copied_record(view, it) == Some(first)))
+                .copied(),
         })
     }
 

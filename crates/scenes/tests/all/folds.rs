@@ -45,7 +45,9 @@ fn a_folded_step_shows_the_messages_of_its_last_beat_only_after_catching_up() {
         let lesson = chapter.lesson(Lang::English).unwrap();
         let played = lesson.for_each_card_run(|card, run| {
             for step in run.storyboard(&lesson.steps[card]).unwrap().played() {
-                if let Some(last_start) = step.last_start.filter(|_| !step.beat.is_lapse()) {
+                if !step.beat.is_lapse()
+                    && let Some(last_start) = step.last_start
+                {
                     check(&format!("{} card {}", chapter.name, card + 1), run, step, last_start);
                     folds += 1;
                 }

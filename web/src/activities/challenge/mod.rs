@@ -400,7 +400,10 @@ fn translate_challenge(model: &mut Model) {
 fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
     let back = matches!(msg, PresentMsg::Back(_));
     let turns = matches!(&msg, PresentMsg::Advance(key) | PresentMsg::Back(key) if model.turns_cue(key));
-    match model.activity.get::<ChallengeState>().filter(|_| turns && !model.shows_slide()) {
+    if !turns || model.shows_slide() {
+        return model.on_present(msg);
+    }
+    match model.activity.get::<ChallengeState>() {
         Some(attempt) if back && (attempt.shown || attempt.actions > 0) => ChallengeMsg::Again.apply(model),
         Some(_) if !back && model.player.stop_at.is_some() => model.update_time(TimeMsg::Forward),
         Some(attempt) if !back && attempt.solved.is_none() && !attempt.shown => {

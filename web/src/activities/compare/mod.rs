@@ -317,8 +317,8 @@ impl ActivityMsg for ShowBeside {
 /// Compares the displayed run, or a leader's crash if nothing has been done in that run.
 fn begin(model: &mut Model) {
     let session = &model.session;
-    let example =
-        Setup::built_in("leader-crash", default_modes()).filter(|_| session.shown_interventions().is_empty());
+    let is_untouched = session.shown_interventions().is_empty();
+    let example = if is_untouched { Setup::built_in("leader-crash", default_modes()) } else { None };
     let setup = example.unwrap_or_else(|| Setup::of_run(session, default_modes()));
     open(model, setup, Cursor::default());
 }

@@ -68,7 +68,7 @@ impl Activity for LessonState {
             files,
             translate: super::translate,
             resting_beat: |model| {
-                storyboard::key_beat(model).filter(|_| storyboard::rests_on_key_beat(model))
+                if storyboard::rests_on_key_beat(model) { storyboard::key_beat(model) } else { None }
             },
             script,
             ..what_if::DIVERTING
@@ -76,7 +76,10 @@ impl Activity for LessonState {
     }
 
     fn scope(&self) -> Option<Scope> {
-        let goal = self.now().goal.as_ref().filter(|_| self.is_acting() && !self.progress().reached)?;
+        let goal = self.now().goal.as_ref()?;
+        if !self.is_acting() || self.progress().reached {
+            return None;
+        }
         Some(Scope::Task(goal.parts.iter().map(|part| part.condition.clone()).collect()))
     }
 

@@ -93,9 +93,11 @@ impl Choices {
             return scene;
         }
         let first = self.events.first().and_then(|assumption| assumption.scene);
-        first
-            .filter(|_| self.events.iter().all(|assumption| assumption.scene == first))
-            .unwrap_or(self.subject)
+        let is_shared = self.events.iter().all(|assumption| assumption.scene == first);
+        match first {
+            Some(scene) if is_shared => scene,
+            _ => self.subject,
+        }
     }
 
     /// With `stops_at_cursor`, the plan ends at the moment of the choices even if nothing happens there.
@@ -147,8 +149,8 @@ impl Choices {
 
     /// Plays a plan on the lesson's cluster with these variations. The error is the key of a text.
     pub(super) fn perform(&self, plan: &Plan, variations: &[Variation]) -> Result<ScriptRun, &'static str> {
-        let mut run = match plan.first_new.filter(|_| self.shares_cluster(variations)) {
-            Some(index) => {
+        let mut run = match plan.first_new {
+            Some(index) if self.shares_cluster(variations) => {
                 let script = Script { lines: plan.script.lines[..index].to_vec() };
                 let history = self.base.history.fork(script.end().event);
                 ScriptRun {
@@ -157,7 +159,7 @@ impl Choices {
                     ..ScriptRun::new(history, script, variations.to_vec())
                 }
             }
-            None => {
+            _ => {
                 let history = History::new(self.varied(variations)).map_err(|_| IMPOSSIBLE)?;
                 ScriptRun::new(history, Script::default(), variations.to_vec())
             }

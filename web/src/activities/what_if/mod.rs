@@ -209,7 +209,7 @@ fn offers_in(
         history,
         view,
         subject,
-        beat: model.reel.shot().filter(|_| timed.is_none()).map(|shot| &*shot.beat),
+        beat: if timed.is_some() { None } else { model.reel.shot().map(|shot| &*shot.beat) },
         is_repeatable: history.event().0 < MAX_REPEATED_EVENTS && model.session.drawn_start().is_none(),
         shows_consumers: !model.hidden().contains(&Sign::Readers),
         is_what_if: model.activity.get::<WhatIfState>().is_some(),

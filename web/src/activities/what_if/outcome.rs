@@ -96,11 +96,13 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
     let is_final = settle(&mut usual.history);
     let line = route.first_line.min(run.script.first_assumption().unwrap_or(usize::MAX));
     let is_only = choices.variations.len() == 1;
-    let rule =
-        variation.rule().filter(|_| is_only).map(|name| words.tell(&format!("detour.rule.{name}"), &[]));
-    let column = |history: &History, key| {
-        let value = variation.column(words, history.sim(), choices.subject).filter(|_| is_only);
-        value.unwrap_or_else(|| words.tell(key, &[]))
+    let rule = match variation.rule() {
+        Some(name) if is_only => Some(words.tell(&format!("detour.rule.{name}"), &[])),
+        _ => None,
+    };
+    let column = |history: &History, key| match variation.column(words, history.sim(), choices.subject) {
+        Some(value) if is_only => value,
+        _ => words.tell(key, &[]),
     };
     let columns = [column(&usual.history, "detour.column.old"), column(&run.history, "detour.column.new")];
     let from = |line: usize| {

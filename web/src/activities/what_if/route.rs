@@ -49,9 +49,9 @@ impl Route {
         let scene = choices.scene();
         let mut plan = choices.plan(false);
         let mut run = choices.perform(&plan, &choices.variations)?;
-        let first_line = match plan.first_new.filter(|_| choices.shares_cluster(&choices.variations)) {
-            Some(index) => index,
-            None => show_variations(&mut run, &mut plan, scene)?,
+        let first_line = match plan.first_new {
+            Some(index) if choices.shares_cluster(&choices.variations) => index,
+            _ => show_variations(&mut run, &mut plan, scene)?,
         };
         let mut start = run.script.start_of(first_line);
         // Aligning the timers of a split vote is not part of its story.

@@ -44,11 +44,17 @@ pub(super) fn fields(target: Selection, model: &Model) -> Option<Vec<(&'static s
 }
 
 pub(super) fn writer(target: Selection, model: &Model) -> Option<&'static str> {
-    origin::writer(model.session.history().sim(), target).filter(|_| model.may_explain())
+    if !model.may_explain() {
+        return None;
+    }
+    origin::writer(model.session.history().sim(), target)
 }
 
 pub(super) fn why(target: Selection, model: &Model) -> Option<Item> {
-    let query = origin::question(model.session.history().sim(), target).filter(|_| model.may_explain())?;
+    if !model.may_explain() {
+        return None;
+    }
+    let query = origin::question(model.session.history().sim(), target)?;
     Some(page(if query.rule.is_some() { "why-written" } else { "why-committed" }, WhyMsg::Origin(target)))
 }
 

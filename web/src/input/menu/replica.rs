@@ -14,8 +14,11 @@ pub(super) fn items(
     words: &Words<'_>,
 ) -> Vec<Item> {
     let is_up = |node: &NodeId| health(*node, view) == Health::Up;
+    if !is_up(&broker) {
+        return Vec::new();
+    }
     let row = view.partitions.iter().find(|row| row.partition == partition);
-    let Some(row) = row.filter(|_| is_up(&broker)) else { return Vec::new() };
+    let Some(row) = row else { return Vec::new() };
     let mut items = of_partition(partition, view);
     items.retain(|item| match item.name {
         "elect" => {

@@ -133,8 +133,11 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     if !model.is_quiet() && !model.presentation.is_on {
         first.push(page("inspect", PageMsg::Inspect(target)));
         // The Cluster scene has a target for the replica itself.
-        let replica = replica.filter(|_| model.subject() != Subject::Cluster);
-        first.extend(replica.map(|replica| page("inspect-replica", PageMsg::Inspect(replica))));
+        if model.subject() != Subject::Cluster
+            && let Some(replica) = replica
+        {
+            first.push(page("inspect-replica", PageMsg::Inspect(replica)));
+        }
     }
     Menu {
         subject,
@@ -190,9 +193,12 @@ fn see_as(target: Selection, model: &Model) -> Option<Item> {
 /// In a scene with one partition, a broker and its records also stand for its replica.
 fn replica_behind(target: Selection, model: &Model) -> Option<Selection> {
     let (Selection::Node(broker) | Selection::Record { broker, .. }) = target else { return None };
+    if !matches!(model.subject(), Subject::Partition(_) | Subject::Cluster) {
+        return None;
+    }
     let view = model.session.view();
     let mut rows = model.subject().partitions(&view);
-    let row = rows.next().filter(|_| matches!(model.subject(), Subject::Partition(_) | Subject::Cluster))?;
+    let row = rows.next()?;
     let is_replica = rows.next().is_none() && row.replicas.contains(broker);
     is_replica.then_some(Selection::Replica { partition: row.partition, broker })
 }

@@ -22,7 +22,10 @@ impl Model {
     /// The caption to show now, if there is a beat, a row or a prompt.
     pub fn shown_caption(&self) -> Option<Caption> {
         let stand_in = || {
-            let shot = self.reel.shot().filter(|_| !self.shows_sequence())?;
+            if self.shows_sequence() {
+                return None;
+            }
+            let shot = self.reel.shot()?;
             self.pending_caption(shot).or_else(|| self.routine_caption(&shot.beat))
         };
         self.prompt_caption().or_else(stand_in).or_else(|| self.caption())

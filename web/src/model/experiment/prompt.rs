@@ -134,8 +134,11 @@ impl Model {
 
     /// The sentence for acknowledged records of this scene that only one broker has.
     pub(in crate::model) fn records_at_stake(&self) -> Option<String> {
+        if self.session.is_large() {
+            return None;
+        }
         let view = self.session.view();
-        let rows = self.subject().partitions(&view).filter(|_| !self.session.is_large());
+        let rows = self.subject().partitions(&view);
         let mut counts =
             rows.filter_map(|row| account::single_copies(self.session.history().sim(), row.partition));
         let (holder, count) = counts.find(|(_, count)| *count > 0)?;

@@ -95,8 +95,10 @@ impl Model {
         let past = self.session.past();
         let cached = self.cached_episodes().filter(|cached| cached.past == past);
         // While the sequence of a scene of many partitions is shown, only an action changes its subject.
-        let kept = cached.as_ref().filter(|_| self.sequence_view.is_open).map(|it| it.subject);
-        let subject = kept.unwrap_or_else(|| sequence::subject_at_cursor(history, self.subject()));
+        let subject = match &cached {
+            Some(cached) if self.sequence_view.is_open => cached.subject,
+            _ => sequence::subject_at_cursor(history, self.subject()),
+        };
         let mut found = sequence::episodes_until(history, subject, event, horizon);
         let is_recap = self.profile().card.is_some_and(|(lesson, card)| lesson.has_recap(card));
         let build = if is_recap { Sequence::recap } else { Sequence::new };

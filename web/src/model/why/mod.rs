@@ -217,7 +217,10 @@ impl Model {
     }
 
     fn lesson_card(&self) -> Option<&WhyCard> {
-        self.lesson_question.as_ref().filter(|_| self.profile().card.is_some() && self.excursion.is_none())
+        if self.profile().card.is_none() || self.excursion.is_some() {
+            return None;
+        }
+        self.lesson_question.as_ref()
     }
 
     /// The values that answer the lesson's question.

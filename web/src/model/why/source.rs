@@ -24,7 +24,10 @@ pub enum RuleSource {
 impl Model {
     /// The function that made a decision. `None` until it has loaded, and for a rule that is not a single function.
     pub fn rule_source(&self, decision: &Decision) -> Option<RuleSource> {
-        let file = self.assets.text(FILE).filter(|_| !decision.by_student)?;
+        let file = self.assets.text(FILE)?;
+        if decision.by_student {
+            return None;
+        }
         let mut sections = file.split("\n@ ").filter_map(|section| section.split_once('\n'));
         let (head, text) =
             sections.find(|(head, _)| head.split(' ').any(|it| it == decision.procedure.name()))?;

@@ -25,8 +25,10 @@ impl Drills {
         let open = &active_round.round;
         let recorded = if active_round.is_kept() {
             self.store.progress.round(open.kind, open.seed).filter(|it| it.sources == open.sources).cloned()
+        } else if active_round.is_homework {
+            assignment.map(|assignment| assignment.round())
         } else {
-            assignment.filter(|_| active_round.is_homework).map(|assignment| assignment.round())
+            None
         };
         let Some(mut recorded) = recorded else { return };
         if recorded.seed == open.seed {

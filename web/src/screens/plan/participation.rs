@@ -56,9 +56,10 @@ impl Plans {
 
     /// Selects the class's answer with a number key. Returns whether a drill's question is on the screen.
     pub(in crate::screens) fn type_vote(&mut self, digit: u8, model: &Model) -> bool {
-        let Some(open) = self.open_question(model).filter(|_| !model.presentation.lecture.black) else {
+        if model.presentation.lecture.black {
             return false;
-        };
+        }
+        let Some(open) = self.open_question(model) else { return false };
         if let Some(poll) = self.class.as_mut().and_then(|class| class.poll.as_mut())
             && !open.is_answered
         {

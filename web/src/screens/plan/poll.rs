@@ -70,10 +70,10 @@ impl Poll {
         let on_choose = link.0.reform(|choice| PlanEditorMsg::Choose(choice).into());
         let number = self.position.1 as usize + 1;
         let progress = text("p", "note", share(lang, "task.question", number, question_count(step) as usize));
-        let actions = chosen
-            .filter(|_| is_revealed)
-            .and_then(|choice| overrides.offer(lang, &question, choice, link))
-            .unwrap_or_default();
+        let actions = match chosen {
+            Some(choice) if is_revealed => overrides.offer(lang, &question, choice, link).unwrap_or_default(),
+            _ => Html::default(),
+        };
         html! { <Exercise {lang} {question} {chosen} {is_revealed} has_digits=true {on_choose} {progress} {actions} /> }
     }
 

@@ -161,7 +161,9 @@ impl Search {
             self.delay_picture(cx);
         }
         let answer = self.dialog.as_ref().or(self.page.as_ref()).and_then(SearchBox::expanded_run);
-        if let Some(run) = answer.filter(|_| !self.is_typing) {
+        if !self.is_typing
+            && let Some(run) = answer
+        {
             self.pictures.draw(run, cx);
         }
     }

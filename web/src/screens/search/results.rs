@@ -282,11 +282,11 @@ impl Sources<'_> {
 
     /// Whether this card answers homework, or the question on the screen.
     fn gives_away(&self, name: &str, card: usize) -> bool {
-        let lesson = self.model.activity.get::<LessonState>().filter(|_| self.model.page.is_none());
+        let lesson = self.model.activity.get::<LessonState>();
         let is_asked = |open: &LessonState| {
             (open.chapter.name, open.step + 1) == (name, card) && open.open_question().is_some()
         };
-        is_withheld(self.model, name) || lesson.is_some_and(is_asked)
+        is_withheld(self.model, name) || (self.model.page.is_none() && lesson.is_some_and(is_asked))
     }
 
     fn what_is_missing(&self, ranked: &Ranked<'_>, is_empty: bool) -> Option<(&'static str, String)> {

@@ -29,7 +29,7 @@ fn links(results: &Results) -> Vec<String> {
 fn row_with_picture(page: &TestPage) -> Option<usize> {
     let open = page.screens.search.page.as_ref()?;
     let picture = page.screens.search.pictures.get(open.expanded_run()?, Lang::English)?;
-    open.expanded.filter(|_| picture.contains("<text"))
+    if picture.contains("<text") { open.expanded } else { None }
 }
 
 fn remarks(results: &Results) -> Vec<&'static str> {

@@ -91,11 +91,12 @@ fn on_key(link: &Link) -> Callback<KeyboardEvent> {
 fn row(props: &BoxProps, index: usize, row: &Row) -> Html {
     let is_answer = props.state.expanded == Some(index);
     let is_selected = props.state.selected == Some(index);
+    let shown_run = if is_answer { row.run.as_ref() } else { None };
     html! {
         <div key={index} role="row" class={if is_answer { "ask-answer" } else { "ask-row" }} data-testid="palette-item" aria-selected={is_selected.to_string()}>
             <div role="gridcell" id={row_id(props.is_dialog, index)}>
                 { memo(result, (row.clone(), props.link.clone())) }
-                if let Some(run) = row.run.as_ref().filter(|_| is_answer) {
+                if let Some(run) = shown_run {
                     <div class="ask-figure" aria-hidden="true" data-testid="search-picture" onclick={props.link.on_click(SearchMsg::Open(row.msg()))}>
                         { markup("", props.picture.as_deref().unwrap_or_default()) }
                     </div>
@@ -141,7 +142,9 @@ fn actions(BoxProps { lang, link, .. }: &BoxProps, row: &Row, run: &PassageRun) 
         action("search-watch", "primary", watch, open(Start::Playing)),
         action("search-sandbox", "", "ask.sandbox", open(Start::Sandbox)),
     ];
-    if let Some(root) = files::articles().filter(|_| Chapter::named(name).is_none()) {
+    if Chapter::named(name).is_none()
+        && let Some(root) = files::articles()
+    {
         let href = format!("{root}{}/{name}.html", lang.of_lessons().tag());
         all.push(html! { <a class="button quiet" {href}>{ tr(*lang, "ask.article") }</a> });
     }

@@ -57,7 +57,8 @@ pub(super) fn set_sites(genesis: &mut Genesis, layout: SiteLayout) -> Result<(),
         _ => return Ok(()),
     };
     let has_zookeeper = genesis.mode.metadata() == MetadataPlane::ZooKeeper;
-    (genesis.controllers, genesis.zookeepers) = if has_zookeeper { (0, 3) } else { (3, 0) };
+    genesis.controllers = if has_zookeeper { 0 } else { 3 };
+    genesis.zookeepers = if has_zookeeper { 3 } else { 0 };
     genesis.brokers = 2 * whole as u8;
     genesis.spare_brokers = 0;
     genesis.spare_controllers = 0;

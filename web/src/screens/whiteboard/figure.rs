@@ -107,14 +107,17 @@ impl<'a> Figure<'a> {
         let onpointerdown = pen.reform(|event: PointerEvent| PenMsg::Press(cell_of(&event)));
         let onpointerleave = pen.reform(|_: PointerEvent| PenMsg::Press(None));
         let onpointerover = pen.filter_reform(|event: PointerEvent| {
-            cell_of(&event)
-                .filter(|_| event.buttons() == 1 && event.pointer_type() != "touch")
-                .map(PenMsg::Drag)
+            if event.buttons() != 1 || event.pointer_type() == "touch" {
+                return None;
+            }
+            cell_of(&event).map(PenMsg::Drag)
         });
         let ends: Vec<usize> = self.state.rows.iter().map(Row::end).collect();
         let onkeydown = pen.filter_reform(move |event: KeyboardEvent| {
-            let cell =
-                cell_of(&event).filter(|_| !(event.ctrl_key() || event.meta_key() || event.alt_key()))?;
+            if event.ctrl_key() || event.meta_key() || event.alt_key() {
+                return None;
+            }
+            let cell = cell_of(&event)?;
             let msg = keys::in_cell(&fold(&event.key()), cell, *ends.get(cell.row)?);
             // Any other key ends a stroke, so that Enter counts as a click.
             Some(msg.inspect(|_| event.prevent_default()).unwrap_or(PenMsg::Press(None)))

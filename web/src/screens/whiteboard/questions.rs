@@ -165,11 +165,14 @@ impl<'a> Writer<'a> {
         let holders: Vec<usize> =
             (0..self.state.rows.len()).filter(|&row| commitment.ends[row] >= safe).collect();
         // The epoch of the last record on a majority, if that record is safe.
-        let epoch = log[..safe].last().filter(|_| safe == replicated);
+        let epoch = if safe == replicated { log[..safe].last() } else { None };
         let is_latest_epoch = epoch == log.last();
         if let Some(row) = stale_leader {
             self.add(self.say("stale").broker(row));
-        } else if let Some(epoch) = epoch.filter(|_| has_leader && safe == high_watermark) {
+        } else if has_leader
+            && safe == high_watermark
+            && let Some(epoch) = epoch
+        {
             let key = if is_latest_epoch { "majority" } else { "inherited" };
             self.add(self.say(key).offsets(0, safe).brokers(&holders).with("epoch", epoch));
             if is_latest_epoch && log.first() != Some(epoch) {
@@ -182,7 +185,7 @@ impl<'a> Writer<'a> {
             self.add(
                 self.say(if high_watermark == 0 { "known.none" } else { "known" }).offsets(0, high_watermark),
             );
-        } else if let Some(epoch) = epoch.filter(|_| is_latest_epoch) {
+        } else if is_latest_epoch && let Some(epoch) = epoch {
             self.add(self.say("majority.enough").brokers(&holders).with("epoch", epoch));
         }
     }

@@ -72,7 +72,10 @@ impl Tour {
             TourMsg::Play if self.is_playing => self.is_playing = false,
             TourMsg::Play => self.show(next.unwrap_or(0), steps, true, cx),
             TourMsg::Tick(timer) => {
-                if let Some(next) = next.filter(|_| self.is_playing && timer == self.timer) {
+                if self.is_playing
+                    && timer == self.timer
+                    && let Some(next) = next
+                {
                     self.show(next, steps, true, cx);
                 }
             }

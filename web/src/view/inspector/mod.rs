@@ -105,9 +105,10 @@ pub fn inspector(props: &InspectorProps) -> Html {
 
 /// A button for each of the latest entries in the log of a controller or a ZooKeeper server.
 fn log_entries(ctx: &InspectorContext<'_>, props: &InspectorProps, selected: Selection) -> Html {
-    let Some(controller) = selected.node().filter(|_| !ctx.stored.entries.is_empty()) else {
+    if ctx.stored.entries.is_empty() {
         return Html::default();
-    };
+    }
+    let Some(controller) = selected.node() else { return Html::default() };
     let button = |&(offset, kind): &(Offset, &str)| {
         let on = props.on.clone();
         let entry = Selection::MetadataRecord { controller, offset };

@@ -63,7 +63,8 @@ pub fn Scene(props: &SceneProps) -> Html {
             event.prevent_default();
             let aimed = projector.borrow().aim(event, pointer).map(|(target, at)| (target.hit, at));
             tip.set(None);
-            let setting = projector.borrow().setting_of(event).filter(|_| event.type_() != "contextmenu");
+            let setting =
+                if event.type_() == "contextmenu" { None } else { projector.borrow().setting_of(event) };
             if let Some(ask) = setting.or_else(|| ask(aimed)) {
                 on.emit(ask);
             }

@@ -88,7 +88,8 @@ mod tests {
             model.send(LessonMsg::OpenAt(chapter.name.into(), usize::MAX));
             for lang in Lang::WRITTEN {
                 model.send(PageMsg::SetLang(lang));
-                let sequence = model.sequence().filter(|_| model.shows_sequence()).expect(chapter.name);
+                assert!(model.shows_sequence(), "{}", chapter.name);
+                let sequence = model.sequence().expect(chapter.name);
                 for room in ROOMS {
                     let fit = Fit::choose(&sequence, room);
                     let height = |scale| draw(&sequence, room.size, scale, Options::default()).picture.height;

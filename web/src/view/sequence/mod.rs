@@ -46,7 +46,7 @@ pub(super) fn stage(model: &Model, send: &Dispatcher) -> Html {
     let is_projected = model.presentation.is_on;
     let is_summary = model.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].sums_up());
     // A summary's card has no place for the row's caption.
-    let own_caption = model.row_caption().filter(|_| is_summary && !is_projected);
+    let own_caption = if is_summary && !is_projected { model.row_caption() } else { None };
     let episode = model.sequence().map(|sequence| {
         let heading = heading(model, &sequence, send);
         let options = model.sequence_options();

@@ -103,10 +103,11 @@ impl Handout {
 impl Card<'_> {
     fn heading(&self, title: &str) -> String {
         // A summary has no picture, and covers all of the lesson's clusters.
-        let caveat = cluster_caveat(self.lang, self.run.history.genesis())
-            .filter(|_| !self.lesson.steps[self.index].sums_up())
-            .map(|label| format!(" <mark>{}</mark>", html_text(&label)))
-            .unwrap_or_default();
+        let is_summary = self.lesson.steps[self.index].sums_up();
+        let caveat = match cluster_caveat(self.lang, self.run.history.genesis()) {
+            Some(label) if !is_summary => format!(" <mark>{}</mark>", html_text(&label)),
+            _ => String::new(),
+        };
         format!("<h2><span>{}</span> {}{caveat}</h2>", self.index + 1, html_text(title))
     }
 

@@ -51,7 +51,10 @@ impl Band {
             area.inset(PADDING, 0.0),
         );
         let tear = servers.windows(2).position(|pair| state.is_torn(pair[0].0, pair[1].0));
-        if let Some(left) = tear.filter(|_| !frame.is_narrow && state.sorted_sides().is_some()) {
+        if !frame.is_narrow
+            && state.sorted_sides().is_some()
+            && let Some(left) = tear
+        {
             servers[left].1.cut_right(space::SNUG);
             servers[left + 1].1.cut_left(space::SNUG);
         }

@@ -72,9 +72,11 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     let brokers = state.view.brokers.iter().map(|broker| broker.id);
     let silenced: Vec<NodeId> = brokers.filter(|broker| state.is_cut_from_control(*broker)).collect();
     // The tear of a split network says the same as these crosses.
-    for &broker in silenced.iter().filter(|_| state.sides.is_none()) {
-        if let Some((server, path)) = grid.active.or(state.servers().next()).zip(grid.riser(broker)) {
-            draw_fault(canvas, [broker, server], path, path.at(0.5), true);
+    if state.sides.is_none() {
+        for &broker in &silenced {
+            if let Some((server, path)) = grid.active.or(state.servers().next()).zip(grid.riser(broker)) {
+                draw_fault(canvas, [broker, server], path, path.at(0.5), true);
+            }
         }
     }
     let is_drawn =
@@ -102,8 +104,11 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
         if let Some(Route { path, .. }) = grid.route(canvas, Trip { from: from.into(), to: to.into(), track })
         {
             // Halfway between two brokers, the sign would be on the wire of a third.
-            let corner = path.legs().last().filter(|_| track == Track::Link).map(|(corner, _)| corner);
-            draw_fault(canvas, ends, path, corner.unwrap_or(path.at(0.5)), state.is_cut(a, b));
+            let sign = match path.legs().last() {
+                Some((corner, _)) if track == Track::Link => corner,
+                _ => path.at(0.5),
+            };
+            draw_fault(canvas, ends, path, sign, state.is_cut(a, b));
         }
     }
 }

@@ -86,8 +86,10 @@ impl<'v> Window<'v> {
         let start = framed.copies.iter().map(|copy| copy.log.start.0).min().unwrap_or(0);
         let Division { count, record_width } =
             if frame.is_spacious { Division::named(framed, width) } else { Division::numbered(end, width) };
-        let leader_end =
-            framed.shown().filter(|_| state.scene.belief.is_none()).map_or(end, |it| it.log.end.0);
+        let leader_end = match framed.shown() {
+            Some(leader) if state.scene.belief.is_none() => leader.log.end.0,
+            _ => end,
+        };
         let sharing =
             framed.copies.iter().filter(|copy| copy.broker == broker || copy.log.end.0 < leader_end + count);
         let end = sharing.map(|copy| copy.log.end.0).max().unwrap_or(end);

@@ -109,7 +109,9 @@ impl<'a> Drawing<'a> {
     }
 
     fn finish(mut self, state: State<'_>) -> Canvas<'a> {
-        if let Some(sides) = state.sides.as_ref().filter(|_| !split::is_drawn(&self.canvas)) {
+        if let Some(sides) = &state.sides
+            && !split::is_drawn(&self.canvas)
+        {
             tear::draw_around(&mut self, &sides.smaller);
         }
         links::draw(&state, &mut self);

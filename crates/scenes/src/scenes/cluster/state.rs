@@ -164,7 +164,7 @@ impl<'v> State<'v> {
 
     /// The sides of a split network if the smaller one is on the left. Servers do not leave their racks or sites.
     pub(super) fn sorted_sides(&self) -> Option<&Sides> {
-        self.sides.as_ref().filter(|_| self.racks.len() == 1 && !self.has_sites())
+        if self.racks.len() == 1 && !self.has_sites() { self.sides.as_ref() } else { None }
     }
 
     /// Whether the tear of a split network runs between the two.

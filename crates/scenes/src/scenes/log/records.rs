@@ -99,11 +99,11 @@ fn age_and_size(
     }
     area = area.inset(0.0, (spare / 2.0).min(space::TIGHT));
     let age = Age::of(scene, record.timestamp);
-    let size = record
-        .size
-        .filter(|_| has_size)
-        .map(|_| canvas.stage.words.bytes(record.bytes()))
-        .unwrap_or_default();
+    let size = if has_size && record.size.is_some() {
+        canvas.stage.words.bytes(record.bytes())
+    } else {
+        String::new()
+    };
     let brief_size = size.replace(' ', "");
     let shapes = vec![
         small_print(

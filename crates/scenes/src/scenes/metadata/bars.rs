@@ -92,7 +92,7 @@ fn draw_name(canvas: &mut Canvas<'_>, controller: &ControllerView, cell: Rect) {
         (Health::Up, QuorumRole::Leader) => (Some(CROWN), Paint::Lead),
         (Health::Up, _) => (None, Paint::Ink),
     };
-    let symbol = symbol.filter(|_| cell.w >= SYMBOL_FROM);
+    let symbol = if cell.w >= SYMBOL_FROM { symbol } else { None };
     let at = cell.at(if symbol.is_some() { 0.28 } else { 0.5 }, 0.5);
     let mut shapes =
         vec![Shape::text(at, controller.id.number().to_string(), canvas.fonts.text, paint).bold().centred()];

@@ -153,9 +153,10 @@ fn draw_value(
     let earlier = scene.script.metadata.as_ref().and_then(|(before, _)| before.copy(copy.node));
     let is_new =
         earlier.is_some_and(|earlier| earlier.image.is_some() && earlier.read(key) != copy.read(key));
-    let mut facts = scene.beat.iter().filter(|_| scene.is_after).flat_map(|beat| &beat.parts);
-    let has_new_leader =
-        facts.any(|part| part.node == Some(copy.node) && part.partition().map(Key::RaftLeader) == Some(key));
+    let mut facts = scene.beat.iter().flat_map(|beat| &beat.parts);
+    let has_new_leader = scene.is_after
+        && facts
+            .any(|part| part.node == Some(copy.node) && part.partition().map(Key::RaftLeader) == Some(key));
     let is_dimmed = context.focus.dims && !is_new && !has_new_leader && !context.focus.values.contains(&key);
     let (ground, edge, ink) = match (copy.stale.contains(&key), is_new || has_new_leader) {
         (true, _) => (Paint::BadBed, Paint::None, Paint::Bad),

@@ -13,7 +13,10 @@ use kraftscope_tutorials::Sign;
 
 /// Draws the row in `line`, or else in the footer while that has no label.
 pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Option<Rect>) {
-    let Some(beat) = scene.beat.filter(|_| scene.shows(Sign::Votes)) else { return };
+    if !scene.shows(Sign::Votes) {
+        return;
+    }
+    let Some(beat) = scene.beat else { return };
     let steps = if scene.view.zookeepers.is_empty() { of_log(beat) } else { of_tree(beat) };
     let Some((steps, current)) = steps else { return };
     let Some(mut current) = steps.iter().position(|step| *step == current) else { return };
@@ -71,7 +74,9 @@ fn of_log(beat: &Beat) -> Option<(Vec<&'static str>, &'static str)> {
 /// The same for a change to the tree.
 fn of_tree(beat: &Beat) -> Option<(Vec<&'static str>, &'static str)> {
     let cause = beat.metadata_cause();
-    if let Some(end) = beat.first_round_end().filter(|_| beat.kind != Kind::Renounce) {
+    if beat.kind != Kind::Renounce
+        && let Some(end) = beat.first_round_end()
+    {
         return after_first_round(beat, end);
     }
     let is_race =

@@ -46,15 +46,17 @@ impl<'m> Member<'m> {
 
     /// What a screen reader says after the status. A running timer is left out, because it would be read repeatedly.
     pub(super) fn description(self, scene: &Scene<'_, '_>) -> Vec<String> {
-        let epoch = self.has_epoch.then(|| scene.stage.count("epoch", self.voter.epoch));
-        let is_still = scene.stage.viewer.is_paused;
-        let timer =
-            self.time_left(scene).filter(|_| is_still).map(|left| scene.stage.count("raft.timer", left));
-        epoch
-            .into_iter()
-            .chain(timer)
-            .chain(self.election_facts(scene).into_iter().map(|fact| fact.text))
-            .collect()
+        let mut parts = Vec::new();
+        if self.has_epoch {
+            parts.push(scene.stage.count("epoch", self.voter.epoch));
+        }
+        if scene.stage.viewer.is_paused
+            && let Some(left) = self.time_left(scene)
+        {
+            parts.push(scene.stage.count("raft.timer", left));
+        }
+        parts.extend(self.election_facts(scene).into_iter().map(|fact| fact.text));
+        parts
     }
 
     /// Adds what `ring` does not show to the facts of its head, of which the first is the status.
@@ -148,7 +150,9 @@ impl<'m> Member<'m> {
         if let Some(tally) = Tally::of_voter(scene, voters, voter).filter(|tally| tally.step == Step::Vote) {
             let args = [("n", tally.granted().to_string()), ("total", voters.len().to_string())];
             facts.push(Fact::new(scene.stage.fill("raft.votes", &args), Paint::Ok));
-        } else if let Some(voted) = voter.voted.filter(|_| voter.role == QuorumRole::Unattached) {
+        } else if voter.role == QuorumRole::Unattached
+            && let Some(voted) = voter.voted
+        {
             facts.push(Fact::new(scene.stage.count("voted", voted.number()), Paint::Ok));
         }
         facts

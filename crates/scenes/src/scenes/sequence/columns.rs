@@ -33,7 +33,8 @@ pub(super) fn choose(wording: Wording<'_>, recording: &Recording, rows: &[Row]) 
         let twin = groups
             .iter()
             .position(|group| nodes.len() > FEW_NODES && is_peer(group) && is_alike(group[0], node));
-        match twin.or_else(|| groups.iter().rposition(is_peer).filter(|_| is_full)) {
+        let shared = if twin.is_none() && is_full { groups.iter().rposition(is_peer) } else { twin };
+        match shared {
             Some(index) => groups[index].push(node),
             None => groups.push(vec![node]),
         }

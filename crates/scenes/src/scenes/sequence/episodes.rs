@@ -255,8 +255,10 @@ impl Splitter {
             return current.episode.is_write() && !later.is_empty();
         }
         let view = sim.view(0);
-        let subjects =
-            [Some(self.scope.subject), self.scope.partition.filter(|_| is_group).map(Subject::Partition)];
+        let mut subjects = vec![self.scope.subject];
+        if is_group {
+            subjects.extend(self.scope.partition.map(Subject::Partition));
+        }
         let is_waiting = |subject| beats::countdowns(sim, &view, subject).iter().any(Countdown::is_trouble);
         // A producer that is busy with other partitions finds out when it next writes to this one.
         let will_ask = current.awaits_producer && current.episode.cause != Cause::Startup;
@@ -265,8 +267,7 @@ impl Splitter {
                 .producers
                 .iter()
                 .any(|producer| producer.queued > 0 || (will_ask && producer.interval > Span::ZERO));
-        sim.now() > current.active + PATIENCE
-            || !(has_backlog || subjects.into_iter().flatten().any(is_waiting))
+        sim.now() > current.active + PATIENCE || !(has_backlog || subjects.into_iter().any(is_waiting))
     }
 
     fn on_event(&mut self, at: Position, action: &Action, is_scripted: bool) {

@@ -56,7 +56,7 @@ pub(super) fn of(
         marks.extend(note_marks.iter().filter(|(own, _)| own == note).map(|(_, mark)| mark.clone()));
         let Some(label) = of_note(wording, event, note) else { continue };
         let masked = of_note(wording.masked(), event, note).unwrap_or_default();
-        let node = event.node.filter(|_| !matches!(note, Note::InvariantBroken { .. }));
+        let node = if matches!(note, Note::InvariantBroken { .. }) { None } else { event.node };
         marks.push(Mark { node, label, masked, paint: paint(event, note) });
     }
     if event.lost > 0 {

@@ -53,9 +53,11 @@ impl Title {
             text.match_indices(' ').map(|(at, _)| vec![text[..at].to_owned(), text[at + 1..].to_owned()]);
         // A number stays with its name if there is another place to break.
         let narrowest = halves
-            .filter(|_| is_compact)
             .min_by_key(|lines| (lines[1].starts_with(|c: char| c.is_ascii_digit()), widest(lines) as u32));
-        let lines = narrowest.unwrap_or_else(|| vec![text.to_owned()]);
+        let lines = match narrowest {
+            Some(lines) if is_compact => lines,
+            _ => vec![text.to_owned()],
+        };
         Title { left: 0.0, width: widest(&lines) + 2.0 * padding, lines }
     }
 

@@ -104,7 +104,10 @@ impl Recording {
             && let Some(mut event) = Event::next(history, &mut replay, &scope, events.len())
             && event.at.time <= episode.limit.time
         {
-            let only = event.node.filter(|_| matches!(event.action, Action::Deliver(_) | Action::Fire(..)));
+            let only = match event.action {
+                Action::Deliver(_) | Action::Fire(..) => event.node,
+                _ => None,
+            };
             event.changes = tracker.update(&scope, replay.sim().world(), only);
             // A real client's group is known only from its requests.
             let member = event.member_of(scope.subject).filter(|member| !scope.members.contains(member));

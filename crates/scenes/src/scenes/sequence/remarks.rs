@@ -33,10 +33,10 @@ pub(super) fn title(wording: Wording<'_>, recording: &Recording) -> String {
         && working_controller(sim) == recording.controller
         && !recording.notes().any(|note| matches!(note, Note::BecameCandidate { .. }))
         && !beats::countdowns(sim, &sim.view(0), Subject::Quorum).iter().any(Countdown::is_trouble);
-    match recording.controller.filter(|_| is_undisputed) {
-        Some(node) => format!("{title} → {}", wording.with("episode.no-election", wording.node(node))),
-        None => title,
+    if is_undisputed && let Some(node) = recording.controller {
+        return format!("{title} → {}", wording.with("episode.no-election", wording.node(node)));
     }
+    title
 }
 
 pub(super) fn premise(wording: Wording<'_>, recording: &Recording) -> String {

@@ -57,7 +57,7 @@ impl Scope {
                 Action::Call(_, Command::Reassign { .. }) | Action::Ask(Command::Reassign { .. })
             )
         });
-        let registration = partition.filter(|_| !is_reassigned).and_then(|id| world.registration(id));
+        let registration = if is_reassigned { None } else { partition.and_then(|id| world.registration(id)) };
         let consumers = world.genesis.consumer_ids().zip(&world.genesis.consumers);
         let members = consumers.filter(|(_, spec)| spec.group.map(Subject::Group) == Some(subject));
         Scope {

@@ -80,7 +80,9 @@ impl Headline {
         } else if isr.is_some() && members.are_known() {
             let both =
                 distinct([&events[..], &completed(history, scope, actions, &members.actions)].concat());
-            headline.isr = isr.filter(|_| both != events);
+            if both != events {
+                headline.isr = *isr;
+            }
             events = both;
         }
         let named: Vec<&TimedAction> =

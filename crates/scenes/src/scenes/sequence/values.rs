@@ -239,8 +239,11 @@ fn of_node(scope: &Scope, slot: &Slot) -> Readings {
     }
     match (scope.subject, &slot.process) {
         (Subject::Partition(partition), Some(Process::Broker(broker))) => {
-            let advertised = broker.image.partitions.get(&partition).filter(|_| scope.is_controlled());
-            readings.extend(advertised.map(|state| (Quantity::AdvertisedLeader, Value::Node(state.leader))));
+            if scope.is_controlled()
+                && let Some(state) = broker.image.partitions.get(&partition)
+            {
+                readings.push((Quantity::AdvertisedLeader, Value::Node(state.leader)));
+            }
             let replica =
                 of_raft_replica(broker, partition).or_else(|| of_replica(slot.id, broker, partition));
             readings.extend(replica.unwrap_or_default());

@@ -118,11 +118,17 @@ impl Witness<'_> {
                 waiting_reads: 0,
             };
             if copy.broker == self.slot.id {
-                (raft.role, raft.votes) = match group.role() {
-                    RaftRole::Prospective(votes) => (RaftRoleView::Prospective, *votes),
-                    RaftRole::Candidate(votes) => (RaftRoleView::Candidate, *votes),
-                    RaftRole::Leader(_) | RaftRole::Follower => (raft.role, NodeList::EMPTY),
-                };
+                match group.role() {
+                    RaftRole::Prospective(votes) => {
+                        raft.role = RaftRoleView::Prospective;
+                        raft.votes = *votes;
+                    }
+                    RaftRole::Candidate(votes) => {
+                        raft.role = RaftRoleView::Candidate;
+                        raft.votes = *votes;
+                    }
+                    RaftRole::Leader(_) | RaftRole::Follower => raft.votes = NodeList::EMPTY,
+                }
                 raft.voted = log.vote.voted;
                 raft.deadline = group.deadline();
                 raft.wait_max = group.wait_max();

@@ -202,7 +202,8 @@ impl TreeStore {
             };
             // The partitions of a new topic count as one change, so that they keep their order.
             let is_initial = matches!(path, Path::PartitionState(_)) && znode.stat.version == 0;
-            let changed = database.tree().get(Path::Topic(topic)).filter(|_| is_initial).unwrap_or(znode);
+            let changed =
+                if is_initial { database.tree().get(Path::Topic(topic)).unwrap_or(znode) } else { znode };
             Some((is_internal(names, topic), Reverse(changed.stat.mzxid), path))
         });
         let mut ranked: Vec<_> = ranked.collect();

@@ -88,7 +88,10 @@ fn a_sequence_shows_the_operands_of_each_decision_that_it_shows() {
 
 /// `None` if the sequence does not show the decision, or it needs nothing.
 fn is_justified(sequence: &Sequence, decision: &Decision) -> Option<CheckResult> {
-    let row = row_of(sequence, decision.event).filter(|_| decision.event >= sequence.episode.start.event)?;
+    if decision.event < sequence.episode.start.event {
+        return None;
+    }
+    let row = row_of(sequence, decision.event)?;
     let is_own = decision.partition == sequence.episode.subject.partition();
     let mut operands = decision.checks.iter().flat_map(|check| &check.operands);
     let received = |from: NodeId| {

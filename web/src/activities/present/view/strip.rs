@@ -146,7 +146,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     };
     let opening = text(&card.before, &lesson_state.figures);
     let conclusion = text(&card.after, &lesson_state.figures_after);
-    let key_caption = narration.caption.as_ref().filter(|_| !card.beat_lines().is_empty());
+    let key_caption = if card.beat_lines().is_empty() { None } else { narration.caption.as_ref() };
     let key_line = html! {
         if let Some(caption) = key_caption { <p class="strip-key">{ crate::view::caption::sentence(caption) }</p> }
     };

@@ -139,8 +139,10 @@ impl Auditor {
             }
             behind.seek(history, previous);
             let truth = Truth::new(history, behind.sim(), replay.sim());
-            for decision in decisions.iter().filter(|_| !is_for_notes) {
-                self.decision(name, words, &truth, decision);
+            if !is_for_notes {
+                for decision in &decisions {
+                    self.decision(name, words, &truth, decision);
+                }
             }
             for note in notes {
                 let (_, said) = record(|| sentence::why(words, step.node, note));

@@ -217,7 +217,7 @@ impl<'a> State<'a> {
             };
         }
         let Some(it) = self.row(log).and_then(|row| row.copies.iter().find(|it| it.broker == node)) else {
-            return self.observer(node).filter(|_| log.is_none()).unwrap_or_default();
+            return if log.is_none() { self.observer(node).unwrap_or_default() } else { Peer::default() };
         };
         match &it.raft {
             Some(raft) => Peer {

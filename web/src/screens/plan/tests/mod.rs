@@ -84,7 +84,7 @@ fn every_press_of_a_class_is_found_again_after_the_sandbox_or_a_reload() {
 fn screen(model: &Model) -> (Option<usize>, Option<usize>, Option<Stop>, Option<u64>) {
     let stop = stops::stop(model);
     let card = stop.and(model.activity.lesson()).map(|lesson| lesson.step);
-    let beat = model.reel.shot().filter(|_| stop == Some(Stop::Watched));
+    let beat = if stop == Some(Stop::Watched) { model.reel.shot() } else { None };
     (model.cue_index(), card, stop, beat.map(|shot| shot.beat.to.event.0))
 }
 

@@ -35,7 +35,9 @@ impl Selection<'_> {
             let event = &recording.events[index];
             next = event.cause;
             if event.transfer.is_none() {
-                next = next.filter(|_| is_postponed_work(&event.action));
+                if !is_postponed_work(&event.action) {
+                    next = None;
+                }
                 continue;
             }
             let Some(traffic) = self.traffic(index) else { return };
@@ -76,7 +78,7 @@ impl Selection<'_> {
                     && event.has_effect() =>
             {
                 let has_record = event.message().is_some_and(|it| traffic::has_change(&recording.scope, it));
-                recording.request_of(index).filter(|_| !has_record)
+                if has_record { None } else { recording.request_of(index) }
             }
             // The election itself belongs to the sequence of the quorum.
             _ if recording.scope.is_controlled()

@@ -120,18 +120,20 @@ impl Selection<'_> {
 
     fn add_failure(&mut self, index: usize, signature: Signature) {
         let first = self.failures.iter().find(|failure| failure.0 == signature).map(|failure| failure.1);
-        let request = self.recording.request_of(index).filter(|_| signature.fate == Fate::Delivered);
-        let Some(first) = first.filter(|_| !self.choices[index].is_shown) else {
+        let request = if signature.fate == Fate::Delivered { self.recording.request_of(index) } else { None };
+        if let Some(first) = first
+            && !self.choices[index].is_shown
+        {
+            self.choices[first].repeats.push(index);
+            if let Some(first_request) = self.recording.request_of(first) {
+                let repeat = request.filter(|&request| !self.choices[request].is_shown);
+                self.choices[first_request].repeats.extend(repeat);
+            }
+        } else {
             self.failures.push((signature, index));
             for shown in request.into_iter().chain([index]) {
                 self.choices[shown].is_shown = true;
             }
-            return;
-        };
-        self.choices[first].repeats.push(index);
-        if let Some(first_request) = self.recording.request_of(first) {
-            let repeat = request.filter(|&request| !self.choices[request].is_shown);
-            self.choices[first_request].repeats.extend(repeat);
         }
     }
 

@@ -257,9 +257,10 @@ impl Selection<'_> {
                 Note::LeaderElected { .. } | Note::PartitionLeaderless { .. } | Note::IsrChanged { .. }
             )
         };
-        let Some(offset) = decision.metadata_end.filter(|_| decision.notes.iter().any(is_change)) else {
+        if !decision.notes.iter().any(is_change) {
             return;
-        };
+        }
+        let Some(offset) = decision.metadata_end else { return };
         let commits = |note: &Note| matches!(note, Note::MetadataCommitted { to, .. } if *to > offset);
         let is_commit = |event: &Event| event.node == decision.node && event.notes.iter().any(commits);
         // A later leader may commit other records at these offsets.
