@@ -74,7 +74,8 @@ impl<'a> ProseRenderer<'a> {
         let mut pieces = Vec::new();
         while let Some(link) = PageLink::find(text) {
             pieces.push(self.explained(link.before));
-            pieces.push(html! { <a href={format!("#{}", link.fragment)} target={self.link_target}>{ link.label.to_owned() }</a> });
+            let href = format!("#{}", link.fragment);
+            pieces.push(html! { <a {href} target={self.link_target}>{ link.label.to_owned() }</a> });
             text = link.after;
         }
         pieces.push(self.explained(text));

@@ -135,7 +135,10 @@ impl Comparison<'_> {
 
     /// The last record of a voter in the Quorum scene.
     fn last_record(&self, node: NodeId) -> Option<Rect> {
-        let is_own = |landmark| matches!(landmark, Landmark::Record(of, voter, _) if of == self.decision.partition && voter == node);
+        let is_own = |landmark| match landmark {
+            Landmark::Record(of, voter, _) => of == self.decision.partition && voter == node,
+            _ => false,
+        };
         self.landmarks.areas.iter().rfind(|(landmark, _)| is_own(*landmark)).map(|(_, area)| *area)
     }
 

@@ -113,7 +113,10 @@ impl Writer<'_> {
         let mut notes = self.beat.parts.iter().filter(|part| part.kind.is_some()).filter_map(Part::note);
         let is_fenced =
             notes.clone().any(|note| matches!(note, Note::BrokerFenced { broker, .. } if broker == node));
-        let leaves = |note| matches!(note, Note::IsrChanged { old, new, .. } if old.contains(node) && !new.contains(node));
+        let leaves = |note| match note {
+            Note::IsrChanged { old, new, .. } => old.contains(node) && !new.contains(node),
+            _ => false,
+        };
         matches!(self.stage.subject, Subject::Partition(_)) && is_fenced && notes.any(leaves)
     }
 
@@ -223,7 +226,10 @@ impl Writer<'_> {
     /// Whether this is a broker that acts as the controller although it has a successor.
     fn is_stale(&self, controller: Place) -> bool {
         let current = servers::controller_broker(self.after);
-        matches!(controller, Place::ControllerRole(broker) if current.is_some_and(|current| current != broker))
+        match controller {
+            Place::ControllerRole(broker) => current.is_some_and(|current| current != broker),
+            _ => false,
+        }
     }
 
     /// Labels the controller with its choice of a leader.

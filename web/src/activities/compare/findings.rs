@@ -157,7 +157,10 @@ impl Findings {
         let Some(write) = self.wait.as_ref().and_then(|wait| wait.write.as_ref()) else { return false };
         let own = self.timeline.writes.iter().filter(|(client, _)| *client == Some(write.producer));
         own.filter_map(|(_, lane)| lane.at(phase.start + Span(phase.span().0 / 2))).any(|interval| {
-            matches!(interval.state, State::Followers(nodes) | State::SlowFollowers(nodes) if nodes.iter().any(|node| Some(node) == phase.kind.node()))
+            let (State::Followers(nodes) | State::SlowFollowers(nodes)) = interval.state else {
+                return false;
+            };
+            phase.kind.node().is_some_and(|node| nodes.contains(node))
         })
     }
 }

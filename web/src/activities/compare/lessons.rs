@@ -64,9 +64,10 @@ fn holds(compare: &Compare, term: &str) -> bool {
         "acknowledged" => it.write.iter().flat_map(|wait| &wait.write).any(|write| write.is_acknowledged()),
         "no-wait" => it.phases().is_empty(),
         "isr-wait" => it.phases().iter().any(|phase| it.waits_for_follower(phase)),
-        "new-leader" => {
-            matches!(&it.timeline.leader[..], [first, .., last] if !last.nodes.is_empty() && last.nodes != first.nodes)
-        }
+        "new-leader" => match &it.timeline.leader[..] {
+            [first, .., last] => !last.nodes.is_empty() && last.nodes != first.nodes,
+            _ => false,
+        },
         phase => it.phases().iter().any(|own| own.kind.name() == phase),
     };
     !meant.is_empty() && meant.iter().all(has_fact)

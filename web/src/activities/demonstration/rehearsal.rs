@@ -234,7 +234,8 @@ impl Entry {
 
     /// Whether a new picture of the same event adds nothing to this one.
     fn covers(&self, new: &Entry) -> bool {
-        let [own, other] = [&self.frame, &new.frame];
+        let own = &self.frame;
+        let other = &new.frame;
         let is_same = own.beat.as_ref().map(|beat| beat.to) == other.beat.as_ref().map(|beat| beat.to)
             && (own.beat.is_some() || own.phrases == other.phrases)
             && own.verdict == other.verdict

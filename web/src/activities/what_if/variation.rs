@@ -119,7 +119,10 @@ impl Variation {
 
     /// Whether one of these actions changes the same thing.
     pub(super) fn overrides(self, actions: &[Action]) -> bool {
-        let sets_idempotence = |action: &Action| matches!(action, Action::Configure(Change::Setting(_, key, _)) if key.as_str() == IDEMPOTENCE);
+        let sets_idempotence = |action: &Action| match action {
+            Action::Configure(Change::Setting(_, key, _)) => key.as_str() == IDEMPOTENCE,
+            _ => false,
+        };
         let configures = |wanted| {
             commands(actions).any(|it| matches!(it, Command::ConfigureTopic { key, .. } if key == wanted))
         };
@@ -128,8 +131,9 @@ impl Variation {
             Variation::MinIsr(_) => configures(TopicConfig::MinInsyncReplicas),
             Variation::UncleanElection(_) => configures(TopicConfig::UncleanLeaderElectionEnable),
             Variation::NoIdempotence => actions.iter().any(sets_idempotence),
-            Variation::Replicas(count) => commands(actions).any(|it| {
-                matches!(it, Command::Reassign { target: Some(target), .. } if target.len() != u32::from(count))
+            Variation::Replicas(count) => commands(actions).any(|it| match it {
+                Command::Reassign { target: Some(target), .. } => target.len() != u32::from(count),
+                _ => false,
             }),
             Variation::Controllers(_) => {
                 commands(actions).any(|it| matches!(it, Command::AddVoter(_) | Command::RemoveVoter(_)))

@@ -169,7 +169,8 @@ impl FigureView<'_> {
         let has_owner = matches!(state, "key" | "chosen") && !matches!(choice, Choice::Offset(_));
         // The style sheet draws this badge. The button's name says the same in full.
         let owner = has_owner.then(|| {
-            html! { <span class="drill-owner" data-text={self.words.tell(&format!("drill.tag.{state}"), &[])} /> }
+            let tag = self.words.tell(&format!("drill.tag.{state}"), &[]);
+            html! { <span class="drill-owner" data-text={tag} /> }
         });
         html! {
             <button type="button" {class} data-testid={format!("drill-choice-{choice}")} data-state={state}

@@ -40,8 +40,9 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
             let mut parts =
                 vec![heading(label), parent("div", "exam-blanks", blanks.into()), note(tr(lang, "exam.how"))];
             parts.extend(labelled().map(|(label, it)| question(&label, it, lang)));
+            let style = format!("page:exam-{letter}");
             sheets.push(html! {
-                <section class="exam-sheet" data-testid="exam-version" style={format!("page:exam-{letter}")}>{ for parts }</section>
+                <section class="exam-sheet" data-testid="exam-version" {style}>{ for parts }</section>
             });
         }
         if exam.shown.is_empty() || exam.shown == KEY {

@@ -83,13 +83,17 @@ fn controls(sheet: &Sheet, marks: &Marks, points: u32, typed: &str, lang: Lang, 
 
 fn notes(grading: &Grading, marks: &Marks, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
     let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
-        let choice = answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
-            let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
-            let choice = StudentChoice { answer, assigned: marks.assigned(mark), label: words, is_filled };
-            let select = choice.view(sheet, lang, link);
-            let offer = GradingMsg::OfferStudents(answer);
-            html! { <span class="hw-students" onpointerover={(!is_filled).then(|| link.on(offer.clone().into()))} onfocusin={(!is_filled).then(|| link.on(offer.into()))}>{ select }</span> }
-        });
+        let choice =
+            answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
+                let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
+                let choice =
+                    StudentChoice { answer, assigned: marks.assigned(mark), label: words, is_filled };
+                let select = choice.view(sheet, lang, link);
+                let offer = GradingMsg::OfferStudents(answer);
+                let onpointerover = (!is_filled).then(|| link.on(offer.clone().into()));
+                let onfocusin = (!is_filled).then(|| link.on(offer.into()));
+                html! { <span class="hw-students" {onpointerover} {onfocusin}>{ select }</span> }
+            });
         tagged(
             "li",
             "warning",

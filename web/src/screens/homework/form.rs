@@ -128,9 +128,11 @@ pub(super) fn hand_in(
 ) -> Html {
     let label = tr(lang, &format!("task.enter.{}", task.enter.name()));
     let identity = (task.enter != Enter::Nothing).then(|| {
+        let autocomplete = if task.enter == Enter::Name { "name" } else { "off" };
+        let oninput = link.on_input(move |who| wrap(FormMsg::Name(who)));
         html! {
-            <input class="field" data-testid="task-who" required=true pattern=".*\\S.*" autocomplete={if task.enter == Enter::Name { "name" } else { "off" }}
-                aria-label={label.clone()} placeholder={label} value={form.who.clone()} oninput={link.on_input(move |who| wrap(FormMsg::Name(who)))} />
+            <input class="field" data-testid="task-who" required=true pattern=".*\\S.*" {autocomplete}
+                aria-label={label.clone()} placeholder={label} value={form.who.clone()} {oninput} />
         }
     });
     let receipt = answer.map(|answer| {
@@ -161,11 +163,14 @@ pub(in crate::screens) fn hand_in_form(
     let question = |(number, Question { text: asked, choices }): (usize, &Question)| {
         let (chosen, written) = form.reply(number);
         let mut fields = vec![text("legend", "", asked)];
-        fields.extend(choices.iter().enumerate().map(|(option, choice)| html! {
-            <label class="inline">
-                <input type="radio" name={format!("question-{number}")} data-testid={format!("answer-{option}")} checked={chosen == Some(option)}
-                    onchange={link.on(wrap(FormMsg::Choose(number, option)))} />{ &choice.text }
-            </label>
+        fields.extend(choices.iter().enumerate().map(|(option, choice)| {
+            html! {
+                <label class="inline">
+                    <input type="radio" name={format!("question-{number}")}
+                        data-testid={format!("answer-{option}")} checked={chosen == Some(option)}
+                        onchange={link.on(wrap(FormMsg::Choose(number, option)))} />{ &choice.text }
+                </label>
+            }
         }));
         let oninput = link.on_input(move |words| wrap(FormMsg::Write(number, words)));
         fields.extend(

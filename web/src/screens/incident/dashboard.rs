@@ -184,8 +184,17 @@ fn legend(lang: Lang, chart: &Chart, desk: &Desk, link: &Link) -> Html {
         html! { <li><i class={style(name, at)} />{ text("span", "", name) }{ " " }{ text("b", "", quantity(value, &chart.unit)) }</li> }
     };
     let more = (all.len() > SHORT_LEGEND).then(|| {
-        let label = if is_expanded { tr(lang, "oncall.legend.fewer") } else { count(lang, "oncall.legend.more", all.len() - SHORT_LEGEND) };
-        html! { <li><button class="link-like" aria-expanded={is_expanded.to_string()} onclick={link.on_click(IncidentMsg::Expand(chart.name.clone()))}>{ label }</button></li> }
+        let label = if is_expanded {
+            tr(lang, "oncall.legend.fewer")
+        } else {
+            count(lang, "oncall.legend.more", all.len() - SHORT_LEGEND)
+        };
+        let onclick = link.on_click(IncidentMsg::Expand(chart.name.clone()));
+        html! {
+            <li>
+                <button class="link-like" aria-expanded={is_expanded.to_string()} {onclick}>{ label }</button>
+            </li>
+        }
     });
     parent(
         "ul",

@@ -217,7 +217,9 @@ fn story(incident: &Incident, chapters: &[Chapter], link: &Link) -> Vec<(bool, H
     let mut has_hinted = false;
     let chapter = |chapter: &Chapter| {
         let prose = if chapter.html.is_empty() { Html::default() } else { markup("oc-prose", &chapter.html) };
-        let links = chapter.links.iter().map(|(title, href)| html! { <a href={href.clone()} target="_blank" rel="noopener noreferrer">{ title }</a> });
+        let links = chapter.links.iter().map(|(title, href)| {
+            html! { <a href={href.clone()} target="_blank" rel="noopener noreferrer">{ title }</a> }
+        });
         let words = match &chapter.moment {
             Some(moment) => {
                 parent("div", "oc-step", vec![moment_button(incident, moment, caption(chapter), link), prose])

@@ -155,8 +155,12 @@ fn banner(lang: Lang, verdict: &Verdict, link: &Link) -> Html {
     let points = [(Point::Start, "start"), (Point::Call, "call"), (Point::Damage, "damage")];
     let moments = verdict.counterexample.as_ref().map(|found| {
         let shown = points.into_iter().filter(|(point, _)| *point != Point::Call || found.call.is_some());
-        let one = |(point, name)| button(&format!("lab-{name}"), "", tr(lang, &format!("lab.moment.{name}")), link.on_click(LabMsg::Show(point)));
-        html! { <div class="lab-moments" role="group" aria-label={tr(lang, "lab.moments")}>{ for shown.map(one) }</div> }
+        let one = |(point, name)| {
+            let label = tr(lang, &format!("lab.moment.{name}"));
+            button(&format!("lab-{name}"), "", label, link.on_click(LabMsg::Show(point)))
+        };
+        let label = tr(lang, "lab.moments");
+        html! { <div class="lab-moments" role="group" aria-label={label}>{ for shown.map(one) }</div> }
     });
     html! {
         <div class="oc-verdict" data-testid="lab-verdict" data-outcome={if verdict.passed { "solved" } else { "refuted" }}>

@@ -115,7 +115,8 @@ fn markup(mark: Mark) -> String {
             let across = f64::from(x) - f64::from(from_x);
             let down = f64::from(y) - f64::from(from_y);
             let length = (across * across + down * down).sqrt();
-            let [cos, sin] = [across / length, down / length];
+            let cos = across / length;
+            let sin = down / length;
             format!(
                 "<path class='f-none s-{colour}' transform='matrix({cos} {sin} {} {cos} {x} {y})' d='M-{length} 0H0M-5-4 0 0-5 4'/>",
                 -sin

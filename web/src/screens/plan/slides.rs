@@ -127,7 +127,12 @@ pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Run> {
 fn invitation(class: &Class, index: usize, about: String, lang: Lang) -> Vec<Html> {
     let href = class.links().swap_remove(index);
     let code = class.codes.get(index).and_then(Option::as_ref).map(|code| {
-        html! { <div class="plan-code" role="img" data-testid="plan-code" aria-label={tr(lang, "task.set.code")}>{ qr_code(code) }</div> }
+        let label = tr(lang, "task.set.code");
+        html! {
+            <div class="plan-code" role="img" data-testid="plan-code" aria-label={label}>
+                { qr_code(code) }
+            </div>
+        }
     });
     vec![
         text("h1", "", &class.open.plan.steps[index].title),

@@ -155,7 +155,8 @@ fn a_task_with_one_challenge_shares_its_answers_and_solution_until_it_is_restart
             .map(|state| (state.replies[0].clone(), state.solved.is_some()))
             .expect("a task")
     };
-    let [mut older, mut newer] = [open(), open()];
+    let mut older = open();
+    let mut newer = open();
     newer.send(TaskMsg::Reply(task::Reply::Chose(1)));
     newer.send(TaskMsg::Next);
     newer.send(ActMsg::Line("crash broker-1".into()));

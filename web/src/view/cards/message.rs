@@ -43,7 +43,9 @@ pub(super) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
                     if rewinds { { " " }{ words.tell("touch.rewinds", &[]) } }
                 </p>
                 if !actions.is_empty() {
-                    <div class="explainer-actions message-actions">{ for actions.iter().map(|item| button(item, "button")) }</div>
+                    <div class="explainer-actions message-actions">
+                        { for actions.iter().map(|item| button(item, "button")) }
+                    </div>
                 }
                 <p class="explainer-note">{ message::purpose(words, packet.api()) }</p>
                 { for duplicate.iter().map(|item| button(item, "message-link")) }

@@ -215,8 +215,9 @@ impl CardView<'_> {
 
     fn see_as(&self, node: NodeId) -> Option<Html> {
         (self.model.may_see_as(node) && self.model.viewpoint != Some(node)).then(|| {
+            let onclick = self.send.on_click(ViewpointMsg::Set(Some(node)));
             html! {
-                <button class="button" data-testid="why-see-as" onclick={self.send.on_click(ViewpointMsg::Set(Some(node)))}>
+                <button class="button" data-testid="why-see-as" {onclick}>
                     { self.text("see-as", &[("node", self.words.node(node))]) }
                 </button>
             }

@@ -39,7 +39,8 @@ pub(super) fn Checks(props: &ChecksProps) -> Html {
         return html! { <p class="ev-empty" data-testid="checks-off">{ tr(lang, key) }</p> };
     }
     let head = ["state", "id", "name", "statement", "needs", "source"].map(|column| {
-        html! { <th key={column} scope="col" class={column}>{ tr(lang, &format!("dock.checks.{column}")) }</th> }
+        let title = tr(lang, &format!("dock.checks.{column}"));
+        html! { <th key={column} scope="col" class={column}>{ title }</th> }
     });
     let (own, others): (Vec<usize>, Vec<usize>) =
         order(&props.states).into_iter().partition(|&row| is_shown(row, &props.states[row], mode));

@@ -72,8 +72,11 @@ fn branch_list(lang: Lang, branches: &[BranchInfo], send: &Dispatcher) -> Html {
         ];
         html! {
             <li key={i}>
-                <button class="course" data-testid={format!("branch-{i}")} aria-current={branch.current.to_string()} disabled={branch.current}
-                    onclick={send.on_click(ActMsg::Switch(i as u32))}>{ t(lang, "right.branch", &args) }</button>
+                <button class="course" data-testid={format!("branch-{i}")}
+                    aria-current={branch.current.to_string()} disabled={branch.current}
+                    onclick={send.on_click(ActMsg::Switch(i as u32))}>
+                    { t(lang, "right.branch", &args) }
+                </button>
             </li>
         }
     });

@@ -90,8 +90,15 @@ pub(super) fn Menu(MenuProps { lang, at, menu, send }: &MenuProps) -> Html {
         (menu.first.is_empty() && menu.fields.is_empty()).then(|| remark("note", tr(lang, "menu.nothing"))),
     );
     entries.extend(items.map(|item| line(menu.label(item, lang), item, send.on_click(item.msg()), true)));
-    entries.extend((!*is_open && !menu.rest.is_empty()).then(|| html! {
-        <li role="none"><button role="menuitem" class="menu-item" data-testid="menu-more" onclick={move |_| open.set(true)}>{ tr(lang, "menu.more") }</button></li>
-    }));
+    if !*is_open && !menu.rest.is_empty() {
+        let onclick = move |_| open.set(true);
+        entries.push(html! {
+            <li role="none">
+                <button role="menuitem" class="menu-item" data-testid="menu-more" {onclick}>
+                    { tr(lang, "menu.more") }
+                </button>
+            </li>
+        });
+    }
     html! { <Popover id="menu" is_menu=true label={menu.subject.clone()} at={*at} {entries} send={send.clone()} /> }
 }

@@ -294,7 +294,9 @@ impl List<'_> {
             <li class="note">
                 <span data-testid="version">{ format!("kraftscope {}", about::version()) }</span>
                 { " · " }
-                <a data-testid="licenses" href={about::licenses()} download="LICENSES.txt">{ tr(self.lang, "more.licenses") }</a>
+                <a data-testid="licenses" href={about::licenses()} download="LICENSES.txt">
+                    { tr(self.lang, "more.licenses") }
+                </a>
             </li>
         });
     }

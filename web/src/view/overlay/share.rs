@@ -31,8 +31,9 @@ pub(crate) fn share(lang: Lang, link: Option<String>, is_copied: bool, send: &Di
     let has_two_links = link.is_some() && send.store().model().place_to_share().is_some();
     let choice = has_two_links.then(|| {
         let segment = |id: &'static str, pressed: bool, msg: Msg| {
+            let onclick = send.on_click(msg);
             html! {
-                <button class="button" data-testid={id} aria-pressed={pressed.to_string()} onclick={send.on_click(msg)}>
+                <button class="button" data-testid={id} aria-pressed={pressed.to_string()} {onclick}>
                     { tr(lang, &id.replace('-', ".")) }
                 </button>
             }

@@ -33,9 +33,11 @@ pub(super) fn Until(props: &UntilProps) -> Html {
     let mode = send.store().model().session.genesis().mode;
     let choices = conditions::of(mode).into_iter().map(|(name, _)| {
         let key = name.replace(' ', "-");
+        let onclick = send.on_click(TimeMsg::Until(name.to_owned()));
         html! {
-            <button key={key.clone()} class="button" data-testid={format!("until-{key}")}
-                onclick={send.on_click(TimeMsg::Until(name.to_owned()))}>{ tr(lang, &format!("until.{key}")) }</button>
+            <button key={key.clone()} class="button" data-testid={format!("until-{key}")} {onclick}>
+                { tr(lang, &format!("until.{key}")) }
+            </button>
         }
     });
     let examples = conditions::examples(mode).into_iter().map(|example| {

@@ -93,8 +93,8 @@ mod tests {
                 for room in ROOMS {
                     let fit = Fit::choose(&sequence, room);
                     let height = |scale| draw(&sequence, room.size, scale, Options::default()).picture.height;
-                    if !matches!(fit, Fit::Diagram { scale } if scale > MIN_SCALE && height(scale) * scale <= room.size.1)
-                    {
+                    let fits = |scale: f64| scale > MIN_SCALE && height(scale) * scale <= room.size.1;
+                    if !matches!(fit, Fit::Diagram { scale } if fits(scale)) {
                         problems.push(format!("{} in {}: {fit:?} in {room:?}", chapter.name, lang.tag()));
                     }
                 }

@@ -52,7 +52,13 @@ pub(super) fn stage(model: &Model, send: &Dispatcher) -> Html {
         let options = model.sequence_options();
         let has_card = model.message_card().is_some() || model.why_contents().is_some();
         let sequence = Same(sequence);
-        html! { <>{ heading }<Rows {lang} {sequence} {options} {is_projected} {has_card} {is_summary} send={send.clone()} /></> }
+        let send = send.clone();
+        html! {
+            <>
+                { heading }
+                <Rows {lang} {sequence} {options} {is_projected} {has_card} {is_summary} {send} />
+            </>
+        }
     });
     let empty =
         || html! { if model.job.is_none() { <p class="seq-empty">{ tr(lang, "sequence.empty") }</p> } };

@@ -31,7 +31,10 @@ pub(super) fn sources(recording: &Recording, index: usize, decision: &Decision) 
             }
             _ => reported,
         };
-        let is_copy = |note: &Note| matches!(*note, Note::RecordsReplicated { base, count, .. } if base < needed && needed <= base.plus(count.into()));
+        let is_copy = |note: &Note| match *note {
+            Note::RecordsReplicated { base, count, .. } => base < needed && needed <= base.plus(count.into()),
+            _ => false,
+        };
         if decision.partition.is_some() {
             let copy =
                 earlier().find(|(_, event)| event.node == Some(follower) && event.notes.iter().any(is_copy));
@@ -50,8 +53,9 @@ fn report(event: &Event, follower: NodeId, decision: &Decision) -> Option<Offset
 /// The replicas that have the records of a commit, and the number of replicas that count.
 pub(super) fn holders(commit: &Decision) -> (Vec<NodeId>, usize) {
     let terms = commit.checks.iter().filter(|check| check.question.is_term());
-    let holders = terms.clone().filter(|check| {
-        matches!((check.operands[0].value, commit.result), (Value::Offset(end), Value::Offset(needed)) if end >= needed)
+    let holders = terms.clone().filter(|check| match (check.operands[0].value, commit.result) {
+        (Value::Offset(end), Value::Offset(needed)) => end >= needed,
+        _ => false,
     });
     (distinct(holders.map(|check| check.node.unwrap_or(commit.node))), terms.count())
 }

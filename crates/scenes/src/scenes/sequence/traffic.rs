@@ -126,8 +126,9 @@ fn in_zookeeper(message: &ZooKeeperMessage) -> Traffic {
 pub(super) fn has_change(scope: &Scope, message: &Message) -> bool {
     let Message::MetadataFetchResponse(response) = message else { return false };
     let Fetched::Records(entries) = &response.data else { return false };
-    entries.iter().any(|entry| {
-        matches!(entry.body, MetadataRecord::PartitionChange { partition, .. } if scope.partition == Some(partition))
+    entries.iter().any(|entry| match entry.body {
+        MetadataRecord::PartitionChange { partition, .. } => scope.partition == Some(partition),
+        _ => false,
     })
 }
 

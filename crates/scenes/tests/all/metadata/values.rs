@@ -76,7 +76,8 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
             !has(sim, node, first) && MetadataLog::of(sim, node)?.disk.log.end().0 == last + 1
         }
         ["bar", _] => {
-            let (node, bar) = (item.owner?, area(item, 1)?);
+            let node = item.owner?;
+            let bar = area(item, 1)?;
             lines(picture).all(|(_, last, line)| (bar.bottom() >= line.bottom()) == has(sim, node, last))
         }
         ["verdict"] => {

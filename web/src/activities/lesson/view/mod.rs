@@ -218,9 +218,11 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
 fn optional_cards(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Option<Html> {
     let card = lesson_state.passed_card()?;
     let label = t(*lang, "lesson.optional", &[("title", lesson_state.lesson.steps[card].title.clone())]);
-    (!is_homework).then(|| html! {
-        <button class="optional-cards" data-testid="lesson-optional" onclick={send.on_click(LessonMsg::Card(card))}>{ label }</button>
-    })
+    if *is_homework {
+        return None;
+    }
+    let onclick = send.on_click(LessonMsg::Card(card));
+    Some(html! { <button class="optional-cards" data-testid="lesson-optional" {onclick}>{ label }</button> })
 }
 
 /// The text of one moment, and the details behind *More*.

@@ -155,7 +155,9 @@ fn the_order_of_two_choices_does_not_change_the_result() {
         for _ in 0..6 {
             let pair = [(); 2].map(|()| &offers[rng.below(offers.len() as u32) as usize]);
             // A second value of a setting replaces the first.
-            if matches!((&pair[0].change, &pair[1].change), (Change::Setup(a), Change::Setup(b)) if discriminant(a) == discriminant(b))
+            if let Change::Setup(a) = &pair[0].change
+                && let Change::Setup(b) = &pair[1].change
+                && discriminant(a) == discriminant(b)
             {
                 continue;
             }

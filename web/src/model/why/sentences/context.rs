@@ -49,7 +49,9 @@ fn cause(name: &str, sentence: &Sentence, truth: &Truth<'_>, decision: &Decision
         }
         "waits-for" => case.waits_for(&sentence.nodes("other"), case.after.hw),
         "small-isr" => state.row(log).is_some_and(|it| case.after.isr.len() < it.min_isr),
-        "no-majority" | "no-majority.zookeeper" => 2 * truth.most_connected(None) <= truth.members(None).len(),
+        "no-majority" | "no-majority.zookeeper" => {
+            2 * truth.most_connected(None) <= truth.members(None).len()
+        }
         "no-controller" => {
             let named = state.sim.world().ensemble().and_then(|it| it.controller());
             let mut brokers = state.view.brokers.iter().filter(|it| Some(it.id) == named);
@@ -60,10 +62,14 @@ fn cause(name: &str, sentence: &Sentence, truth: &Truth<'_>, decision: &Decision
         "cannot-confirm" => others().all(|it| !can_talk(state.sim, node, it)),
         "readmitted" => {
             let other = sentence.node("other");
-            !state.believes_available(node, other) && state.view.brokers.iter().any(|it| it.id == other && !it.fenced)
+            !state.believes_available(node, other)
+                && state.view.brokers.iter().any(|it| it.id == other && !it.fenced)
         }
-        "throttle" => truth.past().any(|it| {
-            matches!(it.note, Note::SettingChanged { node, key, .. } if node == sentence.node("other") && key.as_str().contains("throttled"))
+        "throttle" => truth.past().any(|it| match it.note {
+            Note::SettingChanged { node, key, .. } => {
+                node == sentence.node("other") && key.as_str().contains("throttled")
+            }
+            _ => false,
         }),
         _ => return None,
     })
@@ -127,7 +133,10 @@ fn remark(name: &str, sentence: &Sentence, truth: &Truth<'_>, decision: &Decisio
             !own.isr.contains(other()) && then().any(|it| matches!(it.note, Note::IsrChanged { .. }))
         }
         "removed" | "removed.acknowledged" => {
-            let is_last = |note| matches!(note, Note::RecordsAppended { base, count, .. } if base.plus(count.into()) >= offsets.end);
+            let is_last = |note| match note {
+                Note::RecordsAppended { base, count, .. } => base.plus(count.into()) >= offsets.end,
+                _ => false,
+            };
             then().any(|it| it.node == Some(node) && is_last(it.note))
                 && (name == "removed" || state.view.producers.iter().any(|it| it.acks == Acks::One))
         }

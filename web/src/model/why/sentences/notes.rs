@@ -28,7 +28,9 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, note: &Note) -> Opti
     Some(match sentence.key.strip_prefix("why.")? {
         "BecameQuorumLeader" => {
             let has_committed = |it: Peer| it.hw <= number("epoch_start") || it.epoch >= after.epoch;
-            truth.has_won(node, log) && after.epoch_start() == number("epoch_start") && peers().all(has_committed)
+            truth.has_won(node, log)
+                && after.epoch_start() == number("epoch_start")
+                && peers().all(has_committed)
         }
         "RaftLeaderElected" | "BecameLeader.kafkaraft" => truth.has_won(node, log) && after.end > before.end,
         "EnsembleLeaderElected" => truth.has_won(node, log),
@@ -37,7 +39,9 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, note: &Note) -> Opti
             (before.epoch < after.epoch || before.voted.is_none())
                 && truth.of_sender(sentence.node("candidate"), log, |it| it.rank() >= before.rank())
         }
-        "MetadataCommitted" | "RaftCommitted" => truth.is_majority(log, |it| truth.has_had(it, log, number("to"))),
+        "MetadataCommitted" | "RaftCommitted" => {
+            truth.is_majority(log, |it| truth.has_had(it, log, number("to")))
+        }
         "MetadataLogTruncated" | "LogTruncated.kafkaraft" => {
             let first = number("to");
             peers().all(|it| it.hw <= first || it.epoch_at(first) != before.epoch_at(first))
@@ -45,24 +49,34 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, note: &Note) -> Opti
         "BecameVoter" => state.view.controllers.iter().any(|it| it.id == node && it.voter),
         "BecameObserver" => state.view.controllers.iter().any(|it| it.id == node && !it.voter),
         "SnapshotDownloaded" => after.end == number("end") && before.end == number("from"),
-        "ShutdownAllowed.zookeeper" => {
-            state.view.partitions.iter().all(|it| it.replicas.len() == 1 || it.leader != Some(sentence.node("broker")))
-        }
+        "ShutdownAllowed.zookeeper" => state
+            .view
+            .partitions
+            .iter()
+            .all(|it| it.replicas.len() == 1 || it.leader != Some(sentence.node("broker"))),
         "ControllerActivated" => after.hw > after.epoch_start(),
-        "BrokerRegistered" | "BrokerRegistered.kafkaraft" => !state.image(node).is_active(sentence.node("broker")),
+        "BrokerRegistered" | "BrokerRegistered.kafkaraft" => {
+            !state.image(node).is_active(sentence.node("broker"))
+        }
         "BrokerUnfenced" => has_read_registration(sentence.node("broker")),
         "BrokerRunning" => has_read_registration(node),
         "BrokerStopped" | "BrokerStopped.kafkaraft" => {
             let mut copies = state.view.partitions.iter().flat_map(|row| &row.copies);
             copies.all(|it| it.broker != node || it.log.flushed == it.log.end)
         }
-        "BrokerFailed" => truth.past().any(|it| {
-            matches!(it.note, Note::SessionExpired { client, .. } | Note::SessionClosed { client, .. } if client == sentence.node("broker"))
+        "BrokerFailed" => truth.past().any(|it| match it.note {
+            Note::SessionExpired { client, .. } | Note::SessionClosed { client, .. } => {
+                client == sentence.node("broker")
+            }
+            _ => false,
         }),
-        "ShutdownAllowed" => state.image(node).partitions.values().all(|it| it.leader != Some(sentence.node("broker"))),
+        "ShutdownAllowed" => {
+            state.image(node).partitions.values().all(|it| it.leader != Some(sentence.node("broker")))
+        }
         "LeaderElected" | "LeaderElected.zookeeper" => {
             let isr = sentence.nodes("isr");
-            sentence.nodes("replicas").into_iter().find(|it| isr.contains(it)) == Some(sentence.node("leader"))
+            sentence.nodes("replicas").into_iter().find(|it| isr.contains(it))
+                == Some(sentence.node("leader"))
         }
         "LeaderElected.last-known" => {
             let listed = truth.before.listed(node, log);
@@ -88,7 +102,9 @@ pub(super) fn holds(sentence: &Sentence, truth: &Truth<'_>, note: &Note) -> Opti
         "LogTruncated" => before.hw == number("hw"),
         "ProduceTimedOut" => after.end >= number("waiting_for"),
         "DuplicateBatch" => number("base") < before.end,
-        "RecordsConsumed" => truth.step().delivered.is_some_and(|it| truth.of_sender(it.from, log, |it| it.hw >= number("to"))),
+        "RecordsConsumed" => {
+            truth.step().delivered.is_some_and(|it| truth.of_sender(it.from, log, |it| it.hw >= number("to")))
+        }
         _ => return None,
     })
 }

@@ -92,7 +92,10 @@ impl Selection<'_> {
     /// Whether a member learns of a new coordinator.
     fn finds_coordinator(&self, event: &Event) -> bool {
         let old = self.recording.coordinator();
-        let is_new = |note: &Note| matches!(note, Note::CoordinatorFound { coordinator, .. } if old != Some(*coordinator));
+        let is_new = |note: &Note| match note {
+            Note::CoordinatorFound { coordinator, .. } => old != Some(*coordinator),
+            _ => false,
+        };
         event.notes.iter().any(is_new)
     }
 
