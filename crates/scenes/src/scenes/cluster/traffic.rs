@@ -80,7 +80,7 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
             lapse::refill(canvas, stream.first.from, since);
         }
     }
-    streams.retain(|stream| stream.route.path.length() > 0.0);
+    streams.retain(|stream| stream.route.path.length() > 0.0 && !lacks_wire(canvas, stream));
     let mut handles = Handles::default();
     for (index, stream) in streams.iter().chain(&raft_streams(canvas, view, beat)).enumerate() {
         stream.add_button(canvas.stage, &mut handles);
@@ -99,6 +99,14 @@ pub(crate) fn lapse(canvas: &mut Canvas<'_>, view: &ClusterView, beat: &Beat, pr
         streams.retain(|stream| !is_session(&stream.first));
     }
     lapse::label(canvas, &streams);
+}
+
+/// Whether heartbeats have no wire to follow, as when no controller is active. They then show only in their ring.
+fn lacks_wire(canvas: &Canvas<'_>, stream: &Stream) -> bool {
+    let start = stream.route.path.at(0.0);
+    is_session(&stream.first)
+        && canvas.belief.is_none()
+        && canvas.wires.iter().all(|wire| wire.at(0.0).distance(start) > ICON)
 }
 
 fn pulse_shapes(stream: &Stream, progress: f64, handles: &mut Handles) -> Vec<Shape> {
