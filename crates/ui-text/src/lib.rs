@@ -225,6 +225,21 @@ pub fn capital(text: &str) -> String {
     chars.next().into_iter().flat_map(char::to_uppercase).chain(chars).collect()
 }
 
+/// Removes each space between two Chinese characters. A text has one before a placeholder that may start in Latin letters.
+#[doc(hidden)]
+pub fn without_stray_spaces(text: &str) -> String {
+    let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
+    let mut words = text.split(' ');
+    let mut joined = words.next().unwrap_or_default().to_owned();
+    for word in words {
+        if !(joined.ends_with(is_chinese) && word.starts_with(is_chinese)) {
+            joined.push(' ');
+        }
+        joined.push_str(word);
+    }
+    joined
+}
+
 /// The text in lower case, for searching.
 pub fn lower(text: &str) -> String {
     text.to_lowercase()

@@ -47,6 +47,16 @@ impl Words<'_> {
         format!("{}-{}", self.topic(partition.topic), partition.partition)
     }
 
+    /// The value of a simulated record. Those of the simulator and the lessons, such as `milk`, have translations.
+    pub fn record(&self, value: Text) -> String {
+        if self.lang == Lang::English {
+            return value.to_string();
+        }
+        crate::template(self.lang, &["word.record.", value.as_str()].concat())
+            .unwrap_or(value.as_str())
+            .to_owned()
+    }
+
     /// `broker 3`, `controller 1`.
     pub fn node(&self, node: NodeId) -> String {
         let key = match node.kind() {

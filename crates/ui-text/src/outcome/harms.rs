@@ -85,7 +85,7 @@ impl Group<'_> {
 }
 
 fn value(study: &Study<'_>, record: Track) -> String {
-    study.sim().value_of(record.producer, record.value).to_string()
+    study.words.record(study.sim().value_of(record.producer, record.value))
 }
 
 pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
