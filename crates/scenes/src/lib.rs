@@ -41,9 +41,9 @@ pub use film::{keyframes, welcome};
 #[doc(hidden)]
 pub use parts::controls;
 pub use picture::{geometry, svg, text};
-#[doc(hidden)]
-pub use scenes::chart;
 pub use scenes::sequence;
+#[doc(hidden)]
+pub use scenes::{chart, description};
 pub use script::arrow;
 #[doc(hidden)]
 pub use state::wire;

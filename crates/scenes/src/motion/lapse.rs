@@ -14,12 +14,12 @@ use crate::script::{Callout, Track, Trip};
 use crate::slots::Label;
 use crate::stranded::resting_point;
 use crate::strobe::Strobe;
-use crate::timing::time_at;
 use crate::token::{ARROWHEAD, ICON};
 use crate::tracks::{Route, SIGN};
 use crate::{Stage, countdown, slots};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::time::Time;
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::rounded;
 
@@ -64,8 +64,7 @@ impl Stream {
 }
 
 /// Draws the countdown of a wait, or else the time that has passed.
-pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) {
-    let now = time_at(beat, progress);
+pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, now: Time) {
     let passed = canvas.stage.count("later", canvas.stage.words.span(rounded(now.since(beat.from.time))));
     let Some(timer) = beat.countdown else {
         let text = Shape::text(canvas.footer.middle(), passed, canvas.fonts.text, Paint::Quiet);

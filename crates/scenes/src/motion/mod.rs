@@ -63,9 +63,9 @@ impl Stage<'_> {
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
         let beat = &*after.witnessed(beat);
         let script = Script::of(self, beat, before, after);
-        let cues = Cues { beat: Some(beat), script: &script, answers: &[], is_after: false };
-        // A log that is cut short stays scrolled as it was, so that the records that go can be seen.
-        let framing = if matches!(beat.kind, Kind::Truncate | Kind::Crash) { before } else { after };
+        let cues =
+            Cues { beat: Some(beat), script: &script, answers: &[], is_after: false, is_described: false };
+        let framing = framing(beat, before, after);
         let lay_out_end = |answers| {
             self.lay_out(after, &framing.view, beat.to.time, Cues { answers, is_after: true, ..cues })
         };
@@ -100,8 +100,8 @@ impl Stage<'_> {
                 }
             }
         }
-        let has_tally = self.subject == Subject::Quorum || self.is_raft_group();
-        let counted = (has_tally && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
+        let counted =
+            (self.has_tallies() && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
             origin: None,
             landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
@@ -173,6 +173,12 @@ impl Stage<'_> {
         history.seek(beat.to.event);
         frames
     }
+}
+
+/// The cluster for which a beat's logs are scrolled. A log that is cut short stays as it was, so that the records that go
+/// can be seen.
+pub(crate) fn framing<'s>(beat: &Beat, before: &'s Snapshot, after: &'s Snapshot) -> &'s Snapshot {
+    if matches!(beat.kind, Kind::Truncate | Kind::Crash) { before } else { after }
 }
 
 /// The labels of a beat, and what those of its last frame say.

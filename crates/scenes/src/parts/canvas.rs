@@ -5,8 +5,9 @@ use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::insight::Insight;
 use crate::landmarks::Landmark;
-use crate::layout::{Fonts, Viewport, space};
+use crate::layout::{Fonts, MIN_TARGET, Viewport, space};
 use crate::machine::Machine;
+use crate::parts::meaning::Meaning;
 use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
 use crate::place::{Place, Replica};
 use crate::script::{self, Answer, Script, Trip};
@@ -50,6 +51,8 @@ pub(crate) struct Scene<'a, 'v> {
     pub(crate) answers: &'v [Answer],
     /// Whether `view` is the cluster after the beat.
     pub(crate) is_after: bool,
+    /// Whether the layout is for a description.
+    pub(crate) is_described: bool,
 }
 
 impl<'v> Scene<'_, 'v> {
@@ -204,6 +207,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) rings: Vec<(NodeId, Point, f64)>,
     /// The segments in the remote tier.
     pub(crate) remote: Vec<SegmentBox>,
+    /// What the marks mean, if the layout is for a description.
+    pub(crate) meanings: Option<Vec<Meaning>>,
 }
 
 impl<S> Sheet<S> {
@@ -236,6 +241,7 @@ impl<S> Sheet<S> {
             palette: self.palette,
             rings: self.rings,
             remote: self.remote,
+            meanings: self.meanings,
         }
     }
 }
@@ -297,6 +303,7 @@ impl<'a> Canvas<'a> {
             palette: scene.palette(),
             rings: Vec::new(),
             remote: Vec::new(),
+            meanings: scene.is_described.then(Vec::new),
         }
     }
 
@@ -353,7 +360,11 @@ impl<'a> Canvas<'a> {
         self.picture.items.push(Item::new(key, layer, owner, shapes));
     }
 
-    pub(crate) fn target(&mut self, hit: Hit, area: Rect, label: String) {
+    pub(crate) fn target(&mut self, hit: Hit, mut area: Rect, label: String) {
+        if !label.is_empty() && matches!(hit, Hit::Link(..) | Hit::Flight(_) | Hit::Timer(..) | Hit::Group(_))
+        {
+            area = area.at_least(MIN_TARGET);
+        }
         self.picture.targets.push(Target { hit, area, label });
     }
 
@@ -401,4 +412,6 @@ pub(crate) struct Cues<'c> {
     pub(crate) answers: &'c [Answer],
     /// Whether the picture is the one after the beat's change.
     pub(crate) is_after: bool,
+    /// Whether the layout is for a description.
+    pub(crate) is_described: bool,
 }

@@ -149,7 +149,7 @@ pub(crate) fn waiting_text(scene: &Scene<'_, '_>, producer: NodeId, count: u32) 
     let insight = scene.insight(producer);
     match insight.waiting_value {
         Some(value) if count == 1 && insight.has_send_button && !value.is_empty() => {
-            scene.stage.count("waiting.named", value)
+            scene.stage.count("waiting.named", scene.stage.words.record(value))
         }
         _ => scene.stage.count("waiting", count),
     }
@@ -303,5 +303,6 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
             Shape::icon(CROSS, corner, BADGE_ICON * side / BADGE, Paint::Panel),
         ];
         canvas.add(format!("unreadable {}", machine.node), Layer::Marker, Some(slot.replica.broker), shapes);
+        canvas.explain(machine.node, |canvas| canvas.stage.count("say.unreadable", slot.offset));
     }
 }

@@ -6,7 +6,7 @@
 use crate::Stage;
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space};
+use crate::layout::{MIN_TARGET, line_height, radius, space};
 use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::config::Acks;
@@ -17,8 +17,6 @@ use kraftscope_words::words::Word;
 const CARET: &str = "M-3.5-2H3.5L0 3Z";
 /// The width that a control adds to the text of its setting.
 pub(crate) const CARET_WIDTH: f64 = 11.0;
-/// The least height that a finger can hit.
-const TARGET_HEIGHT: f64 = 24.0;
 
 /// A setting that pictures show.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,7 +85,7 @@ impl Stage<'_> {
         let middle = text.middle().by(button.shift.x + CARET_WIDTH / 2.0, button.shift.y);
         Some(Control {
             setting: Setting::Sending(producer),
-            area: Rect::around(middle, text.w + CARET_WIDTH + space::LOOSE, TARGET_HEIGHT),
+            area: Rect::around(middle, text.w + CARET_WIDTH + space::LOOSE, MIN_TARGET),
             label: self.count("send.label", self.words.node(producer)),
         })
     }
@@ -149,7 +147,7 @@ fn highlight(item: &mut Item, words: &str) -> Option<Rect> {
     item.shapes.push(Shape::icon(CARET, end.by(CARET_WIDTH / 2.0, 0.5), 1.0, Paint::Blue));
     // The middle of a card is just below its setting, and belongs to the card.
     let middle = text.middle().by(item.shift.x + CARET_WIDTH / 2.0, item.shift.y - space::TIGHT);
-    Some(Rect::around(middle, text.w + 2.0 * CARET_WIDTH, TARGET_HEIGHT))
+    Some(Rect::around(middle, text.w + 2.0 * CARET_WIDTH, MIN_TARGET))
 }
 
 fn with_text(shape: &Shape, words: &str) -> Shape {

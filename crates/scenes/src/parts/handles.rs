@@ -33,7 +33,7 @@ impl Handles {
             let point = |piece: u32| from.towards(to, f64::from(piece) / pieces);
             self.lines.extend((0..pieces as u32).map(|piece| {
                 let span = Rect::spanning(point(piece), point(piece + 1));
-                Target { hit: id.hit(), area: at_least(span, LINE_WIDTH), label: String::new() }
+                Target { hit: id.hit(), area: span.at_least(LINE_WIDTH), label: String::new() }
             }));
         }
     }
@@ -56,16 +56,12 @@ impl Handles {
     pub(crate) fn add_to(self, picture: &mut Picture) {
         let margins = self.lines.iter().chain(&self.spots).map(|target| Target {
             hit: target.hit,
-            area: at_least(target.area, FINGER_WIDTH),
+            area: target.area.at_least(FINGER_WIDTH),
             label: String::new(),
         });
         picture.targets.splice(0..0, margins);
         picture.targets.extend(self.lines.into_iter().chain(self.spots));
     }
-}
-
-fn at_least(area: Rect, side: f64) -> Rect {
-    Rect::around(area.middle(), area.w.max(side), area.h.max(side))
 }
 
 /// What a screen reader calls an arrow.
@@ -95,7 +91,7 @@ pub(crate) fn rings(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
             (NodeKind::Broker, MetadataPlane::ZooKeeper) => Timer::ZooKeeperTick,
             _ => Timer::GroupCoordinator,
         };
-        let area = at_least(Rect::around(centre, 2.0 * radius, 2.0 * radius), SIGN_WIDTH);
+        let area = Rect::around(centre, 2.0 * radius, 2.0 * radius).at_least(SIGN_WIDTH);
         canvas.picture.targets.push(Target { hit: Hit::Timer(node, timer), area, label: String::new() });
     }
 }

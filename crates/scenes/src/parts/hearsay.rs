@@ -71,6 +71,7 @@ pub(crate) fn unknown_records(canvas: &mut Canvas<'_>, log: impl Into<Place>, ar
     let log = log.into();
     let mark = Shape::text(area.middle(), UNKNOWN, canvas.fonts.name, Paint::Heart).bold().centred();
     canvas.add(format!("record unknown {log} {:.0}", area.x), Layer::Record, log.node(), vec![mark]);
+    canvas.explain(log, |canvas| canvas.stage.text("say.unknown"));
 }
 
 /// The picture of a node that knows nothing about the scene's subject, with the reason. `None` for any other.

@@ -2,7 +2,7 @@
 
 use crate::canvas::{Anchor, Canvas, Cell};
 use crate::geometry::{Point, Rect};
-use crate::layout::{radius, space, stroke};
+use crate::layout::{MIN_TARGET, radius, space, stroke};
 use crate::picture::{Item, Layer, Paint, Shape};
 use crate::place::Place;
 use crate::{icons, parts};
@@ -10,8 +10,6 @@ use kraftscope_core::decision::{Check, Decision, Operand, Origin, RuleKind, Stat
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_tutorials::Query;
 
-/// The least width and height that a finger can hit.
-const MIN_TARGET: f64 = 24.0;
 const POSITION_SCALE: f64 = 0.8;
 
 /// A thing that stands for a decision. Without a partition, it belongs to the controllers.
@@ -71,8 +69,8 @@ impl Landmarks {
 
     /// The question that a click at this point of the picture asks.
     pub fn query_at(&self, point: Point) -> Option<Query> {
-        let reach = |area: Rect| Rect::around(area.middle(), area.w.max(MIN_TARGET), area.h.max(MIN_TARGET));
-        let (landmark, _) = self.areas.iter().rev().find(|(_, area)| reach(*area).contains(point))?;
+        let (landmark, _) =
+            self.areas.iter().rev().find(|(_, area)| area.at_least(MIN_TARGET).contains(point))?;
         Some(landmark.query())
     }
 

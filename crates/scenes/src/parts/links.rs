@@ -80,6 +80,7 @@ pub(crate) fn draw_cut(canvas: &mut Canvas<'_>, route: Route, [a, b]: [NodeId; 2
     shapes.extend(cut_sign(cross));
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
     let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
+    canvas.explain(Place::Scene, |_| label.clone());
     canvas.target(Hit::Link(a, b), Rect::around(cross, SIGN, SIGN).grow(space::TIGHT), label);
 }
 
@@ -110,4 +111,5 @@ fn outline_isolated(canvas: &mut Canvas<'_>, node: NodeId) {
     let outlines = anchors.map(|anchor| Shape::rect(anchor.area.grow(1.0), radius::CARD, Paint::None));
     let shapes = outlines.map(|outline| outline.edged(Paint::Bad, stroke::THICK).dashed()).collect();
     canvas.add(format!("cut off {node}"), Layer::Marker, Some(node), shapes);
+    canvas.explain(node, |canvas| canvas.stage.text("say.isolated"));
 }

@@ -16,6 +16,7 @@ pub(crate) mod handles;
 pub(crate) mod hearsay;
 pub(crate) mod landmarks;
 pub(crate) mod links;
+pub(crate) mod meaning;
 mod numbered;
 pub(crate) mod phases;
 pub(crate) mod sites;
@@ -123,6 +124,9 @@ pub(crate) fn vitals(
         return vec![Shape::icon(icon, centre, radius.min(12.0) / 14.0, Paint::Heart)];
     }
     canvas.rings.extend(left.map(|_| (node, centre, radius)));
+    if let Some(left) = left {
+        canvas.mention(node, |canvas| canvas.stage.count("say.session", (left * 100.0).round()));
+    }
     let width = if radius < 12.0 { 3.5 } else { 6.0 };
     let is_stopping = canvas.stopping.contains(&node);
     let (icon, paint) = match health {
@@ -292,6 +296,8 @@ pub(crate) fn stored(
         partition.topic.0, partition.partition, cell.offset, cell.epoch
     );
     canvas.add(key, Layer::Record, Some(broker), record(canvas, area, cell, look));
+    canvas
+        .explain_at(Replica { partition, broker }, cell.offset, |canvas| meaning::record(canvas, cell, look));
     let label = shared_label(canvas, cell, look);
     canvas.target(Hit::Record(partition, broker, cell.offset), area, label);
 }
@@ -320,12 +326,14 @@ pub(crate) fn ellipsis(centre: Point) -> Vec<Shape> {
 pub(crate) fn earlier_records(canvas: &mut Canvas<'_>, replica: Replica, first: Rect) {
     let shapes = ellipsis(first.at(0.0, 0.5).by(-space::TIGHT, 0.0));
     canvas.add(format!("earlier {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
+    canvas.explain(replica, |canvas| canvas.stage.text("say.earlier"));
 }
 
 /// The same to the right of its `last` cell.
 pub(crate) fn later_records(canvas: &mut Canvas<'_>, replica: Replica, last: Rect) {
     let shapes = ellipsis(last.at(1.0, 0.5).by(space::TIGHT, 0.0));
     canvas.add(format!("later {}", Place::from(replica)), Layer::Record, Some(replica.broker), shapes);
+    canvas.explain(replica, |canvas| canvas.stage.text("say.later"));
 }
 
 /// A record in words.
@@ -371,6 +379,9 @@ pub(crate) fn reader_mark(
     let key = format!("reader {consumer} {}-{} {offset}", partition.topic.0, partition.partition);
     let mark = Shape::icon("M0 11-11-9H11Z", at, 0.6, Paint::Consumer).edged(Paint::Panel, 1.0);
     canvas.add(key, Layer::Front, Some(consumer), vec![mark]);
+    canvas.explain(Place::Partition(partition), |canvas| {
+        canvas.stage.fill("say.reader", &[("node", canvas.name(consumer)), ("n", offset.to_string())])
+    });
 }
 
 /// A frame that draws the eye to a process.

@@ -4,6 +4,7 @@ use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::space;
 use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::bold_width_of;
 
 const MAX_PADDING: f64 = 2.0 * space::WIDE;
@@ -12,6 +13,9 @@ const MAX_PADDING: f64 = 2.0 * space::WIDE;
 pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, keys: &[&str], current: usize) -> Vec<Rect> {
     let size = canvas.fonts.small;
     let names: Vec<String> = keys.iter().map(|key| canvas.stage.text(&format!("phase.{key}"))).collect();
+    canvas.mention(Place::Scene, |canvas| {
+        names.get(current).map(|name| canvas.stage.count("say.phase", name)).unwrap_or_default()
+    });
     let text_width: f64 = names.iter().map(|name| bold_width_of(name, size)).sum();
     let padding = ((area.w - text_width) / names.len() as f64).min(MAX_PADDING);
     let mut strip = Rect::around(area.middle(), text_width + padding * names.len() as f64, area.h);

@@ -76,3 +76,14 @@ pub(crate) fn tear_stack(canvas: &mut Canvas<'_>, view: &ClusterView, rows: &[(N
     }
     canvas.sides = Some(sides);
 }
+
+/// Names the sides of the picture's tear, if it has one.
+pub(crate) fn mention(canvas: &mut Canvas<'_>, view: &ClusterView) {
+    canvas.mention(crate::place::Place::Scene, |canvas| {
+        let sides = if is_drawn(canvas) { canvas.sides.clone().or_else(|| of_cluster(view)) } else { None };
+        let Some(sides) = sides else { return String::new() };
+        let stage = canvas.stage;
+        stage
+            .fill("say.split", &[("a", stage.node_list(sides.smaller)), ("b", stage.node_list(sides.larger))])
+    });
+}

@@ -228,7 +228,7 @@ impl Tally {
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
         shapes.extend(self.chips(canvas, chips, space::TIGHT));
-        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+        self.add(canvas, key, shapes);
     }
 
     /// Draws it in a line of its voter's card or row, where one word is title enough.
@@ -239,7 +239,7 @@ impl Tally {
             (Question::Entry(_) | Question::Read, _) => "tally.word.copies",
         };
         let shapes = self.titled_chips(canvas, line, canvas.stage.text(key), WORD_EMS * canvas.fonts.small);
-        canvas.add(format!("tally {}", self.candidate), Layer::Front, Some(self.candidate), shapes);
+        self.add(canvas, format!("tally {}", self.candidate), shapes);
     }
 
     /// Draws it after its voter's number. Without room for the chips, it is a count.
@@ -269,12 +269,15 @@ impl Tally {
                 .unwrap_or_else(|| format!("{name}{}", self.granted()));
             vec![Shape::text(line.middle(), text, size, Paint::Ink).centred()]
         };
-        canvas.add(
-            format!("tally {} {:.0} {:.0}", self.candidate, line.x, line.w),
-            Layer::Front,
-            Some(self.candidate),
-            shapes,
-        );
+        self.add(canvas, format!("tally {} {:.0} {:.0}", self.candidate, line.x, line.w), shapes);
+    }
+
+    fn add(&self, canvas: &mut Canvas<'_>, key: String, shapes: Vec<Shape>) {
+        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+        canvas.explain(self.candidate, |canvas| {
+            let title = self.title(canvas, self.step, &canvas.stage.words.node(self.candidate));
+            canvas.stage.answers(title, self.answers.iter().copied())
+        });
     }
 
     fn titled_chips(&self, canvas: &mut Canvas<'_>, line: Rect, title: String, indent: f64) -> Vec<Shape> {

@@ -5,7 +5,7 @@ use crate::facts::{self, Fact};
 use crate::geometry::Rect;
 use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::{Place, Records};
+use crate::place::{Place, Records, Replica};
 use crate::slots::Align;
 use crate::text::bold_width_of;
 use crate::{card, partitions, parts};
@@ -131,7 +131,7 @@ pub(crate) fn parcel(canvas: &Canvas<'_>, records: Records, area: Rect) -> Vec<S
 /// The place of a record that a replica has only in the remote tier. Returns whether this offset is one.
 pub(crate) fn placeholder(
     canvas: &mut Canvas<'_>,
-    name: &str,
+    replica: Replica,
     log: &LogView,
     offset: Offset,
     area: Rect,
@@ -142,7 +142,15 @@ pub(crate) fn placeholder(
             Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Blue, stroke::THIN).dotted();
         let cloud =
             Shape::icon(CLOUD, area.middle(), (area.h / CLOUD_CELL_HEIGHT).min(1.0), Paint::Blue).faded(0.5);
-        canvas.add(format!("remote {name} {offset}"), Layer::Body, None, vec![outline, cloud]);
+        canvas.add(
+            format!("remote {} {offset}", Place::from(replica)),
+            Layer::Body,
+            None,
+            vec![outline, cloud],
+        );
+        canvas.explain_at(replica, offset, |canvas| {
+            canvas.stage.at_offset(offset, [canvas.stage.text("say.remote")])
+        });
     }
     is_remote
 }

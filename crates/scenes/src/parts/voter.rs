@@ -241,6 +241,21 @@ impl<'v> Voter<'v> {
         self.timer.as_ref().map(|timer| timer.end)
     }
 
+    /// Whether its timer may be given as a number. Before the first election, a lesson asks how the timers are set.
+    pub(crate) const fn has_begun(&self, scene: &Scene<'_, '_>) -> bool {
+        scene.beat.is_some() || self.epoch > 0
+    }
+
+    /// What is left of its election timer, in words.
+    pub(crate) fn describe_timer(&self, scene: &Scene<'_, '_>) -> String {
+        match self.deadline(scene) {
+            Some(deadline) if self.has_begun(scene) => {
+                scene.stage.count("say.timer", crate::countdown::time_left(deadline.since(scene.time)))
+            }
+            _ => String::new(),
+        }
+    }
+
     /// A disc that fills `area`, with a rim of this width that shows what is left of its timer.
     pub(crate) fn dial(&self, scene: &Scene<'_, '_>, area: Rect, rim: f64) -> Vec<Shape> {
         let is_up = self.health == Health::Up;

@@ -62,6 +62,9 @@ pub fn enlargement(width: f64) -> f64 {
     (width / ENLARGED_FROM).clamp(1.0, MAX_ENLARGEMENT).max(width / MAX_LAYOUT_WIDTH)
 }
 
+/// The least width and height that a finger can hit (WCAG 2.5.8).
+pub(crate) const MIN_TARGET: f64 = 24.0;
+
 /// The font sizes of a layout.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Fonts {
@@ -167,6 +170,11 @@ impl Rect {
     pub(crate) fn cut_right(&mut self, width: f64) -> Rect {
         self.w -= width;
         Rect { x: self.right(), w: width, ..*self }
+    }
+
+    /// The same, enlarged around its middle to this least width and height.
+    pub(crate) fn at_least(self, side: f64) -> Rect {
+        Rect::around(self.middle(), self.w.max(side), self.h.max(side))
     }
 
     /// What is left inside this padding.

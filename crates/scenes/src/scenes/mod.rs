@@ -3,6 +3,7 @@
 #[doc(hidden)]
 pub mod chart;
 pub(crate) mod cluster;
+pub mod description;
 pub(crate) mod group;
 pub(crate) mod journey;
 pub(crate) mod log;
@@ -19,7 +20,7 @@ use crate::{
     Landmarks, Picture, Snapshot, Stage, clients, countdown, handles, hearsay, links, parts, stranded,
     time_at,
 };
-use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
 
@@ -53,6 +54,13 @@ impl Stage<'_> {
         draw_lapse(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)), beat, now, progress)
     }
 
+    /// The same frame for reduced motion. Its clocks and rings belong to that moment, and its messages are at rest.
+    #[doc(hidden)]
+    pub fn lapse_still(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
+        let so_far = Beat { to: Position { time: time_at(beat, progress), ..beat.to }, ..beat.clone() };
+        self.lapse(&so_far, now, 1.0)
+    }
+
     /// The layout of that frame.
     #[doc(hidden)]
     pub fn backdrop(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Backdrop {
@@ -68,6 +76,13 @@ impl Stage<'_> {
 
     /// Draws a moment between beats, or within a beat in which only time passes.
     pub(crate) fn lay_out_at_rest(&self, beat: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Canvas<'_> {
+        let script = self.script_at_rest(beat);
+        let cues = Cues { beat, script: &script, answers: &[], is_after: true, is_described: false };
+        self.lay_out(snapshot, &snapshot.view, time, cues)
+    }
+
+    /// What such a moment keeps on screen.
+    fn script_at_rest(&self, beat: Option<&Beat>) -> Script {
         let mut script = Script::default();
         if let Some(beat) = beat {
             script.cast.extend(beat.countdown.map(|timer| timer.node));
@@ -76,12 +91,7 @@ impl Stage<'_> {
                 .partitions
                 .extend(self.viewer.note.as_ref().and_then(kraftscope_core::explain::partition_of));
         }
-        self.lay_out(
-            snapshot,
-            &snapshot.view,
-            time,
-            Cues { beat, script: &script, answers: &[], is_after: true },
-        )
+        script
     }
 
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
@@ -95,7 +105,7 @@ impl Stage<'_> {
         let view = &*shown.view;
         let machines = &shown.machines;
         let belief = shown.belief();
-        let Cues { beat, script, answers, is_after } = cues;
+        let Cues { beat, script, answers, is_after, is_described } = cues;
         let scene = canvas::Scene {
             stage: self,
             view,
@@ -107,6 +117,7 @@ impl Stage<'_> {
             script,
             answers,
             is_after,
+            is_described,
         };
         if let Some(canvas) = hearsay::ignorance(&scene) {
             return canvas;
@@ -127,6 +138,7 @@ impl Stage<'_> {
         if self.subject != Subject::Cluster {
             links::draw(&mut canvas, view, script);
         }
+        parts::split::mention(&mut canvas, view);
         let has_clock = match beat {
             Some(beat) => beat.is_lapse() || (!is_after && shown.overdue(time).is_some()),
             None => shown.overdue(time).is_some(),
@@ -139,7 +151,7 @@ impl Stage<'_> {
 
 /// Adds the clock and the messages to a layout. `beat` has only what the point of view has witnessed.
 fn draw_lapse(mut canvas: Canvas<'_>, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
-    draw_clock(&mut canvas, beat, progress);
+    draw_clock(&mut canvas, beat, time_at(beat, progress));
     if canvas.stage.subject == Subject::Cluster {
         cluster::traffic::lapse(&mut canvas, &now.view, beat, progress);
     } else {

@@ -37,8 +37,8 @@ pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, Strin
         Some(_) => (stage.text("marker.abort"), String::new()),
         None if cell.record.is_some_and(|record| record.is_no_op()) => (String::new(), stage.text("no-op")),
         None if cell.tombstone => (key, stage.text("tombstone")),
-        None if key.is_empty() => (cell.value.to_string(), String::new()),
-        None => (key, cell.value.to_string()),
+        None if key.is_empty() => (record_value(stage, cell), String::new()),
+        None => (key, record_value(stage, cell)),
     }
 }
 
@@ -46,4 +46,12 @@ pub(crate) fn record_lines(stage: &Stage<'_>, cell: &CellView) -> (String, Strin
 pub(crate) fn record_name(stage: &Stage<'_>, cell: &CellView) -> String {
     let (first, second) = record_lines(stage, cell);
     if second.is_empty() { first } else { second }
+}
+
+/// A record's value in the page's language. What a real client has sent stays as it is.
+pub(crate) fn record_value(stage: &Stage<'_>, cell: &CellView) -> String {
+    if cell.record.is_some_and(|record| !record.payload.is_empty()) {
+        return cell.value.to_string();
+    }
+    stage.words.record(cell.value)
 }

@@ -16,6 +16,7 @@ mod belief;
 mod checks;
 mod cluster;
 mod controls;
+mod description;
 mod drawn_runs;
 mod elections;
 mod explanations;

@@ -6,6 +6,7 @@ use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::icons::{self, ARROW, RECORD};
 use crate::layout::{radius, space, stroke};
+use crate::partitions::record_value;
 use crate::parts::{self, Look};
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::place::Place;
@@ -105,17 +106,21 @@ fn record(canvas: &Canvas<'_>, cell: &CellView, route: Route) -> Option<(f64, Ve
     match canvas.stage.subject {
         _ if canvas.narrow || canvas.cells.is_empty() => None,
         Subject::Cluster => {
-            let text =
-                if canvas.has_small_records { cell.offset.to_string() } else { cell.value.to_string() };
+            let text = if canvas.has_small_records {
+                cell.offset.to_string()
+            } else {
+                record_value(canvas.stage, cell)
+            };
             let area = Rect::around(centre, area(&text).w, SIGN);
             Some((area.w, parts::record(canvas, area, cell, Look::default())))
         }
         Subject::Partition(_) if !cell.value.is_empty() => {
-            let area = area(cell.value.as_str());
+            let value = record_value(canvas.stage, cell);
+            let area = area(&value);
             let room = 2.0 * ((1.0 - route.exit) * route.path.length());
             let shapes = vec![
                 Shape::rect(area, radius::RECORD, Paint::Panel).edged(Paint::Blue, stroke::MEDIUM),
-                Shape::text(centre, cell.value.to_string(), size, Paint::Ink).bold().centred(),
+                Shape::text(centre, value, size, Paint::Ink).bold().centred(),
             ];
             (area.w <= room).then_some((area.w, shapes))
         }

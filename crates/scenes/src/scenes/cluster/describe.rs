@@ -10,6 +10,7 @@ use kraftscope_core::view::{
     LogView, PartitionView, ProducerView, ReplicaRole, ReplicaView, TimerView, ZooKeeperView,
 };
 use kraftscope_core::znode::Path;
+use kraftscope_tutorials::Sign;
 use kraftscope_words::keys::Key;
 use kraftscope_words::t;
 
@@ -24,6 +25,11 @@ fn named(canvas: &Canvas<'_>, kind: &str, value: impl Key) -> String {
 
 pub(super) fn join<'t>(parts: impl IntoIterator<Item = &'t str>) -> String {
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("; ")
+}
+
+/// Whether the lesson hides any of these.
+fn hides(canvas: &Canvas<'_>, signs: &[Sign]) -> bool {
+    signs.iter().any(|sign| canvas.stage.hidden.contains(sign))
 }
 
 fn numbers(canvas: &Canvas<'_>, nodes: &NodeList) -> String {
@@ -48,6 +54,9 @@ fn quorum_member(
     let [end, hw] = offsets(canvas, log);
     let health = named(canvas, "health", health);
     let role = named(canvas, "role", role);
+    if hides(canvas, &[Sign::MetadataLog]) {
+        return canvas.stage.titled(canvas.name(id), [health, role]);
+    }
     text(
         canvas,
         key,
@@ -89,9 +98,9 @@ pub(super) fn broker(canvas: &Canvas<'_>, broker: &BrokerView, facts: &[&str]) -
 }
 
 pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) -> String {
-    if let Some(belief) = &canvas.belief
-        && (belief.node.is_client() || row.leader.is_none())
-    {
+    let is_hearsay =
+        canvas.belief.as_ref().is_some_and(|belief| belief.node.is_client() || row.leader.is_none());
+    if is_hearsay || hides(canvas, &[Sign::Isr, Sign::Epochs]) {
         let words = &canvas.stage.words;
         let label = row
             .leader
@@ -137,19 +146,21 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
         }
     };
     let name = canvas.stage.words.partition(row.partition);
-    let args = [
-        ("name", name),
-        ("n", copy.broker.number().to_string()),
-        ("role", role),
-        ("isr", membership),
-        end,
-        hw,
-    ];
+    let stage = canvas.stage;
+    let mut facts = vec![role];
+    if !hides(canvas, &[Sign::Isr]) {
+        facts.push(membership);
+    }
+    facts.push(stage.count("say.log-end", end.1));
+    if !hides(canvas, &[Sign::HighWatermark]) {
+        facts.push(stage.count("hw", hw.1));
+    }
+    let title = stage.fill("say.replica", &[("name", name), ("node", stage.words.node(copy.broker))]);
     let fault = parts::fault_label(canvas, copy.health).map(|(text, _)| text);
     let divergence =
         copy.log.diverges_at.map(|at| text(canvas, "say.diverges", &[("offset", at.to_string())]));
     join([
-        text(canvas, "say.replica", &args).as_str(),
+        stage.titled(title, facts).as_str(),
         fault.as_deref().unwrap_or(""),
         divergence.as_deref().unwrap_or(""),
     ])

@@ -105,7 +105,9 @@ impl Entry {
             }
             Entry::Earlier => parts::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
-            Entry::Epoch(colour) => vec![cell(colour)],
+            Entry::Epoch(colour) => {
+                vec![cell(colour), super::log::epoch_corner(Rect::around(at, RECORD, RECORD))]
+            }
             Entry::Square { leads } => {
                 let square = Shape::rect(Rect::around(at, SQUARE, SQUARE), space::HAIR, Paint::Ok);
                 vec![square.faded(if leads { 1.0 } else { FOLLOWER_OPACITY })]

@@ -8,6 +8,7 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{space, stroke};
 use crate::links::cut_sign;
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
 use crate::script::{Track, Trip};
 use crate::servers;
 use crate::tracks::{Route, SIGN, Tracks};
@@ -137,6 +138,9 @@ fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, sign: P
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
     let ends = [("a", canvas.name(a)), ("b", canvas.name(b))];
     let description = canvas.stage.fill(if is_cut { "link" } else { "cluster.link" }, &ends);
+    canvas.explain(Place::Scene, |canvas| {
+        canvas.stage.fill(if is_cut { "link" } else { "say.impaired" }, &ends)
+    });
     canvas.target(Hit::Link(a, b), Rect::around(sign, SIGN, SIGN).grow(space::HAIR), description);
 }
 

@@ -137,6 +137,7 @@ pub(super) fn draw(
     let replica = Replica { partition: row.view.partition, broker };
     let window = Window::of(state, row, broker, log.w, *frame);
     let mut has_removed = false;
+    let mut previous_epoch = None;
     for offset in window.columns.offsets() {
         let area = window.cell(log, offset);
         canvas.cells.push(Cell { replica, offset, area });
@@ -152,6 +153,12 @@ pub(super) fn draw(
                 legend.note(Entry::Diverged(colour));
             }
             parts::stored(canvas, replica.partition, broker, area, cell, look);
+            if state.scene.shows(Sign::Epochs)
+                && previous_epoch.replace(cell.epoch).is_some_and(|epoch| epoch != cell.epoch)
+            {
+                let key = format!("epoch start {} {offset}", Place::from(replica));
+                canvas.add(key, Layer::Note, Some(broker), vec![epoch_corner(area)]);
+            }
         } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.columns.first) {
             hearsay::unknown_records(canvas, replica, area);
         }
@@ -196,6 +203,11 @@ pub(super) fn draw(
         canvas.landmark(Landmark::HighWatermark(replica.partition), Rect { w: 0.0, ..next });
         canvas.add(format!("hw {}", row.place()), Layer::Marker, Some(broker), vec![line]);
     }
+}
+
+/// The dark corner of the first record of a new epoch, so that its colour is not the only sign.
+pub(super) fn epoch_corner(record: Rect) -> Shape {
+    Shape::icon("M0 0H7L0 7Z", record.at(0.0, 0.0), 1.0, Paint::Ink)
 }
 
 /// Whether this replica sets the partition's high watermark.

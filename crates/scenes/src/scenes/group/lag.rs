@@ -4,6 +4,7 @@ use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::width_of;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{Text, TopicPartition};
@@ -92,6 +93,11 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, now: Time, lag: u64) {
     shapes.push(Shape::rect(Rect::around(point(values.len() - 1), DOT, DOT), DOT / 2.0, paint));
     // A curve in another position is another item, because it would slide through the partitions.
     canvas.add(format!("lag curve {:.0}", area.y), Layer::Body, None, shapes);
+    canvas.explain(Place::Scene, |canvas| {
+        let peak = values.iter().max().unwrap_or(&lag);
+        let history = canvas.stage.fill("say.lag", &[("a", values[0].to_string()), ("b", peak.to_string())]);
+        canvas.stage.listed([canvas.stage.count("lag.total", lag), history])
+    });
 }
 
 /// The highest lag of each step up to `now`, so that a short peak is not lost.

@@ -9,6 +9,7 @@ use crate::facts::Fact;
 use crate::geometry::Rect;
 use crate::layout::{radius, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::bold_width_of;
 use crate::{clients, network, parts};
 use kraftscope_core::client::membership::Phase;
@@ -147,6 +148,10 @@ fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
         shapes.push(Shape::rect(area, radius::RECORD, if is_current { Paint::Ink } else { Paint::Panel }));
         shapes.push(Shape::text(area.middle(), text, size, ink).bold().centred());
         canvas.add(format!("phase {index} {}", step.key), Layer::Front, None, shapes);
+        if is_current {
+            canvas
+                .explain(Place::Scene, |canvas| canvas.stage.count("say.phase", canvas.stage.text(step.key)));
+        }
     }
 }
 

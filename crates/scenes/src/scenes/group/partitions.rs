@@ -156,18 +156,21 @@ fn records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, copy: 
         if canvas.removed.contains(&(replica, offset)) {
             continue;
         }
-        let shapes = if (copy.log.start..copy.log.end).contains(&offset) {
+        let key = format!("record {place} {offset}");
+        if (copy.log.start..copy.log.end).contains(&offset) {
             let cell = columns::record(scene, row.view, copy, offset).map(|(cell, _)| cell);
             let look = Look {
                 committed: offset < high_watermark,
                 offline: copy.health == Health::Down,
                 diverged: false,
             };
-            Record { offset, cell, look, status: Status::of(row, offset) }.shapes(canvas, area)
+            let record = Record { offset, cell, look, status: Status::of(row, offset) };
+            canvas.add(key, Layer::Record, Some(copy.broker), record.shapes(canvas, area));
+            canvas.explain_at(place, offset, |canvas| record.describe(canvas));
         } else {
-            vec![Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed()]
-        };
-        canvas.add(format!("record {place} {offset}"), Layer::Record, Some(copy.broker), shapes);
+            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed();
+            canvas.add(key, Layer::Record, Some(copy.broker), vec![outline]);
+        }
     }
 }
 
@@ -197,6 +200,7 @@ fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler:
     let shows_hw = scene.shows(Sign::HighWatermark);
     if shows_hw {
         canvas.add(format!("hw {place}"), Layer::Note, None, vec![ruler.marker(hw, 0.0, Paint::Ink)]);
+        canvas.explain(place, |canvas| canvas.stage.count("hw", hw));
     }
     if let Some(committed) = row.committed {
         // Where the two lines meet, each has one half.

@@ -3,7 +3,7 @@
 use super::state::Row;
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space};
+use crate::layout::{line_height, radius, space, stroke};
 use crate::partitions::record_name;
 use crate::parts::Look;
 use crate::picture::{Paint, Shape};
@@ -52,11 +52,28 @@ impl Record<'_> {
             Status::Skipped => (layer(Paint::LeadBed), Paint::Lead),
         };
         let is_unread = self.status == Status::Unread;
-        let is_hatched =
-            is_unread && !self.look.committed && !canvas.stage.hidden.contains(&Sign::HighWatermark);
-        let hatch = layer(Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+        let outline = layer(Paint::Hatch).edged(Paint::Blue, stroke::THIN);
+        let hatch = outline.faded(f64::from(u8::from(self.is_hatched(canvas))));
         let [number, name] = self.texts(canvas, area, ink);
         vec![ground, hatch, if is_unread { number.bold() } else { number }, name]
+    }
+
+    pub(super) fn describe(&self, canvas: &Canvas<'_>) -> String {
+        let stage = canvas.stage;
+        let status = match self.status {
+            Status::Unread if self.is_hatched(canvas) => "uncommitted",
+            Status::Unread => "say.unread",
+            Status::Read => "say.read",
+            Status::Skipped => "say.skipped",
+        };
+        let name = self.cell.map(|cell| record_name(stage, cell));
+        stage.at_offset(self.offset, name.into_iter().chain([stage.text(status)]))
+    }
+
+    fn is_hatched(&self, canvas: &Canvas<'_>) -> bool {
+        self.status == Status::Unread
+            && !self.look.committed
+            && !canvas.stage.hidden.contains(&Sign::HighWatermark)
     }
 
     /// The offset, which is what a group commits, and below it the record's name in other scenes, if that fits.

@@ -95,6 +95,8 @@ impl GroupTracks {
             None => Shape::curve(path, Paint::Faint, stroke::MEDIUM).dashed(),
         };
         canvas.add(format!("assignment {place}"), Layer::Wire, Some(member), vec![line]);
+        let key = if owner.is_some() { "say.owner" } else { "say.assignee" };
+        canvas.explain(place, |canvas| canvas.stage.count(key, canvas.stage.words.node(member)));
     }
 
     fn connection(&self, log: Place, client: Place) -> Option<Connection> {

@@ -114,6 +114,8 @@ fn flags(canvas: &mut Canvas<'_>, log: Log<'_>, grid: Grid, mut area: Rect) {
         let foot = grid.column(until.max(log.copy.log.start)).at(0.0, 0.0);
         let area = cut_above(&mut line, foot, flag_width(canvas, "cleaner"), stable_width);
         flag(canvas, "cleaner", area, Paint::Bad, Some(foot));
+        canvas
+            .explain(Place::Scene, |canvas| canvas.stage.count("say.cleaner", until.max(log.copy.log.start)));
         card::anchor(canvas, Place::Cleaner, area, &[]);
     }
     if let Some(stable) = stable {

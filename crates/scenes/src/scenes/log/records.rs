@@ -7,6 +7,7 @@ use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Curve, Rect};
 use crate::layout::{line_height, radius, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
+use crate::place::Place;
 use crate::text::{fit_number, width_of};
 use crate::{parts, tier};
 use kraftscope_core::id::{NodeId, Offset};
@@ -45,7 +46,7 @@ pub(super) fn draw(
             } else {
                 cache_state(scene, canvas, replica.broker, area, cell);
             }
-        } else if !tier::placeholder(canvas, "", view, offset, area) {
+        } else if !tier::placeholder(canvas, replica, view, offset, area) {
             empty_cell(canvas, log, offset, area);
         }
     }
@@ -55,6 +56,7 @@ pub(super) fn draw(
     if let Some(stable) = log.last_stable().filter(|stable| grid.contains(*stable)) {
         let line = Curve::line(grid.number(stable).at(0.0, 0.5), grid.column(stable).at(0.0, 1.0));
         canvas.add("lso", Layer::Marker, None, vec![Shape::curve(line, Paint::Lead, stroke::THICK)]);
+        canvas.explain(Place::Scene, |canvas| format!("{} {stable}", canvas.stage.text("lso")));
     }
 }
 
@@ -78,6 +80,7 @@ fn empty_cell(canvas: &mut Canvas<'_>, log: Log<'_>, offset: Offset, area: Rect)
         canvas.add(format!("record {offset} deleted"), Layer::Record, None, vec![outline.dotted(), text]);
     } else if offset == log.copy.log.end {
         canvas.add(format!("end {offset}"), Layer::Record, Some(log.copy.broker), vec![outline.dashed()]);
+        canvas.explain(log.copy.broker, |canvas| canvas.stage.count("log-end", offset));
     }
 }
 

@@ -76,6 +76,11 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
                 );
             }
             canvas.add(key, Layer::Body, None, vec![frame]);
+            canvas.explain_at(log.replica(), segment.base, |canvas| {
+                canvas
+                    .stage
+                    .fill("say.segment", &[("n", segment.base.to_string()), ("label", names[0].clone())])
+            });
         }
     }
 }

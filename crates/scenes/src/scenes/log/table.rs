@@ -3,6 +3,7 @@
 use crate::canvas::Canvas;
 use crate::geometry::Rect;
 use crate::layout::{Viewport, line_height, radius, space};
+use crate::partitions::record_value;
 use crate::parts;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
@@ -66,7 +67,7 @@ fn latest(log: &LogView) -> Vec<&CellView> {
 
 fn value(canvas: &Canvas<'_>, cell: &CellView) -> String {
     match (cell.tombstone, canvas.narrow) {
-        (false, _) => cell.value.to_string(),
+        (false, _) => record_value(canvas.stage, cell),
         (true, true) => "∅".to_owned(),
         (true, false) => canvas.stage.text("deleted"),
     }

@@ -140,7 +140,7 @@ fn draw_card(
     canvas.anchor(node, card, &spoken.iter().map(String::as_str).collect::<Vec<_>>());
 }
 
-/// Draws one value: red while it is stale, and amber if the beat has changed it. Returns it in words.
+/// Draws one value: red and dashed while it is stale, and amber if the beat has changed it. Returns it in words.
 fn draw_value(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
@@ -158,20 +158,26 @@ fn draw_value(
         && facts
             .any(|part| part.node == Some(copy.node) && part.partition().map(Key::RaftLeader) == Some(key));
     let is_dimmed = context.focus.dims && !is_new && !has_new_leader && !context.focus.values.contains(&key);
-    let (ground, edge, ink) = match (copy.stale.contains(&key), is_new || has_new_leader) {
-        (true, _) => (Paint::BadBed, Paint::None, Paint::Bad),
+    let is_stale = copy.stale.contains(&key);
+    let (ground, edge, ink) = match (is_stale, is_new || has_new_leader) {
+        (true, _) => (Paint::BadBed, Paint::Bad, Paint::Bad),
         (false, true) => (Paint::LeadBed, Paint::Lead, Paint::Ink),
         (false, false) if is_dimmed => (Paint::None, Paint::None, Paint::Ink),
         (false, false) => (Paint::Bed, Paint::None, Paint::Ink),
     };
     let name = wording::key(&context.stage, key);
     let value = describe(context, copy, key);
-    let spoken = format!("{name} {value}");
+    let mut spoken = format!("{name} {value}");
+    let mut frame = Shape::rect(row.inset(-space::TIGHT, 1.0), space::SNUG, ground).edged(edge, stroke::THIN);
+    if is_stale {
+        spoken = context.stage.count("say.stale", spoken);
+        frame = frame.dashed();
+    }
     let mut text = row.inset(space::HAIR, 0.0);
     let wanted = (width_of(&name, size) + space::NORMAL).max(NAME_EMS * size);
     let label = text.cut_left(wanted.min(text.w - bold_width_of(&value, size) - 1.0).max(0.0));
     let shapes = vec![
-        Shape::rect(row.inset(-space::TIGHT, 1.0), space::SNUG, ground).edged(edge, stroke::THIN),
+        frame,
         Shape::text(label.at(0.0, 0.5), name, size, Paint::Quiet).fitted(label.w - space::TIGHT),
         emphasise(Shape::text(text.at(0.0, 0.5), value, size, ink), is_dimmed).fitted(text.w),
     ];

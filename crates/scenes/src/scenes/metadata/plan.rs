@@ -1,9 +1,10 @@
-//! Divides the stage. The result depends only on its size and the number of brokers, so it holds still.
+//! Divides the stage. The result depends on its size and the number of brokers, so only a crash on a phone moves a card.
 
 use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
 use crate::layout::{Viewport, extent, line_height, space};
 use crate::tracks::Gutter;
+use kraftscope_core::view::Health;
 
 /// So many brokers are drawn even if the stage has to scroll.
 const MIN_CARDS: usize = 3;
@@ -17,6 +18,8 @@ const MAX_CARD: f64 = 160.0;
 const NARROW_CARD: f64 = 58.0;
 const MIN_NARROW_STORE: f64 = 150.0;
 const NARROW_STORE: f64 = 200.0;
+/// The height of a card without values on a phone.
+const EMPTY_CARD: f64 = 42.0;
 /// The parts of a wide stage that the cards and the gutter take, with their least widths.
 const CARD_SHARE: (f64, f64) = (0.28, 276.0);
 const GUTTER_SHARE: (f64, f64) = (0.18, 184.0);
@@ -63,6 +66,7 @@ impl Plan {
         }
         if viewport.is_narrow {
             plan.stack(area, brokers, title, remainder);
+            plan.collapse_stopped(scene);
         } else {
             plan.spread(area, brokers, title, remainder);
         }
@@ -88,6 +92,21 @@ impl Plan {
         let height = ((column.h + space::NORMAL) / count.max(1) as f64 - space::NORMAL).min(MAX_CARD);
         self.cards =
             column.cut_top(extent(count, height, space::NORMAL)).rows(count, height, space::NORMAL).collect();
+    }
+
+    /// Gives the room of a stopped broker's values to the cards below it, which a lesson's text may cover.
+    fn collapse_stopped(&mut self, scene: &Scene<'_, '_>) {
+        if self.cards.len() < scene.view.brokers.len() {
+            return;
+        }
+        let mut saved = 0.0;
+        for (card, broker) in self.cards.iter_mut().zip(&scene.view.brokers) {
+            card.y -= saved;
+            if broker.health == Health::Down {
+                saved += card.h - EMPTY_CARD;
+                card.h = EMPTY_CARD;
+            }
+        }
     }
 
     fn stack(&mut self, mut area: Rect, brokers: usize, title: f64, remainder: f64) {

@@ -104,6 +104,17 @@ impl Confirmations {
         }
     }
 
+    fn describe(&self, canvas: &Canvas<'_>) -> String {
+        let title = canvas.stage.fill(
+            "say.confirmations",
+            &[("label", self.title(canvas, f64::MAX)), ("n", self.offset.to_string())],
+        );
+        canvas.stage.answers(
+            title,
+            self.seats.iter().map(|&(broker, has_confirmed)| (broker, has_confirmed.then_some(true))),
+        )
+    }
+
     /// Draws it on a line, where it points at `record`.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, line: Rect, record: Option<Rect>) {
         let size = canvas.fonts.small;
@@ -129,6 +140,7 @@ impl Confirmations {
         shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.4, tone)));
         canvas.landmark(Landmark::HighWatermark(self.partition), area);
         canvas.add(key.clone(), Layer::Front, Some(self.leader), shapes);
+        canvas.explain(self.leader, |canvas| self.describe(canvas));
         let chips = area.inset(space::HAIR, space::HAIR).cut_right(chips_width);
         // Each seat is an item, so that the others stay when the ISR shrinks.
         for (&(broker, has_confirmed), chip) in
@@ -136,6 +148,7 @@ impl Confirmations {
         {
             let shapes = tally::chip(canvas, chip, broker, has_confirmed.then_some(true), true);
             canvas.add(format!("{key} seat {broker}"), Layer::Front, Some(self.leader), shapes.into());
+            canvas.explain(self.leader, |canvas| self.describe(canvas));
         }
     }
 }

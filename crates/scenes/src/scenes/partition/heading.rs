@@ -151,6 +151,10 @@ impl Heading<'_> {
         let frame =
             Shape::rect(area, radius::CARD + padding / 2.0, Paint::OkBed).edged(Paint::Ok, stroke::THIN);
         canvas.add("isr", Layer::Ground, None, vec![frame]);
+        let members = self.row.copies.iter().filter(|copy| copy.in_isr).map(|copy| copy.broker);
+        canvas.explain(Place::Scene, |canvas| {
+            canvas.stage.titled("ISR".to_owned(), [canvas.stage.node_list(members)])
+        });
     }
 
     /// The longest title that fits. It has the minimum once `acks` is known.

@@ -42,6 +42,7 @@ pub(super) fn draw(
         records::draw(scene, canvas, row, copy, &lane, window);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
             last_stable_offset(canvas, place, &lane, window.boundary(stable));
+            canvas.explain(place, |canvas| format!("{} {stable}", canvas.stage.text("lso")));
         }
         gauges::draw(scene, canvas, row.partition, copy.broker, lane.gauges);
     }

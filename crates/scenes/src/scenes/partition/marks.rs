@@ -60,6 +60,7 @@ pub(super) fn draw(
     if let Some(own) = own_high_watermark(scene, row, copy) {
         let line = vertical(window.boundary(own), lane.records.y, bottom, Paint::Blue).dashed();
         canvas.add(format!("own hw {}", copy.broker), Layer::Marker, owner, vec![line]);
+        canvas.explain(copy.broker, |canvas| canvas.stage.count("say.own-hw", own));
     }
     if let Some(first) = first_unflushed(scene, row, copy) {
         let start = Point::new(window.boundary(first), bottom + 1.0);
@@ -70,5 +71,6 @@ pub(super) fn draw(
             owner,
             vec![Shape::rect(bar, space::HAIR, Paint::Amber)],
         );
+        canvas.explain(copy.broker, |canvas| canvas.stage.count("say.unflushed", first));
     }
 }

@@ -34,8 +34,13 @@ impl<'v> Plan<'v> {
         let densities = if scene.is_narrow() { density::NARROW } else { density::WIDE };
         let mut plan = Plan::measure(scene, rows, partition, densities[0]);
         for &density in &densities[1..] {
-            if plan.height(scene) > room {
-                plan = Plan::measure(scene, rows, partition, density);
+            if plan.height(scene) <= room {
+                break;
+            }
+            let tighter = Plan::measure(scene, rows, partition, density);
+            // The offsets go only if that keeps the picture from scrolling.
+            if density.ruler > 0.0 || tighter.height(scene) <= room {
+                plan = tighter;
             }
         }
         plan.lane.stretch((room - plan.column_height(scene)).max(0.0) / plan.lane_count.max(1) as f64);

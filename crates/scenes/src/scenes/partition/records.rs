@@ -173,7 +173,7 @@ pub(super) fn draw(
             {
                 hearsay::unknown_records(canvas, replica, area);
             }
-        } else if !tier::placeholder(canvas, &name, log, offset, area) && offset == log.end {
+        } else if !tier::placeholder(canvas, replica, log, offset, area) && offset == log.end {
             let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, stroke::THIN);
             canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
         }
@@ -191,6 +191,7 @@ pub(super) fn draw(
             owner,
             parts::ellipsis(lane.records.at(1.0, 0.5).by(-space::HAIR, 0.0)),
         );
+        canvas.explain(replica, |canvas| canvas.stage.text("say.later"));
     }
     if log.end.0 < window.columns.first
         && !scene.is_peer(copy.broker)

@@ -102,6 +102,9 @@ impl<'m> Member<'m> {
             }
         });
         canvas.add(format!("election timer {id}"), Layer::Front, Some(id), shapes);
+        canvas.explain(id, |canvas| {
+            canvas.stage.listed([self.voter.epoch_text(scene), self.voter.describe_timer(scene)])
+        });
         if self.voter.deadline(scene).is_some() {
             canvas.rings.push((id, centre, ring.w / 2.0));
         }

@@ -87,6 +87,22 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
         shapes.push(Shape::icon(CLOCK, links::fault_point(canvas, route, ends), ICON, Paint::Lead));
     }
     canvas.add(format!("link {node} {to}"), Layer::Wire, None, shapes);
+    canvas.explain(node, |canvas| {
+        let stage = canvas.stage;
+        let name = match to {
+            Place::ZooKeeper => "ZooKeeper".to_owned(),
+            _ => to.node().map_or_else(|| stage.text("controllers"), |peer| stage.words.node(peer)),
+        };
+        let key = if Some(to) == wiring.session_keeper { "say.heartbeat-wire" } else { "say.wire" };
+        let mut facts = vec![stage.count(key, name)];
+        if !is_working {
+            facts.push(stage.text("say.wire.idle"));
+        }
+        if ends.as_ref().is_some_and(is_slow) {
+            facts.push(stage.text("cluster.link.slow"));
+        }
+        stage.listed(facts)
+    });
     canvas.wires.push(route.path);
     let Some([a, b]) = ends else { return };
     let mut label = canvas.stage.fill("wire", &[("a", canvas.name(a)), ("b", canvas.name(b))]);

@@ -49,16 +49,15 @@ pub(super) fn dial(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, voter: &Voter
         (None, Health::Up) => {
             let size = canvas.fonts.small;
             let has_room = bold_width_of("0.0 s", size) + space::HAIR <= area.w * (1.0 - 2.0 * RIM);
-            // Before the first election starts, a lesson asks how the timers are set.
-            let has_begun = scene.beat.is_some() || voter.epoch > 0;
             let text = match voter.deadline(scene) {
-                Some(deadline) if has_room && has_begun => time_left(deadline.since(scene.time)),
+                Some(deadline) if has_room && voter.has_begun(scene) => time_left(deadline.since(scene.time)),
                 _ => String::new(),
             };
             Shape::text(centre, text, size, Paint::Ink).bold().centred()
         }
     });
     canvas.add(format!("dial {}", voter.id), Layer::Note, Some(voter.id), shapes);
+    canvas.explain(voter.id, |_| voter.describe_timer(scene));
 }
 
 /// The name at the left end of a line, and the epoch at its right end.

@@ -109,7 +109,12 @@ impl Logs<'_> {
         let Some(epoch) = epoch else {
             let paint = if is_removed { Paint::Bad } else { Paint::Quiet };
             let dots = Shape::icon(DOTS, area.middle(), (area.w / DOTS_WIDTH).min(1.0), paint);
-            return canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), vec![dots]);
+            canvas.add(format!("record {id} fold {offset}"), Layer::Record, Some(id), vec![dots]);
+            let last = column.offsets.end.min(holder.log.end.0) - 1;
+            let key = if is_removed { "removed" } else { "say.folded" };
+            return canvas.explain_at(id, Offset(offset), |canvas| {
+                canvas.stage.at_offsets(offset, last, canvas.stage.text(key))
+            });
         };
         let area = area.inset(space::HAIR, 0.0);
         let is_committed = !is_removed && voter.has_committed(offset, self.voters);
@@ -140,6 +145,12 @@ impl Logs<'_> {
         canvas.picture.items.push(Item {
             title: cell.and_then(|cell| cell.metadata).unwrap_or_default(),
             ..Item::new(format!("record {id} {offset} {epoch}"), Layer::Record, Some(id), shapes)
+        });
+        canvas.explain_at(id, Offset(offset), |canvas| {
+            let stage = canvas.stage;
+            let state = if is_removed { stage.text("removed") } else { stage.commit_state(is_committed) };
+            let decision = if is_decision { stage.text("say.decision") } else { String::new() };
+            stage.at_offset(Offset(offset), [stage.count("epoch", epoch), state, decision])
         });
         if let Some((partition, cell)) = self.scene.stage.subject.partition().zip(cell) {
             let label =

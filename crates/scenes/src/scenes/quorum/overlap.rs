@@ -73,6 +73,15 @@ impl Overlap {
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>) {
         if let Some(shapes) = self.diagram(canvas, canvas.footer) {
             canvas.add_idle(Place::Scene, shapes);
+            canvas.explain(Place::Scene, |canvas| canvas.stage.text("quorum.overlap"));
+            for (key, members) in [("quorum.holders", &self.holders), ("quorum.electors", &self.electors)] {
+                canvas.mention(Place::Scene, |canvas| {
+                    canvas.stage.titled(
+                        canvas.stage.count(key, self.offset),
+                        [canvas.stage.node_list(members.clone())],
+                    )
+                });
+            }
         }
     }
 

@@ -13,6 +13,7 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::adapt::together;
 use kraftscope_core::time::Time;
 use kraftscope_words::caption::{ActionGroup, distinct};
+use kraftscope_words::without_stray_spaces;
 use kraftscope_words::{capital, sentence};
 
 /// The most groups of actions that a title names.
@@ -126,7 +127,7 @@ impl Headline {
         if self.omitted > 0 {
             text = wording.fill("episode.more", &[("a", text), ("n", self.omitted.to_string())]);
         }
-        wording.renamed(&text)
+        without_stray_spaces(&wording.renamed(&text))
     }
 }
 

@@ -219,9 +219,11 @@ fn draw_broker_znodes(
                 Shape::text(area.middle(), id.number().to_string(), size, Paint::Ink).centred(),
             ];
             canvas.add(format!("znode {id}"), Layer::Record, None, shapes);
+            canvas.explain(Place::ZooKeeper, |canvas| canvas.stage.count("say.znode", Path::Broker(id)));
         } else {
             let gap = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Bad, stroke::THIN).dashed();
             canvas.add(format!("no znode {id}"), Layer::Record, None, vec![gap]);
+            canvas.explain(Place::ZooKeeper, |canvas| canvas.stage.count("say.no-znode", Path::Broker(id)));
         }
     }
 }

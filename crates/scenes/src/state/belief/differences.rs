@@ -164,7 +164,7 @@ impl Value {
             Value::Nodes(nodes) => words.nodes(&nodes),
             Value::Number(number) => number.to_string(),
             Value::Record(value) if value.is_empty() => words.tell("belief.value.empty", &[]),
-            Value::Record(value) => value.to_string(),
+            Value::Record(value) => words.record(value),
             Value::Word(key) => words.tell(&format!("belief.value.{key}"), &[]),
         }
     }

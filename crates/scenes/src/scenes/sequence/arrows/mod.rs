@@ -114,12 +114,12 @@ fn record_name(wording: Wording<'_>, recording: &Recording, record: &Record) -> 
         return wording.text("arrow.marker");
     }
     let value = if record.payload.is_empty() {
-        recording.sim.value_of(record.producer, record.value)
+        wording.stage.words.record(recording.sim.value_of(record.producer, record.value))
     } else {
-        record.payload
+        record.payload.to_string()
     };
-    let fits = !record.is_tombstone() && value.as_str().chars().count() <= MAX_VALUE_CHARS;
-    if fits { value.to_string() } else { String::new() }
+    let fits = !record.is_tombstone() && value.chars().count() <= MAX_VALUE_CHARS;
+    if fits { value } else { String::new() }
 }
 
 struct Labeller<'a> {

@@ -1,0 +1,270 @@
+//! A scene in words, for readers who cannot see it.
+//!
+//! The words come from a layout of the scene: the names of its buttons, the meanings of its marks, and its remaining
+//! texts. So they omit whatever a lesson or a point of view hides.
+
+use crate::canvas::{Canvas, Cues};
+use crate::geometry::Point;
+use crate::picture::{Hit, Item, Layer, Target};
+use crate::place::Place;
+use crate::script::{Phase, Script};
+use crate::{Snapshot, Stage, countdown, handles, lapse, motion};
+use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::id::Offset;
+use kraftscope_core::time::Time;
+use kraftscope_words::capital;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A smaller stage abbreviates its texts, so it is described as if it had this size.
+const MIN_ROOM: (f64, f64) = (1366.0, 640.0);
+/// The first words of the keys of rulers, legends and controls, which mean nothing without the picture.
+const VISUAL_AIDS: [&str; 7] = ["offset", "ruler", "legend", "epoch", "phase", "guess", "send"];
+
+/// What a scene shows about one thing, such as a broker.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Section {
+    /// The name of that thing.
+    pub title: String,
+    /// Its facts, followed by its log in the order of the offsets.
+    pub lines: Vec<String>,
+}
+
+impl Stage<'_> {
+    /// Describes [`Stage::still`], or a wait that has reached `time`.
+    pub fn describe(&self, wait: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Vec<Section> {
+        let stage = self.with_ample_room();
+        let wait = wait.map(|beat| snapshot.witnessed(beat));
+        let beat = wait.as_deref();
+        let script = stage.script_at_rest(beat);
+        let cues = Cues { beat, script: &script, answers: &[], is_after: true, is_described: true };
+        let mut canvas = stage.lay_out(snapshot, &snapshot.view, time, cues);
+        match beat {
+            Some(beat) => lapse::draw_clock(&mut canvas, beat, time),
+            None => countdown::draw(&mut canvas, snapshot.overdue(time), time),
+        }
+        Outline::of(&canvas).sections()
+    }
+
+    /// Describes the last frame of [`Stage::take`].
+    pub fn describe_beat(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Vec<Section> {
+        let stage = self.with_ample_room();
+        let beat = &*after.witnessed(beat);
+        let script = Script::of(&stage, beat, before, after);
+        let answers = if stage.has_tallies() { &script.ballots[..] } else { &[] };
+        let cues = Cues { beat: Some(beat), script: &script, answers, is_after: true, is_described: true };
+        let canvas = stage.lay_out(after, &motion::framing(beat, before, after).view, beat.to.time, cues);
+        let outline = Outline::of(&canvas);
+        let step = outline.section(stage.text("say.step"), outline.events(&script));
+        let mut sections = outline.sections();
+        if !step.lines.is_empty() {
+            sections.push(step);
+        }
+        sections
+    }
+
+    fn with_ample_room(&self) -> Self {
+        Stage { room: (self.room.0.max(MIN_ROOM.0), self.room.1.max(MIN_ROOM.1)), ..*self }
+    }
+}
+
+struct Line {
+    offset: Option<Offset>,
+    text: String,
+}
+
+/// The facts of a canvas, by the place that they are about.
+struct Outline<'c> {
+    canvas: &'c Canvas<'c>,
+    lines: BTreeMap<Place, Vec<Line>>,
+}
+
+impl<'c> Outline<'c> {
+    fn of(canvas: &'c Canvas<'c>) -> Outline<'c> {
+        let mut outline = Outline { canvas, lines: BTreeMap::new() };
+        for target in &canvas.picture.targets {
+            outline.add_target(target);
+        }
+        let mut explained = BTreeSet::new();
+        for meaning in canvas.meanings.iter().flatten() {
+            explained.extend(&meaning.item);
+            outline.add(meaning.place, meaning.offset, meaning.text.clone());
+        }
+        for item in canvas.picture.items.iter().filter(|item| item.opacity > 0.0) {
+            let kind = item.key.split(' ').next().unwrap_or_default();
+            if !VISUAL_AIDS.contains(&kind) && !explained.contains(&item.key) {
+                outline.add_texts(item);
+            }
+        }
+        outline
+    }
+
+    fn add_target(&mut self, target: &Target) {
+        let place = match target.hit {
+            Hit::Node(node) => self
+                .place_at(target.area.middle())
+                .filter(|it| it.node() == Some(node))
+                .unwrap_or(node.into()),
+            Hit::Replica(partition, broker) => Place::replica(partition, broker),
+            Hit::Partition(partition) => Place::Partition(partition),
+            Hit::Znode(_) => Place::ZooKeeper,
+            Hit::Store => Place::Store,
+            // Their marks say more than their buttons.
+            Hit::Link(..) | Hit::Timer(..) => return,
+            Hit::Record(..) if target.hit.partition().is_some() => return,
+            Hit::Record(..) => Place::Controllers,
+            Hit::Group(_) | Hit::Rack(_) | Hit::Site(_) | Hit::Flight(_) => Place::Scene,
+        };
+        let text = match target.label.strip_prefix(&self.title(self.section_of(place))) {
+            Some(facts) => facts.trim_start_matches([',', ':', '：', '，', ' ']),
+            None => &target.label,
+        };
+        // In the Logs scene, the lane of a partition is also the button of a broker that may be hidden.
+        if !(self.canvas.stage.subject == Subject::Logs && place.partition().is_some()) {
+            self.add(place, None, text.to_owned());
+        }
+    }
+
+    /// Adds the texts of an item, unless they have been said. Small print on a record joins that record's line.
+    fn add_texts(&mut self, item: &Item) {
+        let stage = self.canvas.stage;
+        let Some(point) = item.texts().next().map(|(_, area)| area.middle()) else { return };
+        let texts = || item.texts().map(|(text, _)| text.to_owned());
+        let cell = self.canvas.cells.iter().find(|cell| cell.area.contains(point));
+        if let Some(cell) = cell.filter(|cell| item.key.starts_with(&format!("record {} ", cell.offset))) {
+            let lines = self.lines.entry(self.section_of(cell.replica.into())).or_default();
+            let name = stage.count("offset-n", cell.offset);
+            match lines
+                .iter_mut()
+                .find(|line| line.offset == Some(cell.offset) && line.text.starts_with(&name))
+            {
+                Some(line) => line.text = stage.listed([line.text.clone()].into_iter().chain(texts())),
+                None => lines
+                    .push(Line { offset: Some(cell.offset), text: stage.at_offset(cell.offset, texts()) }),
+            }
+            return;
+        }
+        let owner = item.owner.map(Place::Node);
+        let surrounding = if item.layer == Layer::Marker { None } else { self.place_at(point) };
+        let place = self.section_of(surrounding.or(owner).unwrap_or(Place::Scene));
+        let mut said = self.title(place);
+        for line in self.lines.get(&place).into_iter().flatten() {
+            said += &format!("\n{}", line.text);
+        }
+        for target in self.canvas.picture.targets.iter().filter(|target| is_row(target, point)) {
+            said += &format!("\n{}", target.label);
+        }
+        let said = said.to_lowercase();
+        if !texts().all(|text| said.contains(text.to_lowercase().trim_end_matches('…'))) {
+            self.add(place, None, stage.listed(texts()));
+        }
+    }
+
+    fn add(&mut self, place: Place, offset: Option<Offset>, text: String) {
+        let lines = self.lines.entry(self.section_of(place)).or_default();
+        if !text.is_empty() && lines.iter().all(|line| line.text != text) {
+            lines.push(Line { offset, text });
+        }
+    }
+
+    /// The smallest thing that is drawn around a point.
+    fn place_at(&self, point: Point) -> Option<Place> {
+        let around = self.canvas.anchors.iter().rev().filter(|anchor| anchor.area.contains(point));
+        around.min_by_key(|anchor| (anchor.area.w * anchor.area.h) as u64).map(|anchor| anchor.place)
+    }
+
+    /// A replica has its own section only where a broker can have several.
+    fn section_of(&self, place: Place) -> Place {
+        match (place, self.canvas.stage.subject) {
+            (Place::Replica(replica), Subject::Group(_) | Subject::Logs) => {
+                Place::Partition(replica.partition)
+            }
+            (_, Subject::Cluster | Subject::Logs | Subject::Group(_)) => place,
+            (Place::Replica(replica), _) => replica.broker.into(),
+            (Place::Partition(_) | Place::Cleaner, _) => Place::Scene,
+            _ => place,
+        }
+    }
+
+    fn title(&self, place: Place) -> String {
+        let stage = self.canvas.stage;
+        match place {
+            Place::Node(node) => self.canvas.name(node),
+            Place::Replica(replica) => {
+                let names = [
+                    ("name", stage.words.partition(replica.partition)),
+                    ("node", stage.words.node(replica.broker)),
+                ];
+                stage.fill("say.replica", &names)
+            }
+            Place::Partition(partition) => stage.words.partition(partition),
+            Place::ControllerRole(node) => stage.count("say.controller", self.canvas.name(node)),
+            Place::Controllers if stage.subject == Subject::METADATA => stage.text("say.metadata-log"),
+            Place::Controllers => stage.text("controllers"),
+            Place::ZooKeeper => "ZooKeeper".to_owned(),
+            Place::Store => stage.text("tier"),
+            Place::Cleaner => capital(&stage.text("cleaner")),
+            Place::Scene => stage.text("say.overview"),
+        }
+    }
+
+    /// The messages and labels of a beat.
+    fn events(&self, script: &Script) -> Vec<String> {
+        let stage = self.canvas.stage;
+        let mut lines = Vec::new();
+        for message in &script.messages {
+            let name = message
+                .arrow
+                .map_or_else(|| self.title(message.trip.from), |arrow| handles::name(stage, &arrow));
+            let mut facts = Vec::from_iter(message.label.as_ref().map(|label| label.text.clone()));
+            if message.is_lost {
+                facts.push(stage.text("say.lost"));
+            }
+            if !facts.is_empty() {
+                lines.push(stage.titled(name, facts));
+            } else if message.arrow.is_some() {
+                lines.push(name);
+            }
+        }
+        for label in script.callouts.iter().filter(|label| label.phase != Phase::Warning) {
+            lines.push(match label.subject {
+                Place::Scene => label.text.clone(),
+                place => stage.titled(self.title(place), [label.text.clone()]),
+            });
+        }
+        lines
+    }
+
+    /// The overview, the logs by partition, and then the other processes.
+    fn sections(mut self) -> Vec<Section> {
+        let mut places = Vec::from_iter(std::mem::take(&mut self.lines));
+        places.retain(|(_, lines)| !lines.is_empty());
+        places.sort_by_key(|(place, _)| {
+            (*place != Place::Scene, place.partition().is_none(), place.partition(), place.node())
+        });
+        let section = |(place, mut lines): (Place, Vec<Line>)| {
+            lines.sort_by_key(|line| line.offset);
+            self.section(self.title(place), lines.into_iter().map(|line| line.text).collect())
+        };
+        places.into_iter().map(section).collect()
+    }
+
+    fn section(&self, title: String, lines: Vec<String>) -> Section {
+        let stage = self.canvas.stage;
+        let plain = |line: String| stage.viewer.rename(&stage.words, &without_signs(stage, &line));
+        Section { title, lines: lines.into_iter().map(plain).collect() }
+    }
+}
+
+/// Whether a point is on a metadata record or a znode, whose button has all of its texts.
+fn is_row(target: &Target, point: Point) -> bool {
+    matches!(target.hit, Hit::Record(..) | Hit::Znode(_))
+        && target.hit.partition().is_none()
+        && target.area.contains(point)
+}
+
+/// A screen reader would spell out the names of signs that only repeat their words.
+fn without_signs(stage: &Stage<'_>, text: &str) -> String {
+    let text = text.replace(" · ", &stage.text("say.comma"));
+    ["▸▸ ", "▼ ", "◂ ", "← ", "✓ ", "✕ "].into_iter().fold(text, |text, sign| text.replace(sign, ""))
+}
