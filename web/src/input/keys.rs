@@ -21,6 +21,13 @@ pub struct Press<'a> {
     pub on_button: bool,
 }
 
+impl Press<'_> {
+    /// Whether it is a letter, a digit or punctuation, without a modifier other than Shift.
+    pub fn is_character(&self) -> bool {
+        self.key.chars().count() == 1 && self.key != " " && !self.control && !self.alt
+    }
+}
+
 /// The shortcuts listed in the help, in order, each with the translation key of its description.
 pub const HELP: &[(&str, &str)] = &[
     ("Space", "keys.play"),

@@ -170,6 +170,8 @@ pub struct Model {
     pub sync_slices: u32,
     /// The stage shows the simplified view for beginners.
     pub plain: bool,
+    /// Single characters are shortcuts. Speech input can type them by accident.
+    pub has_letter_keys: bool,
     /// The cluster before its mode was changed, and the converted cluster.
     conversion: Option<Rc<Conversion>>,
 }
@@ -226,6 +228,7 @@ impl Model {
             job: None,
             sync_slices: u32::MAX,
             plain: false,
+            has_letter_keys: true,
             conversion: None,
         };
         model.player.jump(model.session.now());

@@ -24,6 +24,8 @@ pub enum PageMsg {
     SetTheme(Theme),
     /// Toggle between the simplified and the full view.
     ToggleDepth,
+    /// Turn the shortcuts of one character on or off.
+    ToggleLetterKeys,
     /// Show this tab of the dock.
     ShowTab(Tab),
     /// Show or hide the dock's panel.
@@ -95,6 +97,10 @@ impl Model {
             PageMsg::SetLang(lang) => return self.translate(lang, PageMsg::SetLang(lang)),
             PageMsg::SetTheme(theme) => return self.restyle(theme, self.plain),
             PageMsg::ToggleDepth => return self.restyle(self.theme, !self.plain),
+            PageMsg::ToggleLetterKeys => {
+                self.has_letter_keys = !self.has_letter_keys;
+                return vec![Effect::ApplyAppearance];
+            }
             PageMsg::Open(overlay) => return self.open(overlay),
             PageMsg::Copy(text) => return vec![Effect::Copy(text)],
             PageMsg::Copied(text, is_copied) => return self.report_copy(text, is_copied),

@@ -78,6 +78,23 @@ pub(super) fn element(id: &str) -> Option<web_sys::HtmlElement> {
     window()?.document()?.get_element_by_id(id)?.dyn_into().ok()
 }
 
+/// The elements that match a selector.
+pub fn all(selector: &str) -> Vec<web_sys::Element> {
+    let Some(found) = root().and_then(|root| root.query_selector_all(selector).ok()) else {
+        return Vec::new();
+    };
+    (0..found.length()).filter_map(|index| found.item(index)?.dyn_into().ok()).collect()
+}
+
+/// Sets the title of the window, unless it is unchanged.
+pub fn set_title(title: &str) {
+    if let Some(document) = window().and_then(|window| window.document())
+        && document.title() != title
+    {
+        document.set_title(title);
+    }
+}
+
 /// Moves the focus to the element with this id.
 pub fn focus(id: &str) {
     let _ = element(id).map(|element| element.focus());

@@ -1,5 +1,6 @@
-//! Moves the keyboard focus between the things in a scene that has only one tab stop.
+//! Moves the keyboard focus: within a scene that has only one tab stop, within a dialog, and back after it was lost.
 
+use super::dom;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlElement, SvgElement};
 use yew::{KeyboardEvent, NodeRef};
@@ -20,6 +21,7 @@ pub fn is_visible(event: &Event) -> bool {
 pub(super) fn mark_if_clicked(event: Event) {
     if let Some(element) = target(&event) {
         let _ = element.toggle_attribute_with_force("data-clicked", !is_visible(&event));
+        LATEST.set(Some(element));
     }
 }
 
@@ -94,6 +96,9 @@ pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
 thread_local! {
     /// The element that had the focus before a dialog or menu opened.
     static OPENER: std::cell::Cell<Option<web_sys::Element>> = const { std::cell::Cell::new(None) };
+    /// The element that got the focus last.
+    static LATEST: std::cell::Cell<Option<web_sys::Element>> = const { std::cell::Cell::new(None) };
+    static HAS_USER_ACTED: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
 
 fn focused() -> Option<web_sys::Element> {
@@ -112,4 +117,54 @@ pub fn restore() {
     {
         let _ = opener.unchecked_into::<web_sys::HtmlElement>().focus();
     }
+}
+
+/// Moves the focus to Play if the keyboard's element has disappeared. Space and the arrow keys work as usual there.
+pub fn recover() {
+    let Some(latest) = LATEST.take() else { return };
+    if latest.is_connected() {
+        LATEST.set(Some(latest));
+    } else if !latest.has_attribute("data-clicked") && focused().is_none() && is_available() {
+        move_to("[data-testid=play]");
+    }
+}
+
+/// Moves the focus to the first element that matches a selector.
+pub fn move_to(selector: &str) {
+    if let Some(element) = dom::all(selector).first() {
+        let _ = element.unchecked_ref::<HtmlElement>().focus();
+    }
+}
+
+/// Whether the page may move the focus. It does not take it from a page around it, a dialog or a text field.
+pub fn is_available() -> bool {
+    let is_ours = super::window().and_then(|window| window.document()?.has_focus().ok()) == Some(true);
+    is_ours && dom::all(":is([role=dialog], .editor, .explainers, textarea):focus-within").is_empty()
+}
+
+/// Records a key press or a click.
+pub(super) fn note_user_action() {
+    HAS_USER_ACTED.set(true);
+}
+
+/// Whether there has been a key press or a click since the page opened.
+pub fn has_user_acted() -> bool {
+    HAS_USER_ACTED.get()
+}
+
+/// Keeps Tab inside a dialog, which covers the rest of the page. Returns whether it has moved the focus.
+pub(super) fn wrap_in_dialog(is_backward: bool) -> bool {
+    let mut stops =
+        dom::all("[aria-modal=true] :is(a[href], button, input, select, textarea, summary, [tabindex])");
+    stops.retain(|stop| {
+        let is_skipped =
+            stop.matches(":disabled, [tabindex='-1'], details:not([open]) :not(summary)").unwrap_or(true);
+        !is_skipped && stop.get_bounding_client_rect().width() > 0.0
+    });
+    if is_backward {
+        stops.reverse();
+    }
+    let is_leaving =
+        focused().as_ref() == stops.last() || dom::all("[aria-modal=true]:focus-within").is_empty();
+    is_leaving && stops.first().is_some_and(|first| first.unchecked_ref::<HtmlElement>().focus().is_ok())
 }

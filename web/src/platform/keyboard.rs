@@ -46,12 +46,45 @@ fn leave_to_input_method(event: yew::KeyboardEvent) {
     }
 }
 
+/// Handles the keys that concern only the document: Tab in a dialog, and Escape while a definition is open.
+fn handle_locally(press: &Press<'_>) -> bool {
+    match press.key {
+        "Tab" if !press.control && !press.alt => super::focus::wrap_in_dialog(press.shift),
+        "Escape" => {
+            // A tooltip of the scene is open whenever the pointer rests there, so it does not use up the key.
+            dismiss(".sc-tip");
+            dismiss(".term:is(.is-pointed:hover, :focus):not([data-dismissed])")
+        }
+        _ => false,
+    }
+}
+
+/// Marks the matching tooltips as dismissed. Returns whether there were any.
+fn dismiss(selector: &str) -> bool {
+    let tips = dom::all(selector);
+    for tip in &tips {
+        let _ = tip.set_attribute("data-dismissed", "");
+    }
+    !tips.is_empty()
+}
+
+/// Lets the dismissed definition of this event's term open again.
+pub fn undo_dismissal(event: &web_sys::Event) {
+    if let Some(term) = event.target() {
+        let _ = term.unchecked_into::<web_sys::Element>().remove_attribute("data-dismissed");
+    }
+}
+
 /// Calls `pressed` for every key press on the page. It returns whether it handled the press.
 pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
     let Some(window) = window() else { return };
     let first = Closure::<dyn Fn()>::new(catch_up).into_js_value();
     for moment in ["keydown", "keyup"] {
         let _ = window.add_event_listener_with_callback_and_bool(moment, first.unchecked_ref(), true);
+    }
+    let acted = Closure::<dyn Fn()>::new(super::focus::note_user_action).into_js_value();
+    for kind in ["keydown", "click"] {
+        let _ = window.add_event_listener_with_callback_and_bool(kind, acted.unchecked_ref(), true);
     }
     let mark = Closure::<dyn Fn(web_sys::Event)>::new(super::focus::mark_if_clicked).into_js_value();
     let _ = window.add_event_listener_with_callback("focusin", mark.unchecked_ref());
@@ -68,7 +101,7 @@ pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
             typing,
             on_button,
         };
-        if !event.default_prevented() && pressed(&press) {
+        if !event.default_prevented() && (handle_locally(&press) || pressed(&press)) {
             event.prevent_default();
             // The next key may be pressed before this one is released, and must reach the field that this one opened.
             catch_up();

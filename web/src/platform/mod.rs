@@ -22,6 +22,7 @@ pub mod retention;
 pub mod scroll;
 pub mod size;
 pub mod speaker;
+pub mod speech;
 pub mod storage;
 pub mod svg;
 pub mod texts;

@@ -1,228 +1,173 @@
-//! Announces events for screen reader users.
-//!
-//! During playback it reports leader changes, ISR changes and failures, one sentence at a time and the most serious
-//! first. When single-stepping it describes each step.
+//! Chooses what a screen reader announces: the paragraphs that have appeared beside the picture since it last spoke.
 
-use super::session::Session;
-use crate::i18n::words::Words;
-use crate::i18n::{actions, sentence, t, tr};
-use kraftscope_core::beats::Beat;
-use kraftscope_core::explain;
-use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::note::Note;
-use std::rc::Rc;
+use kraftscope_core::id::StepId;
 
-/// The time allowed for reading a sentence aloud, in milliseconds.
+/// The time allowed for a sentence while events play without beats, in milliseconds.
 const SENTENCE_MS: f64 = 4_000.0;
-/// The maximum number of queued sentences. Beyond it, the least important is dropped.
-const MAX_QUEUED: usize = 4;
 
-/// The last announcement and the queue of pending ones.
+/// The role of a paragraph.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// What happens in the picture.
+    Caption,
+    /// The reason below a caption. There is no time for it during playback.
+    Reason,
+    /// A card's text, a verdict or a notice.
+    Prose,
+}
+
+/// A paragraph as plain text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Paragraph {
+    /// Its role.
+    pub role: Role,
+    /// Its words.
+    pub text: String,
+}
+
+/// How the run moves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Playback {
+    /// Only when the user steps.
+    #[default]
+    Paused,
+    /// Beat by beat, with time to read each caption.
+    Beats,
+    /// Faster than captions can be read.
+    Events,
+}
+
+/// What the page shows after a render.
+#[derive(Clone, Debug, Default)]
+pub struct Reading {
+    /// The paragraphs, in their order.
+    pub paragraphs: Vec<Paragraph>,
+    /// The name of the page's section.
+    pub section: &'static str,
+    /// The lesson's title and card.
+    pub card: Option<(String, usize)>,
+    /// The event with which the step ends.
+    pub step: StepId,
+    /// The number of actions in the run.
+    pub action_count: usize,
+    /// How the run moves.
+    pub playback: Playback,
+}
+
+/// Remembers what has been announced.
 #[derive(Debug, Default)]
 pub struct Announcer {
-    event: StepId,
-    past: u64,
-    action_count: usize,
-    /// Sorted, with the next announcement first.
-    waiting: Vec<Announcement>,
+    last: Reading,
+    /// The paragraphs with which the card opened. They can return after its beats.
+    premise: Vec<Paragraph>,
+    /// Whether the user has taken over from the playback with which a section opens.
+    is_following: bool,
     announced_at: f64,
-    /// The last beat that was announced.
-    beat: Option<Rc<Beat>>,
-}
-
-/// A pending announcement.
-#[derive(Clone, Copy, Debug)]
-struct Announcement {
-    rank: u8,
-    node: Option<NodeId>,
-    note: Note,
-    /// The number of further notes of the same kind that were merged into this one.
-    more: u32,
-}
-
-/// Describes the event at the cursor in one sentence.
-pub fn here(words: &Words<'_>, session: &Session) -> String {
-    if session.drawn_start().is_some_and(|start| start.event == session.event()) {
-        return tr(words.lang, "drawn.start");
-    }
-    match (session.moment(), session.log()) {
-        (Some((node, note)), _) => sentence::note(words, node, &note),
-        (None, Some(log)) => actions::event(words, log),
-        (None, None) => tr(words.lang, "moment.start"),
-    }
 }
 
 impl Announcer {
-    /// Records the beat on the screen. Returns whether it is new, in which case its caption should be spoken.
-    pub fn enter_beat(&mut self, session: &Session, beat: &Rc<Beat>) -> bool {
-        self.event = session.event();
-        self.past = session.past();
-        self.action_count = session.interventions().len();
-        self.waiting.clear();
-        self.beat.replace(Rc::clone(beat)).is_none_or(|last| !Rc::ptr_eq(&last, beat))
+    /// Whether another card has opened.
+    pub fn is_new_card(&self, reading: &Reading) -> bool {
+        reading.card.is_some() && reading.card != self.last.card
     }
 
-    /// Processes the events since the last call and returns the sentence to announce now, if any.
-    pub fn listen(&mut self, session: &Session, words: &Words<'_>, plays: bool, wall: f64) -> Option<String> {
-        let event = session.event();
-        let action_count = session.interventions().len();
-        let from = std::mem::replace(&mut self.event, event);
-        let has_acted = std::mem::replace(&mut self.action_count, action_count) < action_count;
-        let is_other = std::mem::replace(&mut self.past, session.past()) != session.past();
-        if from == event && !is_other {
-            return self.next(words, wall);
+    /// The announcement for a reading at this time, in milliseconds.
+    pub fn listen(&mut self, reading: Reading, wall: f64) -> Option<String> {
+        let is_paused = reading.playback == Playback::Paused;
+        let has_acted = reading.action_count != self.last.action_count;
+        let is_same_section = reading.section == self.last.section;
+        self.is_following =
+            is_paused || reading.card.is_some() || (is_same_section && (self.is_following || has_acted));
+        let has_time =
+            reading.playback != Playback::Events || has_acted || wall - self.announced_at >= SENTENCE_MS;
+        let is_new_card = self.is_new_card(&reading);
+        let has_stepped =
+            is_paused && self.last.playback == Playback::Paused && reading.step != self.last.step;
+        let is_wanted = |paragraph: &&Paragraph| {
+            let is_new = is_new_card || !self.last.paragraphs.contains(paragraph);
+            match paragraph.role {
+                Role::Caption => self.is_following && has_time && (is_new || has_stepped),
+                Role::Reason => is_paused && is_new,
+                Role::Prose => is_new_card || (is_new && !self.premise.contains(paragraph)),
+            }
+        };
+        let texts: Vec<&str> =
+            reading.paragraphs.iter().filter(is_wanted).map(|it| it.text.as_str()).collect();
+        let text = texts.join("\n");
+        if reading.card != self.last.card {
+            self.premise = if is_new_card { reading.paragraphs.clone() } else { Vec::new() };
         }
-        if from == StepId::default() {
-            // The page has just been opened.
-            return None;
+        let earlier = std::mem::replace(&mut self.last, reading).paragraphs;
+        if !has_time {
+            // The caption is announced later, unless another has replaced it by then.
+            self.last.paragraphs.retain(|it| it.role != Role::Caption || earlier.contains(it));
         }
-        if !plays || event < from {
-            self.waiting.clear();
-            self.announced_at = wall;
-            return Some(here(words, session));
-        }
-        if has_acted && let Some(latest) = session.interventions().last() {
-            self.announced_at = wall;
-            return Some(actions::did(words, &latest.action));
-        }
-        let history = session.history();
-        for log in history.notes(history.first_note(from.next())..history.first_note(event.next())) {
-            self.hear(log.node, &log.note);
-        }
-        self.next(words, wall)
-    }
-
-    /// Whether sentences are waiting for their turn.
-    pub const fn has_more(&self) -> bool {
-        !self.waiting.is_empty()
-    }
-
-    fn hear(&mut self, node: Option<NodeId>, note: &Note) {
-        let Some(rank) = rank(note) else { return };
-        let is_same = |other: &&mut Announcement| explain::key(&other.note) == explain::key(note);
-        if let Some(same) = self.waiting.iter_mut().find(is_same) {
-            same.more += 1;
-            return;
-        }
-        let place = self.waiting.partition_point(|other| other.rank <= rank);
-        self.waiting.insert(place, Announcement { rank, node, note: *note, more: 0 });
-        self.waiting.truncate(MAX_QUEUED);
-    }
-
-    fn next(&mut self, words: &Words<'_>, wall: f64) -> Option<String> {
-        if self.waiting.is_empty() || wall - self.announced_at < SENTENCE_MS {
+        if text.is_empty() {
             return None;
         }
         self.announced_at = wall;
-        let Announcement { node, note, more, .. } = self.waiting.remove(0);
-        let spoken = sentence::note(words, node, &note);
-        let args = [("said", spoken.clone()), ("n", more.to_string())];
-        Some(if more == 0 { spoken } else { t(words.lang, "aloud.more", &args) })
+        Some(text)
     }
-}
-
-/// The priority of a note, lowest first. `None` for notes that are not announced.
-const fn rank(note: &Note) -> Option<u8> {
-    Some(match note {
-        Note::InvariantBroken { .. } => 0,
-        Note::LeaderElected { .. }
-        | Note::PartitionLeaderless { .. }
-        | Note::RaftLeaderElected { .. }
-        | Note::ControllerActivated { .. }
-        | Note::ControllerElected { .. } => 1,
-        Note::BrokerFenced { .. }
-        | Note::BrokerFailed { .. }
-        | Note::BrokerUnfenced { .. }
-        | Note::BrokerStarted { .. }
-        | Note::QuorumHalted { .. } => 2,
-        Note::IsrChanged { .. } | Note::LogTruncated { .. } | Note::LogDirFailed => 3,
-        Note::HighWatermarkFrozen { .. }
-        | Note::ProduceFailed { .. }
-        | Note::RecordTooLarge { .. }
-        | Note::BufferExhausted { .. }
-        | Note::DeliveryTimedOut { .. }
-        | Note::StaleRead { .. }
-        | Note::UncommittedReturned { .. }
-        | Note::GroupMemberExpired { .. }
-        | Note::RebalanceCompleted { .. } => 4,
-        _ => return None,
-    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::i18n::Lang;
-    use kraftscope_core::sim::genesis::Genesis;
-    use kraftscope_core::time::{Span, Time};
 
-    /// A run, its announcer and the wall clock.
-    struct Listener {
-        session: Session,
-        aloud: Announcer,
-        wall: f64,
-    }
-
-    impl Listener {
-        fn new() -> Listener {
-            let session = Session::opening(Genesis::default()).expect("the default genesis is valid");
-            let mut listener = Listener { session, aloud: Announcer::default(), wall: 10_000.0 };
-            assert_eq!(listener.listen(false), None, "nothing is announced when the page opens");
-            listener
-        }
-
-        fn listen(&mut self, plays: bool) -> Option<String> {
-            let names = self.session.names();
-            let words = Words { lang: Lang::English, mode: self.session.genesis().mode, topics: &names };
-            self.aloud.listen(&self.session, &words, plays, self.wall)
-        }
-
-        fn act(&mut self, line: &str) {
-            let actions = self.session.read(line).expect("a line of a script");
-            self.session.act(self.session.now(), &actions).expect("the action is possible");
-        }
-
-        /// Plays in real time at 20 frames per second. Returns each announcement with its time in seconds.
-        fn play(&mut self, seconds: u64) -> Vec<(f64, String)> {
-            let began = self.wall;
-            let mut spoken = Vec::new();
-            let from: Time = self.session.now();
-            for frame in 1..=seconds * 20 {
-                self.session.travel(from + Span::millis(frame * 50), u64::MAX);
-                self.wall += 50.0;
-                let now = self.listen(true);
-                spoken.extend(now.map(|line| ((self.wall - began) / 1000.0, line)));
-            }
-            spoken
-        }
+    fn reading(playback: Playback, step: u64, paragraphs: &[(Role, &str)]) -> Reading {
+        let paragraphs =
+            paragraphs.iter().map(|&(role, text)| Paragraph { role, text: text.into() }).collect();
+        Reading { paragraphs, playback, step: StepId(step), section: "sandbox", ..Reading::default() }
     }
 
     #[test]
-    fn a_failover_is_announced_in_five_sentences_with_the_new_leader_first() {
-        let mut listener = Listener::new();
-        listener.act("crash broker-1");
-        assert_eq!(listener.listen(true).as_deref(), Some("You crashed broker 1."));
-        let spoken = listener.play(40);
-        let lines: Vec<&str> = spoken.iter().map(|(_, line)| line.as_str()).collect();
-        assert!((2..=4).contains(&lines.len()), "{spoken:#?}");
-        assert!(lines[0].contains("leads"), "{spoken:#?}");
-        assert!(spoken.windows(2).all(|pair| pair[1].0 - pair[0].0 >= SENTENCE_MS / 1000.0), "{spoken:#?}");
+    fn playback_is_silent_until_the_user_acts() {
+        let mut announcer = Announcer::default();
+        let playing =
+            |step, text| reading(Playback::Beats, step, &[(Role::Caption, text), (Role::Reason, "Why.")]);
+        assert_eq!(announcer.listen(playing(1, "A write."), 0.0), None);
+        assert_eq!(announcer.listen(playing(2, "A commit."), 0.0), None);
+        let crash = Reading { action_count: 1, ..playing(3, "A crash.") };
+        assert_eq!(announcer.listen(crash, 0.0).as_deref(), Some("A crash."));
+        assert_eq!(announcer.listen(Reading { section: "", ..playing(1, "A write.") }, 0.0), None);
     }
 
     #[test]
-    fn nothing_is_announced_while_the_cluster_is_healthy() {
-        assert_eq!(Listener::new().play(30), []);
+    fn each_step_is_announced_once_even_if_its_caption_repeats() {
+        let mut announcer = Announcer::default();
+        let step =
+            |step| reading(Playback::Paused, step, &[(Role::Caption, "Heartbeats."), (Role::Reason, "Why.")]);
+        assert_eq!(announcer.listen(step(1), 0.0).as_deref(), Some("Heartbeats.\nWhy."));
+        assert_eq!(announcer.listen(step(1), 0.0), None);
+        assert_eq!(announcer.listen(step(2), 0.0).as_deref(), Some("Heartbeats."));
     }
 
     #[test]
-    fn each_single_step_is_announced() {
-        let mut listener = Listener::new();
-        for _ in 0..10 {
-            listener.session.step();
-            assert!(listener.listen(false).is_some_and(|spoken| !spoken.is_empty()));
-        }
-        listener.session.back();
-        assert!(listener.listen(false).is_some());
-        assert_eq!(listener.listen(false), None, "an event is announced once");
+    fn a_card_is_read_once_and_in_order() {
+        let mut announcer = Announcer::default();
+        let mut show = |card, texts: &[&str]| {
+            let paragraphs: Vec<_> = texts.iter().map(|text| (Role::Prose, *text)).collect();
+            announcer.listen(
+                Reading { card: Some(("ISR".into(), card)), ..reading(Playback::Paused, 0, &paragraphs) },
+                0.0,
+            )
+        };
+        assert_eq!(show(0, &["Premise.", "Question?"]).as_deref(), Some("Premise.\nQuestion?"));
+        assert_eq!(show(0, &[]), None);
+        assert_eq!(show(0, &["Right.", "Premise."]).as_deref(), Some("Right."));
+        assert_eq!(show(1, &["Premise."]).as_deref(), Some("Premise."));
+    }
+
+    #[test]
+    fn fast_playback_announces_its_latest_caption_when_there_is_time() {
+        let mut announcer = Announcer::default();
+        let caption = |playback, text| reading(playback, 0, &[(Role::Caption, text)]);
+        assert!(announcer.listen(caption(Playback::Paused, "A crash."), 0.0).is_some());
+        assert_eq!(announcer.listen(caption(Playback::Events, "A fence."), 100.0), None);
+        assert_eq!(announcer.listen(caption(Playback::Events, "A leader."), 200.0), None);
+        assert_eq!(
+            announcer.listen(caption(Playback::Events, "A leader."), SENTENCE_MS).as_deref(),
+            Some("A leader.")
+        );
     }
 }

@@ -1,6 +1,6 @@
 //! Performs the screens' commands and the model's effects in the browser.
 
-use super::startup::DEPTH;
+use super::startup::{DEPTH, LETTER_KEYS};
 use super::{MAX_SAVE_DELAY_MS, Store};
 use crate::activities::challenge::task::TaskMsg;
 use crate::model::{Effect, Overlay, PageMsg, TextMsg};
@@ -84,6 +84,7 @@ impl Store {
                 storage::save("lang", model.lang.tag());
                 storage::save("theme", model.theme.name());
                 storage::save(DEPTH, if model.plain { "plain" } else { "full" });
+                storage::save(LETTER_KEYS, if model.has_letter_keys { "on" } else { "off" });
             }
             Effect::Save => {
                 self.is_save_deferred.set(true);

@@ -10,6 +10,7 @@ mod commands;
 mod jobs;
 pub mod router;
 mod saving;
+mod speech;
 pub mod startup;
 mod ticks;
 mod viewpoint;
@@ -34,7 +35,7 @@ use startup::{MAKING, Opening, is_plain, width_class};
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
-use yew::{AttrValue, Callback};
+use yew::Callback;
 
 /// The time budget for events, in milliseconds per frame.
 const EVENTS_PER_FRAME: f64 = 7.0;
@@ -100,8 +101,6 @@ pub struct Store {
     /// Assets are fetched synchronously.
     fetch_sync: Cell<bool>,
     announcer: RefCell<Announcer>,
-    /// The latest announcement for screen readers.
-    announcement: RefCell<AttrValue>,
     should_reopen_draft: Cell<bool>,
     /// Set until the whole language file has loaded.
     missing_words: RefCell<Option<words::MissingWords>>,
@@ -153,7 +152,6 @@ impl Store {
             has_failed_download: Cell::new(false),
             fetch_sync: Cell::new(false),
             announcer: RefCell::default(),
-            announcement: RefCell::default(),
             should_reopen_draft: Cell::new(true),
             missing_words: RefCell::new(words.is_none().then(words::MissingWords::default)),
         };
@@ -162,6 +160,8 @@ impl Store {
         }
         store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
+        store.model.borrow_mut().has_letter_keys =
+            storage::load(startup::LETTER_KEYS).as_deref() != Some("off");
         if let Some(words) = words {
             store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
         }
@@ -198,7 +198,9 @@ impl Store {
     }
 
     /// Records that rendering has finished, which ends the frame.
-    pub fn drawn(&self) {
+    pub fn drawn(self: &Rc<Self>) {
+        let store = Rc::clone(self);
+        keyboard::after_render(move || store.follow_render());
         frame_loop::wake();
         self.frame_ended.set(clock());
         if self.first_render_time.get() == 0.0 {
@@ -249,6 +251,9 @@ impl Store {
 
     /// Handles a key press. Returns whether it matched a shortcut.
     fn press(self: &Rc<Self>, press: &Press<'_>) -> bool {
+        if press.is_character() && !self.model().has_letter_keys {
+            return false;
+        }
         let is_presenting = self.model().presentation.is_on;
         let is_page = self.model().page.is_some() || !self.model().permissions().shortcuts;
         let msg = if is_page { keys::message_on_page(*press) } else { keys::message(*press, is_presenting) };
@@ -370,7 +375,6 @@ impl Store {
             || self.should_reopen_draft.get()
             || self.router.is_behind()
             || self.speaker.borrow().is_some()
-            || self.announcer.borrow().has_more()
             || (self.has_unsaved_changes.get() && self.keeps_run())
     }
 
@@ -422,7 +426,7 @@ impl Store {
             let checked = model.continue_checks(|| clock() - wall < jobs::CHECKS_PER_FRAME);
             (worked || happened || found || faded || checked || is_solved, layout)
         };
-        let speaks = self.feed(Input::Frame(wall)) | self.speak(wall);
+        let has_news = self.feed(Input::Frame(wall));
         let tick = self.tick(wall);
         // A paused picture stays on the screen, so it must be exact.
         let tick = if tick.playing { Tick { layout, ..tick } } else { tick };
@@ -434,35 +438,11 @@ impl Store {
         }
         let is_late = clock() - wall > BUSY_FRAME || self.model().session.is_large();
         let is_busy = is_late && self.model().player.playing && self.model().plays_beats();
-        if is_deferred || ((changed || speaks) && !is_busy) {
+        if is_deferred || ((changed || has_news) && !is_busy) {
             self.redraw();
         } else {
-            self.has_deferred_render.set(changed || speaks);
+            self.has_deferred_render.set(changed || has_news);
         }
         self.save_if_due(wall);
-    }
-
-    /// Updates the screen reader announcement. Returns whether there is a new one.
-    fn speak(&self, wall: f64) -> bool {
-        let model = self.model.borrow();
-        if model.shows_sequence() && model.sequence_options().current.is_some() {
-            self.announcer.take();
-            self.announcement.take();
-            return false;
-        }
-        let mut announcer = self.announcer.borrow_mut();
-        let session = &model.session;
-        let beat = model.reel.shot().map(|shot| &shot.beat);
-        let text = model.words(|words| match beat {
-            Some(beat) => announcer.enter_beat(session, beat).then(|| model.caption_of(beat).sentence()),
-            None => announcer.listen(session, words, model.player.playing, wall),
-        });
-        text.map(|text| self.announcement.replace(text.into())).is_some()
-    }
-
-    /// The current screen reader announcement. A prompt or a row of the sequence is announced by the render that shows it.
-    pub fn announcement(&self) -> AttrValue {
-        let caption = self.model().row_caption().or_else(|| self.model().prompt_caption());
-        caption.map_or_else(|| self.announcement.borrow().clone(), |caption| caption.sentence().into())
     }
 }

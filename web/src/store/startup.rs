@@ -18,6 +18,8 @@ use kraftscope_tutorials::{Lesson, Level};
 pub const SCENE_FORMAT: &str = "v1 ";
 /// The storage key of the stage's level of detail.
 pub const DEPTH: &str = "depth";
+/// The storage key of the switch for shortcuts of one character.
+pub const LETTER_KEYS: &str = "letter-keys";
 /// The storage key of the draft of a challenge based on the user's own run.
 pub const MAKING: &str = "making";
 

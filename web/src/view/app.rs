@@ -23,10 +23,10 @@ use crate::activities::present::view::{lecture, remote};
 use crate::activities::visit::{self, VisitState};
 use crate::activities::{demonstration, exercise, lesson, live, what_if};
 use crate::address::Page;
+use crate::i18n::words::Words;
 use crate::i18n::{actions, sentence, tr};
 use crate::model::{Model, PageMsg, Tab};
 use crate::platform;
-use crate::run::announcer;
 use crate::run::select::Ask;
 use crate::run::session::Session;
 use crate::screens::{self, Screens};
@@ -100,7 +100,7 @@ impl Component for App {
                 { over(model, screens, send) }
                 { screens::files::view(&screens.files, model.lang) }
                 { screens::alerts::view(&screens.alerts, model.lang, send) }
-                <p class="hidden-words" aria-live="polite" data-testid="aloud">{ store.announcement() }</p>
+                <p class="hidden-words" id={platform::speech::REGION} aria-live="polite" aria-atomic="true" data-testid="aloud" />
             </>
         }
     }
@@ -407,7 +407,7 @@ fn event_narration(model: &Model, stuck: Option<String>) -> Narration {
         let headline =
             notable.map(|(event, node, note)| (event, sentence::note(words, node, &note), note, node));
         let here = headline.as_ref().is_some_and(|(event, ..)| *event == session.event());
-        let routine = if here { String::new() } else { announcer::here(words, session) };
+        let routine = if here { String::new() } else { current_event(words, session) };
         match headline {
             Some((event, ..)) if cut_off(session, event).is_some() => Narration {
                 sentence: cut_off(session, event)
@@ -432,4 +432,16 @@ fn event_narration(model: &Model, stuck: Option<String>) -> Narration {
             None => Narration { sentence: routine, ..Narration::default() },
         }
     })
+}
+
+/// Describes the event at the cursor in one sentence.
+fn current_event(words: &Words<'_>, session: &Session) -> String {
+    if session.drawn_start().is_some_and(|start| start.event == session.event()) {
+        return tr(words.lang, "drawn.start");
+    }
+    match (session.moment(), session.log()) {
+        (Some((node, note)), _) => sentence::note(words, node, &note),
+        (None, Some(log)) => actions::event(words, log),
+        (None, None) => tr(words.lang, "moment.start"),
+    }
 }

@@ -15,6 +15,8 @@ const USUAL_WIDTH: f64 = 1366.0;
 const MIN_SHRINKING_WIDTH: f64 = 700.0;
 /// A slide is not enlarged beyond this width in its own units, because its labels would no longer fit.
 const MIN_SLIDE_WIDTH: f64 = 900.0;
+/// The least width and height of a button, in CSS pixels.
+const MIN_TARGET: f64 = 24.0;
 /// The scales that a slide tries, from the largest.
 const SCALES: [f64; 10] = [1.4, 1.3, 1.2, 1.1, 1.0, 0.92, 0.85, 0.78, 0.72, 0.67];
 
@@ -100,7 +102,10 @@ fn button(Spot { part, label, area }: Spot, scale: f64, on: &Callback<Part>) -> 
     };
     // A small part lies above its neighbours, which would otherwise cover it.
     let class = classes!("cmp-spot", (area.w <= area.h).then_some("is-marker"));
-    let [left, top, width, height] = [area.x, area.y, area.w, area.h].map(|length| length * scale);
+    let width = (area.w * scale).max(MIN_TARGET);
+    let height = (area.h * scale).max(MIN_TARGET);
+    let left = area.middle().x * scale - width / 2.0;
+    let top = area.middle().y * scale - height / 2.0;
     let style = format!("left:{left:.0}px;top:{top:.0}px;width:{width:.0}px;height:{height:.0}px");
     let onclick = on.reform(move |_: MouseEvent| part);
     html! { <button {class} data-testid={id} title={label.clone()} aria-label={label} {style} {onclick} /> }

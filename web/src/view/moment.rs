@@ -104,7 +104,7 @@ fn ProgressBar(ProgressBarProps { lang, busy, send }: &ProgressBarProps) -> Html
 
 /// A notice, with an optional button that reverts or goes back.
 pub(crate) fn notice_bar(lang: Lang, notice: Notice, send: &Dispatcher) -> Html {
-    let role = if notice.bad { "alert" } else { "status" };
+    let role = notice.bad.then_some("alert");
     html! {
         <div class="notice" data-testid="notice" data-key={notice.key} data-bad={notice.bad.to_string()} {role}>
             <span>{ t(lang, notice.key, &notice.args) }</span>

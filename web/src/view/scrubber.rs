@@ -111,13 +111,15 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
     let extent = *extent;
     let percent = move |time: Time| time.0 as f64 / extent.0 as f64 * 100.0;
     let input = node.clone();
+    let frame = use_node_ref();
+    let track = frame.clone();
     let frames = send.store().frames.clone();
     use_effect_with(extent, move |_| {
         // A new extent changes the share that has been played, even at the same time.
         let is_rescaled = Cell::new(true);
         let guard = frames.subscribe(move |tick| {
             if dom::set_value(&input, &(tick.time.0 / 1000).to_string()) | is_rescaled.take() {
-                dom::set_style(&input, "--played", &format!("{:.1}%", percent(tick.time)));
+                dom::set_style(&track, "--played", &format!("{:.1}%", percent(tick.time)));
             }
         });
         move || drop(guard)
@@ -140,7 +142,7 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
         html! { <span class="scrubber-flag" data-testid="scrubber-flag" data-action={is_action.to_string()} data-fault={is_fault.to_string()} style={format!("left:{left:.2}%")}>{ if has_space { label.as_str() } else { "" } }</span> }
     };
     html! {
-        <div class="scrubber">
+        <div class="scrubber" ref={frame}>
             <input type="range" data-testid="scrubber" ref={node} aria-label={label.clone()} min="0" max={(extent.0 / 1000).to_string()} {oninput} />
             <div class="scrubber-flags" aria-hidden="true">{ flags.iter().map(flag).collect::<Html>() }</div>
         </div>

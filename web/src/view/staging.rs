@@ -28,7 +28,11 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
     };
     if beside.has_bars() {
         let shown = if beside.is_shown {
-            SceneProps { selected: None, ..scene(model, &beside.session, second.clone(), Callback::noop()) }
+            SceneProps {
+                is_inert: true,
+                selected: None,
+                ..scene(model, &beside.session, second.clone(), Callback::noop())
+            }
         } else {
             own
         };
@@ -40,7 +44,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
         });
         return html! {
             <div class={classes!("compare", (!beside.has_writes()).then_some("is-unplayed"))}>
-                <section class="stage" aria-label={label} data-testid="stage" inert={beside.is_shown}><Scene ..shown /></section>
+                <section class="stage" aria-label={label} data-testid="stage"><Scene ..shown /></section>
                 <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()} frames={frames.clone()} is_projected={model.presentation.is_on} {on} />
             </div>
         };
@@ -48,6 +52,8 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
     let own = SceneProps { is_pane: true, ..own };
     let other = SceneProps {
         is_pane: true,
+        // The second cluster only illustrates the card's text.
+        is_inert: true,
         selected: None,
         ..scene(model, &beside.session, second.clone(), Callback::noop())
     };
@@ -61,8 +67,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
                     <b>{ title }</b>
                     if scene.subject == Subject::Cluster { <b class="cmp-count">{ messages() }</b> }
                 </div>
-                // The second cluster only illustrates the card's text, and takes no clicks.
-                <div class="cmp-stage"><div inert={number > 0}><Scene ..scene /></div></div>
+                <div class="cmp-stage"><Scene ..scene /></div>
             </section>
         }
     };
@@ -107,6 +112,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
             _ => Vec::new(),
         },
         is_pane: false,
+        is_inert: false,
         record_label: model.profile().card.and_then(|(lesson, card)| lesson.record_label(card)),
         opens_messages: model.may_explain(),
         opens_timers: (model.presentation.is_on || !model.is_quiet() || model.invites_touch())

@@ -21,10 +21,10 @@ pub struct Choice {
     pub is_settled: bool,
 }
 
-/// The answers to a question. Screen readers announce each verdict when it is revealed.
+/// The answers to a question.
 pub fn choices(question: String, choices: impl Iterator<Item = Html>) -> Html {
     html! {
-        <ul role="radiogroup" aria-label={question} aria-live="polite" onkeydown={dom::walk_list}>{ for choices }</ul>
+        <ul role="radiogroup" aria-label={question} onkeydown={dom::walk_list}>{ for choices }</ul>
     }
 }
 
@@ -38,7 +38,7 @@ pub fn choice(lang: Lang, choice: Choice, onclick: Callback<MouseEvent>) -> Html
             <button class="answer" role="radio" aria-checked={is_chosen.to_string()} data-testid={format!("answer-{number}")} data-verdict={verdict}
                 aria-disabled={is_settled.to_string()} {onclick}>{ text }</button>
             if let Some(why) = why {
-                <p class="explanation" data-testid="explanation">
+                <p class="explanation" role="alert" data-testid="explanation">
                     <b>{ tr(lang, &format!("lesson.{verdict}")) }</b>{ " " }{ why }
                 </p>
             }

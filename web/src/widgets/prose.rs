@@ -1,5 +1,6 @@
 //! Renders the prose of lessons and claims as HTML.
 
+use crate::platform::keyboard::undo_dismissal;
 use kraftscope_tutorials::{Block, Figure, PageLink, Run, Term, places};
 use std::cell::RefCell;
 use yew::prelude::*;
@@ -118,8 +119,9 @@ fn DefinedTerm(DefinedTermProps { word, meaning }: &DefinedTermProps) -> Html {
     };
     let class = classes!("term", (pointed.as_ref() == Some(word)).then_some("is-pointed"));
     html! {
-        <span {class} tabindex="0" onmousemove={point(Some(word.clone()))} onmouseleave={point(None)}>
-            { word }<span class="term-tip" role="tooltip" data-term={word.clone()}>{ meaning }</span>
+        <span {class} tabindex="0" role="term" aria-description={meaning.clone()} onmousemove={point(Some(word.clone()))} onmouseleave={point(None)}
+            onmouseenter={|event: MouseEvent| undo_dismissal(&event)} onfocus={|event: FocusEvent| undo_dismissal(&event)}>
+            { word }<span class="term-tip" role="tooltip" aria-hidden="true" data-term={word.clone()}>{ meaning }</span>
         </span>
     }
 }

@@ -18,8 +18,7 @@ pub(super) const SCRIPT: &str = "welcome.js";
 /// The start of the name of a file with the first screen's texts in one language.
 pub(crate) const WORDS: &str = "words-";
 /// The first words of the keys of those texts. A browser case fails if the first screen needs any other.
-const SECTIONS: [&str; 13] = [
-    "aloud",
+const SECTIONS: [&str; 12] = [
     "api",
     "beat",
     "header",

@@ -146,9 +146,9 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     Some(html! {
         <section class="narration lesson" data-testid="detour-card" aria-label={heading(model)}>
             { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
-            <div class="narration-words" id={CAPTION} tabindex="0">
+            <div class="narration-words" id={CAPTION} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                 <h2 class="caps">{ heading(model) }</h2>
-                <div class="narration-text" aria-live="polite">{ words }</div>
+                <div class="narration-text">{ words }</div>
                 { prompt_buttons(&buttons(model), send) }
             </div>
             <div class="turn">{ list_button(lang, send) }{ button("detour-next", "primary", label, send.on_click(msg)) }</div>

@@ -35,6 +35,8 @@ use std::rc::Rc;
 
 /// The id of the primary button of a card.
 pub const MAIN_BUTTON: &str = "lesson-main";
+/// The id of a card's heading, which gets the focus when the card opens.
+pub const CARD_HEADING: &str = "card-heading";
 
 /// A run that is not shown.
 #[derive(Debug)]

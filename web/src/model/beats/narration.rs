@@ -31,6 +31,12 @@ impl Model {
         self.prompt_caption().or_else(stand_in).or_else(|| self.caption())
     }
 
+    /// Whether the caption will change once the moving picture has reached its result.
+    pub fn has_pending_caption(&self) -> bool {
+        (self.player.playing || self.reel.stepping)
+            && self.reel.shot().and_then(|shot| self.pending_caption(shot)).is_some()
+    }
+
     /// What is happening, while the picture has yet to reach the result. Without motion, it shows that at once.
     fn pending_caption(&self, shot: &Shot) -> Option<Caption> {
         if !self.reel.is_caption_pending() || self.player.reduces_motion {

@@ -24,7 +24,7 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The only shared values that [`save`] writes. The latest choice in any tab wins.
-const PREFERENCES: [&str; 5] = ["lang", "theme", "depth", "dock", "hosted-address"];
+const PREFERENCES: [&str; 6] = ["lang", "letter-keys", "theme", "depth", "dock", "hosted-address"];
 /// The window name that records that the user was warned about missing storage. It survives even without storage.
 const WARNED_NAME: &str = "kraftscope-told";
 /// The size of the value that tests whether the browser has room.

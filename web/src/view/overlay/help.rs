@@ -3,7 +3,9 @@
 use super::dialogue;
 use crate::i18n::{Lang, tr};
 use crate::input::keys::{HELP, LECTURE};
+use crate::model::PageMsg;
 use crate::view::props::Dispatcher;
+use crate::widgets::checkbox;
 use yew::prelude::*;
 
 /// The list of shortcuts.
@@ -18,6 +20,13 @@ pub(super) fn help(lang: Lang, send: &Dispatcher) -> Html {
             </div>
         }
     });
-    let body = html! { <dl class="help">{ for lines }</dl> };
+    let is_on = send.store().model().has_letter_keys;
+    let switch = checkbox(
+        "letter-keys".into(),
+        tr(lang, "help.letters"),
+        is_on,
+        send.on_change(|_| PageMsg::ToggleLetterKeys),
+    );
+    let body = html! { <>{ switch }<dl class="help">{ for lines }</dl></> };
     dialogue(lang, "help", tr(lang, "help.title"), send, body)
 }

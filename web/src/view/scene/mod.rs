@@ -5,6 +5,7 @@
 //! sizes of the stage, and a browser case checks them.
 
 mod backdrop;
+mod description;
 mod projector;
 mod props;
 pub mod viewport;
@@ -15,6 +16,7 @@ pub use viewport::Fit;
 use crate::i18n::tr;
 use crate::platform::focus;
 use crate::run::select::{Ask, WindowPoint};
+use crate::widgets::memo::memo;
 use kraftscope_core::beats::Subject;
 use kraftscope_scenes::Hit;
 use kraftscope_tutorials::Query;
@@ -53,7 +55,10 @@ pub fn Scene(props: &SceneProps) -> Html {
     let frame = use_node_ref();
     let picture = use_node_ref();
     let is_cluster = props.subject == Subject::Cluster;
-    let projector = use_projector(props, &frame, &picture);
+    let sections = use_state_eq(Rc::<Vec<_>>::default);
+    let setter = sections.setter();
+    let projector =
+        use_projector(props, &frame, &picture, Callback::from(move |all| setter.set(Rc::new(all))));
     let tip = use_state_eq(|| None::<Tip>);
     let handler = |ask: fn(Option<(Hit, WindowPoint)>) -> Option<Ask>| {
         let projector = Rc::clone(&projector);
@@ -129,8 +134,8 @@ pub fn Scene(props: &SceneProps) -> Html {
         }
     };
     let shown_tip = if is_cluster { (*tip).clone() } else { None };
-    html! {
-        <div class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Projected | Fit::AboveBars | Fit::ProjectedAboveBars).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
+    let scene = html! {
+        <div inert={props.is_inert} class={classes!("sc", matches!(props.fit, Fit::Placeholder | Fit::Projected | Fit::AboveBars | Fit::ProjectedAboveBars).then_some("is-centred"))} ref={frame} data-testid="scene" data-scene={props.subject.show(&props.names)} {onkeydown}
             {onclick} {onmousemove} data-asks={is_over_query.then_some("")} data-guesses={is_over_guess.then_some("")}
             oncontextmenu={move |event: MouseEvent| menu(&event, (event.button() == 2).then(|| spot(&event)))}
             onmousedown={|event: MouseEvent| focus::decline(&event)}
@@ -140,8 +145,11 @@ pub fn Scene(props: &SceneProps) -> Html {
             onfocusout={move |event: FocusEvent| focus_out(&event, None, false)}>
             <svg class="sc-svg" ref={picture} data-messages={props.opens_messages.then_some("")} role="group" aria-label={tr(props.lang, "stage.picture")} />
             if let Some(Tip { text, style }) = shown_tip {
-                <div class="sc-tip" role="tooltip" data-testid="scene-tip" {style}>{ text }</div>
+                <div key={text.clone()} class="sc-tip" role="tooltip" data-testid="scene-tip" {style}>{ &text }</div>
             }
         </div>
-    }
+    };
+    let words =
+        memo(|(lang, sections)| description::view(*lang, sections), (props.lang, Rc::clone(&*sections)));
+    html! { <>{ scene }{ words }</> }
 }

@@ -69,6 +69,9 @@ pub struct SceneProps {
     /// Whether the scene is one of several that are compared.
     #[prop_or_default]
     pub is_pane: bool,
+    /// Whether it takes no clicks and no focus. A screen reader still gets its description.
+    #[prop_or_default]
+    pub is_inert: bool,
     /// The number that a lesson shows on each record.
     #[prop_or_default]
     pub record_label: Option<RecordLabel>,

@@ -121,9 +121,9 @@ fn answers(page: &mut Page) -> Result<()> {
     page.press(&["ArrowDown", "ArrowDown", "ArrowUp", "Enter"])?;
     page.wait_until(&format!("({FOCUS}) === 'lesson-skip'"))?;
     enter(page, "lesson-skip")?;
-    page.wait_until("document.querySelector('[aria-live] [data-testid=explanation]')")?;
+    page.wait_until("aloud.textContent.includes(document.querySelector('[data-testid=explanation]')?.textContent.slice(2))")?;
     enter(page, "lesson-next")?;
-    page.wait_until("kraftscope.at().card === 3 && document.activeElement.id === 'lesson-main'")
+    page.wait_until("kraftscope.at().card === 3 && document.activeElement.id === 'card-heading'")
 }
 
 fn reaches_a_goal(page: &mut Page) -> Result<()> {
@@ -152,7 +152,8 @@ fn play_past_deadline(page: &Page) -> Result<()> {
 }
 
 fn speaks(page: &mut Page) -> Result<()> {
-    const SAID: &str = "document.querySelector('[data-testid=aloud]').textContent";
+    // The first line is the caption, and its reason follows.
+    const SAID: &str = r"aloud.textContent.split('\n')[0].trim()";
     page.run("kraftscope.pause()", &[])?;
     for _ in 0..3 {
         page.press(&["ArrowRight"])?;

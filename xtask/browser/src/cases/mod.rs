@@ -27,6 +27,7 @@ mod about;
 mod accessibility;
 mod actions;
 mod articles;
+mod assistive;
 mod backup;
 mod bug_search;
 mod busy;
@@ -178,6 +179,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("exam", exam::CASES),
     ("scorm", scorm::CASES),
     ("accessibility", accessibility::CASES),
+    ("assistive", assistive::CASES),
     ("import", import::CASES),
     ("live", live::CASES),
 ];

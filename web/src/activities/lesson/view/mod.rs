@@ -10,7 +10,8 @@ use crate::i18n::caption::Caption;
 use crate::i18n::decision::Fact;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
-use crate::model::activity::MAIN_BUTTON;
+use crate::model::activity::{CARD_HEADING, MAIN_BUTTON};
+use crate::platform::focus;
 use crate::view::caption::{Controls, caption, controls};
 use crate::view::props::Dispatcher;
 use crate::widgets::choice::{Choice, choice, choices};
@@ -143,15 +144,18 @@ pub fn lesson(props: &LessonProps) -> Html {
         if lesson_state.has_next() || props.is_homework { None } else { lesson_state.skipped_goal() };
     html! {
         <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
-            <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-label={t(lang, "lesson.step", &place)} />
+            <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-hidden="true" />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
-            <div class="narration-words" tabindex="0" role="group" aria-label={t(lang, "lesson.step", &place)}>
+            <div class="narration-words" tabindex="0" role="group">
                 if is_passage {
-                    <h2 class="passage-title">{ &step.title }</h2>
+                    <h2 class="passage-title" id={CARD_HEADING} tabindex="-1">{ &step.title }</h2>
                 } else {
-                    <h2 class="caps">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
+                    <h2 key={lesson_state.step} class="caps" id={CARD_HEADING} tabindex="-1">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 }
-                <div class="narration-text" aria-live={if *watching { "off" } else { "polite" }}>
+                if open_goal.is_some() && !progress.reached {
+                    <button class="button skip-link" data-testid="to-picture" onclick={|_| focus::move_to(".sc-target[data-node]")}>{ tr(lang, "lesson.to-picture") }</button>
+                }
+                <div class="narration-text">
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
                     { for optional_cards(props) }
@@ -245,8 +249,10 @@ fn question(
     renderer: &ProseRenderer<'_>,
     send: &Dispatcher,
 ) -> Html {
+    // A tap on a defined term would choose its option.
+    let plain = ProseRenderer::new(&[], renderer.figures);
     let answers = predict.answers.iter().enumerate().map(|(number, given)| {
-        let text = html! { <>{ badge(step, number) }{ renderer.runs(&given.text) }</> };
+        let text = html! { <>{ badge(step, number) }{ plain.runs(&given.text) }</> };
         let is_chosen = answer == Some(number);
         let shown =
             Choice { number, text, why: None, is_chosen, verdict: "open", is_settled: answer.is_some() };
@@ -301,7 +307,7 @@ fn verdict(lang: Lang, predict: &Predict, answer: Option<usize>, renderer: &Pros
                 let (verdict, sign) = if chosen.right { ("right", "✓") } else { ("wrong", "✗") };
                 html! {
                     <p data-verdict={verdict} data-testid="explanation">
-                        <b>{ sign }{ " " }{ tr(lang, &format!("lesson.{verdict}")) }</b>{ " " }{ renderer.runs(&chosen.explanation) }
+                        <b><span aria-hidden="true">{ sign }</span>{ " " }{ tr(lang, &format!("lesson.{verdict}")) }</b>{ " " }{ renderer.runs(&chosen.explanation) }
                     </p>
                 }
             }) }
@@ -360,7 +366,7 @@ fn target(props: &LessonProps, goal: &Goal, renderer: &ProseRenderer<'_>) -> Htm
                 </p>
             }
             if let Some(beat_caption) = shown_caption {
-                <p class="goal-note" data-testid="sentence" aria-live="off">
+                <p class="goal-note" data-testid="sentence">
                     { crate::view::caption::sentence(beat_caption) }{ " " }
                     { crate::view::caption::prompt_buttons(&props.prompt_buttons, &props.send) }
                 </p>

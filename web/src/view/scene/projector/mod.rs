@@ -1,5 +1,6 @@
 //! Draws each frame of a scene, outside the virtual DOM.
 
+mod describing;
 mod pointing;
 mod scrolling;
 
@@ -18,6 +19,7 @@ use crate::run::select::Selection;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
+use kraftscope_scenes::description::Section;
 use kraftscope_scenes::{Hit, Landmarks, Picture, Snapshot, Stage, Take, Viewer};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -25,6 +27,8 @@ use yew::prelude::*;
 
 /// How long a zoom from one scene to another takes, in milliseconds.
 const ZOOM: f64 = 450.0;
+/// With reduced motion, a wait is shown as this many stills before its last one.
+const STILLS_PER_WAIT: f64 = 3.0;
 
 /// Everything that a picture depends on, apart from the props and the available space.
 #[derive(Debug)]
@@ -36,6 +40,15 @@ struct Inputs {
 }
 
 impl Inputs {
+    /// Whether both belong to the same still of a wait that is playing.
+    fn is_same_still(&self, other: &Inputs) -> bool {
+        let still = |inputs: &Inputs| {
+            let shot = inputs.shot.as_ref().filter(|shot| shot.ends.is_none())?;
+            Some((Rc::as_ptr(&shot.beat), (shot.progress * STILLS_PER_WAIT) as u32))
+        };
+        !other.is_paused && still(self).is_some() && still(self) == still(other)
+    }
+
     fn is(&self, other: &Inputs) -> bool {
         let shot = |inputs: &Inputs| {
             inputs
@@ -69,6 +82,9 @@ pub(super) struct Projector {
     scrolled_for: Option<(Option<Position>, Option<Hit>)>,
     /// The lesson card that the scroll position belongs to.
     card: Option<usize>,
+    /// When the scene was last described.
+    described_at: Option<f64>,
+    on_description: Callback<Vec<Section>>,
 }
 
 impl Projector {
@@ -89,7 +105,10 @@ impl Projector {
         };
         // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
         let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
-        let is_shown = self.shown.as_ref().is_some_and(|shown| shown.is(&inputs));
+        let is_shown = self
+            .shown
+            .as_ref()
+            .is_some_and(|shown| shown.is(&inputs) || (tick.reduced_motion && shown.is_same_still(&inputs)));
         if self.size.width <= 0.0
             || self.size.height <= 0.0
             || (is_shown && self.zoom.is_none() && !is_renewing)
@@ -137,6 +156,7 @@ impl Projector {
         }
         self.follow_card(props.card, element);
         self.scroll(inputs.shot.as_ref(), stage.viewer.selected, element);
+        self.describe(props, &stage, &inputs, tick.wall);
         self.shown = Some(inputs);
     }
 
@@ -151,8 +171,11 @@ impl Projector {
                 if reduced_motion { inputs.now.view.now } else { inputs.time },
             );
         };
-        let progress = if reduced_motion { 1.0 } else { *progress };
+        let progress = *progress;
         let Some(ends) = ends else {
+            if reduced_motion {
+                return stage.lapse_still(beat, &props.visible(&inputs.now), progress);
+            }
             return self.backdrop.lapse(stage, beat, &props.visible(&inputs.now), progress, tick.layout);
         };
         let known = self.animation.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
@@ -213,8 +236,9 @@ pub(super) fn use_projector(
     props: &SceneProps,
     frame: &NodeRef,
     picture: &NodeRef,
+    on_description: Callback<Vec<Section>>,
 ) -> Rc<RefCell<Projector>> {
-    let projector = use_mut_ref(Projector::default);
+    let projector = use_mut_ref(|| Projector { on_description, ..Projector::default() });
     use_effect_with((), {
         let frame = frame.clone();
         let picture = picture.clone();

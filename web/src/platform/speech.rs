@@ -1,0 +1,72 @@
+//! Reads the text beside the picture from the document, and passes announcements to the live region.
+
+use super::dom;
+use crate::run::announcer::{Paragraph, Role};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Node};
+
+/// The id of the live region.
+pub const REGION: &str = "aloud";
+
+/// Where the page narrates. An error is an alert of its own, and the caption already says what the user has done.
+const SOURCES: &str = ".narration-words, .moment, .strip-words, .cmp-result [data-testid=result-table] > p, \
+    .notice[data-bad=false]:not([data-key='notice.done']) > span";
+/// Controls, the heading that gets the focus, and reminders of what has been said.
+const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, .key-caption, .strip-key, \
+    .why-button, .skip-link, .busy, [data-testid=checking], [aria-hidden=true]";
+const CAPTIONS: &str = "[data-testid=sentence]";
+const REASONS: &str = "[data-testid=why-line], .strip-moment > .strip-why, .routine, .stuck";
+const BLOCKS: &str = "p, li, div, button, .finish > *, .finish a";
+
+/// The paragraphs that the page shows, each once.
+pub fn paragraphs() -> Vec<Paragraph> {
+    let mut all = Vec::new();
+    for source in dom::all(SOURCES) {
+        all.push(Paragraph { role: Role::Prose, text: String::new() });
+        collect(&source, &mut all);
+    }
+    let mut distinct: Vec<Paragraph> = Vec::new();
+    for Paragraph { role, text } in all {
+        let text = text.trim();
+        if !text.is_empty() && distinct.iter().all(|other| other.text != text) {
+            distinct.push(Paragraph { role, text: text.to_owned() });
+        }
+    }
+    distinct
+}
+
+/// Appends the text of a node to the last paragraph, or to a new one if the node is a block.
+fn collect(node: &Node, paragraphs: &mut Vec<Paragraph>) {
+    let append = |paragraphs: &mut Vec<Paragraph>, text: &str| {
+        if let Some(last) = paragraphs.last_mut() {
+            last.text.push_str(text);
+        }
+    };
+    let Some(element) = node.dyn_ref::<Element>() else {
+        return append(paragraphs, &node.node_value().unwrap_or_default());
+    };
+    let is = |selector| element.matches(selector).unwrap_or(false);
+    if is(SKIPPED) {
+        return;
+    }
+    let roles = [(CAPTIONS, Role::Caption), (REASONS, Role::Reason), (BLOCKS, Role::Prose)];
+    if let Some((_, role)) = roles.into_iter().find(|(selector, _)| is(selector)) {
+        paragraphs.push(Paragraph { role, text: String::new() });
+    }
+    for child in std::iter::successors(node.first_child(), Node::next_sibling) {
+        collect(&child, paragraphs);
+    }
+    if is("dt, dd, kbd") {
+        append(paragraphs, " ");
+    }
+}
+
+/// Has a screen reader say this.
+pub fn announce(mut text: String) {
+    let Some(region) = dom::element(REGION) else { return };
+    // The same text again would not count as a change.
+    if region.text_content().as_ref() == Some(&text) {
+        text.push('\u{a0}');
+    }
+    region.set_text_content(Some(&text));
+}
