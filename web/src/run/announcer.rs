@@ -52,6 +52,10 @@ pub struct Reading {
     pub action_count: usize,
     /// How the run moves.
     pub playback: Playback,
+    /// Whether a step of the user is being animated.
+    pub is_stepping: bool,
+    /// Whether the user has yet to press a key or click.
+    pub is_untouched: bool,
 }
 
 /// Remembers what has been announced.
@@ -63,6 +67,7 @@ pub struct Announcer {
     /// Whether the user has taken over from the playback with which a section opens.
     is_following: bool,
     announced_at: f64,
+    announced_step: StepId,
 }
 
 impl Announcer {
@@ -81,8 +86,9 @@ impl Announcer {
         let has_time =
             reading.playback != Playback::Events || has_acted || wall - self.announced_at >= SENTENCE_MS;
         let is_new_card = self.is_new_card(&reading);
-        let has_stepped =
-            is_paused && self.last.playback == Playback::Paused && reading.step != self.last.step;
+        let has_moved = is_paused && self.last.playback == Playback::Paused && reading.step != self.last.step;
+        // A step can also finish a beat that began in silence.
+        let has_stepped = has_moved || (reading.is_stepping && reading.step != self.announced_step);
         let is_wanted = |paragraph: &&Paragraph| {
             let is_new = is_new_card || !self.last.paragraphs.contains(paragraph);
             match paragraph.role {
@@ -102,10 +108,11 @@ impl Announcer {
             // The caption is announced later, unless another has replaced it by then.
             self.last.paragraphs.retain(|it| it.role != Role::Caption || earlier.contains(it));
         }
-        if text.is_empty() {
+        if text.is_empty() || self.last.is_untouched {
             return None;
         }
         self.announced_at = wall;
+        self.announced_step = self.last.step;
         Some(text)
     }
 }

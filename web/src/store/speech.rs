@@ -26,9 +26,7 @@ impl Store {
         }
         focus::recover();
         let text = self.announcer.borrow_mut().listen(reading, clock());
-        if let Some(text) = text
-            && focus::has_user_acted()
-        {
+        if let Some(text) = text {
             speech::announce(text);
         }
     }
@@ -48,6 +46,8 @@ fn reading(model: &Model) -> Reading {
         step: model.reel.shot().map_or(model.session.event(), |shot| shot.beat.to.event),
         action_count: model.session.interventions().len(),
         playback,
+        is_stepping: model.reel.stepping && model.reel.is_moving(),
+        is_untouched: !focus::has_user_acted(),
     }
 }
 

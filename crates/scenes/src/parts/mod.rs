@@ -125,7 +125,7 @@ pub(crate) fn vitals(
     }
     canvas.rings.extend(left.map(|_| (node, centre, radius)));
     if let Some(left) = left {
-        canvas.mention(node, |canvas| canvas.stage.count("say.session", (left * 100.0).round()));
+        canvas.mention(node, |canvas| canvas.stage.count("say.session", (left.min(1.0) * 100.0).round()));
     }
     let width = if radius < 12.0 { 3.5 } else { 6.0 };
     let is_stopping = canvas.stopping.contains(&node);

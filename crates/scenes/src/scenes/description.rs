@@ -17,8 +17,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A smaller stage abbreviates its texts, so it is described as if it had this size.
 const MIN_ROOM: (f64, f64) = (1366.0, 640.0);
-/// The first words of the keys of rulers, legends and controls, which mean nothing without the picture.
-const VISUAL_AIDS: [&str; 7] = ["offset", "ruler", "legend", "epoch", "phase", "guess", "send"];
+/// The first words of the keys of headings, rulers, legends and controls, which mean nothing without the picture.
+const VISUAL_AIDS: [&str; 9] =
+    ["bars", "cards", "offset", "ruler", "legend", "epoch", "phase", "guess", "send"];
 
 /// What a scene shows about one thing, such as a broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +54,11 @@ impl Stage<'_> {
         let script = Script::of(&stage, beat, before, after);
         let answers = if stage.has_tallies() { &script.ballots[..] } else { &[] };
         let cues = Cues { beat: Some(beat), script: &script, answers, is_after: true, is_described: true };
-        let canvas = stage.lay_out(after, &motion::framing(beat, before, after).view, beat.to.time, cues);
+        let mut canvas = stage.lay_out(after, &motion::framing(beat, before, after).view, beat.to.time, cues);
+        let timer = before.overdue(beat.from.time).filter(|timer| {
+            after.countdowns.contains(timer) && canvas.tracks.timer_area(&canvas, *timer).is_some()
+        });
+        countdown::draw(&mut canvas, timer, beat.to.time);
         let outline = Outline::of(&canvas);
         let step = outline.section(stage.text("say.step"), outline.events(&script));
         let mut sections = outline.sections();

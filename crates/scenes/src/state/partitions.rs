@@ -48,9 +48,9 @@ pub(crate) fn record_name(stage: &Stage<'_>, cell: &CellView) -> String {
     if second.is_empty() { first } else { second }
 }
 
-/// A record's value in the page's language. What a real client has sent stays as it is.
+/// A record's value in the page's language. In a cluster with real clients, values stay as they were sent.
 pub(crate) fn record_value(stage: &Stage<'_>, cell: &CellView) -> String {
-    if cell.record.is_some_and(|record| !record.payload.is_empty()) {
+    if !stage.viewer.replies.is_empty() {
         return cell.value.to_string();
     }
     stage.words.record(cell.value)

@@ -6,14 +6,24 @@ use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{Hit, Item, Paint, Picture, Snapshot, Stage};
+use kraftscope_scenes::{Item, Paint, Picture, Snapshot, Stage};
 use kraftscope_tutorials::{CHAPTERS, Lesson, Sign};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 const ROOM: (f64, f64) = (1366.0, 640.0);
 /// Rulers, legends and signs, whose texts the description replaces with words. Their facts are checked separately.
-const REWORDED: [&str; 7] = ["offset ", "ruler ", "legend", "phase ", "tally ", "election timer ", "epoch "];
+const REWORDED: [&str; 9] = [
+    "bars title",
+    "cards title",
+    "offset ",
+    "ruler ",
+    "legend",
+    "phase ",
+    "tally ",
+    "election timer ",
+    "epoch ",
+];
 
 /// The last frame of a beat, its description, and the labels of that beat.
 fn shown(stage: &Stage<'_>, history: &mut History, beat: &Beat) -> (Picture, Vec<Section>, Vec<String>) {
@@ -96,7 +106,7 @@ fn phrases(item: &Item) -> Vec<String> {
         ["reader", _, number, .., offset] => format!("consumer {number} reads offset {offset} next"),
         ["cut", "off", ..] => "cut off".into(),
         ["cut", a, first, b, second] => format!("link between {a} {first} and {b} {second}"),
-        ["hw", ..] | ["own", "hw", ..] => "high watermark".into(),
+        ["hw", ..] | ["own", "hw", ..] if item.texts().next().is_none() => "high watermark".into(),
         ["lso", ..] => "last stable offset".into(),
         ["lag", ..] => "lag".into(),
         ["committed", ..] => "committed".into(),

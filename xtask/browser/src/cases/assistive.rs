@@ -34,6 +34,7 @@ fn reads_a_card(page: &mut Page) -> Result<()> {
 }
 
 fn is_silent(page: &mut Page) -> Result<()> {
+    page.reset()?;
     page.open("?newcomer")?;
     page.observe("kraftscope.at().beat?.kind === 'commit'", || page.press(&["Tab"]))?;
     ensure!(page.js_text("aloud.textContent")?.is_empty(), "the first screen speaks by itself");

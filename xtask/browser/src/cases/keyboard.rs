@@ -121,7 +121,9 @@ fn answers(page: &mut Page) -> Result<()> {
     page.press(&["ArrowDown", "ArrowDown", "ArrowUp", "Enter"])?;
     page.wait_until(&format!("({FOCUS}) === 'lesson-skip'"))?;
     enter(page, "lesson-skip")?;
-    page.wait_until("aloud.textContent.includes(document.querySelector('[data-testid=explanation]')?.textContent.slice(2))")?;
+    page.wait_until(
+        "aloud.textContent.includes(document.querySelector('[data-testid=explanation]')?.innerText.slice(2))",
+    )?;
     enter(page, "lesson-next")?;
     page.wait_until("kraftscope.at().card === 3 && document.activeElement.id === 'card-heading'")
 }

@@ -151,7 +151,7 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
     if !hides(canvas, &[Sign::Isr]) {
         facts.push(membership);
     }
-    facts.push(stage.count("say.log-end", end.1));
+    facts.push(stage.count("log-end", end.1));
     if !hides(canvas, &[Sign::HighWatermark]) {
         facts.push(stage.count("hw", hw.1));
     }

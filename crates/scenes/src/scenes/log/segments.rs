@@ -58,6 +58,9 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
             _ => Paint::Quiet,
         };
         let names = names(canvas, log, segment, age.as_ref());
+        let describe = |canvas: &Canvas<'_>| {
+            canvas.stage.fill("say.segment", &[("n", segment.base.to_string()), ("label", names[0].clone())])
+        };
         for piece in offsets.chunk_by(|a, b| grid.line(*a) == grid.line(*b)) {
             let columns = Rect::spanning(
                 grid.column(piece[0]).at(0.0, 0.0),
@@ -74,13 +77,10 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
                     None,
                     vec![Shape::text(line.at(0.0, 0.5), name, size, ink)],
                 );
+                canvas.explain_at(log.replica(), segment.base, describe);
             }
             canvas.add(key, Layer::Body, None, vec![frame]);
-            canvas.explain_at(log.replica(), segment.base, |canvas| {
-                canvas
-                    .stage
-                    .fill("say.segment", &[("n", segment.base.to_string()), ("label", names[0].clone())])
-            });
+            canvas.explain_at(log.replica(), segment.base, describe);
         }
     }
 }

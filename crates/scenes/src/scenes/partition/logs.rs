@@ -38,6 +38,9 @@ pub(super) fn draw(
         canvas.alias(copy.broker, place);
         ports.push(lane.port(place, window, copy.log.end));
         head(scene, canvas, row, copy, &lane);
+        if !scene.is_peer(copy.broker) {
+            canvas.mention(place, |canvas| canvas.stage.count("log-end", copy.log.end));
+        }
         records::ruler(scene, canvas, row, window, ruler);
         records::draw(scene, canvas, row, copy, &lane, window);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {

@@ -113,8 +113,9 @@ fn record_name(wording: Wording<'_>, recording: &Recording, record: &Record) -> 
     if record.is_control() {
         return wording.text("arrow.marker");
     }
-    let value = if record.payload.is_empty() {
-        wording.stage.words.record(recording.sim.value_of(record.producer, record.value))
+    let simulated = recording.sim.value_of(record.producer, record.value);
+    let value = if record.payload.is_empty() || record.payload == simulated {
+        wording.stage.words.record(simulated)
     } else {
         record.payload.to_string()
     };
