@@ -36,7 +36,8 @@ fn main() {
 fn put_page() -> Result<(), String> {
     let folder =
         PathBuf::from(var_os("OUT_DIR").ok_or("OUT_DIR is not set: this script must be run by Cargo")?);
-    let (page, packed) = (folder.join("kraftscope.html"), Path::new("page/kraftscope.html"));
+    let page = folder.join("kraftscope.html");
+    let packed = Path::new("page/kraftscope.html");
     let clone = Path::new("..").canonicalize().map_err(|error| error.to_string())?;
     let place = var("KRAFTSCOPE_PAGE").unwrap_or_default();
     println!("cargo::rustc-env=KRAFTSCOPE_PAGE={place}");

@@ -107,7 +107,8 @@ fn report_verdict(advisor: &Advisor, found: &[Assessment]) {
 }
 
 fn report_sites(advisor: &SiteAdvisor, no_impact: &str) -> Result<(), String> {
-    let (faults, found) = (advisor.faults(), Mutex::new(BTreeMap::new()));
+    let faults = advisor.faults();
+    let found = Mutex::new(BTreeMap::new());
     parallel_for("simulating site faults", processors(), faults.len() as u64, |index| {
         let outlook = advisor.outlook(&faults[index as usize]);
         found.lock().unwrap_or_else(PoisonError::into_inner).insert(index, outlook);
@@ -160,7 +161,8 @@ fn site_summary(outlook: &SiteOutlook, no_impact: &str) -> Vec<String> {
 
 /// Simulates the faults in parallel and returns the results in broker order.
 fn assessments(advisor: &Advisor) -> Result<Vec<Assessment>, String> {
-    let (brokers, partitions) = (advisor.brokers(), advisor.partition_count());
+    let brokers = advisor.brokers();
+    let partitions = advisor.partition_count();
     let is_large = brokers.len() >= LARGE_BROKERS || partitions >= LARGE_PARTITIONS;
     if is_large {
         progress::announce(&format!(

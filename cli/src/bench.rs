@@ -122,7 +122,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 }
 
 fn all_figures(round: Duration) -> Result<Value, String> {
-    let (length, (snapshot, seek)) = (Length::Timed(round), history_figures()?);
+    let length = Length::Timed(round);
+    let (snapshot, seek) = history_figures()?;
     Ok(json!({
         "quorum_5": quorum(length, false)?,
         "quorum_5_checked": quorum(length, true)?,
@@ -184,7 +185,8 @@ fn quorum(length: Length, checks: bool) -> Result<Value, String> {
         while quorum_leader(&sim).is_none() {
             sim.step_into(&mut step);
         }
-        let (handled, start) = (sim.handled(), ProcessTime::now());
+        let handled = sim.handled();
+        let start = ProcessTime::now();
         let mut commits = 0;
         for _ in length.batches(start) {
             for _ in 0..200 {
@@ -252,7 +254,9 @@ fn cluster(length: Length, checks: bool) -> Result<Value, String> {
         while committed(&sim) < 100 {
             sim.step_into(&mut step);
         }
-        let (handled, records, start) = (sim.handled(), committed(&sim), ProcessTime::now());
+        let handled = sim.handled();
+        let records = committed(&sim);
+        let start = ProcessTime::now();
         for _ in length.batches(start) {
             for _ in 0..5000 {
                 sim.step_into(&mut step);
@@ -272,16 +276,20 @@ fn bulk(round: Duration, value_bytes: u32) -> Result<Value, String> {
     genesis.settings.set_record_bytes(value_bytes);
     genesis.settings.batch_records = 2 * BURST_BYTES;
     for producer in &mut genesis.producers {
-        (producer.interval, producer.burst) = (Span::millis(5), Some(BURST_BYTES / value_bytes));
+        producer.interval = Span::millis(5);
+        producer.burst = Some(BURST_BYTES / value_bytes);
     }
-    let (mut speeds, mut throughputs) = (Vec::new(), Vec::new());
+    let mut speeds = Vec::new();
+    let mut throughputs = Vec::new();
     for _ in 0..ROUNDS {
         let mut sim = Sim::new(genesis.clone()).map_err(|error| error.to_string())?;
         let mut step = Step::default();
         while committed(&sim) == 0 {
             sim.step_into(&mut step);
         }
-        let (since, records, start) = (sim.now(), committed(&sim), ProcessTime::now());
+        let since = sim.now();
+        let records = committed(&sim);
+        let start = ProcessTime::now();
         while start.elapsed() < round {
             for _ in 0..5000 {
                 sim.step_into(&mut step);

@@ -61,7 +61,9 @@ fn play(claim: &Claim) -> ClaimResult {
     };
     let runs: Vec<RunResult> = claim.runs.iter().map(|shown| run(&shown.name)).collect();
     let passed = !runs.is_empty() && runs.iter().all(|run| run.differs.is_none());
-    let (claim, verdict, number) = (plain(&claim.said), claim.verdict.name(), claim.number);
+    let verdict = claim.verdict.name();
+    let number = claim.number;
+    let claim = plain(&claim.said);
     ClaimResult { number, claim, verdict, passed, runs }
 }
 

@@ -18,7 +18,8 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), String> {
-    let (text, file) = (read(&options.file)?, options.file.display());
+    let text = read(&options.file)?;
+    let file = options.file.display();
     let history = crate::work::simulate(&text).map_err(|error| format!("{file}: {error}"))?;
     crate::run::warn(&options.file, &history);
     for error in history.unplayed() {

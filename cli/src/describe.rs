@@ -79,7 +79,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     progress::begin("running to the requested point");
     go(&mut history, options)?;
-    let (sim, question) = (history.sim(), question(options));
+    let sim = history.sim();
+    let question = question(options);
     let answer = print::ask(sim, &question).map_err(|untold| named(&untold))?;
     if options.wait || answer.waited.0 == 0 {
         return show(&answer);
@@ -152,7 +153,8 @@ fn go(history: &mut History, options: &Options) -> Result<(), String> {
 /// Seeks to the first point where the condition holds. During startup every broker is down and then fenced, so startup
 /// is searched after the rest of the scenario, but before the run is extended past its end.
 fn find(history: &mut History, condition: &Condition) -> Result<bool, String> {
-    let (start, end) = (StepId(0), history.end());
+    let start = StepId(0);
+    let end = history.end();
     let ready = Condition::parse("ready", &history.names())?;
     history.seek(start);
     let up = if history.until(&ready, end.0) { history.event() } else { start };

@@ -120,10 +120,9 @@ impl clap::FromArgMatches for Bounds {
 /// `given` holds the raw matches, which record the order of the options.
 pub(crate) fn command(options: &Options, given: &ArgMatches) -> Result<bool, String> {
     // A `--release` after `--bug` replaces the bug's release but keeps its world and bounds.
-    let bug = options.bug.filter(|_| given.index_of("bug") > given.index_of("release"));
-    let mut settings = match (bug, options.release) {
-        (Some(bug), _) => bug.settings(),
-        (None, release) => release.map_or_else(Settings::default, Settings::of),
+    let mut settings = match options.bug {
+        Some(bug) if given.index_of("bug") > given.index_of("release") => bug.settings(),
+        _ => options.release.map_or_else(Settings::default, Settings::of),
     };
     options.switches.iter().try_for_each(|(name, value)| settings.features.set(name, value))?;
     let depth = options.bug.and_then(|bug| Depth::of(bug.name));

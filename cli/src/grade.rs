@@ -87,7 +87,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         // Keep the name of a student's Moodle directory, as in `kraftscope grade TASK submissions/*`.
         let is_student =
             path.file_name().is_some_and(|name| name.to_string_lossy().contains("_assignsubmission_"));
-        look(path, path.parent().filter(|_| is_student).unwrap_or(path), &mut found)?;
+        let root = if is_student { path.parent().unwrap_or(path) } else { path };
+        look(path, root, &mut found)?;
     }
     found.finish();
     if found.answers.is_empty() {

@@ -59,7 +59,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 
 /// Returns the scenario if the input already is one; otherwise imports the files.
 pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, String> {
-    let (sites, files) = (sites.plan()?, files(paths)?);
+    let sites = sites.plan()?;
+    let files = files(paths)?;
     if let [(name, bytes)] = files.as_slice()
         && bytes.len() <= MAX_INPUT_BYTES
         && let Ok(text) = decode(bytes)

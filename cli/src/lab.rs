@@ -88,6 +88,7 @@ fn print(lab: &Brief, verdict: &Verdict) {
 fn point_at(rule: &str, problem: &Problem) {
     let line: String = rule.chars().map(|letter| if letter.is_control() { ' ' } else { letter }).collect();
     let marks = "^".repeat((problem.to - problem.from).max(1));
-    let (indent, column) = (" ".repeat(problem.from), problem.from + 1);
+    let indent = " ".repeat(problem.from);
+    let column = problem.from + 1;
     errln!("kraftscope: character {column} of the rule: {}\n  {line}\n  {indent}{marks}", problem.message);
 }

@@ -134,6 +134,8 @@ fn text(search: &Search, verdicts: &[Verdict], seconds: f64) -> String {
         }
         text.push('\n');
     }
-    let (states, depth, generated) = (search.states(), search.depth(), search.generated());
+    let states = search.states();
+    let depth = search.depth();
+    let generated = search.generated();
     text + &format!("{states} states, depth {depth}, {generated} generated, {seconds:.2} CPU-seconds")
 }

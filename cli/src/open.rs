@@ -69,7 +69,9 @@ fn add_page(site: &mut Site, page: &str) {
 /// The URL fragment that opens this file or link.
 fn fragment(what: &str) -> Result<String, String> {
     let file = Path::new(what);
-    if let Some((_, fragment)) = what.split_once('#').filter(|_| !file.exists()) {
+    if let Some((_, fragment)) = what.split_once('#')
+        && !file.exists()
+    {
         return Ok(fragment.into());
     }
     if what.contains("://") {

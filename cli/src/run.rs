@@ -168,9 +168,11 @@ fn print_shown_until_failure(text: &str) -> Result<(), ScenarioError> {
 
 /// Prints the output of the file's `show` commands, by running it as a case file with empty expected output.
 fn print_shown(text: &str) -> Result<(), ScenarioError> {
-    let (mut case, mut added) = (String::new(), Vec::new());
+    let mut case = String::new();
+    let mut added = Vec::new();
     // Whether the cluster definition has ended, and whether the current block still needs its '----' line.
-    let (mut begun, mut open) = (false, false);
+    let mut begun = false;
+    let mut open = false;
     for (number, line) in (1..).zip(text.lines().chain([""])) {
         if line.trim().is_empty() && open {
             case.push_str("----\n");
@@ -178,7 +180,8 @@ fn print_shown(text: &str) -> Result<(), ScenarioError> {
         }
         open = begun && !line.trim().is_empty() && (open || !line.trim_start().starts_with(['#', '＃']));
         if fold_line(line.trim()) == "----" {
-            (begun, open) = (true, false);
+            begun = true;
+            open = false;
         }
         case.push_str(line);
         case.push('\n');

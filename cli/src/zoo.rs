@@ -68,7 +68,8 @@ fn search(bug: &Bug, options: &Options) -> Result<BugSearch, String> {
         Reach::Seeds(seeds) => seeds,
         Reach::Not(_) => 0,
     });
-    let (mut caught, mut other) = (None, BTreeMap::new());
+    let mut caught = None;
+    let mut other = BTreeMap::new();
     for seed in 0..max {
         progress::detail(format!("{}, seed {} of at most {max}", bug.name, seed + 1));
         let run = bug.play(seed)?;
@@ -98,7 +99,8 @@ fn report(bug: &Bug, outcome: &BugSearch, options: &Options) {
     }
     let show = |number: Option<u64>| number.map_or_else(|| "-".to_string(), |number| number.to_string());
     let Bug { name, about, .. } = bug;
-    let (invariant, cpu) = (invariant.unwrap_or("-"), outcome.cpu_seconds);
+    let invariant = invariant.unwrap_or("-");
+    let cpu = outcome.cpu_seconds;
     outln!("{name:<5} {invariant:<9} {:>6} {:>7} {cpu:>8.2}  {about}", show(seeds), show(recorded));
     if let Reach::Not(reason) = bug.reach {
         outln!("      skipped: {reason}");

@@ -66,7 +66,8 @@ impl CardRun {
             Ok::<_, String>(beats::between(history, subject, (from, Position::of(history)), false))
         };
         let mut beats = play(&mut history, step.played_lines())?;
-        let (script_end, script_beats) = (history.event(), beats.len());
+        let script_end = history.event();
+        let script_beats = beats.len();
         if let Some(goal) = &step.goal {
             beats.extend(play(&mut history, &goal.solution)?);
         }
@@ -86,10 +87,13 @@ impl Lesson {
     /// Calls `visit` with the index and the run of each card. Unlike [`Lesson::card_run`], it continues the run of the
     /// previous card instead of replaying it.
     pub fn for_each_card_run(&self, mut visit: impl FnMut(usize, &CardRun)) -> Result<(), String> {
-        let (mut previous, mut scenes) = (None, SceneTracker::default());
+        let mut previous = None;
+        let mut scenes = SceneTracker::default();
         for (card, step) in self.steps.iter().enumerate() {
-            let history =
-                previous.filter(|_| step.genesis.is_empty()).map_or_else(|| self.history(card), Ok)?;
+            let history = match previous {
+                Some(history) if step.genesis.is_empty() => history,
+                _ => self.history(card)?,
+            };
             scenes.enter(step);
             let scene = scenes.scene(&history.names()).clone()?;
             let run = CardRun::play(step, history, scene)?;

@@ -128,7 +128,8 @@ pub fn level(name: &str) -> Option<&'static str> {
 /// A chapter's English source. Unlike [`Chapter::source`], it does not add the translations to a program.
 pub(crate) fn english_source(chapter: &Chapter) -> Option<&'static str> {
     const FILES: [&str; CHAPTERS.len()] = {
-        let (mut files, mut number) = ([""; CHAPTERS.len()], 0);
+        let mut files = [""; CHAPTERS.len()];
+        let mut number = 0;
         while number < files.len() {
             files[number] = CHAPTER_FILES[number][Language::English as usize];
             number += 1;

@@ -176,7 +176,7 @@ fn numbers(text: &str, singular: &str, plural: &str) -> Vec<(u64, u64)> {
         found.push((first, first));
         rest = after;
         let listed = several || !singular.is_ascii() || rest.trim_start().starts_with(['和', '、', '到']);
-        while let Some((joint, after)) = joint(rest).filter(|_| listed) {
+        while listed && let Some((joint, after)) = joint(rest) {
             let Some((next, after)) = number(after) else { break };
             match found.last_mut() {
                 Some(last) if joint => last.1 = next,
@@ -193,7 +193,10 @@ fn number(text: &str) -> Option<(u64, &str)> {
     let text = text.trim_start();
     let end = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let counted = text[end..].trim_start().starts_with(['条', '个', '秒', '次', '台', '%']);
-    Some((text[..end].parse().ok().filter(|_| !counted)?, &text[end..]))
+    if counted {
+        return None;
+    }
+    Some((text[..end].parse().ok()?, &text[end..]))
 }
 
 /// Parses the connective between two numbers. Returns whether it denotes a range, and the remaining text.

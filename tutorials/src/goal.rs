@@ -27,7 +27,10 @@ pub enum Clickable {
 impl Clickable {
     /// Where the action in this script line is found.
     pub fn of(line: &str) -> Option<Clickable> {
-        match verb(line).filter(|_| !is_waiting(line))? {
+        if is_waiting(line) {
+            return None;
+        }
+        match verb(line)? {
             "reset-offsets" | "delete-group" => Some(Clickable::Group),
             "reassign" => Some(Clickable::Replica),
             "add-partitions" | "elect" | "min-isr" | "unclean" => Some(Clickable::Partition),

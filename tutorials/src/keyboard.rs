@@ -14,7 +14,7 @@ pub fn fold_shell(command: &str) -> String {
         push_folded(&mut folded, &rest[..start]);
         let (quote, after) = rest[start..].split_at(1);
         let is_pattern = matches!(last_stage(&folded).split(' ').next(), Some("grep" | "awk"));
-        let kept = after.find(quote).filter(|_| is_pattern).map_or(0, |end| end + 1);
+        let kept = if is_pattern { after.find(quote).map_or(0, |end| end + 1) } else { 0 };
         folded.extend([quote, &after[..kept]]);
         rest = &after[kept..];
     }

@@ -135,9 +135,11 @@ pub fn lines(source: &str) -> impl Iterator<Item = Line<'_>> {
 /// The sections of a file. The first is always the preamble, even if it is empty.
 pub fn sections(source: &str, syntax: Syntax) -> Vec<Section<'_>> {
     let text = without_bom(source);
-    let (mut all, mut section) = (Vec::new(), Section::default());
+    let mut all = Vec::new();
+    let mut section = Section::default();
     // The byte offsets of the section's text and of the next line.
-    let (mut start, mut next) = (0, 0);
+    let mut start = 0;
+    let mut next = 0;
     for (line, with_ending) in lines(text).zip(text.split_inclusive('\n')) {
         next += with_ending.len();
         if let Some(Element::Fence(open @ Fence { end: None, .. })) = section.elements.last_mut() {
@@ -218,7 +220,8 @@ mod tests {
 
     #[test]
     fn an_indented_fence_opens_a_block_only_if_the_syntax_allows_it() {
-        let (source, syntax) = (" ```x\na\n ```\n", Syntax::headings(2..=2));
+        let source = " ```x\na\n ```\n";
+        let syntax = Syntax::headings(2..=2);
         assert_eq!(outline(source, syntax.clone()), "0:h0 |1: ```x|2:a|3: ```");
         assert_eq!(outline(source, Syntax { indented_fences: true, ..syntax }), "0:h0 |1-Some(3):x[a\n]");
     }

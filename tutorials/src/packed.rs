@@ -107,7 +107,8 @@ mod tests {
         let mut history = History::new(Genesis::default()).expect("the default cluster");
         history.seek_time(Time(2_000_000), u64::MAX);
         history.act(history.now(), Action::Crash(NodeId::broker(1), Loss::Nothing)).expect("it runs");
-        let (text, link) = (history.to_text(), pack(&history.to_text()));
+        let text = history.to_text();
+        let link = pack(&history.to_text());
         for at in 0..link.len() {
             for letter in ["A", "b", "_", "7"] {
                 let mut changed = link.clone();

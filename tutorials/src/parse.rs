@@ -61,7 +61,8 @@ enum Piece<'a> {
 pub(crate) fn sections(source: &str) -> Result<Vec<Section<'_>>, LessonError> {
     if source.len() > MAX_LESSON_BYTES {
         let message = format!(
-            "this lesson has {} bytes, but the limit is {MAX_LESSON_BYTES} ({} MB): split it into several lessons",
+            "this lesson has {} bytes, but the limit is {MAX_LESSON_BYTES} ({} MB): split it into several \
+             lessons",
             source.len(),
             MAX_LESSON_BYTES / 1_000_000
         );
@@ -285,7 +286,8 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         }
         other => {
             let message = format!(
-                "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, scenario, beats, goal or optional"
+                "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, \
+                 scenario, beats, goal or optional"
             );
             return Err(LessonError { line: fence.line, message });
         }
@@ -320,9 +322,9 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
     for line in fence.entries().filter(|line| spot::in_line(line.text).is_none()) {
         let wrong = LessonError {
             line: line.number,
-            message:
-                "expected '? question', followed by '- [x] correct answer :: why' and '- [ ] wrong answer :: why not'"
-                    .into(),
+            message: "expected '? question', followed by '- [x] correct answer :: why' and '- [ ] wrong \
+                      answer :: why not'"
+                .into(),
         };
         if let Some(question) = line.raw.strip_prefix("? ") {
             predict.question = prose::line(question.trim_end());
@@ -373,8 +375,9 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
                 goal.mistakes.push(Mistake { text: prose::line(text), trigger });
             }
             _ => {
-                let message = "expected 'text: …', 'reached: text :: CONDITION', 'hint: …', 'solution: LINE', \
-                    'takeaway: …', 'also: ACTIONS', 'avoid: text :: ACTIONS' or 'wrong: text :: CONDITION'";
+                let message = "expected 'text: …', 'reached: text :: CONDITION', 'hint: …', 'solution: \
+                               LINE', 'takeaway: …', 'also: ACTIONS', 'avoid: text :: ACTIONS' or 'wrong: \
+                               text :: CONDITION'";
                 return Err(LessonError { line: line.number, message: message.into() });
             }
         }

@@ -98,7 +98,7 @@ pub fn played_card(lesson: &Lesson, card: usize) -> usize {
         has_list && step.script.is_empty() && step.genesis.is_empty()
     };
     let first = lesson.steps.iter().position(|step| !step.script.is_empty() && step.goal.is_none());
-    first.filter(|_| lesson.steps.get(index).is_some_and(is_closing)).unwrap_or(index)
+    if lesson.steps.get(index).is_some_and(is_closing) { first.unwrap_or(index) } else { index }
 }
 
 /// Whether the card's heading is a claim in quotation marks, which must not appear without its verdict.

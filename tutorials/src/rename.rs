@@ -35,7 +35,8 @@ pub fn rename_in_scenario(text: &str, from: &str, to: &str) -> String {
 /// Renames a topic in a lesson's scenario text, `code` and {figures}, and its partitions everywhere. An ordinary word in
 /// prose ("two orders") stays as it is.
 pub fn rename_in_lesson(text: &str, from: &str, to: &str) -> String {
-    let (mut out, mut block) = (String::new(), "");
+    let mut out = String::new();
+    let mut block = "";
     for line in text.split_inclusive('\n') {
         if let Some(kind) = line.strip_prefix("```") {
             block = kind.trim();
@@ -61,10 +62,15 @@ pub fn rename_in_lesson(text: &str, from: &str, to: &str) -> String {
 
 /// Replaces the name in every partition, and with `is_code` also where it stands alone.
 fn replace(text: &str, from: &str, to: &str, is_code: bool) -> String {
+    if from.is_empty() {
+        return text.to_owned();
+    }
     let is_word = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
-    let (mut out, mut copied) = (String::new(), 0);
-    for (start, _) in text.match_indices(from).filter(|_| !from.is_empty()) {
-        let (before, after) = (&text[..start], &text[start + from.len()..]);
+    let mut out = String::new();
+    let mut copied = 0;
+    for (start, _) in text.match_indices(from) {
+        let before = &text[..start];
+        let after = &text[start + from.len()..];
         let number = after.strip_prefix('-').filter(|rest| rest.starts_with(|c: char| c.is_ascii_digit()));
         let rest = number.map_or(after, |rest| rest.trim_start_matches(|c: char| c.is_ascii_digit()));
         let continues = rest.starts_with(|next| is_word(next) || next == '-')

@@ -186,7 +186,8 @@ impl Lesson {
             let takeaway = step.takeaway().unwrap_or_default();
             for run in step.all_runs().into_iter().chain(&takeaway) {
                 for (from, to, term) in places(run.text(), terms) {
-                    let (word, lesson) = (&run.text()[from..to], place(&terms[term].chapter));
+                    let word = &run.text()[from..to];
+                    let lesson = place(&terms[term].chapter);
                     if lesson > Some(own) {
                         found.push(format!(
                             "{card}: '{word}' is not introduced until {}",
@@ -270,7 +271,8 @@ impl Step {
     ) -> Result<(), String> {
         check_claims(&self.before, history, found, card);
         Lesson::play(history, self.premise())?;
-        let (start, began) = (Position::of(history), history.sim().now());
+        let start = Position::of(history);
+        let began = history.sim().now();
         let shown = subject.partition().map(|partition| history.names().show(partition)).unwrap_or_default();
         check_scene(&self.before, &format!("{} {shown}", self.before.focus), history, began, found, card)?;
         let asked = self.predict.is_some() && !self.after.holds.is_empty();

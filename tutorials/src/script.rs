@@ -152,7 +152,8 @@ impl Script {
 
     /// Checks the `scene` blocks against the completed run.
     fn check_scenes(&self, history: &History) -> Result<(), LessonError> {
-        let (names, view) = (history.names(), history.sim().view(0));
+        let names = history.names();
+        let view = history.sim().view(0);
         for (line, text) in &self.scenes {
             let wrong = |message| LessonError { line: *line, message };
             let mut scene = (Subject::Cluster, Vec::new());
@@ -177,7 +178,8 @@ fn is_script(fence: &Fence<'_>) -> bool {
 
 /// The scripts in a lesson file, one for each new cluster.
 fn scripts(sections: &[Section<'_>]) -> Result<Vec<Script>, LessonError> {
-    let (mut all, mut script) = (Vec::new(), Script::default());
+    let mut all = Vec::new();
+    let mut script = Script::default();
     let mut has_started = false;
     for element in sections.iter().flat_map(|section| &section.elements) {
         let Element::Fence(fence) = element else { continue };

@@ -61,7 +61,8 @@ fn virtual_environment(folder: &Path, wanted: &str) -> Result<()> {
 }
 
 fn java(folder: &Path) -> Result<()> {
-    let (wanted, folder) = ("crates/live-server/tests/programs/pom.xml", folder.join("java"));
+    let wanted = "crates/live-server/tests/programs/pom.xml";
+    let folder = folder.join("java");
     once(&folder, wanted, || {
         let mut copy = maven()?;
         copy.args(["--file", wanted, "dependency:copy-dependencies"]);
@@ -72,7 +73,8 @@ fn java(folder: &Path) -> Result<()> {
 
 /// Fills a Maven repository with everything that the example needs, so that the tests can run it offline.
 fn junit(folder: &Path) -> Result<()> {
-    let (example, folder) = (shell::root().join("examples/junit"), folder.join("junit"));
+    let example = shell::root().join("examples/junit");
+    let folder = folder.join("junit");
     once(&folder, "examples/junit/pom.xml", || {
         let copy = folder.join("example");
         for file in shell::files_below(&example) {
@@ -99,7 +101,8 @@ fn maven() -> Result<Command> {
 
 /// Populates a directory, unless it was already populated from an identical requirements file.
 fn once(folder: &Path, wanted: &str, fill: impl FnOnce() -> Result<()>) -> Result<()> {
-    let (list, done) = (shell::read(&shell::root().join(wanted))?, folder.join("filled-for"));
+    let list = shell::read(&shell::root().join(wanted))?;
+    let done = folder.join("filled-for");
     if shell::read(&done).is_ok_and(|before| before == list) {
         return Ok(());
     }

@@ -45,7 +45,8 @@ fn title(text: &str) -> &str {
 }
 
 fn cell(outcomes: &[Run], figure: Figure) -> String {
-    let (values, unit) = (values(outcomes, figure), figure.unit());
+    let values = values(outcomes, figure);
+    let unit = figure.unit();
     let never = outcomes.len() - values.len();
     let text = match values.as_slice() {
         [] => return "–".into(),

@@ -56,7 +56,8 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let mut all = Vec::new();
     for file in &options.files {
-        let (path, text) = (file.display().to_string(), read(file)?);
+        let path = file.display().to_string();
+        let text = read(file)?;
         let scenario = Scenario::parse(&text).map_err(|error| format!("{path}: {error}"))?;
         let variants = variants(&text, options);
         let runs = options.seeds.max(1).saturating_mul(variants.len() as u64);
@@ -180,7 +181,8 @@ fn values(outcomes: &[Run], figure: Figure) -> Vec<u64> {
 }
 
 fn cell(outcomes: &[Run], figure: Figure) -> String {
-    let (values, unit) = (values(outcomes, figure), figure.unit());
+    let values = values(outcomes, figure);
+    let unit = figure.unit();
     let never = outcomes.len() - values.len();
     let missing = |n: usize| if n == outcomes.len() { String::from("-") } else { format!(" (- in {n})") };
     let text = match values.as_slice() {

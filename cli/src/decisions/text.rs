@@ -72,7 +72,7 @@ impl Kind {
             node: decision.node,
             procedure: decision.procedure,
             partition: decision.partition,
-            subject: decision.subject.filter(|_| decision.rule != RuleKind::Request),
+            subject: if decision.rule == RuleKind::Request { None } else { decision.subject },
             conclusion: decision.conclusion,
             failed: failed.map(|check| check.question).filter(|question| !question.is_term()),
             cause: cause(words, sim, decision),

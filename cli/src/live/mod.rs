@@ -74,8 +74,9 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let live = start(options, format, end.clone()).inspect_err(|error| format.start_failed(error))?;
     // Held while a line is executed and answered, so that no reply follows the last line of the output.
     let turn = Arc::new(Mutex::new(()));
-    let (hand, input_turn, exits_on_eof) =
-        (live.hand(), Arc::clone(&turn), options.json || options.exit_on_eof);
+    let hand = live.hand();
+    let input_turn = Arc::clone(&turn);
+    let exits_on_eof = options.json || options.exit_on_eof;
     std::thread::spawn(move || {
         let line = answer_input(&hand, format, &input_turn);
         if line.is_some() || exits_on_eof {
@@ -93,7 +94,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     if expectations.pending > 0 {
         errln!("kraftscope: the script did not reach {} of its 'expect' lines", expectations.pending);
     }
-    let saved = options.save.as_deref().filter(|_| saving.is_ok());
+    let saved = if saving.is_ok() { options.save.as_deref() } else { None };
     let result = saving.and(match expectations.failed {
         0 => Ok(()),
         1 => Err("1 expectation failed".into()),
@@ -151,7 +152,8 @@ fn serve_page(live: &Live) -> Result<Option<String>, String> {
     site.add("index.html", html);
     let server = Server::start(site, PORT).map_err(|error| error.to_string())?;
     let url = format!("{}?live", server.url());
-    let (hand, addresses) = (live.hand(), report::bootstrap_servers(live));
+    let hand = live.hand();
+    let addresses = report::bootstrap_servers(live);
     std::thread::spawn(move || page::serve(&server, &hand, &addresses));
     Ok(Some(url))
 }

@@ -20,7 +20,8 @@ const UPDATE_INTERVAL: Duration = Duration::from_millis(50);
 /// Sends updates to the pages and executes their commands until the program exits.
 pub(super) fn serve(server: &Server, hand: &Handle, addresses: &str) {
     let commands = server.hear();
-    let (mut known, mut last) = (Cursor::default(), None);
+    let mut known = Cursor::default();
+    let mut last = None;
     loop {
         match commands.recv_timeout(UPDATE_INTERVAL) {
             Ok(text) => {
@@ -28,7 +29,8 @@ pub(super) fn serve(server: &Server, hand: &Handle, addresses: &str) {
                 if word == "hello" {
                     let beginning = json!({ "beginning": hand.beginning(), "servers": addresses, "to": who });
                     server.tell(&beginning.to_string());
-                    (known, last) = (Cursor::default(), None);
+                    known = Cursor::default();
+                    last = None;
                 } else if let Err(why) = hand.act(word) {
                     server.tell(&json!({ "refused": why, "to": who }).to_string());
                 }
@@ -41,7 +43,8 @@ pub(super) fn serve(server: &Server, hand: &Handle, addresses: &str) {
         let now = (look.event, look.time, look.pace.to_bits(), look.is_held, look.waiting.len(), look.known);
         if last != Some(now) {
             server.tell(&update(&look, known).to_string());
-            (known, last) = (look.known, Some(now));
+            known = look.known;
+            last = Some(now);
         }
     }
 }

@@ -93,7 +93,8 @@ impl Format {
     /// Prints the last lines of a session.
     pub(super) fn end(self, summary: &Summary<'_>) {
         let Summary { line, digest, saved, expectations, error } = *summary;
-        let (digest, saved) = (format!("{digest:016x}"), saved.map(|file| file.display().to_string()));
+        let digest = format!("{digest:016x}");
+        let saved = saved.map(|file| file.display().to_string());
         if self == Format::Text {
             if let Some(file) = saved {
                 outln!("Session saved to {file}");

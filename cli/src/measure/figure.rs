@@ -92,7 +92,9 @@ fn rows(picture: &mut Svg, top: f64, axis: &Axis, rows: &[&ExperimentResult]) {
 
 fn row(picture: &mut Svg, y: f64, measured: &ExperimentResult, across: &dyn Fn(u64) -> f64) {
     let ExperimentResult { mode, what, why, runs, .. } = measured;
-    let (from, to, middle) = (across(measured.from), across(measured.to), y + ROW / 2.0);
+    let from = across(measured.from);
+    let to = across(measured.to);
+    let middle = y + ROW / 2.0;
     let time = |value: u64| show(value, Unit::Time);
     picture.put(&format!(
         "<text x=\"{}\" y=\"{:.1}\" text-anchor=\"end\">{what}</text>\n<rect class=\"known\" x=\"{from:.1}\" y=\"{:.1}\" \
@@ -108,7 +110,8 @@ fn row(picture: &mut Svg, y: f64, measured: &ExperimentResult, across: &dyn Fn(u
     for (n, &run) in runs.iter().enumerate() {
         // Spread the dots vertically so that equal values do not overlap.
         let off = ((n * 7 % 11) as f64 - 5.0) * 1.7;
-        let (x, y) = (across(run), middle + off);
+        let x = across(run);
+        let y = middle + off;
         picture.put(&format!(
             "<circle class=\"{mode}\" fill-opacity=\".55\" cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"2.6\"/>"
         ));
@@ -172,7 +175,8 @@ fn curves(picture: &mut Svg, x: f64, title: &str, points: &[Point], value: impl 
     let mut above = f64::MIN;
     for (y, x, mode) in names {
         above = y.max(above + LINE);
-        let (x, y) = (x + 7.0, above + 4.0);
+        let x = x + 7.0;
+        let y = above + 4.0;
         picture.put(&format!("<text x=\"{x:.1}\" y=\"{y:.1}\" class=\"{mode}\">{mode}</text>"));
     }
 }
@@ -182,16 +186,19 @@ fn grid(picture: &mut Svg, x: f64, title: &str) {
     let bottom = HEAD + HEIGHT;
     picture.put(&format!("<text x=\"{x}\" y=\"20\" font-weight=\"600\">{title}</text>"));
     for seconds in [0.1, 1.0, 10.0, 100.0] {
-        let (left, y) = (x - 6.0, up(seconds));
+        let left = x - 6.0;
+        let y = up(seconds);
         picture.put(&format!("<path class=\"grid\" d=\"M{x} {y:.1}h{SIDE}\"/>"));
         let y = y + 4.0;
         picture.put(&format!("<text x=\"{left}\" y=\"{y:.1}\" text-anchor=\"end\">{seconds} s</text>"));
     }
     for (exponent, label) in (1..).zip(["10", "100", "1,000", "10,000", "100,000"]) {
-        let (at, y) = (x + right(10f64.powi(exponent)), bottom + 18.0);
+        let at = x + right(10f64.powi(exponent));
+        let y = bottom + 18.0;
         picture.put(&format!("<path class=\"grid\" d=\"M{at:.1} {HEAD}V{bottom}\"/>"));
         picture.put(&format!("<text x=\"{at:.1}\" y=\"{y}\" text-anchor=\"middle\">{label}</text>"));
     }
-    let (middle, y) = (x + SIDE / 2.0, bottom + 38.0);
+    let middle = x + SIDE / 2.0;
+    let y = bottom + 38.0;
     picture.put(&format!("<text x=\"{middle}\" y=\"{y}\" text-anchor=\"middle\">partitions</text>"));
 }

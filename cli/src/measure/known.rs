@@ -128,8 +128,12 @@ fn table(all: &[ExperimentResult]) -> String {
     let maybe = |value: Option<&u64>| value.map_or_else(|| "–".into(), time);
     let row = |measured: &ExperimentResult| {
         let ExperimentResult { what, from, to, runs, why, .. } = measured;
-        let (min, middle, max) = (maybe(runs.first()), maybe(measured.median()), maybe(runs.last()));
-        let (from, to, inside) = (time(from), time(to), measured.inside());
+        let min = maybe(runs.first());
+        let middle = maybe(measured.median());
+        let max = maybe(runs.last());
+        let from = time(from);
+        let to = time(to);
+        let inside = measured.inside();
         format!(
             "\n| {what} | {from} to {to} | {middle} ({min} to {max}) | {inside} of {} | {why} |",
             runs.len()

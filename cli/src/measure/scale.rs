@@ -84,10 +84,10 @@ pub(super) fn command(options: &Options) -> Result<(), String> {
             serde_json::from_str(&read(path)?).map_err(|error| format!("{}: {error}", path.display()))?;
         earlier.extend(points);
     }
-    let modes = options.modes.iter().filter(|_| options.files.is_empty());
-    let points = earlier.len() + modes.clone().count() * options.partitions.len();
+    let modes = if options.files.is_empty() { &options.modes[..] } else { &[] };
+    let points = earlier.len() + modes.len() * options.partitions.len();
     progress::begin_counted("measuring", points as u64);
-    let measured = modes.flat_map(|&mode| {
+    let measured = modes.iter().flat_map(|&mode| {
         let variant = Variant { mode: Some(mode), release: options.release, ..Variant::default() };
         options.partitions.iter().map(move |&partitions| measure(&variant, partitions, options))
     });
@@ -144,13 +144,18 @@ fn genesis(variant: &Variant, partitions: u32, brokers: u8, seed: u64) -> Result
         })
     };
     let topics = sizes.enumerate().map(topic).collect::<Result<_, _>>()?;
-    let (producers, consumers) = (Vec::new(), Vec::new());
+    let producers = Vec::new();
+    let consumers = Vec::new();
     variant.of(&Genesis { seed, brokers, topics, producers, consumers, checks: false, ..Genesis::default() })
 }
 
 fn measure(variant: &Variant, partitions: u32, options: &Options) -> Result<Point, String> {
-    let (mut controllers, mut firsts, mut lasts) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut led, mut events, seeds) = (0, 0, options.seeds.max(1));
+    let mut controllers = Vec::new();
+    let mut firsts = Vec::new();
+    let mut lasts = Vec::new();
+    let mut led = 0;
+    let mut events = 0;
+    let seeds = options.seeds.max(1);
     for seed in 1..=seeds {
         let genesis = genesis(variant, partitions, options.brokers, seed)?;
         progress::detail(format!("{}, {partitions} partitions, seed {seed} of {seeds}", genesis.mode));
@@ -166,7 +171,8 @@ fn measure(variant: &Variant, partitions: u32, options: &Options) -> Result<Poin
         events += cluster.sim.event().0 + other.sim.event().0;
     }
     let [controller, first, last] = [controllers, firsts, lasts].map(median);
-    let (mode, events) = (variant.mode.unwrap_or_default(), events / seeds);
+    let mode = variant.mode.unwrap_or_default();
+    let events = events / seeds;
     Ok(Point { mode, partitions, controller, first, last, led, events })
 }
 
@@ -178,7 +184,8 @@ fn median(mut times: Vec<Option<Span>>) -> Option<u64> {
 
 /// The broker that leads the most partitions, excluding the controller.
 fn busiest(cluster: &Cluster) -> Result<NodeId, String> {
-    let (leaders, now) = (&cluster.meter().leaders, cluster.sim.now());
+    let leaders = &cluster.meter().leaders;
+    let now = cluster.sim.now();
     let mut led: BTreeMap<NodeId, u32> = BTreeMap::new();
     for leader in leaders.each(now).filter_map(|(partition, _)| leaders.leader(partition)) {
         *led.entry(leader).or_default() += 1;
@@ -192,7 +199,8 @@ fn busiest(cluster: &Cluster) -> Result<NodeId, String> {
 /// of partitions it led.
 fn kill_broker(cluster: &mut Cluster) -> Result<(Option<Span>, Option<Span>, u32), String> {
     cluster.crash(busiest(cluster)?)?;
-    let (lost, at) = (cluster.missing(), cluster.sim.now());
+    let lost = cluster.missing();
+    let at = cluster.sim.now();
     let mut first = None;
     let last = cluster.until(RECOVERY_TIMEOUT, |cluster| {
         if cluster.missing() < lost && first.is_none() {

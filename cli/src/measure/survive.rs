@@ -147,7 +147,8 @@ fn begin(mode: Mode, replicas: u8, seed: u64) -> Result<Cluster, String> {
 
 /// The live replicas, leader first.
 fn alive(cluster: &Cluster) -> Vec<NodeId> {
-    let (leader, world) = (cluster.meter().leaders.leader(ORDERS), cluster.sim.world());
+    let leader = cluster.meter().leaders.leader(ORDERS);
+    let world = cluster.sim.world();
     let up = world.genesis.broker_ids().filter(|&id| world.health(id) == Health::Up);
     let mut alive: Vec<NodeId> = up.collect();
     alive.sort_by_key(|&id| Some(id) != leader);
@@ -157,7 +158,8 @@ fn alive(cluster: &Cluster) -> Vec<NodeId> {
 /// Crashes replicas one at a time. Returns how many can be down with records still acknowledged, and how many with a
 /// leader remaining.
 fn crash_in_sequence(mut cluster: Cluster) -> Result<(u8, u8), String> {
-    let (mut writes, mut leads) = (None, None);
+    let mut writes = None;
+    let mut leads = None;
     let mut dead = 0;
     while let [victim, _, ..] = alive(&cluster)[..] {
         cluster.crash(victim)?;

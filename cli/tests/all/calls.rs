@@ -236,14 +236,15 @@ fn answers_to_a_task_are_graded_from_a_folder_and_from_standard_input() {
     let text = "task 1\ntitle Failover\nlevel 1\ngoal leader orders-0 = broker-2\ncontrollers 1\nbrokers 3\n\
                 topic orders replicas 3 first-broker 1\n----\nuntil ready\n";
     let task = Task::read(text).expect("a task");
-    let (given, link) =
-        (file("task.txt", text), format!("https://kafka.example/#task={}", pack(&task.text())));
+    let given = file("task.txt", text);
+    let link = format!("https://kafka.example/#task={}", pack(&task.text()));
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("answers");
     std::fs::create_dir_all(folder.join("week 3")).expect("it can be made");
     std::fs::write(folder.join("anna.txt"), answer(&task, "Anna", 1)).expect("it can be written");
     std::fs::write(folder.join("week 3/ben.html"), answer(&task, "=Ben", 3)).expect("it can be written");
     std::fs::write(folder.join("week 3/.DS_Store"), [0, 1]).expect("it can be written");
-    let (csv, folder) = (file("grades.csv", ""), folder.display().to_string());
+    let csv = file("grades.csv", "");
+    let folder = folder.display().to_string();
     let table = says(&format!("grade {link} {folder} --csv {csv}"));
     assert!(
         table.ends_with("\n1 of 2 solved\n") && table.contains("not reached: leader orders-0 = broker-2"),
@@ -331,7 +332,8 @@ fn measured_recovery_times_are_within_the_known_ranges() {
 #[test]
 fn failover_is_measured_by_cluster_size_and_the_results_can_be_reloaded() {
     let points = says("scale --modes kraft,kafkaraft --partitions 10,20 --brokers 4 --release 4.2 --json");
-    let (points, svg) = (file("points.json", &points), file("scale.svg", ""));
+    let points = file("points.json", &points);
+    let svg = file("scale.svg", "");
     let table = says(&format!("measure scale --read {points} --markdown --svg {svg}"));
     let sizes: Vec<&str> = table.lines().filter_map(|line| line.split('|').nth(1)).map(str::trim).collect();
     assert_eq!(sizes, ["partitions", "---", "10", "20"]);
@@ -359,7 +361,8 @@ fn fuzzing_can_stop_at_the_first_violation() {
         let (stdout_text, ..) = call(line);
         serde_json::from_str::<Value>(stdout_text.lines().last().unwrap()).unwrap()
     };
-    let (first, all) = (played(&format!("{line} --first")), played(line));
+    let first = played(&format!("{line} --first"));
+    let all = played(line);
     assert_eq!(first["violations"], 1);
     assert!(first["seeds"].as_u64() < all["seeds"].as_u64() && all["violations"].as_u64() > Some(1));
 }

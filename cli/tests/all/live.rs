@@ -17,7 +17,8 @@ struct Process {
 impl Process {
     fn spawn(name: &str, scenario: &str, flags: &str) -> Process {
         let path = |ending| format!("{}/live-{name}.{ending}", env!("CARGO_TARGET_TMPDIR"));
-        let (file, session) = (path("txt"), path("session"));
+        let file = path("txt");
+        let session = path("session");
         std::fs::write(&file, scenario).expect("it can be written");
         let _ = std::fs::remove_file(&session);
         let mut command = crate::kraftscope();
@@ -72,7 +73,8 @@ impl Process {
     /// Closes the input, and returns the exit status with the remaining output and the errors.
     fn finish(&mut self) -> (Option<i32>, String, String) {
         self.child.stdin = None;
-        let (mut output, mut errors) = (String::new(), String::new());
+        let mut output = String::new();
+        let mut errors = String::new();
         if let Some(reader) = &mut self.output {
             reader.read_to_string(&mut output).expect("the output is UTF-8");
         }

@@ -44,8 +44,8 @@ fn passes_only_with_acks_all(name: &str, passed: &str, runner: impl Fn() -> Comm
     {
         let mut command = runner();
         command.current_dir(&folder).env("KRAFTSCOPE", env!("CARGO_BIN_EXE_kraftscope")).env("ACKS", acks);
-        let (running, deadline) =
-            (Running::start(command, &format!("{name}-{acks}")), Instant::now() + PATIENCE);
+        let running = Running::start(command, &format!("{name}-{acks}"));
+        let deadline = Instant::now() + PATIENCE;
         let lines: Vec<String> = std::iter::from_fn(|| running.line(deadline)).collect();
         let output = format!("{}\n{}", lines.join("\n"), running.errors());
         assert_eq!(running.end(PATIENCE).success(), should_pass, "acks={acks}:\n{output}");

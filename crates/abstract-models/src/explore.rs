@@ -215,7 +215,8 @@ impl<M: Model> Explorer<M> {
         let mut state = self.model.initial();
         let mut path = alloc::vec![(None, state.clone())];
         for branch in branches.into_iter().rev() {
-            let (mut number, mut chosen) = (0u32, None);
+            let mut number = 0u32;
+            let mut chosen = None;
             self.model.successors(&state, |action, successor| {
                 if number == u32::from(branch) {
                     chosen = Some((action, successor));
@@ -232,7 +233,8 @@ impl<M: Model> Explorer<M> {
     fn expand(&mut self) {
         let Self { model, seen, tree, generated, .. } = self;
         let Some(state) = tree.waiting.pop_front() else { return };
-        let (parent, length) = (self.expanded, self.layer + 1);
+        let parent = self.expanded;
+        let length = self.layer + 1;
         self.expanded += 1;
         let mut branch = 0u32;
         model.successors(&state, |_, successor| {

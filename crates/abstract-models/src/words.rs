@@ -43,7 +43,8 @@ pub fn action(action: Action, after: &impl Replicas) -> String {
         }
         Action::LeaderIncHighWatermark { leader } => format!("leader {leader} advances its high watermark"),
         Action::BecomeFollower { replica, epoch } => {
-            let (leader, end) = (leader_of(epoch), after.end(replica));
+            let leader = leader_of(epoch);
+            let end = after.end(replica);
             format!("{replica} follows {leader} in epoch {epoch} with log end offset {end}")
         }
         Action::FollowerFetch { follower, leader } => format!("{follower} fetches a record from {leader}"),
@@ -65,7 +66,8 @@ pub fn state(state: &impl Replicas) -> String {
             Some(leader) => format!("F{leader}"),
             None => "-".into(),
         };
-        let (isr, hw) = (set(believed.isr), state.hw(replica));
+        let isr = set(believed.isr);
+        let hw = state.hw(replica);
         line += &format!(" | {replica}:{role} {} {isr} hw{hw} [{}]", epoch(believed), log(state, replica));
     }
     line
@@ -91,7 +93,9 @@ pub fn async_state(state: &async_isr::State, replicas: u32) -> String {
     let (leader_isr, leader_version, pending) = state.leader();
     let ends: Vec<String> =
         (0..replicas).map(|replica| format!("{}", state.end(replica as Replica))).collect();
-    let (isr, leader_isr, pending) = (set(isr), set(leader_isr), set(pending));
+    let isr = set(isr);
+    let leader_isr = set(leader_isr);
+    let pending = set(pending);
     let ends = ends.join(" ");
     format!("controller v{version} {isr} | leader v{leader_version} {leader_isr} +{pending} | ends {ends}")
 }

@@ -237,8 +237,8 @@ fn the_essay_links_the_same_sources_in_both_languages() {
 #[test]
 fn the_title_names_kafka_and_the_introduction_has_at_most_sixty_words() {
     assert_none(pages().filter_map(|(name, html)| {
-        let (heading, description) =
-            (only(html, "<h1>", "</h1>"), only(html, "\"description\" content=\"", "\""));
+        let heading = only(html, "<h1>", "</h1>");
+        let description = only(html, "\"description\" content=\"", "\"");
         assert!(heading.contains("Kafka") && html.contains(&format!("<title>{heading} |")), "{name}");
         (!(5.0..=60.0).contains(&words(description))).then(|| format!("{name}: {} words", words(description)))
     }));
@@ -348,7 +348,8 @@ fn check_link_to_the_simulator(fragment: &str) {
 
 #[test]
 fn every_link_leads_somewhere_and_every_page_can_be_reached() {
-    let (mut reached, mut next) = (BTreeSet::new(), vec!["articles/en/index.html".to_owned()]);
+    let mut reached = BTreeSet::new();
+    let mut next = vec!["articles/en/index.html".to_owned()];
     while let Some(page) = next.pop() {
         if !reached.insert(page.clone()) {
             continue;

@@ -154,7 +154,8 @@ impl LivenessDeadlines {
                 .entry(id)
                 .or_insert_with(|| ObservedIsr { isr: found.isr, ..ObservedIsr::default() });
             if seen.isr != found.isr {
-                (seen.isr, seen.since) = (found.isr, sim.now());
+                seen.isr = found.isr;
+                seen.since = sim.now();
             }
         }
         for (id, found) in &image.partitions {
@@ -221,7 +222,8 @@ impl ObservedIsr {
         if reason != ChangeReason::AlterPartition {
             self.expelled.extend(old.iter().filter(|&id| !new.contains(id)).map(|id| (id, now)));
         }
-        (self.isr, self.since) = (new, now);
+        self.isr = new;
+        self.since = now;
     }
 
     /// When the controller last removed this broker from the ISR, or time zero if it never did.
@@ -356,7 +358,8 @@ mod tests {
         let found = broker(sim.world(), leader).and_then(|broker| broker.replicas.partition(id));
         let mut state =
             found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
-        let (end, lag) = (Offset(u64::MAX), Span::secs(30));
+        let end = Offset(u64::MAX);
+        let lag = Span::secs(30);
         assert!(!deadlines.stands_still(id, &state, end, lag), "all replicas are in the ISR");
         let alone: NodeList = [leader].into_iter().collect();
         state.isr = kraftscope_core::replication::IsrState::Committed { isr: alone };
@@ -398,7 +401,8 @@ mod tests {
         let mut state =
             found.and_then(|partition| partition.as_leader()).expect("the node is the leader").clone();
         state.frozen = true;
-        let (end, lag) = (Offset(u64::MAX), Span::secs(30));
+        let end = Offset(u64::MAX);
+        let lag = Span::secs(30);
         let isr = deadlines.isrs[&id].isr;
         let seen = deadlines.isrs.get_mut(&id).expect("the ISR was observed");
         seen.change(isr, isr, ChangeReason::AlterPartition, Time(11_000_000));

@@ -42,7 +42,8 @@ impl Core {
     /// Picks a random core for this run.
     pub fn draw(sim: &Sim, rng: &mut SearchRng) -> Core {
         let ids = |kind| sim.world().of_kind(kind).map(|slot| slot.id).collect::<Vec<NodeId>>();
-        let (keepers, brokers) = (ids(metadata_node_kind(sim)), ids(NodeKind::Broker));
+        let keepers = ids(metadata_node_kind(sim));
+        let brokers = ids(NodeKind::Broker);
         let whole = !sim.is_set_up_for_good();
         let majority = majority(keepers.len() as u32) as usize;
         let whole_quorum = whole || rng.percent(50) || voters_change(sim);
@@ -183,7 +184,8 @@ fn is_producing(process: &Process) -> bool {
 /// Whether the voter set may differ from the initial one, in which case the majority depends on what was committed.
 /// Disks are checked too, because every node that knows of the change may be down.
 fn voters_change(sim: &Sim) -> bool {
-    let (world, first) = (sim.world(), sim.world().genesis.voters());
+    let world = sim.world();
+    let first = sim.world().genesis.voters();
     if world.genesis.controllers == 0 {
         return false;
     }

@@ -116,7 +116,9 @@ const GROUPS: &[Fault] = OLDER;
 
 /// All faults except `these`, in catalogue order. `N` is the number that remain.
 const fn all_but<const N: usize>(these: &[Fault]) -> [Fault; N] {
-    let (mut left, mut count, mut at) = ([Fault::Crash; N], 0, 0);
+    let mut left = [Fault::Crash; N];
+    let mut count = 0;
+    let mut at = 0;
     while at < Fault::ALL.len() {
         let mut next = 0;
         while next < these.len() && these[next] as u8 != Fault::ALL[at] as u8 {

@@ -99,7 +99,8 @@ impl Run {
     /// # Errors
     /// If the genesis does not describe a valid cluster.
     pub fn new(genesis: Genesis, plan: FaultPlan) -> Result<Run, GenesisError> {
-        let (rng, refines) = (SearchRng::stream(plan.seed, 103), plan.refines);
+        let rng = SearchRng::stream(plan.seed, 103);
+        let refines = plan.refines;
         Run::from(genesis, rng, Source::Chance(Driver::new(plan))).map(|run| run.refining(refines))
     }
 
@@ -420,7 +421,8 @@ impl Run {
         let producers = self.sim.world().of_kind(NodeKind::Producer).find(|slot| slot.health == Health::Up);
         let (Some(producer), Some(image)) = (producers, truth(&self.sim)) else { return };
         for id in image.partitions.keys().filter(|id| !history::is_internal(image, **id)) {
-            let (topic, partition) = (id.topic, Some(id.partition));
+            let topic = id.topic;
+            let partition = Some(id.partition);
             // A compacted log rejects records without a key.
             let config = image.log_config(topic, &self.sim.world().genesis.settings);
             let key = if config.policy.compacts() { Text::new("probe") } else { None };
@@ -449,7 +451,9 @@ impl Run {
         if self.phase == Phase::Storm {
             self.script.push(ScriptedAction { time: moment.0, nth: moment.1, act });
         }
-        let (event, time, nth) = (self.step.event, self.step.time, moment.1.into());
+        let event = self.step.event;
+        let time = self.step.time;
+        let nth = moment.1.into();
         self.done.push(Intervention { event, time, nth, action, message });
         self.look();
     }

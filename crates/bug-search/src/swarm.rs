@@ -428,8 +428,10 @@ fn draw_transactions(genesis: &mut Genesis, rng: &mut SearchRng) {
             });
         }
     }
-    for consumer in genesis.consumers.iter_mut().filter(|_| rng.percent(75)) {
-        consumer.isolation = Rare(Some(IsolationLevel::ReadCommitted));
+    for consumer in &mut genesis.consumers {
+        if rng.percent(75) {
+            consumer.isolation = Rare(Some(IsolationLevel::ReadCommitted));
+        }
     }
 }
 

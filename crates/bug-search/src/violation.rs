@@ -45,7 +45,10 @@ pub struct Violation {
 impl Violation {
     /// Creates a violation at this event and time, with no partition, node or offset.
     const fn of((rule, statement): (&'static str, &'static str), (event, time): (StepId, Time)) -> Violation {
-        let (partition, node, offset, excuse) = (None, None, None, None);
+        let partition = None;
+        let node = None;
+        let offset = None;
+        let excuse = None;
         Violation { rule, statement, event, time, partition, node, offset, excuse }
     }
 

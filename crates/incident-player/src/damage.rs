@@ -135,7 +135,8 @@ impl Tally {
         let sum =
             |harm| self.records.iter().filter(|((kind, _), _)| *kind == harm).map(|(_, count)| count).sum();
         let [lost, skipped, duplicated, failed] = Harm::NAMES.map(|(_, harm)| sum(harm));
-        let (down, degraded) = (self.down, self.degraded);
+        let down = self.down;
+        let degraded = self.degraded;
         Damage { downtime: down + degraded, down, degraded, lost, skipped, duplicated, failed }
     }
 

@@ -230,12 +230,14 @@ impl Incident {
                 self.apps.push(App { name: name.to_owned(), nodes });
             }
             ["budget", harm, topic, records] => {
-                let (harm, records) = (Harm::parse(harm)?, words::number(records)?);
+                let harm = Harm::parse(harm)?;
+                let records = words::number(records)?;
                 self.budgets.push(Budget { harm, topic: topic.to_owned(), records });
             }
             ["unreachable", broker, ref start @ .., "until", until] if matches!(start, [] | ["from", _]) => {
                 let from = start.last().map_or(Ok(Span::ZERO), |from| words::span(from))?;
-                let (broker, until) = (NodeId::parse(broker)?, words::span(until)?);
+                let broker = NodeId::parse(broker)?;
+                let until = words::span(until)?;
                 self.outages.push(Outage { broker, from, until, reason: text.to_owned() });
             }
             ["unmonitored", ref names @ ..] => {
@@ -247,7 +249,8 @@ impl Incident {
                 }
             }
             ["job", name, "every", every, ref flag @ ..] if matches!(flag, [] | ["needed"]) => {
-                let (every, is_needed) = (words::span(&fold(every))?.max(Span::secs(10)), !flag.is_empty());
+                let every = words::span(&fold(every))?.max(Span::secs(10));
+                let is_needed = !flag.is_empty();
                 self.jobs.push(Job { name: name.to_owned(), every, is_needed, steps: Vec::new() });
             }
             ["step", ref script @ ..] => {
@@ -273,7 +276,8 @@ fn goal(line: &str) -> Result<Goal, String> {
         || format!("'{line}' is not a health goal; example: 'kafka_consumergroup_lag billing <= 500'");
     let parts: Vec<&str> = line.split_whitespace().collect();
     let [metric, ref series @ .., compare @ ("<=" | ">="), bound] = parts[..] else { return Err(wrong()) };
-    let (metric, series) = (Metric::parse(metric)?, series.first().map(|&name| name.to_owned()));
+    let metric = Metric::parse(metric)?;
+    let series = series.first().map(|&name| name.to_owned());
     Ok(Goal { metric, series, at_least: compare == ">=", bound: bound.parse().map_err(|_| wrong())? })
 }
 
@@ -286,7 +290,8 @@ fn settings(source: &str) -> impl Iterator<Item = (u32, &str)> {
 
 /// The value of each variable of the `choose` lines, such as `choose B,P 1,0 2,1`.
 fn choices(source: &str, seed: u64) -> Result<Vec<(String, String)>, LessonError> {
-    let (mut chosen, mut dice) = (Vec::new(), Rng::stream(seed, 1));
+    let mut chosen = Vec::new();
+    let mut dice = Rng::stream(seed, 1);
     for (line, text) in settings(source) {
         let ["choose", names, ref rows @ ..] = text.split_whitespace().collect::<Vec<_>>()[..] else {
             continue;

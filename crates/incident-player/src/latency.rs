@@ -30,7 +30,8 @@ impl LatencyTimer {
         producer: NodeId,
         notes: impl Iterator<Item = &'a Note>,
     ) -> Option<Span> {
-        let (now, mut oldest) = (sim.now(), None);
+        let now = sim.now();
+        let mut oldest = None;
         for note in notes {
             let sent = match *note {
                 Note::BatchSent { partition, first, leader, acks, .. } if acks != Acks::Zero => {

@@ -85,7 +85,8 @@ fn lifecycle(node: NodeId, note: &Note) -> Option<String> {
             format!("INFO [BrokerServer id={id}] Starting broker (kafka.server.BrokerServer)")
         }
         Note::LogsRecovering { logs, .. } => format!(
-            "INFO Recovering {logs} logs from /data1 since no clean shutdown file was found (kafka.log.LogManager)"
+            "INFO Recovering {logs} logs from /data1 since no clean shutdown file was found \
+             (kafka.log.LogManager)"
         ),
         Note::BrokerRunning { .. } => {
             format!("INFO [KafkaRaftServer nodeId={id}] Kafka Server started (kafka.server.KafkaRaftServer)")
@@ -106,20 +107,20 @@ fn disks(sim: &Sim, node: NodeId, names: &Names, note: &Note) -> Option<String> 
             let log = disk()?.logs_in(dir - 1).max_by_key(|(_, log)| log.disk_bytes());
             format!(
                 "ERROR Error while appending records to {} in dir /data{dir}: java.io.IOException: {} \
-                 (org.apache.kafka.storage.internals.log.LogDirFailureChannel)\n\
-                 WARN [ReplicaManager broker={}] Stopping serving replicas in dir /data{dir} because the log directory has \
+                 (org.apache.kafka.storage.internals.log.LogDirFailureChannel)\nWARN [ReplicaManager \
+                 broker={}] Stopping serving replicas in dir /data{dir} because the log directory has \
                  failed. (kafka.server.ReplicaManager)",
                 log.map_or_else(|| "__cluster_metadata-0".to_owned(), |(id, _)| names.show(id)),
                 if full { "No space left on device" } else { "Input/output error" },
                 node.number()
             )
         }
-        Note::LogDirFailed if disk()?.dirs.len() <= 1 => {
-            "ERROR Shutdown broker because all log dirs in /data1 have failed (kafka.log.LogManager)".to_owned()
-        }
-        Note::LogDirFailed => {
-            "ERROR Shutdown broker because the metadata log dir /data1 has failed (kafka.server.ReplicaManager)".to_owned()
-        }
+        Note::LogDirFailed if disk()?.dirs.len() <= 1 => "ERROR Shutdown broker because all log dirs in \
+                                                          /data1 have failed (kafka.log.LogManager)"
+            .to_owned(),
+        Note::LogDirFailed => "ERROR Shutdown broker because the metadata log dir /data1 has failed \
+                               (kafka.server.ReplicaManager)"
+            .to_owned(),
         _ => return None,
     })
 }
@@ -143,7 +144,8 @@ fn errors(node: NodeId, names: &Names, note: &Note) -> Option<String> {
                 _ => ("ERROR", format!("Error for partition: {}", error.name())),
             };
             Some(format!(
-                "{level} [ReplicaFetcher replicaId={id}, leaderId={}, fetcherId=0] {text} (kafka.server.ReplicaFetcherThread)",
+                "{level} [ReplicaFetcher replicaId={id}, leaderId={}, fetcherId=0] {text} \
+                 (kafka.server.ReplicaFetcherThread)",
                 leader.number()
             ))
         }
@@ -175,8 +177,8 @@ fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
     let log = |partition| format!("[UnifiedLog partition={}]", names.show(partition));
     Some(match *note {
         Note::BecameLeader { partition, epoch, epoch_start, hw } => format!(
-            "INFO [Broker id={id}] Leader {} starts at leader epoch {epoch} from offset {epoch_start} with high watermark {hw} \
-             (state.change.logger)",
+            "INFO [Broker id={id}] Leader {} starts at leader epoch {epoch} from offset {epoch_start} with \
+             high watermark {hw} (state.change.logger)",
             names.show(partition)
         ),
         Note::IsrShrinkProposed { partition, out, isr, .. } => format!(
@@ -195,8 +197,8 @@ fn replication(node: NodeId, names: &Names, note: &Note) -> Option<String> {
             format!("INFO {} Truncating to offset {to} (kafka.log.UnifiedLog)", log(partition))
         }
         Note::SegmentsExpired { partition, segments, retention, .. } => format!(
-            "INFO {} Deleting {segments} segment(s) due to log retention time {}ms breach based on the largest record \
-             timestamp in the segment (kafka.log.UnifiedLog)",
+            "INFO {} Deleting {segments} segment(s) due to log retention time {}ms breach based on the \
+             largest record timestamp in the segment (kafka.log.UnifiedLog)",
             log(partition),
             retention.as_millis()
         ),
@@ -213,7 +215,8 @@ fn groups(sim: &Sim, node: NodeId, note: &Note) -> Option<String> {
     let text = match *note {
         Note::RebalanceBegan { group, generation } => {
             format!(
-                "Preparing to rebalance group {group} in state PreparingRebalance with old generation {generation}"
+                "Preparing to rebalance group {group} in state PreparingRebalance with old generation \
+                 {generation}"
             )
         }
         Note::GenerationBegan { group, generation, members, .. } => {
@@ -238,7 +241,10 @@ fn groups(sim: &Sim, node: NodeId, note: &Note) -> Option<String> {
 /// Source: `ReplicationControlManager.maybeFenceOneStaleBroker`.
 fn fencing(sim: &Sim, note: &Note) -> Option<String> {
     let Note::BrokerFenced { broker, silent, .. } = *note else { return None };
-    let registration = sim.world().truth()?.brokers.get(&broker).filter(|_| silent > Span::ZERO)?;
+    if silent == Span::ZERO {
+        return None;
+    }
+    let registration = sim.world().truth()?.brokers.get(&broker)?;
     Some(format!(
         "INFO [QuorumController] Fencing broker {} at epoch {} because its session has timed out. \
          (org.apache.kafka.controller.ReplicationControlManager)",
@@ -329,8 +335,8 @@ fn producer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
         Note::BufferExhausted { timeout, .. } => (
             "ERROR",
             format!(
-                "org.apache.kafka.clients.producer.BufferExhaustedException: Failed to allocate memory within the configured \
-                 max blocking time {} ms.",
+                "org.apache.kafka.clients.producer.BufferExhaustedException: Failed to allocate memory \
+                 within the configured max blocking time {} ms.",
                 timeout.as_millis()
             ),
         ),
@@ -347,25 +353,35 @@ fn producer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
 
 fn consumer(names: &Names, note: &Note) -> Option<(&'static str, String)> {
     Some(match *note {
-        Note::PartitionAssigned { partition, .. } => ("INFO", format!("Adding newly assigned partitions: [{}]", names.show(partition))),
-        Note::PartitionRevoked { partition, .. } => ("INFO", format!("Revoke previously assigned partitions [{}]", names.show(partition))),
+        Note::PartitionAssigned { partition, .. } => {
+            ("INFO", format!("Adding newly assigned partitions: [{}]", names.show(partition)))
+        }
+        Note::PartitionRevoked { partition, .. } => {
+            ("INFO", format!("Revoke previously assigned partitions [{}]", names.show(partition)))
+        }
         Note::PollTimedOut { .. } => (
             "WARN",
-            "consumer poll timeout has expired. This means the time between subsequent calls to poll() was longer than the \
-             configured max.poll.interval.ms, which typically implies that the poll loop is spending too much time processing \
-             messages."
+            "consumer poll timeout has expired. This means the time between subsequent calls to poll() was \
+             longer than the configured max.poll.interval.ms, which typically implies that the poll loop is \
+             spending too much time processing messages."
                 .to_owned(),
         ),
-        Note::MemberFenced { error, .. } => ("INFO", format!("Resetting generation and member id due to: encountered {}", error.name())),
+        Note::MemberFenced { error, .. } => {
+            ("INFO", format!("Resetting generation and member id due to: encountered {}", error.name()))
+        }
         Note::PositionReset { partition, from, to } => (
             "INFO",
-            format!("Fetch position {from} is out of range for partition {}, resetting offset to {to}", names.show(partition)),
+            format!(
+                "Fetch position {from} is out of range for partition {}, resetting offset to {to}",
+                names.show(partition)
+            ),
         ),
         Note::RecordUnreadable { partition, offset, .. } => (
             "ERROR",
             format!(
-                "org.apache.kafka.common.errors.RecordDeserializationException: Error deserializing VALUE for partition {} at \
-                 offset {offset}. If needed, please seek past the record to continue consumption.",
+                "org.apache.kafka.common.errors.RecordDeserializationException: Error deserializing VALUE \
+                 for partition {} at offset {offset}. If needed, please seek past the record to continue \
+                 consumption.",
                 names.show(partition)
             ),
         ),

@@ -200,9 +200,11 @@ impl Dashboard {
         (producer, is_response): (NodeId, bool),
         notes: impl Iterator<Item = &'a Note>,
     ) {
-        if let Some(latency) = self.latencies.observe(sim, producer, notes).filter(|_| is_response) {
+        let latency = self.latencies.observe(sim, producer, notes);
+        if is_response && let Some(latency) = latency {
             let activity = self.clients.entry(producer).or_default();
-            (activity.responses, activity.waited) = (activity.responses + 1, activity.waited + latency);
+            activity.responses += 1;
+            activity.waited = activity.waited + latency;
         }
     }
 
@@ -384,7 +386,8 @@ impl Dashboard {
     }
 
     fn sample_broker(&mut self, sim: &Sim, slot: &Slot, now: Time) {
-        let (name, machines) = (|| slot.id.to_string(), &sim.world().machines);
+        let name = || slot.id.to_string();
+        let machines = &sim.world().machines;
         let partitions = slot
             .process
             .iter()

@@ -164,8 +164,11 @@ impl Shift {
     pub fn screen(&self) -> Screen {
         let alerted = self.alerted.unwrap_or(self.now);
         let goals = self.incident.goals.iter().map(|goal| {
-            let ((value, met), definition) = (self.measure(goal), goal.metric.definition());
-            let (metric, unit, series) = (definition.name, definition.unit, goal.series.clone());
+            let (value, met) = self.measure(goal);
+            let definition = goal.metric.definition();
+            let metric = definition.name;
+            let unit = definition.unit;
+            let series = goal.series.clone();
             GoalState { metric, series, unit, at_least: goal.at_least, bound: goal.bound, value, met }
         });
         let has_goal = |metric| self.incident.goals.iter().any(|goal| goal.metric == metric);
@@ -216,7 +219,8 @@ impl Shift {
 
     /// The debrief, once the incident has ended.
     pub fn debrief(&self) -> Option<Debrief> {
-        let (outcome, alerted) = (self.outcome()?, self.alerted?);
+        let outcome = self.outcome()?;
+        let alerted = self.alerted?;
         let apps = &self.incident.apps;
         let clients = apps.iter().flat_map(|app| &app.nodes);
         let moment = |event: u64, time: Time, scene: &str| Moment {

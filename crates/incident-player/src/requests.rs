@@ -52,7 +52,8 @@ impl RequestTimer {
         (broker, id): (NodeId, StepId),
         notes: impl Iterator<Item = &'a Note>,
     ) {
-        let (time, load) = (sim.now(), sim.world().machines.loads.get(&broker));
+        let time = sim.now();
+        let load = sim.world().machines.loads.get(&broker);
         let disk_backlog = load.map(|load| load.disk.backlog(time)).unwrap_or_default();
         let event = BrokerEvent { broker, id, time, disk_backlog };
         self.events.push_back(event);

@@ -48,7 +48,8 @@ fn problems(incident: &Incident) -> Result<Vec<String>, String> {
         found.push("the service is healthy when the alert fires".to_owned());
     }
     idle.enter(&format!("wait {}s", mistaken.elapsed().max(1)));
-    let (without, with) = (harm(&idle)?, harm(&mistaken)?);
+    let without = harm(&idle)?;
+    let with = harm(&mistaken)?;
     if with <= without {
         found.push(format!(
             "the mistake does no harm: {} is {with} with it and {without} without",

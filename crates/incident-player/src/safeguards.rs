@@ -19,7 +19,8 @@ pub struct Safeguard {
 impl Shift {
     /// The current safeguards of every topic and application.
     pub(crate) fn safeguards(&self) -> Vec<Safeguard> {
-        let (world, mut all) = (self.sim().world(), Vec::new());
+        let world = self.sim().world();
+        let mut all = Vec::new();
         let mut add =
             |of: &str, setting, strength| all.push(Safeguard { of: of.to_owned(), setting, strength });
         let settings = &world.genesis.process_settings();

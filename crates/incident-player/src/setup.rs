@@ -60,7 +60,8 @@ impl Shift {
                 self.logs.write(name, self.now, &text.join(" "));
             }
             ["repeat", count, ref rest @ ..] => {
-                let (count, rest): (u16, _) = (scenario::words::number(count)?, rest.join(" "));
+                let count: u16 = scenario::words::number(count)?;
+                let rest = rest.join(" ");
                 (0..count).try_for_each(|_| rest.split(", ").try_for_each(|line| self.script(line)))?;
             }
             _ => self.script(&line)?,
@@ -76,7 +77,7 @@ impl Shift {
             Line::Until(condition, text) => {
                 let mut left = MAX_WAIT_EVENTS;
                 while !self.history.holds(&condition) {
-                    let due = self.history.next_due().filter(|_| left > 0);
+                    let due = if left > 0 { self.history.next_due() } else { None };
                     self.run_one(due.ok_or_else(|| format!("'{text}' did not become true"))?);
                     left -= 1;
                 }

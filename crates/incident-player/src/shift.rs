@@ -157,7 +157,9 @@ impl Shift {
 
     /// Runs a command line, which takes simulated time. After the end of the incident, it is rejected.
     pub fn enter(&mut self, command: &str) -> Entry {
-        let (at, before, event) = (self.elapsed(), self.ledger.tally.clone(), self.history.event());
+        let at = self.elapsed();
+        let before = self.ledger.tally.clone();
+        let event = self.history.event();
         let entry = Entry { command: command.trim().to_owned(), at, before, event, ..Entry::default() };
         if self.outcome.is_some() {
             return Entry { output: "The incident is over.\n".to_owned(), failed: true, ..entry };
@@ -165,7 +167,8 @@ impl Shift {
         let actions = self.workstation.actions;
         let (output, failed) = terminal::run(self, &entry.command);
         self.ledger.update(self.history.sim());
-        let (took, acted) = (self.elapsed() - at, self.workstation.actions > actions);
+        let took = self.elapsed() - at;
+        let acted = self.workstation.actions > actions;
         self.entries.push(Entry { output, failed, took, acted, ..entry });
         self.entries[self.entries.len() - 1].clone()
     }
@@ -264,10 +267,12 @@ impl Shift {
 
     fn observe(&mut self) {
         self.ledger.observe(&self.history);
-        let (sim, event) = (self.history.sim(), self.history.event());
+        let sim = self.history.sim();
+        let event = self.history.event();
         let Some(step) = self.history.step_log(event) else { return };
         let Some(node) = step.node else { return };
-        let (requests, notes) = (&mut self.dashboard.requests, self.history.notes_of(event));
+        let requests = &mut self.dashboard.requests;
+        let notes = self.history.notes_of(event);
         match (node.kind(), step.cause) {
             (NodeKind::Broker, _) => requests.on_broker(sim, (node, event), notes),
             (NodeKind::Producer, Some(cause)) => requests.on_response(cause, notes),
@@ -287,7 +292,8 @@ impl Shift {
     }
 
     fn run_job(&mut self, index: usize) {
-        let (job, step) = (self.incident.jobs[index].clone(), self.jobs[index].0);
+        let job = self.incident.jobs[index].clone();
+        let step = self.jobs[index].0;
         self.jobs[index] = (step + 1, Some(self.now + job.every));
         let Some((script, logged)) = job.steps.get(step % job.steps.len().max(1)) else { return };
         self.logs.write(&job.name, self.now, &format!("INFO {logged}"));
@@ -346,7 +352,10 @@ impl Shift {
     /// The time counts from the last sample with a stopped application, so that the hold can end within the minute that
     /// `app start` takes. Stored answers that end with that command depend on this.
     pub(crate) fn held(&self) -> Option<Span> {
-        let since = self.healthy_since.filter(|_| self.stopped().is_empty())?;
+        let since = self.healthy_since?;
+        if !self.stopped().is_empty() {
+            return None;
+        }
         Some(self.now.since(since.max(self.last_stopped)))
     }
 

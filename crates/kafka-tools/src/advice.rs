@@ -157,7 +157,8 @@ impl Advisor {
 
     /// The servers that are down, paused or fenced, such as `broker-3`. A combined node is listed once, as a broker.
     pub fn unavailable(&self) -> Vec<String> {
-        let (world, running) = (self.sim.world(), self.brokers());
+        let world = self.sim.world();
+        let running = self.brokers();
         let is_unavailable = |node: &NodeId| match node.kind() {
             NodeKind::Broker => !running.contains(node),
             NodeKind::Controller if world.genesis.other_role(*node).is_some() => false,
@@ -260,8 +261,8 @@ impl Advisor {
             let lasting = Some(service(&after)).filter(|left| *left < expected);
             let passing = after_handover.map(service).filter(|left| *left < now.service.min(expected));
             loses.add(&now.name, lasting.into_iter().chain(passing).min());
-            if let Some(heir) =
-                after.get(id).and_then(|partition| partition.leader).filter(|_| now.leader == Some(broker))
+            if now.leader == Some(broker)
+                && let Some(heir) = after.get(id).and_then(|partition| partition.leader)
             {
                 loses.heirs.push((now.name.clone(), heir.number()));
             }
@@ -359,7 +360,8 @@ fn settle(sim: &mut Sim, is_done: impl Fn(&World) -> bool) {
 }
 
 fn run(sim: &mut Sim, span: Span, is_done: impl Fn(&World) -> bool) {
-    let (end, mut step) = (sim.now() + span, Step::default());
+    let end = sim.now() + span;
+    let mut step = Step::default();
     while !is_done(sim.world()) && sim.next_due().is_some_and(|due| due <= end) && sim.step_into(&mut step) {}
 }
 

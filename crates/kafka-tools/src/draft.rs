@@ -133,7 +133,9 @@ impl Draft {
             let is_combined = brokers.is_empty() || !brokers.is_disjoint(&quorum.voters);
             let roles = if is_combined { "broker,controller" } else { "controller" };
             self.remarks.push(remark::assumed_roles(list(&open), roles));
-            brokers.extend(open.iter().filter(|_| is_combined));
+            if is_combined {
+                brokers.extend(&open);
+            }
         }
         if !known.lists_all_brokers {
             let keys = [
@@ -246,12 +248,8 @@ impl Draft {
         for (name, topic) in &mut self.topics {
             let shown = topic.partitions.len() as u32;
             let highest = topic.partitions.last_key_value().map_or(0, |(last, _)| last.saturating_add(1));
-            let count = topic
-                .count
-                .or(known.default_partitions.filter(|_| shown == 0))
-                .unwrap_or(0)
-                .max(highest)
-                .max(1);
+            let default = if shown == 0 { known.default_partitions } else { None };
+            let count = topic.count.or(default).unwrap_or(0).max(highest).max(1);
             if shown > 0 && (count > shown || topic.count.is_none()) {
                 self.remarks.push(remark::missing_partitions(name));
             }
@@ -278,7 +276,8 @@ impl Draft {
                     NODE_LIST_CAPACITY,
                 ));
             }
-            (topic.count, topic.factor) = (Some(count), Some(fitting.min(NODE_LIST_CAPACITY as u16)));
+            topic.count = Some(count);
+            topic.factor = Some(fitting.min(NODE_LIST_CAPACITY as u16));
         }
     }
 
@@ -310,15 +309,15 @@ impl Draft {
         for (partition, target) in &known.moves {
             let topic = self.topics.get(&partition.0).filter(|topic| topic.count > Some(partition.1));
             let is_valid = !target.is_empty() && target.iter().all(|broker| self.brokers.contains(broker));
-            let Some(topic) = topic.filter(|_| is_valid) else {
+            if is_valid && let Some(topic) = topic {
+                if !topic.partitions.contains_key(&partition.1) {
+                    self.remarks.push(remark::assumed_origin(name(partition)));
+                }
+                self.remarks.push(remark::plan(name(partition)));
+                self.moves.insert(partition.clone(), target.clone());
+            } else {
                 self.remarks.push(remark::skipped_moves(name(partition)));
-                continue;
-            };
-            if !topic.partitions.contains_key(&partition.1) {
-                self.remarks.push(remark::assumed_origin(name(partition)));
             }
-            self.remarks.push(remark::plan(name(partition)));
-            self.moves.insert(partition.clone(), target.clone());
         }
     }
 
@@ -338,7 +337,10 @@ impl Draft {
     fn add_survivor(&mut self, known: &ClusterDescription) {
         let is_needed = self.zookeepers > 0 && self.dead == self.brokers && !known.lists_all_brokers;
         let next = self.brokers.last().map(|last| last + 1).filter(|next| *next <= MAX_NODE_ID);
-        if let Some(next) = next.filter(|_| is_needed && self.brokers.len() < MAX_BROKERS.into()) {
+        if is_needed
+            && self.brokers.len() < MAX_BROKERS.into()
+            && let Some(next) = next
+        {
             self.brokers.push(next);
             self.remarks.push(remark::added_survivor(next));
         }

@@ -201,7 +201,9 @@ impl Draft {
 
     /// Gives partitions their replicas and their current leaders.
     fn place(&self, leads_early: bool, run: &mut Recorder) -> Result<(), String> {
-        let (mut place, mut elect, mut order) = (Vec::new(), Vec::new(), Vec::new());
+        let mut place = Vec::new();
+        let mut elect = Vec::new();
+        let mut order = Vec::new();
         for (name, topic) in &self.topics {
             for (number, replicas) in self.rack_moves(topic) {
                 place.push(format!("reassign {name}-{number} {}", list(&replicas)));
@@ -209,7 +211,7 @@ impl Draft {
             for (number, partition) in &topic.partitions {
                 let ring = self.ring(topic, *number);
                 let mut leading = partition.replicas.clone();
-                if let Some(leader) = partition.last_leader().filter(|_| leads_early) {
+                if leads_early && let Some(leader) = partition.last_leader() {
                     leading.sort_by_key(|broker| *broker != leader);
                 }
                 if ring != leading {

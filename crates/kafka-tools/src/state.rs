@@ -142,12 +142,14 @@ fn compare(draft: &Draft, view: &ClusterView) -> Vec<Remark> {
         if leader != said.leader {
             differs.push(remark::other_leader(&partition, name(said.leader), name(leader)));
         }
-        let (wanted, got) = (sorted(said.isr.clone()), sorted(numbers(&found.isr)));
+        let wanted = sorted(said.isr.clone());
+        let got = sorted(numbers(&found.isr));
         if wanted != got {
             differs.push(remark::other_isr(&partition, show(&wanted), show(&got)));
         }
         if let Some(elr) = &said.elr {
-            let (wanted, got) = (sorted(elr.clone()), sorted(numbers(&found.elr)));
+            let wanted = sorted(elr.clone());
+            let got = sorted(numbers(&found.elr));
             if wanted != got {
                 differs.push(remark::other_elr(&partition, show(&wanted), show(&got)));
             }

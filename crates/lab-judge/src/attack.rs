@@ -58,7 +58,8 @@ impl Trial {
                 }
             }
             [verb @ ("want" | "keep"), goal, span, ref condition @ ..] => {
-                let (condition, wants) = (Condition::parse(&condition.join(" "), &names)?, verb == "want");
+                let condition = Condition::parse(&condition.join(" "), &names)?;
+                let wants = verb == "want";
                 if self.advance(words::span(span)?, |history| history.holds(&condition) == wants) != wants {
                     self.failure.get_or_insert(Failure::Goal(goal.to_owned()));
                 }
@@ -125,7 +126,8 @@ mod tests {
         for lab in Point::ALL.map(|point| Lab { point }) {
             for attack in lab.attacks() {
                 let trial = Trial::run(lab, &attack, None).expect("a valid attack");
-                let (failure, abandoned) = (trial.failure, trial.abandoned);
+                let failure = trial.failure;
+                let abandoned = trial.abandoned;
                 assert!(
                     failure.is_none() && abandoned.is_none(),
                     "{failure:?} {abandoned:?}\n{}",

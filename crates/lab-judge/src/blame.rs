@@ -37,11 +37,14 @@ fn effect_of(other: &Program, call: &RuleCall) -> Option<u64> {
 impl Replay {
     pub(crate) fn of(lab: Lab, text: &str) -> Result<Replay, String> {
         let mut history = History::from_text(text).map_err(|error| error.to_string())?;
-        let (last, mut moment) = (history.event(), history.moment());
-        let (mut calls, mut failure) = (Vec::new(), None);
+        let last = history.event();
+        let mut moment = history.moment();
+        let mut calls = Vec::new();
+        let mut failure = None;
         history.seek(StepId(0));
         while failure.is_none() && history.event() < last && history.step().is_some() {
-            let (event, time) = (history.event(), history.now());
+            let event = history.event();
+            let time = history.now();
             let node = history.step_log(event).and_then(|step| step.node);
             calls.extend(history.rule_calls().iter().map(|call| TimedCall {
                 event,

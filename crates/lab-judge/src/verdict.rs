@@ -165,7 +165,8 @@ impl<'a> Judge<'a> {
     fn refute(&self, history: &History, failure: &Failure, roles: &str) -> Result<Verdict, String> {
         let shrunk = if let Failure::Harm(harm) = failure { self.shrink(history, *harm) } else { None };
         let replay = shrunk.map_or_else(|| Replay::of(self.lab, &history.to_text()), Ok)?;
-        let (messages, text) = (Messages::of(self.lang), LabText::of(self.lab.point, self.lang));
+        let messages = Messages::of(self.lang);
+        let text = LabText::of(self.lab.point, self.lang);
         let culprit = replay.culprit(self.lab);
         let summary = match replay.failure.as_ref().unwrap_or(failure) {
             Failure::Goal(goal) => assign(text.item("goals", goal).unwrap_or(goal), roles),
@@ -215,10 +216,12 @@ impl<'a> Judge<'a> {
         };
         let script: Vec<ScriptedAction> = history.interventions().iter().map(action).collect();
         let ending = Ending { time: history.now() + Span::secs(1), nth: 0, core: None };
-        let (genesis, counts_losses) = (history.genesis().clone(), harm.code == [LOSS]);
+        let genesis = history.genesis().clone();
+        let counts_losses = harm.code == [LOSS];
         let run = Run::replay(genesis.clone(), script.clone(), ending.clone()).ok()?;
         let violation = *run.seeking(harm.code).counting_losses(counts_losses).finished().violation()?;
-        let (seed, sought) = (genesis.seed, harm.code);
+        let seed = genesis.seed;
+        let sought = harm.code;
         let found = Found {
             seed,
             violation,
@@ -239,7 +242,8 @@ impl<'a> Judge<'a> {
     }
 
     fn describe(&self, timed: &TimedCall, messages: &Messages) -> Call {
-        let (point, millis) = (self.lab.point, timed.time.0 / 1000);
+        let point = self.lab.point;
+        let millis = timed.time.0 / 1000;
         let time = format!("{}.{:03}", millis / 1000, millis % 1000);
         let inputs = point.inputs().iter().zip(&timed.call.inputs);
         Call {

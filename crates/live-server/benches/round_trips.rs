@@ -140,7 +140,9 @@ fn measure(address: SocketAddr, kind: &Kind) -> Measured {
     let begun = Instant::now();
     let several = std::thread::scope(|scope| {
         let ask_on = |number: u8| {
-            let (mut stream, mut frame, mut count) = (connect(address), kind.frame.clone(), 0);
+            let mut stream = connect(address);
+            let mut frame = kind.frame.clone();
+            let mut count = 0;
             frame[CLIENT] += number;
             while begun.elapsed() < TIME {
                 ask(&mut stream, &frame);

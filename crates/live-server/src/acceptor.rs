@@ -66,7 +66,8 @@ pub(crate) fn listen(broker: NodeId, address: IpAddr, port: u16) -> Result<(Acce
         |error| format!("cannot listen on {}: {error}; choose another port", SocketAddr::new(address, port));
     let listener = TcpListener::bind((address, port)).map_err(wrong)?;
     let address = listener.local_addr().map_err(wrong)?;
-    let (refusals, errors) = (LogLimiter::new(1), LogLimiter::new(MAX_ERROR_BURST));
+    let refusals = LogLimiter::new(1);
+    let errors = LogLimiter::new(MAX_ERROR_BURST);
     let connections = Arc::new(Mutex::new(Connections { streams: BTreeMap::new(), refusals, errors }));
     Ok((Acceptor { broker, address, open: Arc::default(), connections }, listener))
 }
@@ -118,7 +119,8 @@ pub(crate) fn receive(
     let acceptor = &acceptors[place];
     let limit = cluster.look(|state| state.history.genesis().settings.max_connections);
     let refuse = |why: String| acceptor.report(cluster, |connections| &mut connections.refusals, &why);
-    let (mut listener, mut number) = (Some(listener), 0);
+    let mut listener = Some(listener);
+    let mut number = 0;
     while !cluster.is_over() {
         if !acceptor.open.load(Ordering::Relaxed) {
             listener = None;
@@ -126,7 +128,9 @@ pub(crate) fn receive(
             listener = TcpListener::bind(acceptor.address).ok();
         }
         // Empty the listen queue without taking the simulation's lock, which a busy cluster may hold for long.
-        while let Some(listener) = listener.as_ref().filter(|_| acceptor.open.load(Ordering::Relaxed)) {
+        while let Some(listener) = &listener
+            && acceptor.open.load(Ordering::Relaxed)
+        {
             let stream = match listener.set_nonblocking(true).and_then(|()| listener.accept()) {
                 Ok((stream, _)) => Arc::new(stream),
                 Err(error)
@@ -162,7 +166,8 @@ fn spawn(
     place: usize,
     (number, stream): (u64, Arc<TcpStream>),
 ) -> std::io::Result<()> {
-    let (cluster, acceptors) = (Arc::clone(cluster), Arc::clone(acceptors));
+    let cluster = Arc::clone(cluster);
+    let acceptors = Arc::clone(acceptors);
     let run = move || {
         let acceptor = &acceptors[place];
         if let Disconnect::Broken(why) = serve(&cluster, &acceptors, place, &stream) {

@@ -57,11 +57,17 @@ pub(crate) fn header(batch: &[u8]) -> Result<Header, ResponseError> {
     }
     let mut fields = &batch[8..];
     let length = fields.get_i32();
-    let (_epoch, _magic, crc) = (fields.get_i32(), fields.get_i8(), fields.get_u32());
-    let (attributes, last) = (fields.get_i16(), fields.get_i32());
-    let (first, latest) = (fields.get_i64(), fields.get_i64());
-    let (id, epoch, sequence, count) =
-        (fields.get_i64(), fields.get_i16(), fields.get_i32(), fields.get_i32());
+    let _epoch = fields.get_i32();
+    let _magic = fields.get_i8();
+    let crc = fields.get_u32();
+    let attributes = fields.get_i16();
+    let last = fields.get_i32();
+    let first = fields.get_i64();
+    let latest = fields.get_i64();
+    let id = fields.get_i64();
+    let epoch = fields.get_i16();
+    let sequence = fields.get_i32();
+    let count = fields.get_i32();
     // Only one batch is allowed. A second batch makes the records invalid rather than corrupt.
     match (i64::from(length) + 12).cmp(&(batch.len() as i64)) {
         Ordering::Less if length < 49 => return Err(ResponseError::CorruptMessage),
@@ -84,7 +90,8 @@ pub(crate) fn header(batch: &[u8]) -> Result<Header, ResponseError> {
     }
     let (producer, sequence) = match (u32::try_from(id), u16::try_from(epoch), u32::try_from(sequence)) {
         (Ok(id), Ok(epoch), Ok(sequence)) => {
-            let (producer_id, epoch) = (ProducerId(id), ProducerEpoch(epoch));
+            let producer_id = ProducerId(id);
+            let epoch = ProducerEpoch(epoch);
             (ProducerIdAndEpoch { producer_id, epoch }, Sequence(sequence))
         }
         // Some clients send an epoch without a producer id. They are not idempotent.
@@ -121,8 +128,10 @@ pub(crate) fn read(
         UnpackError::TooLarge => ResponseError::MessageTooLarge,
     })?;
     *budget += limit.saturating_sub(plain.len());
-    let (share, larger) = (packed.len() as u32 / header.count, packed.len() as u32 % header.count);
-    let (mut left, mut records) = (&plain[..], Vec::<Record>::new());
+    let share = packed.len() as u32 / header.count;
+    let larger = packed.len() as u32 % header.count;
+    let mut left = &plain[..];
+    let mut records = Vec::<Record>::new();
     for index in 0..header.count {
         let raw = RawRecord::read(&mut left).filter(|raw| raw.offset_delta == i64::from(index));
         let raw = raw.ok_or(ResponseError::InvalidRecord)?;
@@ -150,12 +159,16 @@ pub(crate) fn read(
 pub(crate) fn filter(batch: &[u8], keeps: impl Fn(u32) -> bool) -> Option<Vec<u8>> {
     let header = header(batch).ok()?;
     let plain = header.codec.unpack(&batch[HEADER_BYTES..], MAX_UNPACKED_BYTES).ok()?;
-    let (mut left, mut kept, mut count, mut latest) = (&plain[..], Vec::new(), 0_u32, -1);
+    let mut left = &plain[..];
+    let mut kept = Vec::new();
+    let mut count = 0_u32;
+    let mut latest = -1;
     for index in 0..header.count {
         let raw = RawRecord::read(&mut left)?;
         if keeps(index) {
             kept.extend_from_slice(raw.bytes);
-            (count, latest) = (count + 1, latest.max(header.first.wrapping_add(raw.timestamp_delta)));
+            count += 1;
+            latest = latest.max(header.first.wrapping_add(raw.timestamp_delta));
         }
     }
     let mut filtered = [&batch[..HEADER_BYTES], &header.codec.pack(&kept)?].concat();
@@ -258,7 +271,8 @@ mod tests {
     fn compressed(codec: Codec) -> Vec<u8> {
         let record = |index: u8| {
             let mut record = record::encode(Some(&[b'a' + index % 10]), Some(b"some value"));
-            (record[2], record[3]) = (2 * index, 2 * index);
+            record[2] = 2 * index;
+            record[3] = 2 * index;
             record
         };
         let plain: Vec<u8> = (0..50).flat_map(record).collect();
@@ -298,7 +312,8 @@ mod tests {
             std::env::var("KRAFTSCOPE_ROUNDS").ok().and_then(|rounds| rounds.parse().ok()).unwrap_or(2000);
         let mut rng = Rng::new(7);
         for codec in Codec::ALL {
-            let (valid, mut rejected) = (compressed(codec), 0);
+            let valid = compressed(codec);
+            let mut rejected = 0;
             for _ in 0..rounds {
                 let mut batch = valid.clone();
                 for _ in 0..=rng.below(3) {

@@ -108,7 +108,8 @@ impl ClientSlots {
 
 /// Whether a fault currently affects this node or one of its links.
 pub(crate) fn has_fault(sim: &Sim, node: NodeId) -> bool {
-    let (world, net) = (sim.world(), sim.net());
+    let world = sim.world();
+    let net = sim.net();
     world.health(node) != Health::Up
         || world.clocks.get(&node).is_some_and(|clock| clock.percent != NORMAL_CLOCK_PERCENT)
         || net.slow.contains_key(&node)
@@ -142,7 +143,8 @@ mod tests {
 
     #[test]
     fn the_least_recently_used_slot_is_reassigned() {
-        let (one, two) = (NodeId::producer(1), NodeId::producer(2));
+        let one = NodeId::producer(1);
+        let two = NodeId::producer(2);
         let mut client_slots = ClientSlots::new([one, two]);
         let mut sit = |client: &str| client_slots.of(client, |_| false).expect("a slot is available");
         assert_eq!([sit("a"), sit("b"), sit("a")], [(one, true), (two, true), (one, false)]);
@@ -151,7 +153,8 @@ mod tests {
 
     #[test]
     fn a_named_client_keeps_its_slot_while_it_has_a_fault() {
-        let (one, two) = (NodeId::producer(1), NodeId::producer(2));
+        let one = NodeId::producer(1);
+        let two = NodeId::producer(2);
         let mut slots = ClientSlots::new([one, two]);
         assert_eq!(slots.reserve("app", |_| false), Ok((one, false)));
         for other in ["a", "b", "c"] {

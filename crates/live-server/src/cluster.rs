@@ -322,9 +322,10 @@ impl Cluster {
             if was_woken && crowd > 0 {
                 drop(state);
                 std::thread::sleep(wall.min(BACKOFF_PER_WAITER * crowd));
-                (state, was_woken) = (self.lock(), false);
+                state = self.lock();
+                was_woken = false;
             } else {
-                (state, _) = self.changed.wait_timeout(state, wall).unwrap_or_else(PoisonError::into_inner);
+                state = self.changed.wait_timeout(state, wall).unwrap_or_else(PoisonError::into_inner).0;
                 was_woken = true;
             }
             self.waiters.fetch_sub(1, Ordering::Relaxed);
@@ -373,7 +374,7 @@ impl Cluster {
             let due = state.history.next_due().map(|due| due.since(state.time()));
             let wait = due.map_or(TICK, |due| state.clock.wall_duration(due, TICK));
             if !wait.is_zero() {
-                (state, _) = self.changed.wait_timeout(state, wait).unwrap_or_else(PoisonError::into_inner);
+                state = self.changed.wait_timeout(state, wait).unwrap_or_else(PoisonError::into_inner).0;
             }
         }
     }

@@ -75,7 +75,8 @@ fn unpack_snappy(packed: &[u8], limit: usize) -> Result<Vec<u8>, UnpackError> {
         _ => snap::raw::Decoder::new().decompress_vec(block).map_err(|_| UnpackError::Corrupt),
     };
     let Some(framed) = packed.strip_prefix(SNAPPY_MAGIC) else { return block(packed, limit) };
-    let (mut left, mut plain) = (framed.get(8..).ok_or(UnpackError::Corrupt)?, Vec::new());
+    let mut left = framed.get(8..).ok_or(UnpackError::Corrupt)?;
+    let mut plain = Vec::new();
     while !left.is_empty() {
         let split = left
             .split_first_chunk()

@@ -31,7 +31,8 @@ impl State {
             _ if error.contains("is not a node name") && can_name_clients(line) => error + CLIENT_HINT,
             _ => error,
         })?;
-        let (mut performed, mut rejection) = (Vec::new(), None);
+        let mut performed = Vec::new();
+        let mut rejection = None;
         for action in actions {
             performed.push(actions::show(&action, &self.history.names()));
             self.act(action).map_err(|error| format!("'{line}': {error}"))?;
@@ -45,7 +46,8 @@ impl State {
 
     /// Resolves a line to actions. Slots are reserved only if the line is valid.
     fn read_actions(&mut self, line: &str, warnings: &mut Vec<String>) -> Result<Vec<Action>, String> {
-        let (mut slots, mut named) = (self.client_slots.clone(), Vec::new());
+        let mut slots = self.client_slots.clone();
+        let mut named = Vec::new();
         let line = with_clients(&fold_line(&self.with_prefixes(line)), |id| {
             let id = decode(id)?;
             let is_taken = |node| named.contains(&node) || has_fault(self.history.sim(), node);

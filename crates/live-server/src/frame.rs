@@ -69,7 +69,9 @@ impl Request {
         if frame.len() < 10 {
             return Err(broken());
         }
-        let (key, version, correlation) = (frame.get_i16(), frame.get_i16(), frame.get_i32());
+        let key = frame.get_i16();
+        let version = frame.get_i16();
+        let correlation = frame.get_i32();
         let client = match frame.get_i16() {
             -1 => String::new(),
             length => {

@@ -202,11 +202,13 @@ impl Live {
         let cluster = Arc::new(Cluster::new(state, listener));
         let mut threads = Vec::new();
         for (place, (_, listener)) in listeners.into_iter().enumerate() {
-            let (cluster, acceptors) = (Arc::clone(&cluster), Arc::clone(&acceptors));
+            let cluster = Arc::clone(&cluster);
+            let acceptors = Arc::clone(&acceptors);
             threads
                 .push(std::thread::spawn(move || acceptor::receive(&cluster, &acceptors, place, listener)));
         }
-        let (clock, all) = (Arc::clone(&cluster), Arc::clone(&acceptors));
+        let clock = Arc::clone(&cluster);
+        let all = Arc::clone(&acceptors);
         threads.push(std::thread::spawn(move || clock.run(&all)));
         Ok(Live { cluster, acceptors, threads })
     }

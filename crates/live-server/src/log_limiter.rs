@@ -44,7 +44,8 @@ mod tests {
 
     #[test]
     fn a_burst_is_followed_by_one_line_per_interval_that_counts_the_dropped_ones() {
-        let (mut limiter, start) = (LogLimiter::new(2), Instant::now());
+        let mut limiter = LogLimiter::new(2);
+        let start = Instant::now();
         let mut at = |seconds| limiter.admit(start + Duration::from_secs(seconds), "full".into());
         assert_eq!([at(0), at(0), at(0), at(9)], [Some("full".into()), Some("full".into()), None, None]);
         assert_eq!([at(10), at(11)], [Some("full (2 more since the last report)".into()), None]);

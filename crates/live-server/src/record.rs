@@ -22,8 +22,10 @@ impl<'a> RawRecord<'a> {
     pub(crate) fn read(left: &mut &'a [u8]) -> Option<RawRecord<'a>> {
         let all = *left;
         let mut fields = sized(left)??.get(1..)?;
-        let (timestamp_delta, offset_delta) = (varint(&mut fields)?, varint(&mut fields)?);
-        let (key, value) = (sized(&mut fields)?, sized(&mut fields)?);
+        let timestamp_delta = varint(&mut fields)?;
+        let offset_delta = varint(&mut fields)?;
+        let key = sized(&mut fields)?;
+        let value = sized(&mut fields)?;
         for _ in 0..u64::try_from(varint(&mut fields)?).ok()? {
             // A header has a key, and may have a value.
             sized(&mut fields)??;
@@ -96,7 +98,8 @@ fn put_sized(bytes: Option<&[u8]>, to: &mut Vec<u8>) {
 
 /// Encodes the only record of a batch.
 pub(crate) fn encode(key: Option<&[u8]>, value: Option<&[u8]>) -> Vec<u8> {
-    let (mut fields, mut record) = (vec![0, 0, 0], Vec::new());
+    let mut fields = vec![0, 0, 0];
+    let mut record = Vec::new();
     put_sized(key, &mut fields);
     put_sized(value, &mut fields);
     fields.push(0);

@@ -102,7 +102,8 @@ mod tests {
             what: what.into(),
             at: Time(5),
         };
-        let (first, second) = (request_log.ask(asked("Metadata v4")), request_log.ask(asked("Produce v7")));
+        let first = request_log.ask(asked("Metadata v4"));
+        let second = request_log.ask(asked("Produce v7"));
         request_log.answer(first, Some("1 topic".into()), Time(9));
         assert_eq!(
             request_log.waiting().map(|waiter| waiter.what.as_str()).collect::<Vec<_>>(),

@@ -54,7 +54,8 @@ impl Walk<'_> {
                 b't' => {
                     for _ in 0..self.compact()? {
                         self.count()?;
-                        let (_tag, size) = (self.compact()?, self.compact()?);
+                        let _tag = self.compact()?;
+                        let size = self.compact()?;
                         self.pass(size as usize)?;
                     }
                 }

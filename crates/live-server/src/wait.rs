@@ -28,7 +28,8 @@ pub(crate) struct Wait {
 
 /// Blocks until the condition is true. It may name a topic that does not exist yet.
 pub(crate) fn for_condition(cluster: &Cluster, text: &str, timeout: Span) -> Result<Reply, Failure> {
-    let (begun, reached) = (Instant::now(), Arc::new(OnceLock::new()));
+    let begun = Instant::now();
+    let reached = Arc::new(OnceLock::new());
     Condition::parse(text, &possible_topics(text))?;
     cluster.with(|state| {
         let wait = Wait { condition: text.into(), reached: Arc::clone(&reached), thread: thread::current() };
@@ -80,7 +81,8 @@ impl State {
         if self.control.waits.is_empty() {
             return;
         }
-        let (names, now) = (self.history.names(), self.time());
+        let names = self.history.names();
+        let now = self.time();
         self.control.waits.retain(|wait| {
             let holds =
                 Condition::parse(&wait.condition, &names).is_ok_and(|parsed| self.history.holds(&parsed));

@@ -83,7 +83,9 @@ async fn file(name: &str, shared: &Shared) -> Response<Content> {
         state.site.get(name).or(state.generated.get(name)).cloned()
     };
     let generator = shared.lock().generator.clone().filter(|generator| name.starts_with(generator.0));
-    if let Some(Generator(_, generate)) = generator.filter(|_| find().is_none()) {
+    if let Some(Generator(_, generate)) = generator
+        && find().is_none()
+    {
         let path = name.to_owned();
         let files = tokio::task::spawn_blocking(move || generate(&path)).await;
         match files.unwrap_or_else(|error| Err(error.to_string())) {

@@ -137,7 +137,7 @@ fn template(lang: Lang, key: &str) -> Option<&'static str> {
 /// Like [`template`], but also for the keys of earlier releases.
 fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
     template(lang, key)
-        .or_else(|| retired::template(lang, key).filter(|_| is_known(lang)))
+        .or_else(|| if is_known(lang) { retired::template(lang, key) } else { None })
         .or_else(|| template(lang, &retired::current_key(key)?))
 }
 
@@ -148,8 +148,10 @@ fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
 /// In this workspace's debug builds, if a placeholder has no argument. Any other build leaves the placeholder empty.
 pub fn t(lang: Lang, key: &str, args: &[(&str, String)]) -> String {
     let Some(current) = released_template(lang, key) else { return key.to_owned() };
-    let earlier = retired::template(lang, key).filter(|_| lacks_argument(current, args));
-    let text = fill(earlier.unwrap_or(current), args);
+    let text = match retired::template(lang, key) {
+        Some(earlier) if lacks_argument(current, args) => fill(earlier, args),
+        _ => fill(current, args),
+    };
     transcript::add(key, args, &text);
     text
 }

@@ -83,9 +83,10 @@ impl MessageFilter {
                 let will_be_rejected = || start > shared(&log(sim, sender), &log(sim, receiver));
                 end == goal || (is_inherited && end < goal) || will_be_rejected()
             }
-            PartitionRaftBody::Raft(RaftMessage::Appended(response)) => {
-                !matches!(response.outcome, AppendOutcome::Matched(end) if end.0 as usize > self.max_acknowledged)
-            }
+            PartitionRaftBody::Raft(RaftMessage::Appended(response)) => match response.outcome {
+                AppendOutcome::Matched(end) => end.0 as usize <= self.max_acknowledged,
+                _ => true,
+            },
             _ => true,
         }
     }

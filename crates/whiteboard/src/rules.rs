@@ -196,11 +196,11 @@ fn check_commit(drawing: &Drawing, logs: &Logs) -> Check {
     let offset = hw - 1;
     let holders = logs.holders(committed);
     let cells = holders.iter().map(|&row| (row, offset));
-    match logs.rival(committed).filter(|_| holders.len() >= logs.majority()) {
-        Some(rival) => {
+    match logs.rival(committed) {
+        Some(rival) if holders.len() >= logs.majority() => {
             broken(Rule::OldEpochCommitted { offset, rival }, cells.chain([(rival, logs[rival].len() - 1)]))
         }
-        None => broken(Rule::CommittedOnMinority { offset }, cells),
+        _ => broken(Rule::CommittedOnMinority { offset }, cells),
     }
 }
 
@@ -209,33 +209,52 @@ impl fmt::Display for Rule {
         let name = |row: &usize| format!("broker {}", row + 1);
         let both = |[a, b]: &[usize; 2]| format!("brokers {} and {}", a + 1, b + 1);
         f.write_str(&match self {
-            Rule::Gap { row, offset } => format!("{} has a gap at offset {offset}, but a log only grows at its end", name(row)),
+            Rule::Gap { row, offset } => {
+                format!("{} has a gap at offset {offset}, but a log only grows at its end", name(row))
+            }
             Rule::EpochDecreases { row, offset } => {
                 format!("epochs never decrease in a log, but they do on {} at offset {offset}", name(row))
             }
             Rule::LogMatching { rows, epoch, offset } => {
-                format!("{} both have epoch {epoch} at offset {offset}, so their logs must agree before it", both(rows))
+                format!(
+                    "{} both have epoch {epoch} at offset {offset}, so their logs must agree before it",
+                    both(rows)
+                )
             }
             Rule::EpochStart { rows, epoch } => {
                 format!("epoch {epoch} had one leader, so it must start at the same offset on {}", both(rows))
             }
-            Rule::WatermarkBeyondLog { end } => format!("the high watermark is beyond the log, which ends at {end}"),
+            Rule::WatermarkBeyondLog { end } => {
+                format!("the high watermark is beyond the log, which ends at {end}")
+            }
             Rule::LeaderOutsideIsr { row } => format!("{} leads, so it must be in the ISR", name(row)),
             Rule::IsrLacksCommitted { row, offset } => {
-                format!("{} is in the ISR, so it must have the committed record at offset {offset}", name(row))
+                format!(
+                    "{} is in the ISR, so it must have the committed record at offset {offset}",
+                    name(row)
+                )
             }
-            Rule::EpochZero { row } => format!("{} has epoch 0, but Raft's first leader has epoch 1", name(row)),
+            Rule::EpochZero { row } => {
+                format!("{} has epoch 0, but Raft's first leader has epoch 1", name(row))
+            }
             Rule::LeaderBehind { row, refusers } => {
-                format!("{} cannot have won a majority, because {} brokers have more recent logs \
-                         (assuming that no later leader, which wrote nothing, gave them those records)", name(row), refusers.len())
+                format!(
+                    "{} cannot have won a majority, because {} brokers have more recent logs (assuming that \
+                     no later leader, which wrote nothing, gave them those records)",
+                    name(row),
+                    refusers.len()
+                )
             }
             Rule::NoMajority { epoch, refusals } => format!(
-                "the leader of epoch {epoch} cannot have won a majority, because {refusals} brokers had more recent logs"
+                "the leader of epoch {epoch} cannot have won a majority, because {refusals} brokers had \
+                 more recent logs"
             ),
-            Rule::CommittedOnMinority { offset } => format!("offset {offset} cannot be committed, because no majority has it"),
+            Rule::CommittedOnMinority { offset } => {
+                format!("offset {offset} cannot be committed, because no majority has it")
+            }
             Rule::OldEpochCommitted { offset, rival } => format!(
-                "offset {offset} cannot be committed: {} has a later epoch without it, and a leader counts replicas \
-                 only for records of its own epoch",
+                "offset {offset} cannot be committed: {} has a later epoch without it, and a leader counts \
+                 replicas only for records of its own epoch",
                 name(rival)
             ),
         })

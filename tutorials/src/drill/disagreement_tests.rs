@@ -146,15 +146,13 @@ fn a_node_that_gives_a_wrong_answer_has_no_known_cause() {
         if let Situation::Leader(election) = &question.situation {
             decision.subject = (question.key == Choice::Nobody).then_some(election.former);
         }
-        (decision.conclusion, decision.result) = match (rule, question.key) {
-            (Rule::Leader, Choice::Nobody) => (Conclusion::ElectedFromIsr, decision.result),
-            (Rule::Leader, _) => (Conclusion::LeaderLost, decision.result),
-            (Rule::Acknowledgement, _) => (Conclusion::WriteFailed, decision.result),
-            (_, Choice::Offset(offset)) => {
-                (decision.conclusion, kraftscope_core::id::Offset(offset + 1).into())
-            }
-            (_, key) => (decision.conclusion, (key == Choice::No).into()),
-        };
+        match (rule, question.key) {
+            (Rule::Leader, Choice::Nobody) => decision.conclusion = Conclusion::ElectedFromIsr,
+            (Rule::Leader, _) => decision.conclusion = Conclusion::LeaderLost,
+            (Rule::Acknowledgement, _) => decision.conclusion = Conclusion::WriteFailed,
+            (_, Choice::Offset(offset)) => decision.result = kraftscope_core::id::Offset(offset + 1).into(),
+            (_, key) => decision.result = (key == Choice::No).into(),
+        }
         assert!(!observe::agrees(&question.situation, &decision), "{rule:?}");
         assert_eq!(cause(&question.situation, &decision), None, "{rule:?}");
     }

@@ -15,7 +15,8 @@ pub(super) fn write(quiz: &Quiz) -> String {
         text.push_str(&format!("\n::{name}::[html]{} {{\n", escaped(&words)));
         for answer in &asked.answers {
             let sign = if answer.right { '=' } else { '~' };
-            let (option, why) = (html_line(&answer.text), html_line(&answer.explanation));
+            let option = html_line(&answer.text);
+            let why = html_line(&answer.explanation);
             text.push_str(&format!("  {sign}{} #{}\n", escaped(&option), escaped(&why)));
         }
         text.push_str("}\n");

@@ -16,7 +16,8 @@ const DATE: u16 = 1 << 5 | 1;
 
 /// Builds a zip file from pairs of name and text.
 pub(crate) fn zip(files: &[(String, String)]) -> Vec<u8> {
-    let (mut out, mut directory) = (Vec::new(), Vec::new());
+    let mut out = Vec::new();
+    let mut directory = Vec::new();
     for (name, text) in files {
         let begins = out.len() as u32;
         let mut common = Vec::new();
@@ -38,7 +39,9 @@ pub(crate) fn zip(files: &[(String, String)]) -> Vec<u8> {
         directory.extend([0; 10]);
         directory.extend(begins.to_le_bytes().iter().chain(name.as_bytes()));
     }
-    let (begins, size, count) = (out.len() as u32, directory.len() as u32, files.len() as u16);
+    let begins = out.len() as u32;
+    let size = directory.len() as u32;
+    let count = files.len() as u16;
     out.extend(directory);
     out.extend(b"PK\x05\x06\0\0\0\0");
     out.extend(count.to_le_bytes().into_iter().chain(count.to_le_bytes()));

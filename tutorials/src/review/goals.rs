@@ -50,12 +50,14 @@ impl Goal {
         if self.is_reached(history) {
             found.push("the goal is already reached before the student does anything".to_owned());
         }
-        let (start, mut mistake) = (history.event(), self.mistake(history, &[]));
+        let start = history.event();
+        let mut mistake = self.mistake(history, &[]);
         for line in &self.solution {
             let was_reached = self.is_reached(history);
             Lesson::play(history, std::slice::from_ref(line))?;
-            mistake =
-                mistake.or(self.mistake(history, &actions_since(history, start)).filter(|_| !was_reached));
+            if !was_reached && mistake.is_none() {
+                mistake = self.mistake(history, &actions_since(history, start));
+            }
         }
         if !self.is_reached(history) {
             found.push("the solution does not reach the goal".to_owned());
@@ -82,13 +84,17 @@ fn miscount(part: &Part, history: &History) -> Option<String> {
     let label = part.text.iter().map(Run::text).collect::<String>().to_lowercase().replace("both", "two");
     let number = |word| NUMBERS.iter().position(|number| *number == word).map(|index| index as u64 + 2);
     let named: Vec<u64> = label.split_whitespace().filter_map(number).collect();
-    let first = named.first().filter(|_| !named.contains(&target))?;
+    if named.contains(&target) {
+        return None;
+    }
+    let first = named.first()?;
     Some(format!("the label of '{}' says {first}, but its counter runs to {target}", part.condition))
 }
 
 /// Why the picture does not show this clause of a goal when the solution ends.
 fn unseen(clause: &str, history: &History, subject: Subject) -> Option<String> {
-    let (names, name) = (history.names(), clause.split_whitespace().nth(1)?);
+    let names = history.names();
+    let name = clause.split_whitespace().nth(1)?;
     let partition = names.partition(name).ok()?;
     if subject == Subject::Quorum || subject.partition().is_some_and(|shown| shown != partition) {
         return Some(format!("the goal is about {name}, which the scene does not show"));

@@ -190,7 +190,8 @@ fn candidates(view: &ClusterView) -> Vec<String> {
 }
 
 fn partition_candidates(row: &PartitionView, view: &ClusterView) -> Vec<String> {
-    let (topic, name) = (row.topic, format!("{}-{}", row.topic, row.partition.partition));
+    let topic = row.topic;
+    let name = format!("{}-{}", row.topic, row.partition.partition);
     let mut lines = vec![format!("elect {name}"), format!("elect {name} unclean")];
     for group in view.groups.iter().map(|group| group.group) {
         lines.extend(["0", "latest"].map(|offset| format!("reset-offsets {group} {name} {offset}")));

@@ -130,7 +130,8 @@ impl Answer {
 
     /// Builds the answer to homework from the work on its items.
     pub fn of_work(task: &Task, who: &str, replies: Vec<Reply>, work: Vec<Work>) -> Answer {
-        let (title, script) = (task.title.clone(), Vec::new());
+        let title = task.title.clone();
+        let script = Vec::new();
         Answer { task: task.id(), title, who: one_line(who), replies, script, work }
     }
 
@@ -157,7 +158,9 @@ impl Answer {
 
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let (key, value) = line.split_once(' ').unwrap_or((line, ""));
-        if let Some(work) = self.work.last_mut().filter(|_| !["item", "end", ""].contains(&key)) {
+        if !["item", "end", ""].contains(&key)
+            && let Some(work) = self.work.last_mut()
+        {
             work.lines.push(line.to_owned());
             return Ok(());
         }
@@ -171,7 +174,8 @@ impl Answer {
             }
             "task" => {
                 let (id, title) = value.split_once(' ').unwrap_or((value, ""));
-                (self.task, self.title) = (id.to_owned(), title.to_owned());
+                self.task = id.to_owned();
+                self.title = title.to_owned();
             }
             "who" => self.who = value.to_owned(),
             "chose" | "wrote" => {

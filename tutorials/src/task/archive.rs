@@ -116,7 +116,8 @@ pub(super) mod tests {
 
     /// Builds an archive of these files, compressing every other one.
     pub(in super::super) fn archive(files: &[(&str, &[u8])]) -> Vec<u8> {
-        let (mut all, mut directory) = (Vec::new(), Vec::new());
+        let mut all = Vec::new();
+        let mut directory = Vec::new();
         for (place, (name, bytes)) in files.iter().enumerate() {
             let method = if place % 2 == 0 { 8_u16 } else { 0 };
             let packed = if method == 8 { compress_to_vec(bytes, 6) } else { bytes.to_vec() };
@@ -131,7 +132,8 @@ pub(super) mod tests {
             directory.extend(name.as_bytes());
             all.extend([b"PK\x03\x04".as_slice(), &head, name.as_bytes(), &packed].concat());
         }
-        let (begins, count) = ((all.len() as u32).to_le_bytes(), (files.len() as u16).to_le_bytes());
+        let begins = (all.len() as u32).to_le_bytes();
+        let count = (files.len() as u16).to_le_bytes();
         let size = (directory.len() as u32).to_le_bytes();
         all.extend(
             [&directory, b"PK\x05\x06\0\0\0\0".as_slice(), &count, &count, &size, &begins, &[0, 0]].concat(),

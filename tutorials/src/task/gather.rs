@@ -271,8 +271,11 @@ fn table(name: &str, text: &str) -> Option<Vec<Vec<String>>> {
 /// The cells of each row.
 fn rows(text: &str, delimiter: u8) -> Vec<Vec<String>> {
     let mut reader = csv_core::ReaderBuilder::new().delimiter(delimiter).build();
-    let (mut rows, mut row, mut cell) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut rest, mut letters) = (text.as_bytes(), [0; 4096]);
+    let mut rows = Vec::new();
+    let mut row = Vec::new();
+    let mut cell = Vec::new();
+    let mut rest = text.as_bytes();
+    let mut letters = [0; 4096];
     loop {
         let (result, read, wrote) = reader.read_field(rest, &mut letters);
         rest = &rest[read..];
@@ -303,7 +306,8 @@ fn of_rows(rows: &[Vec<String>]) -> Vec<Submission> {
         let mut cells =
             row.iter().enumerate().filter(|(place, cell)| *place != column && !cell.trim().is_empty());
         let mut next = || cells.next().map(|(_, cell)| cell.trim().to_owned()).unwrap_or_default();
-        let (from, second) = (next(), next());
+        let from = next();
+        let second = next();
         let is_name = |cell: &&String| {
             !cell.is_empty() && !cell.contains(|letter: char| letter == '@' || letter.is_numeric())
         };
@@ -323,12 +327,16 @@ fn links(text: &str, what: &str) -> Vec<Result<String, Broken>> {
     let mut found: Vec<Result<String, Broken>> = Vec::new();
     let mut ended = 0;
     for (at, _) in text.match_indices(what) {
-        let (before, after) = (&text[..at], &text[at + what.len()..]);
+        let before = &text[..at];
+        let after = &text[at + what.len()..];
         let begins = ["#", "%23"].iter().any(|mark| before.ends_with(mark))
             || before.trim_start_matches('\u{feff}').is_empty()
             || before.ends_with('\n');
+        if !begins || at < ended {
+            continue;
+        }
         let equals = ["=3D", "%3D", "%3d", "="].iter().find(|equals| after.starts_with(**equals));
-        let Some(equals) = equals.filter(|_| begins && at >= ended) else { continue };
+        let Some(equals) = equals else { continue };
         let mut read = read_wrapped_link(&after[equals.len()..]);
         // The link itself may begin with `3D`, which quoted-printable email also puts after every '='.
         if read.0.is_err() && *equals == "=3D" {
@@ -350,7 +358,8 @@ fn links(text: &str, what: &str) -> Vec<Result<String, Broken>> {
 /// breaks until the link decodes to a complete text.
 fn read_wrapped_link(text: &str) -> (Result<String, Broken>, usize) {
     let is_letter = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
-    let (mut letters, mut at) = (String::new(), 0);
+    let mut letters = String::new();
+    let mut at = 0;
     let mut first = None;
     for _ in 0..MAX_LINK_LINES {
         let run = text[at..].bytes().take_while(|byte| is_letter(byte)).count();

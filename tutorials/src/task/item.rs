@@ -110,10 +110,12 @@ impl Item {
             _ => {}
         }
         let is_name = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-        let kind = ItemKind::ALL.into_iter().find(|known| known.name() == kind).filter(|_| is_name);
-        kind.map(|kind| Item { kind, name: name.to_owned() }).ok_or_else(|| {
-            format!("'{text}' is not an item: expected lesson, drill, challenge, lab or incident, and then its name")
-        })
+        match ItemKind::ALL.into_iter().find(|known| known.name() == kind) {
+            Some(kind) if is_name => Ok(Item { kind, name: name.to_owned() }),
+            _ => Err(format!(
+                "'{text}' is not an item: expected lesson, drill, challenge, lab or incident, and then its name"
+            )),
+        }
     }
 
     /// The drill, if the item is one. A drill is named after a rule and a level, and a lab after the rule alone.
@@ -230,7 +232,7 @@ impl Work {
     /// The rule, if the lines are exactly one.
     pub(super) fn rule(&self) -> Option<String> {
         let mut rules = unprefixed("rule", &self.lines)?;
-        rules.pop().filter(|_| rules.is_empty())
+        if rules.len() == 1 { rules.pop() } else { None }
     }
 }
 

@@ -209,12 +209,16 @@ impl Task {
     fn parse(text: &str) -> Result<Task, LessonError> {
         let mut task = Task::default();
         let mut rest = text;
-        let (mut number, mut is_incident) = (0, false);
+        let mut number = 0;
+        let mut is_incident = false;
         while !rest.is_empty() && !Level::is_level(rest) {
             let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
             number += 1;
             match line.trim().split_once(' ') {
-                Some(("incident", name)) => (task.challenge, is_incident) = (name.trim().to_owned(), true),
+                Some(("incident", name)) => {
+                    task.challenge = name.trim().to_owned();
+                    is_incident = true;
+                }
                 Some(("end", _)) if is_incident || !task.items.is_empty() => {}
                 _ => task.read_line(line.trim()).map_err(|message| LessonError { line: number, message })?,
             }
@@ -255,7 +259,8 @@ impl Task {
             "task" if FORMATS.contains(&value) => {}
             "task" => {
                 return Err(format!(
-                    "task format '{value}' needs a newer kraftscope: this version supports format {DRILL_FORMAT}"
+                    "task format '{value}' needs a newer kraftscope: this version supports format \
+                     {DRILL_FORMAT}"
                 ));
             }
             "title" => self.title = value.to_owned(),
@@ -279,8 +284,9 @@ impl Task {
             _ => {
                 let choice = Choice::read(line).ok_or_else(|| {
                     format!(
-                        "'{line}' is not a valid line in a task: expected title, say, enter, '? question', '- [x] \
-                        correct answer', '- [ ] wrong answer', 'item KIND NAME', 'incident NAME', or 'level 1' and a challenge"
+                        "'{line}' is not a valid line in a task: expected title, say, enter, '? question', \
+                         '- [x] correct answer', '- [ ] wrong answer', 'item KIND NAME', 'incident NAME', \
+                         or 'level 1' and a challenge"
                     )
                 })?;
                 let question = self.questions.last_mut();

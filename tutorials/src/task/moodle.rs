@@ -37,11 +37,13 @@ pub(super) fn remove_repeats(answers: &mut Vec<Submission>) {
     let is_placeholder = |index: usize| answers[index].text == Err(None) && !is_upload(index);
     let mut order: Vec<usize> = (0..answers.len()).collect();
     order.sort_by_key(|index| (is_placeholder(*index), folders[*index].is_none()));
-    let (mut owners, mut texts) = (HashSet::new(), HashSet::new());
+    let mut owners = HashSet::new();
+    let mut texts = HashSet::new();
     let mut is_repeat = vec![false; answers.len()];
     for index in order {
         let Some(owner) = folders[index].as_ref().or_else(|| row_owner(&answers[index])) else { continue };
-        let (is_listed, text) = (!owners.insert(owner), &answers[index].text);
+        let is_listed = !owners.insert(owner);
+        let text = &answers[index].text;
         is_repeat[index] = match text {
             Err(None) => is_listed && is_placeholder(index),
             _ => !texts.insert((owner, comparable(text))) && folders[index].is_none(),

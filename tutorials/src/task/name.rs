@@ -34,7 +34,8 @@ pub(super) fn spellings(name: &str) -> Vec<String> {
 
 /// Whether both texts are the same name.
 pub(super) fn is_same_name(one: &str, other: &str) -> bool {
-    let (one, other) = (spellings(one), spellings(other));
+    let one = spellings(one);
+    let other = spellings(other);
     one.contains(&other[0]) || other.contains(&one[0])
 }
 

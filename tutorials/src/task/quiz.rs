@@ -47,7 +47,9 @@ impl Quiz {
             mark.moments += played.moments;
             mark.deeds.extend(played.deeds);
             if mark.verdict == Verdict::Solved {
-                (mark.verdict, mark.detail, mark.run) = (played.verdict, played.detail, played.run);
+                mark.verdict = played.verdict;
+                mark.detail = played.detail;
+                mark.run = played.run;
             }
         }
         let Score { points, max, is_done } = rubric

@@ -81,7 +81,10 @@ type RuleVerdicts = BTreeMap<(String, String), Result<bool, String>>;
 impl Item {
     /// The English text of a built-in lesson; `None` for any other item. Only its prose depends on the language.
     pub fn lesson(&self) -> Option<Lesson> {
-        let chapter = Chapter::named(&self.name).filter(|_| self.kind == ItemKind::Lesson)?;
+        if self.kind != ItemKind::Lesson {
+            return None;
+        }
+        let chapter = Chapter::named(&self.name)?;
         Lesson::read(files::english_source(chapter)?).ok()
     }
 }
@@ -237,8 +240,10 @@ impl Start {
     fn grade(&self, script: &[String]) -> ItemMark {
         let rank = |(mark, is_foreign): &(ItemMark, bool)| (!is_foreign, mark.verdict == Verdict::Solved);
         let current = self.grade_from_start(script);
-        let old = self.old.as_ref().filter(|_| rank(&current) < (true, true));
-        let old = old.map(|old| old.grade_from_start(script));
+        if rank(&current) == (true, true) {
+            return current.0;
+        }
+        let old = self.old.as_ref().map(|old| old.grade_from_start(script));
         old.filter(|old| rank(old) > rank(&current)).unwrap_or(current).0
     }
 
@@ -289,7 +294,8 @@ impl Start {
             // An action is one more event at its instant.
             let expected =
                 Moment { nth: recorded.nth.saturating_add(matches!(line, Line::At(..)).into()), ..recorded };
-            let (before, unplayed) = (history.end().0, history.unplayed().len());
+            let before = history.end().0;
+            let unplayed = history.unplayed().len();
             let there = ScriptRunner::of_line(line)
                 .go_on(history, left)
                 .map_err(|error| unreadable(error.message))?;

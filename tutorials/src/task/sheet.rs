@@ -132,13 +132,16 @@ pub(super) fn escape_formulas(cell: &str) -> String {
     // The start of the current segment, as long as it contains only whitespace.
     let mut begin = Some(text.len());
     for letter in cell.chars() {
-        if let Some(place) = begin.filter(|_| FORMULA.contains(&letter)) {
+        if FORMULA.contains(&letter)
+            && let Some(place) = begin
+        {
             text.insert(place, '\'');
         }
         text.push(letter);
         begin = match letter {
             ';' | '\t' | '\n' | '\r' => Some(text.len()),
-            _ => begin.filter(|_| letter.is_whitespace()),
+            _ if letter.is_whitespace() => begin,
+            _ => None,
         };
     }
     text

@@ -146,8 +146,10 @@ fn students_who_act_at_the_same_stops_are_not_flagged() {
 /// The same two answers in every form encountered in practice.
 #[test]
 fn answers_are_found_however_they_were_sent() {
-    let (anna, ben) = (answer("Anna", &SOLUTION), answer("Ben", &["run 1s"]));
-    let (a, b) = (link(&anna), link(&ben));
+    let anna = answer("Anna", &SOLUTION);
+    let ben = answer("Ben", &["run 1s"]);
+    let a = link(&anna);
+    let b = link(&ben);
     let wrap = |link: &str, end: &str| {
         let lines: Vec<&str> =
             (0..link.len()).step_by(76).map(|at| &link[at..link.len().min(at + 76)]).collect();
@@ -179,7 +181,8 @@ fn answers_are_found_however_they_were_sent() {
 #[test]
 fn a_column_of_the_course_system_says_who_has_handed_in_nothing() {
     let cell = |link: &str| format!("<p><a href=\"\"{link}\"\">{link}</a></p>");
-    let (anna, ben) = (link(&answer("", &SOLUTION)), link(&answer("", &["run 1s"])));
+    let anna = link(&answer("", &SOLUTION));
+    let ben = link(&answer("", &["run 1s"]));
     for part in [",", ";", "\t"] {
         let table = format!(
             "\u{feff}Identifier,Full name,Online text\r\nParticipant 7,Anna Schmidt,\"{}\"\r\n\
@@ -243,7 +246,8 @@ fn a_document_with_large_photos_is_graded_and_a_file_that_is_too_large_is_report
 /// Moodle exports all submissions as one archive, and some students submit word processor documents.
 #[test]
 fn an_archive_of_the_course_system_is_looked_through() {
-    let (anna, ben) = (link(&answer("Anna", &SOLUTION)), link(&answer("Ben", &["run 1s"])));
+    let anna = link(&answer("Anna", &SOLUTION));
+    let ben = link(&answer("Ben", &["run 1s"]));
     let text = format!("<w:t>{}</w:t><w:t>{}</w:t>", &ben[..90], &ben[90..]);
     let lead = format!("<Relationship Target=\"{ben}\"/>");
     let docx = archive(&[
@@ -296,7 +300,8 @@ fn an_answer_whose_spaces_became_no_break_spaces_is_read() {
 
 #[test]
 fn a_link_that_was_cut_is_told_and_the_next_one_is_read() {
-    let (a, b) = (link(&answer("Anna", &SOLUTION)), link(&answer("Ben", &["run 1s"])));
+    let a = link(&answer("Anna", &SOLUTION));
+    let b = link(&answer("Ben", &["run 1s"]));
     let verdicts = graded("list.txt", &format!("{}\n\n{b}\n", &a[..a.len() - 20]));
     assert_eq!(verdicts, [(String::new(), Verdict::Cut), ("Ben".to_owned(), Verdict::Open)]);
 }

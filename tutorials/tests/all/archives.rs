@@ -71,7 +71,8 @@ fn an_office_document_is_one_answer() {
 /// Source: Canvas, `app/views/assignments/redirect_page.html.erb`; RFC 2046, 5.1.4.
 #[test]
 fn a_link_that_a_page_or_a_mail_repeats_is_one_answer() {
-    let (ana, bo) = (link("Ana"), link("Bo"));
+    let ana = link("Ana");
+    let bo = link("Bo");
     let page = format!(
         "<!DOCTYPE html>\n<head>\n<meta http-equiv=\"Refresh\" content=\"0; url={ana}\">\n</head>\n\
          <body>\n<p><a href=\"{ana}\">Open the submission</a></p>\n"

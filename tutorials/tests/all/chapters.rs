@@ -18,7 +18,8 @@ fn skeleton(step: &Step) -> String {
         format!("{:?}", (conditions(goal), goal.hints.len(), &goal.solution, &goal.alternatives, triggers))
     });
     let scene = |scene: &Scene| format!("{:?} {:?} {}", scene.focus, scene.holds, scene.more.is_empty());
-    let (before, after) = (scene(&step.before), scene(&step.after));
+    let before = scene(&step.before);
+    let after = scene(&step.after);
     let staging: Vec<_> = step.staging.iter().map(|line| line.split_inclusive(" :: ").next()).collect();
     format!("{} {staging:?} {before} {:?} {after} {right:?} {goal:?}", step.genesis, step.script)
 }

@@ -80,7 +80,8 @@ fn head(name: &str, history: &History) -> String {
 
 /// A digest of every event up to the cursor, taken over its printed form.
 fn behaviour(history: &History) -> u64 {
-    let (names, mut digest) = (history.names(), Digest::default());
+    let names = history.names();
+    let mut digest = Digest::default();
     let mut add = |line: String| digest.write((line + "\n").as_bytes());
     for (event, step) in history.steps(StepId(1)..history.event().next()) {
         let what = match step.delivered {
@@ -163,7 +164,8 @@ fn the_behaviour_digest_depends_on_events_and_ignores_state() {
         let history = History::from_text(&text).expect("a run");
         (behaviour(&history), history.digest())
     };
-    let (plain, unused_setting) = (run("", ""), run("set max.poll.records 7\n", ""));
+    let plain = run("", "");
+    let unused_setting = run("set max.poll.records 7\n", "");
     assert_eq!(plain.0, unused_setting.0, "there is no consumer, so the same events happen");
     assert_ne!(plain.1, unused_setting.1, "the state holds the setting");
     assert_ne!(plain.0, run("", "crash broker-2\n").0);

@@ -219,8 +219,9 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         (Health::Unreachable, _) => return Ok(()),
         (Health::Failing, _) => (503, String::new(), "unavailable".into()),
         (Health::Up, Some(file)) => {
-            let (kind, age) = (content_type(&name), state.max_age_seconds);
-            let packed = state.files.get(&format!("{name}.br")).filter(|_| state.link.is_some());
+            let kind = content_type(&name);
+            let age = state.max_age_seconds;
+            let packed = if state.link.is_some() { state.files.get(&format!("{name}.br")) } else { None };
             let encoding = if packed.is_some() { "Content-Encoding: br\r\n" } else { "" };
             let headers = format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n{encoding}");
             (200, headers, packed.unwrap_or(file).bytes.clone())

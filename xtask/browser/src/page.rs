@@ -376,7 +376,7 @@ impl Page {
         self.listen()?;
         let mut errors =
             self.console.iter().filter(|(level, _)| level == "SEVERE").map(|(_, text)| text.as_str());
-        let first = errors.next().filter(|_| !self.errors_expected);
+        let first = if self.errors_expected { None } else { errors.next() };
         ensure!(first.is_none(), "an error was logged to the console: {}", first.unwrap_or_default());
         Ok(())
     }

@@ -64,7 +64,8 @@ impl Stage {
             parts.prepare(generator)?;
         }
         let single = shell::target_dir()?.join("page").join("kraftscope.html");
-        let (html, mut site) = (parts.single_file()?, with_example(articles::add_to(parts.folder()?)?)?);
+        let html = parts.single_file()?;
+        let mut site = with_example(articles::add_to(parts.folder()?)?)?;
         shell::write(&single, &html)?;
         site.add("kraftscope.html", html);
         let server = Server::start(site, 0)?;
@@ -85,7 +86,8 @@ impl Stage {
     pub(crate) fn of_folder(dist: &Path) -> Result<Self> {
         let single = dist.join("kraftscope.html");
         ensure!(single.is_file(), "{} is missing: run `cargo xtask dist`", single.display());
-        let (mut served, mut hosted) = (Site::default(), Site::default());
+        let mut served = Site::default();
+        let mut hosted = Site::default();
         for path in shell::files_below(dist).into_iter().filter(|path| *path != single) {
             let name = path.strip_prefix(dist)?.to_string_lossy().replace('\\', "/");
             let file = File { bytes: shell::read_bytes(&path)?.into(), hashed: false };

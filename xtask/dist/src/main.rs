@@ -45,7 +45,8 @@ fn run() -> Result<()> {
     }
     let generator = Generator::build()?;
     parts.prepare(&generator)?;
-    let (site, single) = (articles::add_to(parts.hosted_folder()?)?, parts.single_file()?);
+    let site = articles::add_to(parts.hosted_folder()?)?;
+    let single = parts.single_file()?;
     let dist = shell::root().join("dist");
     if dist.exists() {
         std::fs::remove_dir_all(&dist).with_context(|| format!("cannot empty {}", dist.display()))?;
@@ -99,7 +100,8 @@ fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
     }
     // The highest quality would take minutes for the articles and the keyframes.
     let quality = if name.starts_with(ARTICLES) || xtask::is_keyframes(name) { 9 } else { 11 };
-    let (gzip, brotli) = (xtask::gzip(bytes), brotli(bytes, quality));
+    let gzip = xtask::gzip(bytes);
+    let brotli = brotli(bytes, quality);
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
     shell::write(&beside("gz"), &gzip)?;
     shell::write(&beside("br"), &brotli)?;

@@ -89,7 +89,9 @@ mod tests {
     #[test]
     fn output_of_the_first_job_is_streamed_and_the_next_follows_when_it_ends() {
         let screen = Screen::new(Vec::new());
-        let (a, b, c) = (screen.begin("a"), screen.begin("b"), screen.begin("c"));
+        let a = screen.begin("a");
+        let b = screen.begin("b");
+        let c = screen.begin("c");
         screen.print(b, b"b1\n");
         screen.print(a, b"a1\n");
         assert_eq!(shown(&screen), "\n== a\na1\n");
@@ -105,7 +107,9 @@ mod tests {
     #[test]
     fn a_failed_job_is_shown_early_without_hiding_other_output() {
         let screen = Screen::new(Vec::new());
-        let (a, b, c) = (screen.begin("a"), screen.begin("b"), screen.begin("c"));
+        let a = screen.begin("a");
+        let b = screen.begin("b");
+        let c = screen.begin("c");
         screen.print(b, b"wrong\n");
         screen.print(c, b"c1\n");
         shown(&screen);

@@ -137,7 +137,9 @@ impl<'a> Options<'a> {
                 "--browser" => Suite::Browser,
                 "--dist" => Suite::Dist,
                 "--strict" => {
-                    (options.strict, options.ci, options.full) = (true, true, true);
+                    options.strict = true;
+                    options.ci = true;
+                    options.full = true;
                     continue;
                 }
                 "--full" => {

@@ -31,8 +31,10 @@ pub(super) fn all(root: &Path) -> Result<Vec<Patch>> {
 }
 
 fn parse(text: &str, sources: &[&Path], read: impl Fn(&Path) -> Result<String>) -> Result<Vec<Patch>> {
-    let (mut patches, mut name) = (Vec::<Patch>::new(), None);
-    let (mut file, mut source) = (PathBuf::new(), String::new());
+    let mut patches = Vec::<Patch>::new();
+    let mut name = None;
+    let mut file = PathBuf::new();
+    let mut source = String::new();
     for (number, line) in (1..).zip(text.lines()) {
         let at = || format!("{LIST}:{number}");
         let said = line.trim_start();

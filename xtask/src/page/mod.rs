@@ -188,7 +188,7 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
         Folder::Plain | Folder::Hosted => Some(add_web_worker(&mut site, parts.worker()?, &texts)),
         Folder::Reloading => None,
     };
-    let welcome = parts.welcome.as_ref().filter(|_| folder == Folder::Hosted);
+    let welcome = if folder == Folder::Hosted { parts.welcome.as_ref() } else { None };
     let welcome = welcome.map(|files| site.add_hashed_folder(welcome::FOLDER, files));
     let css = site.add_hashed("style", "css", parts.css.clone() + STYLE_END);
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));

@@ -18,7 +18,8 @@ type Counts = BTreeMap<String, u64>;
 
 pub(super) fn run(write: bool) -> Result<()> {
     let valgrind = shell::find_program("valgrind").context("counting instructions needs Valgrind on PATH")?;
-    let (target, file) = (shell::target_dir()?, shell::root().join(COUNTS));
+    let target = shell::target_dir()?;
+    let file = shell::root().join(COUNTS);
     let cli = build_cli(&shell::root(), &target, "bench")?;
     let mut counts = Counts::new();
     for workload in WORKLOADS {

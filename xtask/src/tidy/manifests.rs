@@ -37,9 +37,11 @@ fn bindgen_versions(lock: &str, findings: &mut Findings) {
         let (_, entry) = lock.split_once(&format!("name = \"{name}\"\nversion = \""))?;
         entry.split('"').next()
     };
-    let (page, tool) = (version("wasm-bindgen"), version("wasm-bindgen-cli-support"));
+    let page = version("wasm-bindgen");
+    let tool = version("wasm-bindgen-cli-support");
     if page != tool {
-        let (page, tool) = (page.unwrap_or("none"), tool.unwrap_or("none"));
+        let page = page.unwrap_or("none");
+        let tool = tool.unwrap_or("none");
         let what = format!(
             "wasm-bindgen is {page} and wasm-bindgen-cli-support is {tool}, but they must be equal: \
              set `wasm-bindgen-cli-support = \"={page}\"` in xtask/Cargo.toml"

@@ -202,11 +202,18 @@ fn token_end(text: &str, at: usize) -> Token {
 
 fn block_comment_end(text: &str, at: usize) -> usize {
     let bytes = text.as_bytes();
-    let (mut depth, mut here) = (0, at);
+    let mut depth = 0;
+    let mut here = at;
     while here + 1 < bytes.len() {
         match &bytes[here..here + 2] {
-            b"/*" => (depth, here) = (depth + 1, here + 2),
-            b"*/" => (depth, here) = (depth - 1, here + 2),
+            b"/*" => {
+                depth += 1;
+                here += 2;
+            }
+            b"*/" => {
+                depth -= 1;
+                here += 2;
+            }
             _ => here += 1,
         }
         if depth == 0 {

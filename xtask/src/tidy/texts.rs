@@ -126,10 +126,8 @@ pub(super) fn style_sheets_are_linked(root: &Path, findings: &mut Findings) -> R
 pub(super) fn languages_agree(root: &Path, findings: &mut Findings) -> Result<()> {
     let mut files = Vec::new();
     for path in shell::files_below(&root.join("crates/ui-text")) {
-        let (folder, name) = (
-            path.parent().expect("a file has a parent directory"),
-            path.file_name().expect("a file has a name"),
-        );
+        let folder = path.parent().expect("a file has a parent directory");
+        let name = path.file_name().expect("a file has a name");
         if name.to_string_lossy().ends_with(".json") && folder.ends_with("i18n") {
             let inside = path.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
             let json: Value = serde_json::from_str(&shell::read(&path)?)

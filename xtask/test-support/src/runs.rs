@@ -88,9 +88,10 @@ fn roles(opening: &str) -> [(&'static str, Vec<NodeId>); 11] {
     followers.sort_by_key(|id| *id == controller);
     let mut voters: Vec<NodeId> = account::voters(sim).iter().collect();
     voters.sort_by_key(|id| *id != controller);
-    let owner = sim.world().slots.iter().find(
-        |slot| matches!(&slot.process, Some(Process::Consumer(consumer)) if consumer.positions.contains_key(&partition)),
-    );
+    let owner = sim.world().slots.iter().find(|slot| match &slot.process {
+        Some(Process::Consumer(consumer)) => consumer.positions.contains_key(&partition),
+        _ => false,
+    });
     [
         ("leader", vec![leader]),
         ("follower", vec![followers[0]]),

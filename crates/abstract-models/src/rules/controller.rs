@@ -22,7 +22,7 @@ pub(super) fn shrink_isr(state: &mut impl Replicas, replica: Replica) {
     let quorum = state.quorum();
     let leads = quorum.leader == Some(replica);
     let alone = quorum.isr == 1 << replica;
-    let leader = quorum.leader.filter(|_| !leads);
+    let leader = if leads { None } else { quorum.leader };
     let isr = if leads && alone { quorum.isr } else { quorum.isr & !(1 << replica) };
     state.begin_epoch(leader, isr);
 }

@@ -103,7 +103,10 @@ fn shares(
     consumer: &Consumer,
     answered: bool,
 ) -> Option<UnmetGoal> {
-    let group = consumer.membership.as_ref().filter(|_| answered)?;
+    if !answered {
+        return None;
+    }
+    let group = consumer.membership.as_ref()?;
     if group.phase != Phase::Stable {
         return Some(UnmetGoal::at(Goal::V18, consumer.id));
     }
@@ -159,7 +162,10 @@ fn reads(sim: &Sim, core: &Core, image: &Image, consumer: &Consumer, answered: b
             Some(group) => group.owned.contains(&id) && (answered || keeps_reading()),
             None => subscribes(consumer, image, id),
         };
-        let Some(leader) = leader_for_clients(world, core, id, found).filter(|_| reads) else { continue };
+        if !reads {
+            continue;
+        }
+        let Some(leader) = leader_for_clients(world, core, id, found) else { continue };
         let replicas = &broker(world, leader)?.replicas;
         let mut hw = replicas.partition(id)?.hw;
         // A transaction stays open if the leader or the coordinator cannot write.
@@ -342,7 +348,8 @@ mod tests {
 
     /// Whether the coordinator responds to the only consumer's group, evaluated with and without earlier observations.
     fn answers(sim: &Sim, deadlines: &LivenessDeadlines) -> [bool; 2] {
-        let (world, everybody) = (sim.world(), Core::whole(sim));
+        let world = sim.world();
+        let everybody = Core::whole(sim);
         let Some(Process::Consumer(consumer)) = world.process(NodeId::consumer(1)) else { return [false; 2] };
         let group = consumer.membership.as_ref().expect("the consumer is in a group");
         let image = truth(sim).expect("a controller is active");
@@ -366,7 +373,8 @@ mod tests {
         }
         run(&mut sim, &mut deadlines, Span::secs(15));
         assert_eq!(answers(&sim, &deadlines), [false; 2], "the ISR is too small");
-        let (topic, key) = (id.topic, TopicConfig::MinInsyncReplicas);
+        let topic = id.topic;
+        let key = TopicConfig::MinInsyncReplicas;
         let lower = Command::ConfigureTopic { topic, key, value: 1 };
         let asked = sim.apply(Action::Call(controller, lower)).expect("the command is accepted");
         deadlines.hear(&asked.notes, sim.now());

@@ -168,8 +168,10 @@ fn of_ensemble<'a>(world: &'a World, core: &Core) -> Result<&'a Image, UnmetGoal
         };
         core.has(slot.id) && server.is_some_and(|server| server.is_leader() && server.is_serving())
     };
-    let ensemble = world.ensemble().filter(|_| world.of_kind(NodeKind::ZooKeeper).any(leads));
-    let ensemble = ensemble.ok_or(UnmetGoal::of(Goal::V1))?;
+    if !world.of_kind(NodeKind::ZooKeeper).any(leads) {
+        return Err(UnmetGoal::of(Goal::V1));
+    }
+    let ensemble = world.ensemble().ok_or(UnmetGoal::of(Goal::V1))?;
     let active = world.active_controller().filter(|id| core.has(*id)).ok_or(UnmetGoal::of(Goal::V16))?;
     match ensemble.database().tree().get(Path::Controller).map(|znode| &znode.data) {
         Some(Data::Node(node)) if *node == active => Ok(ensemble.image()),

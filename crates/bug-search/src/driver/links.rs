@@ -97,7 +97,8 @@ impl Driver {
 
     /// Splits the servers into two groups that cannot reach each other.
     fn split(&mut self, sim: &Sim, acts: &mut Vec<Act>) {
-        let (mut left, mut right) = (Vec::new(), Vec::new());
+        let mut left = Vec::new();
+        let mut right = Vec::new();
         for node in servers(sim, None) {
             if self.rng.percent(50) { left.push(node) } else { right.push(node) }
         }

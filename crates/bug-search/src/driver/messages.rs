@@ -114,7 +114,8 @@ mod tests {
     /// `ZkMetadataCache.updateMetadata` lets an older cluster state overwrite a newer one.
     #[test]
     fn messages_that_rely_on_tcp_are_never_duplicated() {
-        let (from, to) = (NodeId::consumer(1), NodeId::broker(1));
+        let from = NodeId::consumer(1);
+        let to = NodeId::broker(1);
         let packet =
             |api: Api| PacketRef { from, to, api: api.name(), request: true, sent_at: Time::ZERO, nth: 0 };
         assert!(fits(Fault::Duplicate, &packet(Api::JoinGroup)));

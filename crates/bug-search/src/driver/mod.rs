@@ -126,8 +126,12 @@ impl Driver {
         self.period_end = sim.now() + self.rng.span(low, high);
         self.next_fault = sim.now();
         self.faults_active = !self.rng.percent(self.plan.quiet);
-        let rng = &mut self.rng;
-        self.present = self.plan.faults.iter().copied().filter(|_| rng.percent(60)).collect();
+        self.present.clear();
+        for &fault in &self.plan.faults {
+            if self.rng.percent(60) {
+                self.present.push(fault);
+            }
+        }
         self.revive(sim);
         self.plan_message(sim);
     }

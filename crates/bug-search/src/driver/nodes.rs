@@ -91,8 +91,12 @@ impl Driver {
                 self.crash(node, loss, sim, acts);
             }
             Fault::Blackout => {
-                let others = servers(sim, None).into_iter().filter(|_| self.rng.percent(50));
-                let all: Vec<NodeId> = others.collect();
+                let mut all = Vec::new();
+                for server in servers(sim, None) {
+                    if self.rng.percent(50) {
+                        all.push(server);
+                    }
+                }
                 if self.tolerance.allows_loss(sim, &all) {
                     for node in all {
                         self.crash(node, Loss::Unflushed, sim, acts);

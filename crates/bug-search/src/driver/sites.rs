@@ -17,7 +17,8 @@ impl Driver {
         }
         let genesis = &sim.world().genesis;
         let names: Vec<Text> = genesis.sites.names().collect();
-        let (site, peer) = (self.rng.pick(&names), self.rng.pick(&names));
+        let site = self.rng.pick(&names);
+        let peer = self.rng.pick(&names);
         let (inside, mut outside): (Vec<NodeId>, Vec<NodeId>) =
             servers(sim, None).into_iter().partition(|&node| genesis.site_name(node) == site);
         if fault == Fault::Blackout {

@@ -115,7 +115,8 @@ impl<W: World> Walk<W> {
         transition: &Transition,
     ) -> Result<(), TooManyMessages> {
         for sending in &transition.sends {
-            let (to, channel) = (sending.to, sending.channel);
+            let to = sending.to;
+            let channel = sending.channel;
             let number = match sending.answers {
                 Some(0) => continue,
                 Some(number) if board.awaited(to, place, channel) != number => continue,

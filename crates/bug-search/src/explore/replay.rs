@@ -111,7 +111,8 @@ impl Replay {
             Move::Deliver(message) | Move::Drop(message) => {
                 let parcel = walk.parcel(message);
                 let text = |message: &Message| essence(message, world.message_rules(), &Names::identity());
-                let (link, meant) = ((parcel.from, parcel.to), text(&parcel.message));
+                let link = (parcel.from, parcel.to);
+                let meant = text(&parcel.message);
                 let packet =
                     self.packet(link, parcel.current, |other| text(other) == meant).ok_or(ReplayDiverged)?;
                 if matches!(made, Move::Drop(_)) {
@@ -144,7 +145,8 @@ impl Replay {
 
     /// Postpones the timers that would fire before `at`.
     fn postpone_timers(&mut self, at: Time) -> Result<(), ReplayDiverged> {
-        let (now, sim) = (self.history.now(), self.history.sim());
+        let now = self.history.now();
+        let sim = self.history.sim();
         let nodes = sim.world().slots.iter().map(|slot| slot.id);
         let early = |node| sim.queue().armed(node).iter().filter(|armed| armed.due < at);
         let timers: Vec<Action> = nodes

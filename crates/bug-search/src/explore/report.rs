@@ -63,7 +63,8 @@ impl Report {
     pub fn of<W: Playable>(search: &Explorer<Walk<W>>) -> Report {
         let walk = search.model();
         let is_complete = search.cut().is_none() && !walk.has_overflowed();
-        let (shown, expected) = (walk.shown(), walk.world().must_show());
+        let shown = walk.shown();
+        let expected = walk.world().must_show();
         let witnesses = |bits: u64| {
             let names = W::WITNESSES.iter().enumerate();
             names.filter(|(bit, _)| bits & (1 << bit) != 0).map(|(_, &name)| name).collect()

@@ -291,7 +291,8 @@ impl<W: World> Tables<W> {
             return known;
         }
         let mut next = self.ghosts[ghost as usize].0.clone();
-        let (old, new) = (&self.locals[before as usize].node, &self.locals[after as usize].node);
+        let old = &self.locals[before as usize].node;
+        let new = &self.locals[after as usize].node;
         let broken = world.learn(&mut next, old, new);
         let learned = (self.ghost(world, next), broken);
         self.learned.insert((ghost, before, after), learned);
@@ -364,7 +365,8 @@ impl<W: World> Tables<W> {
     fn run_once(&mut self, world: &W, local: u32, key: Key, seed: u64) -> (Option<Transition>, bool) {
         let input = self.input(world, local, key);
         let before = &self.locals[local as usize];
-        let (mut node, mut armed) = (before.node.clone(), before.armed.clone());
+        let mut node = before.node.clone();
+        let mut armed = before.armed.clone();
         if let Key::Fire(timer) = key {
             armed.retain(|&other| other != self.timers[timer as usize]);
         }
@@ -375,7 +377,8 @@ impl<W: World> Tables<W> {
             self.bounded = true;
             return (None, is_random);
         }
-        let (mut sends, mut last_sent) = (Vec::new(), before.last_sent);
+        let mut sends = Vec::new();
+        let mut last_sent = before.last_sent;
         let mut notes: Vec<Note> = Vec::new();
         for effect in out.effects {
             match effect {
@@ -410,7 +413,8 @@ impl<W: World> Tables<W> {
         let place = world.ids().iter().position(|&id| id == to)? as NodeIndex;
         let hashes = self.names.iter().map(|names| essence(&message, world.message_rules(), names)).collect();
         let answers = (!message.is_request()).then_some(correlation.0 as u8);
-        let (channel, eager) = (world.channel(&message), world.is_eager(&message));
+        let channel = world.channel(&message);
+        let eager = world.is_eager(&message);
         Some(Outgoing { to: place, channel, eager, answers, message: Rc::new(message), hashes })
     }
 }

@@ -296,8 +296,11 @@ impl<W: World> Walk<W> {
         found: &mut Vec<(Move, GlobalState)>,
     ) {
         let sent = &tables.messages[message as usize];
-        let (from, to, channel) = (sent.from, sent.to, sent.channel);
-        let (number, request) = (sent.number, sent.request);
+        let from = sent.from;
+        let to = sent.to;
+        let channel = sent.channel;
+        let number = sent.number;
+        let request = sent.request;
         let facts = tables.locals[board.locals[usize::from(to)] as usize].facts;
         let mut next = *board;
         next.take(message);
@@ -362,7 +365,8 @@ impl<W: World> Walk<W> {
         for place in 0..self.nodes() {
             let local = board.locals[usize::from(place)] as usize;
             for at in 0..tables.locals[local].armed.len() {
-                let (timer, number) = (tables.locals[local].armed[at], tables.locals[local].timers[at]);
+                let timer = tables.locals[local].armed[at];
+                let number = tables.locals[local].timers[at];
                 let Some(board) = self.may_fire(tables, board, place, timer) else { continue };
                 let mut fired = |board| found.push((Move::Fire(place, timer), board));
                 self.step(tables, &board, place, Key::Fire(number), &mut fired);
@@ -377,7 +381,8 @@ impl<W: World> Walk<W> {
             let haste = (choice.slow && !board.bag().is_empty()).then_some(EARLY_TIMERS);
             let paid = self.pay(board, choice.budget).and_then(|paid| self.pay(&paid, haste));
             let Some(paid) = paid else { continue };
-            let (place, act) = (choice.place, tables.act(choice.act));
+            let place = choice.place;
+            let act = tables.act(choice.act);
             // Every peer notices the broken connection before any new message arrives.
             let mut boards = self.step_only(tables, &paid, place, Key::Act(act));
             if choice.breaks_connections {

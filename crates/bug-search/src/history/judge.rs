@@ -126,7 +126,8 @@ impl<'a> Judge<'a> {
 
     fn sender(&mut self, id: NodeId) -> &mut Sender {
         let found = self.senders.iter().position(|sender| sender.id == id).unwrap_or_else(|| {
-            let (owners, acked) = (Vec::new(), Vec::new());
+            let owners = Vec::new();
+            let acked = Vec::new();
             self.senders.push(Sender { id, owners, unanswered: false, disordered: false, acked });
             self.senders.len() - 1
         });
@@ -172,13 +173,15 @@ impl<'a> Judge<'a> {
             }
             HistoryEvent::Assigned { consumer, partition } => {
                 let place = self.place(*consumer, *partition);
-                (place.next, place.last) = (ANY_OFFSET, None);
+                place.next = ANY_OFFSET;
+                place.last = None;
             }
             HistoryEvent::Reset { consumer, partition, from, to } => {
                 let void = self.is_void(*partition, *event);
                 let place = self.place(*consumer, *partition);
                 let next = place.next;
-                (place.next, place.last) = (*to, None);
+                place.next = *to;
+                place.last = None;
                 let table = self.table(*partition);
                 // After its position was deleted, a new leader may still report an older log start offset.
                 let may_move = to >= from || *from < table.deleted;
@@ -188,7 +191,10 @@ impl<'a> Judge<'a> {
             }
             HistoryEvent::Began(client) => {
                 let mine = self.positions.iter_mut().filter(|place| place.consumer == *client);
-                mine.for_each(|place| (place.next, place.last) = (Offset(0), None));
+                mine.for_each(|place| {
+                    place.next = Offset(0);
+                    place.last = None;
+                });
             }
             HistoryEvent::Committed(partition, to) => {
                 let table = self.table(*partition);
@@ -232,7 +238,8 @@ impl<'a> Judge<'a> {
         (acks, idempotent): (Acks, bool),
         values: &Range<u32>,
     ) {
-        let (history, number) = (self.history, self.operations.len() as u32);
+        let history = self.history;
+        let number = self.operations.len() as u32;
         let floor = self.table(partition).known;
         let sender = self.sender(batch.producer);
         for &value in history.values(values) {
@@ -265,14 +272,17 @@ impl<'a> Judge<'a> {
     fn on_acknowledged(&mut self, event: StepId, batch: BatchKey, base: Offset) -> CheckResult {
         let Some(owner) = self.owner(batch.producer, batch.first) else { return Ok(()) };
         let operation = &mut self.operations[owner];
-        let (partition, values) = (operation.partition, operation.values.clone());
-        let (own_floor, floor) = (operation.own_floor, operation.floor);
+        let partition = operation.partition;
+        let values = operation.values.clone();
+        let own_floor = operation.own_floor;
+        let floor = operation.floor;
         let by_all = operation.acks == Acks::All;
         if !by_all || self.is_void(partition, event) {
             return Ok(());
         }
         self.operations[owner].acked = Some(base);
-        let (producer, history) = (batch.producer, self.history);
+        let producer = batch.producer;
+        let history = self.history;
         let end = base.plus(values.len() as u64);
         let sender = self.sender(producer);
         match sender.acked.iter_mut().find(|(id, _)| *id == partition) {
@@ -304,10 +314,12 @@ impl<'a> Judge<'a> {
         let operation = &mut self.operations[owner];
         let once = operation.sends == 1 && !operation.maybe_duplicated;
         operation.refused = once && error.is_some_and(is_before_append);
-        let (partition, aborted) = (operation.partition, operation.refused && operation.read);
+        let partition = operation.partition;
+        let aborted = operation.refused && operation.read;
         let void = self.is_void(partition, event);
         if aborted && !void {
-            let (promise, client) = (ClientInvariant::C2, Some(batch.producer));
+            let promise = ClientInvariant::C2;
+            let client = Some(batch.producer);
             return Err(Broken { promise, partition: Some(partition), client, offset: None });
         }
         Ok(())
@@ -323,12 +335,19 @@ impl<'a> Judge<'a> {
         record: WrittenRecord,
     ) -> CheckResult {
         let place = self.place(consumer, partition);
-        let (expected, last) = (place.next, place.last);
-        (place.next, place.last) = (offset.next(), Some(record.epoch));
-        let (void, validates) = (self.is_void(partition, event), self.history.validates);
-        if let Some(last) = last.filter(|_| offset == expected && (validates || !void)) {
+        let expected = place.next;
+        let last = place.last;
+        place.next = offset.next();
+        place.last = Some(record.epoch);
+        let void = self.is_void(partition, event);
+        let validates = self.history.validates;
+        if let Some(last) = last
+            && offset == expected
+            && (validates || !void)
+        {
             // A longer log from an older epoch passes: the response's epoch is ignored (`maybeCompleteValidation`).
-            let (table, passes) = (self.table(partition), void && record.epoch < last);
+            let table = self.table(partition);
+            let passes = void && record.epoch < last;
             // A remote segment may end with records that an unclean leader has discarded, as on Kafka 4.4.0. Only the
             // epoch of the first offset is checked (`RemoteLogManager.read`).
             let follows = passes

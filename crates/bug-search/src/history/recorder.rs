@@ -172,7 +172,8 @@ impl History {
         for read in process.last_step.iter().flat_map(|series| series.each()) {
             let record =
                 WrittenRecord { epoch: read.epoch, producer: read.record.producer, value: read.record.value };
-            let (partition, offset) = (read.partition, read.offset);
+            let partition = read.partition;
+            let offset = read.offset;
             self.push(step.event, HistoryEvent::Read { consumer, partition, offset, record });
         }
     }

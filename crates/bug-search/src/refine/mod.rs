@@ -253,10 +253,13 @@ impl Refinement {
         let Some(epoch) = shadow.epoch.take() else { return };
         let tip = shadow.tip();
         shadow.left.push((epoch, tip));
-        (shadow.leader, shadow.entered_epoch, shadow.isr) = (None, None, 0);
+        shadow.leader = None;
+        shadow.entered_epoch = None;
+        shadow.isr = 0;
         let term = self.terms.iter_mut().find(|term| term.is_current && term.leader == me);
         if let Some(term) = term {
-            (term.is_current, term.log) = (false, shadow.log.clone());
+            term.is_current = false;
+            term.log = shadow.log.clone();
         }
     }
 
@@ -289,11 +292,13 @@ impl Refinement {
 
     /// Handles a replica learning of a new epoch. A leader enters the epoch immediately.
     fn become_role(&mut self, now: LiveReplica<'_>) -> CheckResult {
-        let (epoch, me) = (now.epoch(), now.me);
+        let epoch = now.epoch();
+        let me = now.me;
         let before = self.shadow(me).entered_epoch;
         self.leave(me);
-        (self.shadow(me).epoch, self.shadow(me).leader, self.shadow(me).entered_epoch) =
-            (Some(epoch), now.leader(), before);
+        self.shadow(me).epoch = Some(epoch);
+        self.shadow(me).leader = now.leader();
+        self.shadow(me).entered_epoch = before;
         let Some(leader) = now.leader() else { return Ok(()) };
         match self.requests.iter().find(|(of, _)| *of == epoch) {
             Some(&(_, known)) if known != leader => {
@@ -310,8 +315,8 @@ impl Refinement {
         }
         self.steps += 1;
         let hw = self.shadow(me).hw;
-        (self.shadow(me).entered_epoch, self.shadow(me).isr) =
-            (Some(epoch), set(&now.partition.maximal_isr()));
+        self.shadow(me).entered_epoch = Some(epoch);
+        self.shadow(me).isr = set(&now.partition.maximal_isr());
         match self.terms.iter_mut().find(|term| term.epoch == epoch) {
             Some(term) => term.is_current = true,
             None => self.terms.push(Term { epoch, leader: me, is_current: true, log: Vec::new(), hw }),
@@ -330,7 +335,8 @@ impl Refinement {
     }
 
     fn truncate(&mut self, now: LiveReplica<'_>) -> CheckResult {
-        let (me, epoch) = (now.me, now.epoch());
+        let me = now.me;
+        let epoch = now.epoch();
         let shadow = self.shadow(me);
         shadow.truncations = now.replica.log.truncations();
         let same =
@@ -358,7 +364,8 @@ impl Refinement {
     }
 
     fn append(&mut self, now: LiveReplica<'_>) -> CheckResult {
-        let (me, epoch) = (now.me, now.epoch());
+        let me = now.me;
+        let epoch = now.epoch();
         let action = match now.leader() {
             Some(leader) if leader == me => Action::LeaderWrite { leader },
             Some(leader) => Action::FollowerFetch { follower: me, leader },
@@ -411,7 +418,9 @@ impl Refinement {
     }
 
     fn move_hw(&mut self, now: LiveReplica<'_>) -> CheckResult {
-        let (me, hw, known) = (now.me, now.partition.hw.0 as u32, self.shadow(now.me).hw);
+        let me = now.me;
+        let hw = now.partition.hw.0 as u32;
+        let known = self.shadow(now.me).hw;
         if hw == known {
             return Ok(());
         }
@@ -435,7 +444,8 @@ impl Refinement {
             return Err("has a higher high watermark than its leader ever had");
         }
         let shadow = self.shadow(me);
-        (shadow.hw, shadow.furthest_hw) = (hw, shadow.furthest_hw.max(hw));
+        shadow.hw = hw;
+        shadow.furthest_hw = shadow.furthest_hw.max(hw);
         Ok(())
     }
 }

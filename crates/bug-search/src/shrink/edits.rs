@@ -150,7 +150,8 @@ fn genesis_edits(genesis: &Genesis) -> Vec<Genesis> {
         add(&|g| g.producers[i].keys = 0);
     }
     add(&|g| {
-        let (release, features) = (g.settings.release, g.settings.features);
+        let release = g.settings.release;
+        let features = g.settings.features;
         g.settings = Settings { features, rule: g.settings.rule, ..Settings::of(release) };
     });
     for (key, _) in genesis.settings.changed() {

@@ -141,7 +141,9 @@ impl SearchProfile {
         }
         if self.hasty {
             plan.pace = (Span::millis(5), Span::millis(100));
-            (plan.quiet, plan.moments, plan.events) = (0, 30, plan.events.min(6000));
+            plan.quiet = 0;
+            plan.moments = 30;
+            plan.events = plan.events.min(6000);
         }
         if let Some(brokers) = self.brokers {
             genesis.brokers = brokers;

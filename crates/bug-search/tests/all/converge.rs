@@ -73,7 +73,8 @@ fn registration(sim: &mut Sim) -> PacketId {
 }
 
 fn send(sim: &mut Sim) {
-    let (topic, partition) = (TopicId(0), Some(0));
+    let topic = TopicId(0);
+    let partition = Some(0);
     act(sim, Action::Call(PRODUCER, Command::Send { topic, partition, key: Default::default(), count: 1 }));
 }
 

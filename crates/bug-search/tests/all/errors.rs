@@ -14,7 +14,8 @@ fn message(error: impl Error + Send + Sync + 'static) -> String {
 
 #[test]
 fn errors_from_a_search_can_be_boxed() {
-    let (event, node) = (StepId(7), NodeId::broker(2));
+    let event = StepId(7);
+    let node = NodeId::broker(2);
     let mismatch = Mismatch { event, node, did: "truncates", model: String::new(), cluster: String::new() };
     assert_eq!(message(mismatch), "event 7: the model does not allow this step of broker-2: truncates");
     assert_eq!(message(OutOfMemory), "not enough memory to store more states");

@@ -17,10 +17,14 @@ fn notes_of(fault: Fault, seed: u64) -> Vec<Note> {
     let any = Swarm::from(Preset::find("4.2").expect("a preset"));
     let swarm = Swarm { faults: vec![fault], consumers: false, ..any };
     let (genesis, mut plan) = swarm.draw(seed);
-    (plan.faults, plan.quiet, plan.moments, plan.messages) = (vec![(fault, 1)], 0, 0, 20_000);
+    plan.faults = vec![(fault, 1)];
+    plan.quiet = 0;
+    plan.moments = 0;
+    plan.messages = 20_000;
     let mut sim = Sim::new(genesis).expect("a valid genesis");
     let mut driver = Driver::new(plan);
-    let (mut notes, mut acts) = (Vec::new(), Vec::new());
+    let mut notes = Vec::new();
+    let mut acts = Vec::new();
     while sim.event().0 < 4000 {
         let Some(step) = sim.step() else { break };
         notes.extend(step.notes.iter().copied());

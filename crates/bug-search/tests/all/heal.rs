@@ -28,7 +28,9 @@ fn quorum(controllers: u8, settings: Settings) -> Sim {
 }
 
 fn quorum_of(seed: u64, controllers: u8, settings: Settings) -> Sim {
-    let (topics, producers, consumers) = (Vec::new(), Vec::new(), Vec::new());
+    let topics = Vec::new();
+    let producers = Vec::new();
+    let consumers = Vec::new();
     let genesis = Genesis {
         seed,
         settings,

@@ -59,7 +59,9 @@ fn a_fetch_from_another_epoch_is_a_mismatch() {
 fn mismatches_of_case(case: &str) -> Vec<&'static str> {
     let history = History::from_text(case).expect("a case");
     let mut sim = Sim::new(history.genesis().clone()).expect("a cluster");
-    let (mut model, mut step, mut found) = (Refinement::default(), Step::default(), Vec::new());
+    let mut model = Refinement::default();
+    let mut step = Step::default();
+    let mut found = Vec::new();
     let mut done = history.interventions().iter().peekable();
     while sim.event() < history.event() {
         match done.next_if(|done| done.event == sim.event().next()) {

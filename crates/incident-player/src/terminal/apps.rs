@@ -93,7 +93,8 @@ impl Shift {
 
 /// Applies `KEY=VALUE` pairs to every instance, if the result is a valid configuration.
 fn configure(shift: &mut Shift, app: &App, pairs: &[&str]) -> Result<(), String> {
-    let (first, mut actions) = (app.nodes[0], Vec::new());
+    let first = app.nodes[0];
+    let mut actions = Vec::new();
     let mut result = shift.sim().settings_of(first);
     for pair in pairs.iter().flat_map(|pairs| pairs.split(',')) {
         let (key, value) = pair.split_once('=').ok_or_else(|| format!("'{pair}': expected KEY=VALUE"))?;
@@ -143,7 +144,8 @@ fn list(shift: &mut Shift) -> String {
     shift.look();
     let genesis = shift.history.genesis();
     let apps = shift.incident.apps.iter().map(|app| {
-        let (first, index) = (app.nodes[0], usize::from(app.nodes[0].number()).saturating_sub(1));
+        let first = app.nodes[0];
+        let index = usize::from(app.nodes[0].number()).saturating_sub(1);
         let (kind, topics) = match first.kind() {
             NodeKind::Producer => ("producer", genesis.producers.get(index).map(|spec| &spec.topics)),
             _ => ("consumer", genesis.consumers.get(index).map(|spec| &spec.topics)),

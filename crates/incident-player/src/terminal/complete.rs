@@ -38,8 +38,8 @@ impl Shift {
 
     fn arguments(&self, before: &[&str]) -> Vec<String> {
         let genesis = self.history.genesis();
-        let (topics, brokers) =
-            (|| strings(&self.names.0), || strings(genesis.broker_ids().map(|id| id.number())));
+        let topics = || strings(&self.names.0);
+        let brokers = || strings(genesis.broker_ids().map(|id| id.number()));
         let apps = || {
             strings(
                 self.incident

@@ -91,10 +91,14 @@ fn dump(shift: &mut Shift, args: &Args) -> Printed {
 fn dump_segment(shift: &Shift, log: &ReplicaLog, (start, end): (Offset, Offset), args: &Args) -> String {
     let mut batches: Vec<Batch> = Vec::new();
     for (base, entry) in log.log.series(start, end) {
-        let (count, bytes) = (u64::from(entry.body.count), entry.body.bytes());
-        match batches.last_mut().filter(|_| entry.body.stamp.index > 0) {
-            Some(batch) => (batch.count, batch.bytes) = (batch.count + count, batch.bytes + bytes),
-            None => batches.push(Batch { base, first: entry, count, bytes }),
+        let count = u64::from(entry.body.count);
+        let bytes = entry.body.bytes();
+        match batches.last_mut() {
+            Some(batch) if entry.body.stamp.index > 0 => {
+                batch.count += count;
+                batch.bytes += bytes;
+            }
+            _ => batches.push(Batch { base, first: entry, count, bytes }),
         }
     }
     let hidden = if args.is_piped { 0 } else { batches.len().saturating_sub(DEFAULT_BATCHES) };
@@ -106,8 +110,11 @@ fn dump_segment(shift: &Shift, log: &ReplicaLog, (start, end): (Offset, Offset),
     let is_deep = has_data || args.has("--deep-iteration");
     for batch in &batches[hidden..] {
         text += &batch_line(batch);
+        if !is_deep {
+            continue;
+        }
         let first = if batch.first.body.is_control() { 0 } else { end.0.saturating_sub(MAX_RECORDS) };
-        for offset in (batch.base.0.max(first)..batch.base.0 + batch.count).filter(|_| is_deep) {
+        for offset in batch.base.0.max(first)..batch.base.0 + batch.count {
             text.extend(
                 log.log.record(Offset(offset)).map(|entry| record_line(shift, offset, &entry.body, has_data)),
             );
@@ -127,7 +134,8 @@ fn create_time(record: &Record) -> String {
 
 fn batch_line(&Batch { base, first: Entry { epoch, body: ref record }, count, bytes }: &Batch) -> String {
     let or_none = |is_some: bool, number: u32| if is_some { i64::from(number) } else { -1 };
-    let (stamp, has_id) = (record.stamp, record.stamp.has_producer_id());
+    let stamp = record.stamp;
+    let has_id = record.stamp.has_producer_id();
     let sequence = |later: u64| {
         if stamp.sequence.is_some() { i64::from(stamp.sequence.plus(later as u32).0) } else { -1 }
     };

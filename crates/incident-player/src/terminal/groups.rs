@@ -43,11 +43,11 @@ fn groups(shift: &mut Shift, args: &Args) -> Printed {
         shift.metadata()?;
         let mut all = shift.sim().view(0).groups;
         all.retain(|group| name.is_none_or(|name| name == group.group.as_str()));
-        match name.filter(|_| all.is_empty()) {
-            Some(name) => {
+        match name {
+            Some(name) if all.is_empty() => {
                 Err(format!("Error: Consumer group '{name}' does not exist, or has no coordinator."))
             }
-            None => Ok(all),
+            _ => Ok(all),
         }
     };
     let before = wanted(shift)?;
@@ -112,7 +112,7 @@ fn members(shift: &Shift, groups: &[GroupView], is_verbose: bool) -> String {
             host,
             client,
             member.assigned.len().to_string(),
-            or_dash(member.epoch.filter(|_| !is_classic)),
+            or_dash(if is_classic { None } else { member.epoch }),
             assignment(shift, &member.assigned),
             or_dash(group.target_epoch),
             assignment(shift, if is_classic { &[] } else { &member.target }),

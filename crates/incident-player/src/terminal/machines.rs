@@ -156,7 +156,8 @@ fn kernel_errors(shift: &mut Shift, broker: NodeId) -> String {
     shift.look();
     let dirs = shift.sim().world().slot(broker).into_iter().flat_map(|slot| (0..).zip(&slot.logs().dirs));
     let error = |(index, _)| {
-        let (device, number) = (device(index), index + 1);
+        let device = device(index);
+        let number = index + 1;
         format!(
             "I/O error, dev {device}, op WRITE\nXFS ({device}): Shutting down filesystem on /data{number}\n"
         )
@@ -185,14 +186,13 @@ fn grow(shift: &mut Shift, broker: NodeId) -> Printed {
 
 fn list(shift: &mut Shift, only: Option<NodeId>) -> String {
     shift.look();
-    let (world, genesis) = (shift.sim().world(), shift.history.genesis());
+    let world = shift.sim().world();
+    let genesis = shift.history.genesis();
     let rows = genesis.broker_ids().filter(|&id| only.is_none_or(|only| only == id)).filter_map(|id| {
         let disk = world.slot(id)?.logs();
         let dirs = (0..).zip(&disk.dirs).map(|(index, dir)| {
-            let (used, size) = (
-                short(disk.used(index) as f64),
-                dir.size.map_or_else(|| "?".to_owned(), |size| short(size as f64)),
-            );
+            let used = short(disk.used(index) as f64);
+            let size = dir.size.map_or_else(|| "?".to_owned(), |size| short(size as f64));
             format!(
                 "/data{} {}",
                 index + 1,

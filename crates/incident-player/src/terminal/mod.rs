@@ -190,7 +190,8 @@ impl Shift {
     fn metadata(&self) -> Result<&Image, String> {
         let world = self.sim().world();
         let is_reachable = world.of_kind(NodeKind::Broker).any(|slot| slot.process.is_some());
-        world.truth().filter(|_| is_reachable).ok_or_else(|| {
+        let metadata = if is_reachable { world.truth() } else { None };
+        metadata.ok_or_else(|| {
             "org.apache.kafka.common.errors.TimeoutException: Timed out waiting for a node assignment."
                 .to_owned()
         })

@@ -80,7 +80,8 @@ impl Shift {
     /// The clock and the health goals, as text.
     pub fn status(&self) -> String {
         let rows = self.incident.goals.iter().map(|goal| {
-            let ((value, met), definition) = (self.measure(goal), goal.metric.definition());
+            let (value, met) = self.measure(goal);
+            let definition = goal.metric.definition();
             [
                 if met { "ok" } else { "FAILING" }.to_owned(),
                 format!("{} {}", definition.name, goal.series.as_deref().unwrap_or_default()),
@@ -94,8 +95,9 @@ impl Shift {
             ]
         });
         let left = (self.incident.limit.as_millis() / 1000).saturating_sub(self.elapsed());
-        let (now, hold, goals) =
-            (clock(self.now), HOLD.as_millis() / 1000, table(["", "METRIC", "NOW", "GOAL"], rows));
+        let now = clock(self.now);
+        let hold = HOLD.as_millis() / 1000;
+        let goals = table(["", "METRIC", "NOW", "GOAL"], rows);
         let remind = |name: &String| format!("{name} is stopped. To solve the incident, start it again.\n");
         let stopped: String = self.stopped().iter().map(remind).collect();
         format!(
@@ -133,8 +135,8 @@ fn logs(shift: &mut Shift, args: &Args) -> Printed {
 }
 
 fn metrics(shift: &mut Shift, args: &Args) -> Printed {
-    let (dashboard, show) =
-        (&shift.dashboard, |value: Option<f64>| value.map_or_else(|| "-".to_owned(), short));
+    let dashboard = &shift.dashboard;
+    let show = |value: Option<f64>| value.map_or_else(|| "-".to_owned(), short);
     let Some(name) = args.words.first() else {
         let rows = Metric::listed().map(|definition| {
             let values: Vec<String> = dashboard
@@ -145,7 +147,8 @@ fn metrics(shift: &mut Shift, args: &Args) -> Printed {
         });
         return Ok(table(["METRIC", "UNIT", "NOW"], rows.filter(|row| !row[2].is_empty())));
     };
-    let (metric, last) = (Metric::parse(name)?, dashboard.times.len() - 1);
+    let metric = Metric::parse(name)?;
+    let last = dashboard.times.len() - 1;
     let stride = last.div_ceil(COLUMNS - 1).max(1);
     let index = |column: usize| last.checked_sub((COLUMNS - column) * stride);
     let row = |name: &str, cell: &dyn Fn(usize) -> String| -> [String; COLUMNS + 1] {

@@ -128,7 +128,8 @@ fn log_dirs(shift: &mut Shift, args: &Args) -> Printed {
     let alive = shift.metadata()?.alive_brokers();
     let slots =
         shift.sim().world().slots.iter().filter(|slot| alive.contains(slot.id) && slot.process.is_some());
-    let (mut numbers, mut described) = (Vec::new(), Vec::new());
+    let mut numbers = Vec::new();
+    let mut described = Vec::new();
     for slot in slots.filter(|slot| brokers.is_empty() || brokers.contains(&slot.id)) {
         let disk = slot.logs();
         let dirs = (0..disk.dirs.len().max(1) as u8).map(|index| {

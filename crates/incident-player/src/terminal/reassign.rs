@@ -145,7 +145,8 @@ fn reassign(shift: &mut Shift, args: &Args) -> Printed {
 ///
 /// Source: `ReassignPartitionsCommand.calculateProposedMoveMap` and `modifyReassignmentThrottle`.
 fn throttle_moves(shift: &mut Shift, plan: &Plan, rate: u32) -> Result<(), String> {
-    let (mut lists, mut brokers) = (BTreeMap::<TopicId, [BTreeSet<String>; 2]>::new(), Vec::new());
+    let mut lists = BTreeMap::<TopicId, [BTreeSet<String>; 2]>::new();
+    let mut brokers = Vec::new();
     for (id, found) in &shift.metadata()?.partitions {
         let planned = plan.iter().find(|(other, _)| other == id).map(|&(_, replicas)| replicas);
         let Some(wanted) = planned.or(is_moving(found).then_some(found.adding)) else { continue };
@@ -221,7 +222,8 @@ fn generate(shift: &mut Shift, args: &Args) -> Printed {
         .collect::<Result<Vec<_>, _>>()?;
     brokers.sort_unstable();
     brokers.dedup();
-    let (all, rack) = (brokers.clone(), |id| shift.history.genesis().rack_of(id));
+    let all = brokers.clone();
+    let rack = |id| shift.history.genesis().rack_of(id);
     brokers.sort_by_key(|&id| all.iter().filter(|&&other| other < id && rack(other) == rack(id)).count());
     shift.look();
     let image = shift.metadata()?;
@@ -240,22 +242,25 @@ fn generate(shift: &mut Shift, args: &Args) -> Printed {
     let place = |(first, &(id, replicas)): (usize, &(TopicPartition, NodeList))| {
         (id, brokers.iter().copied().cycle().skip(first).take(replicas.len() as usize).collect())
     };
-    let (proposed, current) =
-        (to_json(shift, current.iter().enumerate().map(place)), to_json(shift, current.iter().copied()));
+    let proposed = to_json(shift, current.iter().enumerate().map(place));
+    let current = to_json(shift, current.iter().copied());
     shift.write_file(PROPOSAL, proposed.clone())?;
     let note =
         if args.is_piped { String::new() } else { format!("\n# The proposal was saved as {PROPOSAL}.\n") };
     Ok(format!(
-        "Current partition replica assignment\n{current}\nProposed partition reassignment configuration\n{proposed}{note}"
+        "Current partition replica assignment\n{current}\nProposed partition reassignment \
+         configuration\n{proposed}{note}"
     ))
 }
 
 fn execute(shift: &mut Shift, plan: &Plan, args: &Args) -> Printed {
-    let (image, throttle) = (shift.metadata()?.clone(), args.number_or("--throttle", 0_u32)?);
+    let image = shift.metadata()?.clone();
+    let throttle = args.number_or("--throttle", 0_u32)?;
     if !args.has("--additional") && image.partitions.values().any(is_moving) {
-        return Err("Cannot execute because there is an existing partition assignment. Use --additional to override this and \
-            create a new partition assignment in addition to the existing one. The --additional flag can also be used to \
-            change the throttle by resubmitting the current reassignment."
+        return Err("Cannot execute because there is an existing partition assignment. Use --additional to \
+                    override this and create a new partition assignment in addition to the existing one. \
+                    The --additional flag can also be used to change the throttle by resubmitting the \
+                    current reassignment."
             .to_owned());
     }
     if let Some(gone) =
@@ -265,10 +270,12 @@ fn execute(shift: &mut Shift, plan: &Plan, args: &Args) -> Printed {
     }
     let current = to_json(shift, plan.iter().map(|(id, _)| (*id, image.partitions[id].replicas)));
     let mut printed = format!(
-        "Current partition replica assignment\n\n{current}\nSave this to use as the --reassignment-json-file option during rollback\n"
+        "Current partition replica assignment\n\n{current}\nSave this to use as the \
+         --reassignment-json-file option during rollback\n"
     );
     if throttle > 0 {
-        printed += "Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.\n";
+        printed += "Warning: You must run --verify periodically, until the reassignment completes, to \
+                    ensure the throttle is removed.\n";
         throttle_moves(shift, plan, throttle).map_err(|error| printed.clone() + &error)?;
         printed += &format!("The inter-broker throttle limit was set to {throttle} B/s\n");
     }
@@ -289,22 +296,21 @@ fn names(shift: &Shift, plan: &Plan) -> String {
 fn verify(shift: &mut Shift, plan: &Plan) -> Printed {
     shift.look();
     let image = shift.metadata()?;
-    let line = |&(id, wanted): &(TopicPartition, NodeList)| match (
-        shift.names.show(id),
-        image.partitions[&id],
-    ) {
-        (name, found) if is_moving(&found) => {
-            format!("Reassignment of partition {name} is still in progress.\n")
-        }
-        (name, found) if found.replicas == wanted => {
-            format!("Reassignment of partition {name} is completed.\n")
-        }
-        (name, found) => format!(
-            "There is no active reassignment of partition {name}, but replica set is {} rather than {}.\n",
-            ids(&found.replicas),
-            ids(&wanted)
-        ),
-    };
+    let line =
+        |&(id, wanted): &(TopicPartition, NodeList)| match (shift.names.show(id), image.partitions[&id]) {
+            (name, found) if is_moving(&found) => {
+                format!("Reassignment of partition {name} is still in progress.\n")
+            }
+            (name, found) if found.replicas == wanted => {
+                format!("Reassignment of partition {name} is completed.\n")
+            }
+            (name, found) => format!(
+                "There is no active reassignment of partition {name}, but replica set is {} rather than \
+                 {}.\n",
+                ids(&found.replicas),
+                ids(&wanted)
+            ),
+        };
     Ok(format!("Status of partition reassignment:\n{}", plan.iter().map(line).collect::<String>()))
 }
 

@@ -131,8 +131,8 @@ fn console(shift: &mut Shift, args: &Args) -> Printed {
     if args.has("--offset") && args.has("--from-beginning") {
         return Err("Options from-beginning and offset cannot be specified together.".to_owned());
     }
-    let (partitions, max) =
-        (shift.partitions_in(args)?, args.number_or("--max-messages", DEFAULT_RECORDS)?.min(MAX_RECORDS));
+    let partitions = shift.partitions_in(args)?;
+    let max = args.number_or("--max-messages", DEFAULT_RECORDS)?.min(MAX_RECORDS);
     let from = match args.get("--offset") {
         Some("earliest") => Some(0),
         Some("latest") | None => args.has("--from-beginning").then_some(0),
@@ -201,7 +201,8 @@ fn kcat_consume(shift: &mut Shift, args: &Args) -> Printed {
 fn kcat_metadata(shift: &mut Shift, args: &Args) -> Printed {
     let only = args.get("-t").map(|name| shift.topic(name)).transpose()?;
     shift.look();
-    let (image, brokers) = (shift.metadata()?, shift.live_brokers()?);
+    let image = shift.metadata()?;
+    let brokers = shift.live_brokers()?;
     let first =
         brokers.first().ok_or("% ERROR: Failed to acquire metadata: Local: Broker transport failure")?;
     let mut text = format!(
@@ -265,12 +266,12 @@ fn delete(shift: &mut Shift, args: &Args) -> Printed {
     let mut text = "Executing records delete operation\nRecords delete operation completed:\n".to_owned();
     for (partition, offset) in deletions {
         let leader = shift.sim().world().leader_of(partition).and_then(|(leader, _)| leader);
-        let refusal = match leader.filter(|_| shift.leader_log(partition).is_some()) {
-            Some(leader) => {
+        let refusal = match leader {
+            Some(leader) if shift.leader_log(partition).is_some() => {
                 let call = Action::Call(leader, Command::DeleteRecords { partition, offset });
                 shift.send([call])?.map(|error| error.name())
             }
-            None => Some("LEADER_NOT_AVAILABLE"),
+            _ => Some("LEADER_NOT_AVAILABLE"),
         };
         let result = match (refusal, Count::LogStart(partition, None).of(shift.sim())) {
             (None, Some(start)) => format!("low_watermark: {start}"),

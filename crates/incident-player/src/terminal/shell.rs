@@ -68,7 +68,8 @@ impl Shift {
     }
 
     pub(super) fn write_file(&mut self, name: &str, text: String) -> Result<(), String> {
-        let (files, name) = (&mut self.workstation.files, name.trim_start_matches("./"));
+        let files = &mut self.workstation.files;
+        let name = name.trim_start_matches("./");
         if files.len() >= MAX_FILES && !files.contains_key(name) {
             return Err(format!("You already have {MAX_FILES} files; overwrite one of them."));
         }
@@ -85,7 +86,9 @@ enum Token {
 
 /// Splits a line into words and the operators `|`, `>`, `;` and `&`.
 fn tokens(line: &str) -> Result<Vec<Token>, String> {
-    let (mut tokens, mut word, mut chars) = (Vec::new(), None::<String>, line.chars());
+    let mut tokens = Vec::new();
+    let mut word = None::<String>;
+    let mut chars = line.chars();
     while let Some(c) = chars.next() {
         match c {
             '\'' | '"' => loop {
@@ -180,15 +183,23 @@ fn watch(shift: &mut Shift, mut command: &[Token]) -> Printed {
     {
         command = rest;
         match (option.as_str(), rest) {
-            ("-n", [Token::Word(value), rest @ ..]) => (seconds, command) = (value.parse::<u16>(), rest),
+            ("-n", [Token::Word(value), rest @ ..]) => {
+                seconds = value.parse::<u16>();
+                command = rest;
+            }
             ("-d" | "-t", _) => {}
             ("--help", _) => return Ok(format!("{USAGE}\n")),
             _ => seconds = option.strip_prefix("-n").ok_or(USAGE)?.parse(),
         }
     }
     let is_command = matches!(command.first(), Some(Token::Word(name)) if name != "watch");
-    let seconds = seconds.ok().filter(|_| is_command).ok_or(USAGE)?;
-    let (began, actions, mut text) = (shift.now, shift.workstation.actions, String::new());
+    if !is_command {
+        return Err(USAGE.into());
+    }
+    let seconds = seconds.map_err(|_| USAGE)?;
+    let began = shift.now;
+    let actions = shift.workstation.actions;
+    let mut text = String::new();
     for round in 0..2 {
         if round > 0 {
             shift.pass(Span(Span::secs(seconds.into()).0.saturating_sub(shift.now.since(began).0)));
@@ -269,7 +280,8 @@ pub(super) fn run_command(shift: &mut Shift, words: &[String], is_piped: bool) -
     if rest.iter().any(|word| word == "--help" || word == "-h") {
         return Ok(tool.help());
     }
-    let (began, actions) = (shift.now, shift.workstation.actions);
+    let began = shift.now;
+    let actions = shift.workstation.actions;
     let printed = (tool.run)(shift, &Args::parse(tool, rest, is_piped)?);
     if shift.workstation.actions > actions {
         shift.pass(Span(ACT.0.saturating_sub(shift.now.since(began).0)));

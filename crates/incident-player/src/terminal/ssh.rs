@@ -141,7 +141,8 @@ fn du(shift: &Shift, broker: NodeId, words: &[&str], (is_human, is_summary): (bo
         patterns.push("/data*");
     }
     let is_named = |path: &str| patterns.iter().any(|pattern| matches(pattern, path));
-    let (disk, mut text) = (disk(shift, broker)?, String::new());
+    let disk = disk(shift, broker)?;
+    let mut text = String::new();
     for index in 0..disk.dirs.len().max(1) as u8 {
         let root = format!("/data{}", index + 1);
         let logs = disk
@@ -190,7 +191,8 @@ fn smartctl(disk: &ReplicaDisk, words: &[&str]) -> Printed {
     let reports = all.clone().filter(|&index| only.is_none_or(|only| only == device(index))).map(|index| {
         let is_broken = disk.dirs.get(usize::from(index)).is_some_and(|dir| dir.broken);
         format!(
-            "=== START OF READ SMART DATA SECTION (/dev/{}) ===\nSMART overall-health self-assessment test result: {}\n",
+            "=== START OF READ SMART DATA SECTION (/dev/{}) ===\nSMART overall-health self-assessment test \
+             result: {}\n",
             device(index),
             if is_broken { "FAILED!" } else { "PASSED" }
         )
@@ -203,7 +205,8 @@ fn smartctl(disk: &ReplicaDisk, words: &[&str]) -> Printed {
 
 /// Prints only the summary, as with `-q`. A machine answers even if Kafka is stopped on it.
 fn ping(shift: &Shift, from: NodeId, to: NodeId) -> String {
-    let (genesis, net) = (shift.history.genesis(), shift.sim().net());
+    let genesis = shift.history.genesis();
+    let net = shift.sim().net();
     let links = [Link { from, to }, Link { from: to, to: from }];
     let heading = format!("--- {to} ping statistics ---\n3 packets transmitted");
     if links.iter().any(|&link| net.is_cut(link)) || shift.must_be_reachable(to).is_err() {
@@ -251,7 +254,8 @@ fn top(shift: &mut Shift, host: &str) -> Printed {
         let percent = 100.0 * busy(shift, broker).0.saturating_sub(before.0) as f64 / LOOK.0 as f64;
         let row = ["kafka".to_owned(), format!("{percent:.1}"), "java".to_owned()];
         Ok(format!(
-            "top - {}\n{}# %CPU is the time spent on produce and fetch requests. Memory and other processes are not simulated.\n",
+            "top - {}\n{}# %CPU is the time spent on produce and fetch requests. Memory and other processes \
+             are not simulated.\n",
             clock(shift.now),
             table(["USER", "%CPU", "COMMAND"], (state(shift, broker) != "stopped").then_some(row))
         ))

@@ -61,13 +61,15 @@ pub(super) fn ask(shift: &mut Shift, query: &Query) -> Printed {
 }
 
 fn topics(shift: &mut Shift, args: &Args) -> Printed {
-    let (action, only) = (args.one_of(&["--list", "--describe", "--alter"])?, args.get("--topic"));
+    let action = args.one_of(&["--list", "--describe", "--alter"])?;
+    let only = args.get("--topic");
     // Source: `TopicFilter.IncludeList`, in which a comma separates alternatives.
     let pattern =
         regex(&format!("^(?:{})$", only.unwrap_or(".*").replace(',', "|").replace(' ', "")), false)?;
     let is_wanted =
         |name: &str| pattern.is_match(name) && !(args.has("--exclude-internal") && name.starts_with("__"));
-    if let Some(name) = only.filter(|_| action != "--list")
+    if action != "--list"
+        && let Some(name) = only
         && !shift.metadata()?.topics.values().any(|topic| pattern.is_match(topic.name.as_str()))
     {
         return Err(format!("Topic '{name}' does not exist as expected"));
@@ -89,7 +91,8 @@ fn topics(shift: &mut Shift, args: &Args) -> Printed {
             Ok(lines.filter(|line| line.split_whitespace().nth(1).is_none_or(is_wanted)).collect())
         }
         _ => {
-            let (topic, count) = (shift.topic(args.required("--topic")?)?, args.number("--partitions")?);
+            let topic = shift.topic(args.required("--topic")?)?;
+            let count = args.number("--partitions")?;
             let present = shift.metadata()?.partitions_of(topic).len();
             if usize::from(count) <= present || count > MAX_PARTITIONS {
                 return Err(format!(

@@ -58,7 +58,8 @@ fn transactions(shift: &mut Shift, args: &Args) -> Printed {
         ["describe-producers"] => describe_producers(shift, shift.partition(args)?),
         ["find-hanging"] => find_hanging(shift, args),
         ["abort"] => {
-            let (partition, offset) = (shift.partition(args)?, Offset(args.number("--start-offset")?));
+            let partition = shift.partition(args)?;
+            let offset = Offset(args.number("--start-offset")?);
             if shift
                 .leader_log(partition)
                 .is_none_or(|log| log.producers.transactions().open().values().all(|first| *first != offset))
@@ -157,13 +158,17 @@ fn describe_producers(shift: &mut Shift, id: TopicPartition) -> Printed {
 
 fn find_hanging(shift: &mut Shift, args: &Args) -> Printed {
     if !args.has("--topic") && !args.has("--broker-id") {
-        return Err("The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search".to_owned());
+        return Err("The `find-hanging` command requires either --topic or --broker-id to limit the scope \
+                    of the search"
+            .to_owned());
     }
     let broker = args.get("--broker-id").map(|id| shift.broker(id)).transpose()?;
-    let (partitions, minutes) =
-        (shift.partitions_in(args)?, args.number_or("--max-transaction-timeout", DEFAULT_MAX_TIMEOUT)?);
+    let partitions = shift.partitions_in(args)?;
+    let minutes = args.number_or("--max-transaction-timeout", DEFAULT_MAX_TIMEOUT)?;
     shift.look();
-    let (known, image, mut rows) = (shift.sim().view(0).transactions, shift.metadata()?, Vec::new());
+    let known = shift.sim().view(0).transactions;
+    let image = shift.metadata()?;
+    let mut rows = Vec::new();
     for id in partitions
         .into_iter()
         .filter(|id| broker.is_none_or(|broker| image.partitions[id].replicas.contains(broker)))
@@ -171,10 +176,9 @@ fn find_hanging(shift: &mut Shift, args: &Args) -> Printed {
         let Some(state) = shift.leader_log(id).map(|log| &log.producers) else { continue };
         for (producer, first) in state.transactions().open().iter() {
             let Some(entry) = state.producers().get(producer) else { continue };
-            let (age, is_known) = (
-                shift.now.since(entry.last_timestamp),
-                known.iter().any(|entry| entry.producer_id == *producer && entry.partitions.contains(&id)),
-            );
+            let age = shift.now.since(entry.last_timestamp);
+            let is_known =
+                known.iter().any(|entry| entry.producer_id == *producer && entry.partitions.contains(&id));
             if !is_known && age > Span::secs(60 * u64::from(minutes)) {
                 let coordinator = coordinator_epoch(state.transactions(), *producer);
                 let numbers = [

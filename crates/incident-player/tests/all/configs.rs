@@ -117,7 +117,8 @@ fn a_broker_default_applies_where_nothing_more_specific_is_set() {
 /// Source: `ConfigCommand.parseConfigsToBeAdded`, `ConfigurationControlManager.incrementalAlterConfig`.
 #[test]
 fn lists_are_set_in_brackets_and_deleted_configs_are_gone() {
-    let (mut shift, alter) = (start("1"), "kafka-configs --alter --topic orders");
+    let mut shift = start("1");
+    let alter = "kafka-configs --alter --topic orders";
     let added = output(
         &mut shift,
         &format!("{alter} --add-config cleanup.policy=[compact,delete],compression.type=zstd"),

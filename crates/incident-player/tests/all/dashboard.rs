@@ -51,7 +51,8 @@ fn a_leader_counts_the_isr_changes_that_it_requests() {
 
 #[test]
 fn the_screen_names_the_metric_that_fired_the_alert() {
-    let (lag, latency) = ("kafka_consumergroup_lag_sum", "request-latency-avg");
+    let lag = "kafka_consumergroup_lag_sum";
+    let latency = "request-latency-avg";
     let expected = [
         "UnderReplicatedPartitions",
         lag,

@@ -19,7 +19,8 @@ fn no_incident_is_solved_while_an_application_is_left_stopped() {
         let apps: Vec<&str> = running.filter_map(|row| row.split(' ').next()).collect();
         assert!(!apps.is_empty(), "{list}");
         for app in test_support::sample(apps, 1) {
-            let (mut shift, stop) = (start(name), format!("app stop {app}"));
+            let mut shift = start(name);
+            let stop = format!("app stop {app}");
             shift.enter(&stop);
             for command in shift.solution().iter().filter(|line| **line != format!("app start {app}")) {
                 shift.enter(command);
@@ -106,7 +107,8 @@ fn the_right_and_the_wrong_election_differ_in_their_own_lines() {
             .map(|record| (record.topic, record.exceeded_limit))
             .collect()
     };
-    let (clicks, payments) = (("clicks".to_owned(), None), ("payments".to_owned(), Some(0)));
+    let clicks = ("clicks".to_owned(), None);
+    let payments = ("payments".to_owned(), Some(0));
     let right = "kafka-leader-election --election-type unclean --topic clicks --partition 0";
     assert_eq!(lost(&[right, "give-up"]), std::slice::from_ref(&clicks));
     let wrong = "kafka-leader-election --election-type unclean --all-topic-partitions";

@@ -144,7 +144,8 @@ fn no_command_line_panics() {
     const JUNK: [&str; 12] =
         ["|", ">", "'", "-1", "0", "2", "18446744073709551615", "é", ";", "<<", "x=1", ""];
     let mut dice = Rng::new(1);
-    let (mut accepted, mut shift) = (0, start("11"));
+    let mut accepted = 0;
+    let mut shift = start("11");
     for _ in 0..3000 {
         let mut line = String::new();
         for _ in 0..=dice.below(7) {

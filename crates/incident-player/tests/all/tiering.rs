@@ -32,11 +32,13 @@ fn a_hanging_upload_shows_in_the_copy_rate_the_log_and_the_offsets_but_not_in_th
 #[test]
 fn a_lower_local_retention_does_not_help_but_a_new_leader_does() {
     let mut shift = start("14");
-    let (broker, before) = (stuck_broker(&shift), latest(&mut shift, "disk-used")[0]);
+    let broker = stuck_broker(&shift);
+    let before = latest(&mut shift, "disk-used")[0];
     output(&mut shift, "kafka-configs --alter --topic events --add-config local.retention.ms=1000");
     shift.enter("wait 3m");
     assert!(latest(&mut shift, "disk-used")[0] > before);
-    let (partition, replicas) = (broker - 1, [broker % 3 + 1, (broker + 1) % 3 + 1, broker]);
+    let partition = broker - 1;
+    let replicas = [broker % 3 + 1, (broker + 1) % 3 + 1, broker];
     let plan =
         format!(r#"{{"partitions":[{{"topic":"events","partition":{partition},"replicas":{replicas:?}}}]}}"#);
     output(&mut shift, &format!("echo '{plan}' > plan.json"));

@@ -154,7 +154,10 @@ fn a_hanging_transaction_is_visible_in_kafkas_columns_and_in_the_log() {
         cells[..8].join(" "),
         "Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)"
     );
-    let (partition, producer, coordinator, offset) = (cells[9], cells[10], cells[12], cells[13]);
+    let partition = cells[9];
+    let producer = cells[10];
+    let coordinator = cells[12];
+    let offset = cells[13];
     let producers = format!("kafka-transactions describe-producers --topic ledger --partition {partition}");
     assert_eq!(
         output(&mut shift, &format!("{producers} | awk 'NR == 1 || $1 == {producer} {{print $3}}'")),

@@ -181,7 +181,10 @@ impl Probe {
         let sim = History::from_text(&format!("{genesis}{added}{script}")).ok()?.sim().clone();
         let is_same = original.world().active_controller() == sim.world().active_controller()
             && layout(original).is_subset(&layout(&sim));
-        let id = sim.world().genesis.producer_ids().last().filter(|_| is_same)?;
+        if !is_same {
+            return None;
+        }
+        let id = sim.world().genesis.producer_ids().last()?;
         let mut probe = Probe { sim, id, serial: 0 };
         // The script may have stopped all producers, or isolated a site from every client.
         probe.perform(&format!("start {id}")).ok()?;
@@ -203,7 +206,10 @@ impl Probe {
     fn write(&mut self, acks: &str) -> BTreeMap<TopicPartition, (u32, Offset)> {
         let mut sent = BTreeMap::new();
         for (id, (name, leader)) in leaders(&self.sim) {
-            let Some(leader) = leader.filter(|_| !is_internal(&self.sim, id)) else { continue };
+            let Some(leader) = leader else { continue };
+            if is_internal(&self.sim, id) {
+                continue;
+            }
             let log = self.sim.world().slot(leader).and_then(|slot| slot.logs().replicas.get(&id));
             sent.insert(id, (self.serial, log.map(|log| log.leo()).unwrap_or_default()));
             let line = format!(
@@ -228,14 +234,19 @@ impl Probe {
         // A new leader also needs a write to find out which followers it has lost. It checks twice per lag time.
         self.write("1");
         run(&mut self.sim, lag + lag / 2 + ISR_CHANGE, |_| false);
-        let (before, mut pending, mut acknowledged) =
-            (leaders(&self.sim), self.write("all"), BTreeMap::new());
-        let (end, mut step) = (self.sim.now() + Span::secs(WRITE_TIMEOUT_SECONDS), Step::default());
+        let before = leaders(&self.sim);
+        let mut pending = self.write("all");
+        let mut acknowledged = BTreeMap::new();
+        let end = self.sim.now() + Span::secs(WRITE_TIMEOUT_SECONDS);
+        let mut step = Step::default();
         while !pending.is_empty()
             && self.sim.next_due().is_some_and(|due| due <= end)
             && self.sim.step_into(&mut step)
         {
-            for note in step.notes.iter().filter(|_| step.node == Some(self.id)) {
+            if step.node != Some(self.id) {
+                continue;
+            }
+            for note in &step.notes {
                 if let Note::ProduceAcknowledged { partition, .. } = *note
                     && let Some(write) = pending.remove(&partition)
                 {
@@ -320,5 +331,8 @@ fn controller(sim: &Sim) -> Option<(String, String)> {
             servers.iter().any(|&server| reaches(active, server) && has_majority(server, &servers))
         }
     };
-    world.genesis.site_name(active).filter(|_| works).map(|site| (active.to_string(), site.to_string()))
+    if !works {
+        return None;
+    }
+    world.genesis.site_name(active).map(|site| (active.to_string(), site.to_string()))
 }

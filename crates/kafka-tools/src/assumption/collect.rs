@@ -87,7 +87,7 @@ impl Draft {
         // A reassignment plan gives only the future factor.
         let is_moved = self.moves.keys().any(|(topic, _)| topic == name);
         let factors = stated.partitions.values().map(|partition| partition.replicas.len() as u16);
-        let factor = factors.chain(stated.factor.filter(|_| !is_moved)).min();
+        let factor = if is_moved { factors.min() } else { factors.chain(stated.factor).min() };
         let is_simulated =
             self.topics.get(name).is_some_and(|topic| topic.count == stated.count && topic.factor == factor);
         (!is_simulated).then(|| Assumption::Unlisted {

@@ -157,7 +157,7 @@ impl<'a, 'h> Cluster<'a, 'h> {
     /// Servers are started and stopped on their own machines, so this is an instruction and not a command.
     fn server(&self, node: NodeId, verb: &str) -> Result<Step, Caveat> {
         let broker = self.replay.history().genesis().other_role(node);
-        let node = broker.filter(|_| node.kind() == NodeKind::Controller).unwrap_or(node);
+        let node = if node.kind() == NodeKind::Controller { broker.unwrap_or(node) } else { node };
         let (role, script, file) = match node.kind() {
             NodeKind::Broker => ("broker", "kafka", "server"),
             NodeKind::Controller => ("controller", "kafka", "controller"),
@@ -192,7 +192,8 @@ impl<'a, 'h> Cluster<'a, 'h> {
     }
 
     fn elect(&mut self, partition: TopicPartition, unclean: bool) -> Result<Step, Caveat> {
-        let (topic, number) = (self.topic(partition.topic)?, partition.partition);
+        let topic = self.topic(partition.topic)?;
+        let number = partition.partition;
         if !unclean && self.release.is_before(Release::V2_4) {
             let json = json!({ "partitions": [{ "topic": topic, "partition": number }] });
             let file = shell::write_json("election.json", json);
@@ -201,7 +202,8 @@ impl<'a, 'h> Cluster<'a, 'h> {
             )));
         }
         self.since(Release::V2_4)?;
-        let (kind, topic) = (if unclean { "unclean" } else { "preferred" }, option("topic", &topic));
+        let kind = if unclean { "unclean" } else { "preferred" };
+        let topic = option("topic", &topic);
         Ok(Step::run(format!(
             "kafka-leader-election.sh {BOOTSTRAP} --election-type {kind} {topic} --partition {number}"
         )))
@@ -212,7 +214,8 @@ impl<'a, 'h> Cluster<'a, 'h> {
         if matches!(key, LocalRetentionBytes | LocalRetentionMs | RemoteStorageEnable) {
             self.since(Release::V3_6)?;
         }
-        let (topic, name) = (option("entity-name", &self.topic(topic)?), key.names().0);
+        let topic = option("entity-name", &self.topic(topic)?);
+        let name = key.names().0;
         let tool =
             format!("kafka-configs.sh {} --alter --entity-type topics {topic}", self.address(Release::V2_5));
         if key.is_unset(value) {
@@ -263,7 +266,8 @@ impl<'a, 'h> Cluster<'a, 'h> {
 
     fn delete_records(&mut self, partition: TopicPartition, offset: Option<Offset>) -> Result<Step, Caveat> {
         self.since(Release::V1_1)?;
-        let (topic, number) = (self.topic(partition.topic)?, partition.partition);
+        let topic = self.topic(partition.topic)?;
+        let number = partition.partition;
         let command = |offset: &str| {
             let entry = format!(r#"{{"topic":{},"partition":{number},"offset":{offset}}}"#, json!(topic));
             let file = shell::write_json(

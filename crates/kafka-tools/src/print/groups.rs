@@ -104,7 +104,8 @@ fn rows(sim: &Sim, group: &GroupView) -> Vec<Row> {
 ///
 /// A simulated member id such as `consumer-1-9763` consists of the client's name and a number in place of the UUID.
 pub fn member_identity(sim: &Sim, member: Text, is_classic: bool) -> MemberIdentity {
-    let (seed, id) = (sim.world().genesis.seed, member.as_str());
+    let seed = sim.world().genesis.seed;
+    let id = member.as_str();
     let name = id.rsplit_once('-').map_or(id, |(client, _)| client);
     let number: u16 = name.rsplit_once('-').and_then(|(_, number)| number.parse().ok()).unwrap_or_default();
     let own = NodeId::parse(name).ok().and_then(|node| sim.world().machines.configs.setting(node, CLIENT_ID));
@@ -126,7 +127,8 @@ fn partitions(
     partitions: &[TopicPartition],
     consumer: &MemberIdentity,
 ) -> Vec<Row> {
-    let (world, names) = (sim.world(), sim.world().names());
+    let world = sim.world();
+    let names = sim.world().names();
     let end = |partition: TopicPartition| {
         let leader = world.leader_of(partition)?.0?;
         let found = world.process(leader).and_then(Process::broker)?.replicas.partition(partition)?;

@@ -82,7 +82,8 @@ pub fn ask(sim: &Sim, question: &Query) -> Result<Answer, DescribeError> {
     let Some(mut unanswered) = unanswered_request(sim, question) else { return known(sim, question) };
     let is_direct = reads_zookeeper(sim, question);
     let timeout = if is_direct { CONNECT_TIMEOUT } else { API_TIMEOUT };
-    let (mut later, deadline) = (sim.clone(), asked + timeout);
+    let mut later = sim.clone();
+    let deadline = asked + timeout;
     while later.next_due().is_some_and(|due| due <= deadline) && later.step().is_some() {
         match unanswered_request(&later, question) {
             Some(still) => unanswered = still,
@@ -91,8 +92,8 @@ pub fn ask(sim: &Sim, question: &Query) -> Result<Answer, DescribeError> {
     }
     let aside = if is_direct {
         String::from(
-            "Exception in thread \"main\" kafka.zookeeper.ZooKeeperClientTimeoutException: Timed out waiting for \
-             connection while in state: CONNECTING\n",
+            "Exception in thread \"main\" kafka.zookeeper.ZooKeeperClientTimeoutException: Timed out \
+             waiting for connection while in state: CONNECTING\n",
         )
     } else {
         timeout_message(question, &unanswered, deadline)
@@ -175,11 +176,11 @@ fn timeout_message(question: &Query, unanswered: &Unanswered, deadline: Time) ->
             )
         }
         Query::Status | Query::Replication => format!("{error}\n"),
-        Query::Groups(None) => {
-            "\nError: Executing consumer group command failed due to java.util.concurrent.ExecutionException: \
-             org.apache.kafka.common.KafkaException: Failed to find brokers to send ListGroups\n"
-                .into()
-        }
+        Query::Groups(None) => "\nError: Executing consumer group command failed due to \
+                                java.util.concurrent.ExecutionException: \
+                                org.apache.kafka.common.KafkaException: Failed to find brokers to send \
+                                ListGroups\n"
+            .into(),
         Query::Groups(Some(_)) => {
             format!("\nError: Executing consumer group command failed due to {error}\n")
         }
@@ -191,6 +192,7 @@ pub(super) fn expired(call: &str, deadline: Time) -> String {
     let at = synthetic::timestamp(deadline);
     let next = at + 100;
     format!(
-        "Call(callName={call}, deadlineMs={at}, tries=1, nextAllowedTryMs={next}) timed out at {at} after 1 attempt(s)"
+        "Call(callName={call}, deadlineMs={at}, tries=1, nextAllowedTryMs={next}) timed out at {at} after 1 \
+         attempt(s)"
     )
 }

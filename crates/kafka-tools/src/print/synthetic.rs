@@ -25,7 +25,8 @@ fn uuid(seed: u64, of: &impl Hash) -> u128 {
         of.hash(&mut digest);
         u128::from(digest.finish())
     };
-    let (version, variant) = (0xf << 76, 0b11 << 62);
+    let version = 0xf << 76;
+    let variant = 0b11 << 62;
     (half(0) << 64 | half(1)) & !version & !variant | 4 << 76 | 0b10 << 62
 }
 

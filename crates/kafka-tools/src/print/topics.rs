@@ -88,7 +88,8 @@ impl Topic<'_> {
     }
 
     fn print_head(&self, partitions: usize, factor: u32, text: &mut String) -> std::fmt::Result {
-        let (name, release) = (self.topic.name, self.settings.release);
+        let name = self.topic.name;
+        let release = self.settings.release;
         let configs: Vec<String> =
             self.configs().into_iter().map(|(key, value)| format!("{key}={value}")).collect();
         let configs = configs.join(",");
@@ -119,7 +120,8 @@ impl Topic<'_> {
             None if asks_zookeeper(release) => String::from("-1"),
             None => String::from("none"),
         };
-        let (replicas, isr) = (ids(partition.replicas), ids(partition.isr));
+        let replicas = ids(partition.replicas);
+        let isr = ids(partition.isr);
         let name = self.topic.name;
         write!(
             text,
@@ -130,14 +132,16 @@ impl Topic<'_> {
         }
         // KAFKA-9688.
         if !release.is_before(Release::V2_6) && is_moving(partition) {
-            let (adding, removing) = (ids(partition.adding), ids(partition.removing));
+            let adding = ids(partition.adding);
+            let removing = ids(partition.removing);
             write!(text, "\tAdding Replicas: {adding}\tRemoving Replicas: {removing}")?;
         }
         // Since 3.8 (KAFKA-15585). Brokers in ZooKeeper mode do not support the request.
         if !release.is_before(Release::V3_9) {
             let knows = self.sim.world().genesis.mode.metadata() == MetadataPlane::KRaft;
             let show = |list| if knows { ids(list) } else { String::from("N/A") };
-            let (elr, last) = (show(partition.elr), show(partition.last_known_elr));
+            let elr = show(partition.elr);
+            let last = show(partition.last_known_elr);
             write!(text, "\tElr: {elr}\tLastKnownElr: {last}")?;
         }
         writeln!(text)
@@ -156,7 +160,8 @@ impl Topic<'_> {
     }
 
     fn is_wanted(&self, filter: Filter, partition: &PartitionRegistration) -> bool {
-        let (leader, in_sync) = (self.leader(partition), partition.isr.len());
+        let leader = self.leader(partition);
+        let in_sync = partition.isr.len();
         match filter {
             Filter::UnderReplicated => in_sync < self.factor(partition),
             Filter::UnderMinIsr => leader.is_none() || in_sync < self.min_isr(),
@@ -172,8 +177,11 @@ impl Topic<'_> {
     /// its settings, but the simulator applies the settings of the initial topics slightly later.
     fn own(&self) -> (Option<u32>, Option<bool>) {
         let genesis = &self.sim.world().genesis;
-        let mut first = genesis.topics.iter().filter(|_| !self.sim.is_set_up_for_good());
-        let first = first.find(|spec| spec.name == self.topic.name);
+        let first = if self.sim.is_set_up_for_good() {
+            None
+        } else {
+            genesis.topics.iter().find(|spec| spec.name == self.topic.name)
+        };
         let (min_isr, unclean) = first
             .map_or((None, None), |spec| (spec.min_insync_replicas, spec.unclean_leader_election_enable));
         let own_unclean = self.config(TopicConfig::UncleanLeaderElectionEnable).map(|value| value != 0);
@@ -193,19 +201,22 @@ impl Topic<'_> {
     /// The settings overridden for the topic, the cluster or its brokers, in the order of the tool's hash map.
     /// ZooKeeper holds only the topic-level overrides.
     fn configs(&self) -> Vec<(&'static str, String)> {
-        let (topic, image, settings) = (self.topic, self.image, self.settings);
-        let (usual, of_topic_only) = (Settings::of(settings.release), asks_zookeeper(settings.release));
+        let topic = self.topic;
+        let image = self.image;
+        let settings = self.settings;
+        let usual = Settings::of(settings.release);
+        let of_topic_only = asks_zookeeper(settings.release);
         let (min_isr, unclean) = self.own();
         let min_isr = min_isr.or_else(|| {
             let set = settings.min_insync_replicas;
             let set = image.min_insync_replicas.or((set != usual.min_insync_replicas).then_some(set));
-            set.filter(|_| !of_topic_only)
+            if of_topic_only { None } else { set }
         });
         let unclean = unclean.or_else(|| {
             let set = settings.unclean_leader_election_enable;
             let is_set = set != usual.unclean_leader_election_enable;
             let set = image.unclean_leader_election_enable.or(is_set.then_some(set));
-            set.filter(|_| !of_topic_only)
+            if of_topic_only { None } else { set }
         });
         // Settings of internal topics that the simulator does not model.
         let fixed = |value: &str| topic.is_internal().then(|| value.to_owned());

@@ -199,7 +199,8 @@ fn mode(servers: &mut Vec<Server>, zookeepers: &[ZooKeeper], known: &mut Cluster
         known.zookeepers = known.zookeepers.max(listed).max(deployed).max(connected.max().unwrap_or(0));
         known.uses_zookeeper = true;
     } else if servers.iter().any(is_kraft) {
-        (known.zookeepers, known.uses_zookeeper) = (0, false);
+        known.zookeepers = 0;
+        known.uses_zookeeper = false;
     }
     used.sort_by_key(|entry| entry.id);
     let names: BTreeSet<&String> = used.iter().map(|entry| &entry.name).collect();
@@ -245,7 +246,7 @@ fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Ser
             (server.id() != Some(id), !server.hosts.iter().any(|own| own == host(address)))
         });
         let voters: Vec<u16> = voters.iter().filter_map(|(id, _)| known.node(id)).collect();
-        let as_voter = voters.iter().copied().find(is_free).filter(|_| server.is_controller());
+        let as_voter = if server.is_controller() { voters.iter().copied().find(is_free) } else { None };
         let id = as_voter
             .or_else(|| if server.is_broker() { described.find(is_free) } else { None })
             .or_else(|| fresh.find(|id| is_free(id) && !voters.contains(id)));
@@ -304,11 +305,11 @@ fn roles(nodes: &[(u16, Server)], known: &mut ClusterDescription) {
     if let Some(&(first, _)) = controllers().next() {
         let missing = known.quorum.at_least.saturating_sub(known.quorum.voters.len());
         let is_combined = known.quorum.dedicated.is_empty();
-        let described = known.brokers.iter().copied().filter(|_| is_combined);
+        let described = if is_combined { known.brokers.iter().copied().collect() } else { Vec::new() };
         let following = (first.min(known.quorum.voters.first().copied().unwrap_or(first))..u16::MAX)
             .filter(|id| !known.brokers.contains(id));
-        unseen
-            .extend(described.chain(following).filter(|id| !known.quorum.voters.contains(id)).take(missing));
+        let candidates = described.into_iter().chain(following);
+        unseen.extend(candidates.filter(|id| !known.quorum.voters.contains(id)).take(missing));
         known.quorum.voters.extend(&unseen);
         if is_combined { &mut known.brokers } else { &mut known.quorum.dedicated }.extend(&unseen);
         if !unseen.is_empty() {

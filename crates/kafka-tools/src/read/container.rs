@@ -128,7 +128,8 @@ pub(super) fn variable_key(name: &str) -> String {
 
 /// Splits an environment into Kafka settings and the names of all other variables.
 pub(super) fn settings(image: &str, environment: Config) -> (Config, Vec<String>) {
-    let (mut config, mut others) = (Config::new(), Vec::new());
+    let mut config = Config::new();
+    let mut others = Vec::new();
     let mut variables: Vec<_> = environment.into_iter().collect();
     variables.sort_by_key(|(name, _)| name.starts_with("KAFKA_CFG_"));
     for (name, value) in variables {

@@ -74,7 +74,8 @@ impl Groups {
         if self.columns.is_empty() && !line.contains("CURRENT-OFFSET") {
             return false;
         }
-        let (words, rest) = (line.split_whitespace().count(), next.split_whitespace().count());
+        let words = line.split_whitespace().count();
+        let rest = next.split_whitespace().count();
         if line.contains("CURRENT-OFFSET") {
             let names = ["LOG-END-OFFSET", "LAG", "CONSUMER-ID", "HOST", "CLIENT-ID"];
             return rest > 0 && next.split_whitespace().all(|word| names.contains(&word));
@@ -144,7 +145,7 @@ impl Groups {
     }
 
     fn group(&mut self, words: &[&str], known: &mut ClusterDescription) -> String {
-        let only = known.groups.keys().next().filter(|_| known.groups.len() == 1).cloned();
+        let only = if known.groups.len() == 1 { known.groups.keys().next().cloned() } else { None };
         let name = self.cell(words, "GROUP").or(self.named.as_deref()).or(only.as_deref());
         if name.is_none() {
             known.remarks.push(remark::unnamed_group());
@@ -159,8 +160,9 @@ impl Groups {
 
     /// A member without partitions has `-` as its topic, and an unassigned partition has `-` as its member.
     fn offsets(&mut self, words: &[&str], known: &mut ClusterDescription) -> Option<()> {
-        let (topic, partition, lag) =
-            (self.cell(words, "TOPIC")?, self.cell(words, "PARTITION")?, self.cell(words, "LAG")?);
+        let topic = self.cell(words, "TOPIC")?;
+        let partition = self.cell(words, "PARTITION")?;
+        let lag = self.cell(words, "LAG")?;
         let is_figure = |cell: &str| ["-", "unknown"].contains(&cell) || cell.parse::<i64>().is_ok();
         if !is_figure(partition) || !is_figure(lag) {
             return None;
@@ -216,7 +218,8 @@ impl Groups {
             empty(&group, known);
         }
         known.group_sizes.insert(group, members.min(MAX_MEMBERS));
-        let strategy = words.get(coordinator + 1).filter(|_| words.len() > coordinator + 3 && members > 0);
+        let has_strategy = words.len() > coordinator + 3 && members > 0;
+        let strategy = if has_strategy { words.get(coordinator + 1) } else { None };
         let setting = match strategy.copied() {
             None | Some("-") => return Some(()),
             Some("uniform") => ("group.protocol".to_owned(), "consumer".to_owned()),

@@ -103,8 +103,8 @@ fn dotted(field: &str) -> String {
 }
 
 fn image_of(values: &Value) -> String {
-    let (repository, tag) =
-        (kubernetes::text(values, "/image/repository"), kubernetes::text(values, "/image/tag"));
+    let repository = kubernetes::text(values, "/image/repository");
+    let tag = kubernetes::text(values, "/image/tag");
     match values.get("image").and_then(Value::as_str) {
         Some(image) if image.contains(':') => image.to_owned(),
         Some(image) => format!("{image}:{}", kubernetes::text(values, "/imageTag")),
@@ -312,7 +312,8 @@ impl Chart<'_> {
         );
         let brokers = (self.number("broker/minId", 100), self.number("broker/replicaCount", 0));
         let is_dedicated = self.flag("controller/controllerOnly") == Some(true);
-        let (of_controllers, of_brokers) = (self.settings("controller/"), self.settings("broker/"));
+        let of_controllers = self.settings("controller/");
+        let of_brokers = self.settings("broker/");
         self.add(controllers, if is_dedicated { "controller" } else { "broker,controller" }, &of_controllers);
         self.add(brokers, if is_kraft { "broker" } else { "" }, &of_brokers);
         if !is_kraft {

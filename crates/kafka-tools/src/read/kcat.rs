@@ -46,7 +46,8 @@ impl Kcat {
         let (number, rest) = line.split_once("partition ")?.1.split_once(", leader ")?;
         let (leader, rest) = rest.split_once(", replicas:")?;
         let (replicas, isr) = rest.split_once(", isrs:")?;
-        let (replicas, isr) = (known.nodes(replicas), known.nodes(isr));
+        let replicas = known.nodes(replicas);
+        let isr = known.nodes(isr);
         if !known.reached.is_empty() {
             known.unreached.extend(replicas.iter().filter(|broker| !known.reached.contains(broker)));
         }

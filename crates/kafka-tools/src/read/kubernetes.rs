@@ -25,7 +25,8 @@ pub(super) fn finish(input: &mut Input) {
     }
     let before = (input.servers.len(), input.declared.len());
     let (own, resources): (Vec<Value>, Vec<Value>) = resources.into_iter().partition(strimzi::is_resource);
-    let (mut containers, mut others) = (Vec::new(), Vec::new());
+    let mut containers = Vec::new();
+    let mut others = Vec::new();
     let maps = config_maps(&resources);
     for resource in &resources {
         let kind = text(resource, "/kind");
@@ -100,7 +101,9 @@ fn workload(mut resource: Value, maps: &ConfigMaps, budget: &Budget) -> Vec<Cont
     hosts.extend(take_text(&mut resource, "spec/serviceName"));
     let mut pod =
         take(&mut resource, "spec/template/spec").or_else(|| take(&mut resource, "spec")).unwrap_or_default();
-    let (mut mounted, mut scripts, mut missing) = (Config::new(), Config::new(), Vec::new());
+    let mut mounted = Config::new();
+    let mut scripts = Config::new();
+    let mut missing = Vec::new();
     for volume in items(pod.get("volumes").cloned()) {
         let map = text(&volume, "/configMap/name");
         match config_map(&map, maps, budget) {
@@ -159,7 +162,8 @@ pub(super) fn environment(
 ) -> Config {
     let mut environment = Config::new();
     for source in items(take(spec, "envFrom")) {
-        let (map, secret) = (text(&source, "/configMapRef/name"), text(&source, "/secretRef/name"));
+        let map = text(&source, "/configMapRef/name");
+        let secret = text(&source, "/secretRef/name");
         match config_map(&map, maps, budget) {
             Some(data) => environment.extend(data),
             None => missing.push(if map.is_empty() {

@@ -16,10 +16,14 @@ use crate::remark;
 const MAX_WRAPS: usize = 50;
 
 pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
-    let (mut groups, mut replication, mut kcat) =
-        (Groups::default(), Replication::default(), Kcat::default());
-    let (mut plans, mut sections) = (Plans::default(), Sections::new(name, place));
-    let (mut log, mut topics, mut commands) = (Log::default(), Topics::default(), 0);
+    let mut groups = Groups::default();
+    let mut replication = Replication::default();
+    let mut kcat = Kcat::default();
+    let mut plans = Plans::default();
+    let mut sections = Sections::new(name, place);
+    let mut log = Log::default();
+    let mut topics = Topics::default();
+    let mut commands = 0;
     input.clues.installations.extend(installation::versions(name));
     let mut lines = (1..).zip(text.lines().map(without_prefix)).peekable();
     while let Some((number, first)) = lines.next() {
@@ -174,8 +178,11 @@ impl Log {
         let is_trace = ["at ", "Caused by:"].iter().any(|start| line.starts_with(start))
             || (line.starts_with("org.apache.kafka.") && line.contains("Exception"));
         let is_log = has_level && line.starts_with(|c: char| c == '[' || c.is_ascii_digit());
-        let unreached =
-            line.split_once("Connection to node ").filter(|_| line.contains("could not be established"));
+        let unreached = if line.contains("could not be established") {
+            line.split_once("Connection to node ")
+        } else {
+            None
+        };
         if !is_log && !is_trace && unreached.is_none() {
             return false;
         }
@@ -186,7 +193,7 @@ impl Log {
         let is_from_server = servers.iter().any(|mark| line.contains(mark));
         self.is_from_server |= is_from_server && !line.contains("(kafka.admin.");
         // A server's log covers a long period, so a failed connection says nothing about the current state.
-        if let Some((_, after)) = unreached.filter(|_| !is_from_server) {
+        if !is_from_server && let Some((_, after)) = unreached {
             let node = after.split(' ').next().and_then(|node| known.node(node));
             known.unreached.extend(node);
         }

@@ -109,11 +109,14 @@ impl Plans {
 fn in_progress(line: &str, known: &mut ClusterDescription) -> Option<()> {
     let (name, lists) = line.split_once(": replicas: ")?;
     let (topic, number) = name.rsplit_once('-')?;
-    let (number, topic) = (number.parse().ok()?, known.legal_name(topic));
+    let number = number.parse().ok()?;
+    let topic = known.legal_name(topic);
     let mut list = |label: &str| {
         known.nodes(lists.split_once(label).and_then(|(_, rest)| rest.split('.').next()).unwrap_or_default())
     };
-    let (replicas, adding, removing) = (list(""), list("adding:"), list("removing:"));
+    let replicas = list("");
+    let adding = list("adding:");
+    let removing = list("removing:");
     let without =
         |gone: &[u16]| replicas.iter().copied().filter(|broker| !gone.contains(broker)).collect::<Vec<_>>();
     place(&topic, number, without(&adding), true, known);

@@ -181,12 +181,14 @@ impl Server {
         let all = zookeepers.into_iter().map(|address| (address, root)).chain(controllers);
         let endpoint = |(address, root): (&str, &str)| {
             let is_local = ["localhost", "127.0.0.1", "0.0.0.0", ""].contains(&host(address));
-            match (is_local, self.hosts.first().filter(|_| self.is_isolated)) {
-                (true, Some(own)) => format!("{own}/{root}"),
-                (true, None) => {
-                    format!("localhost:{}/{root}", address.rsplit(':').next().unwrap_or_default())
-                }
-                (false, _) => format!("{}/{root}", host(address)),
+            if !is_local {
+                format!("{}/{root}", host(address))
+            } else if self.is_isolated
+                && let Some(own) = self.hosts.first()
+            {
+                format!("{own}/{root}")
+            } else {
+                format!("localhost:{}/{root}", address.rsplit(':').next().unwrap_or_default())
             }
         };
         all.filter(|(address, _)| !is_placeholder(address)).map(endpoint).collect()

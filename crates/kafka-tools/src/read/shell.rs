@@ -39,7 +39,8 @@ pub(super) fn create_topics(service: &str, script: &str, input: &mut Input) -> b
     {
         let Some(name) = options(command, "--topic").next() else { continue };
         let option = |name| options(command, name).next();
-        let (partitions, factor) = (option("--partitions"), option("--replication-factor"));
+        let partitions = option("--partitions");
+        let factor = option("--replication-factor");
         if name.contains('$')
             || option("--replica-assignment").is_some()
             || [partitions, factor].into_iter().flatten().any(is_placeholder)
@@ -77,7 +78,8 @@ pub(super) fn declare(
         }
         number
     };
-    let (count, factor) = (number("partitions", partitions), number("replicas", factor));
+    let count = number("partitions", partitions);
+    let factor = number("replicas", factor);
     config.iter().for_each(|(key, value)| input.ledger.mark_used(key, value));
     settings::of_topic(&name, config, known);
     let topic = known.topics.entry(name.clone()).or_default();

@@ -38,9 +38,11 @@ fn cluster_of(resource: &Value) -> String {
 pub(super) fn read(mut resources: Vec<Value>, input: &mut Input) {
     resources.sort_by_cached_key(|resource| text(resource, "/kind"));
     let cluster = resources.iter().map(cluster_of).find(|cluster| !cluster.is_empty()).unwrap_or_default();
-    let (mut kafka, mut pools) = (Value::Null, Vec::new());
+    let mut kafka = Value::Null;
+    let mut pools = Vec::new();
     for mut resource in resources {
-        let (kind, own) = (text(&resource, "/kind"), cluster_of(&resource));
+        let kind = text(&resource, "/kind");
+        let own = cluster_of(&resource);
         if (!own.is_empty() && own != cluster) || (kind == "Kafka" && !kafka.is_null()) {
             let namespace = text(&resource, "/metadata/namespace");
             let other = match kind.as_str() {
@@ -136,7 +138,8 @@ fn nodes(cluster: &str, mut kafka: Value, mut pools: Vec<Value>, input: &mut Inp
         let mut config = config.clone();
         config.insert("node.id".into(), id.to_string());
         config.extend((!uses_zookeeper).then(|| ("process.roles".into(), roles)));
-        let (name, cluster) = (cluster.to_owned(), Some(cluster.to_owned()));
+        let name = cluster.to_owned();
+        let cluster = Some(cluster.to_owned());
         let fits = input.add_server(Server {
             name,
             config,
@@ -189,7 +192,8 @@ fn id_ranges(text: &str) -> Vec<u32> {
 
 fn topic(resource: &mut Value, input: &mut Input) {
     let name = take_text(resource, "spec/topicName").unwrap_or_else(|| name(resource));
-    let (partitions, factor) = (take_text(resource, "spec/partitions"), take_text(resource, "spec/replicas"));
+    let partitions = take_text(resource, "spec/partitions");
+    let factor = take_text(resource, "spec/replicas");
     let config = take_pairs(resource, "spec/config");
     shell::declare(&name, (partitions.as_deref(), factor.as_deref()), config, input);
     report("KafkaTopic.", &resource["spec"], input);

@@ -55,7 +55,7 @@ impl Columns {
 
 /// Where the description of a topic or partition starts in a line.
 pub(super) fn start(line: &str) -> Option<usize> {
-    line.find("Topic:").filter(|_| line.contains("PartitionCount:") || line.contains("Isr:"))
+    if line.contains("PartitionCount:") || line.contains("Isr:") { line.find("Topic:") } else { None }
 }
 
 /// Whether `next` is the rest of a line that a terminal or a mail program has wrapped.
@@ -75,7 +75,8 @@ pub(super) fn continues(line: &str, next: &str) -> bool {
         "Elr:",
         "LastKnownElr:",
     ];
-    let (line, first) = (line.trim_end(), next.split_whitespace().next().unwrap_or_default());
+    let line = line.trim_end();
+    let first = next.split_whitespace().next().unwrap_or_default();
     let is_value = match line.ends_with("Configs:") || (line.contains("Configs:") && line.ends_with(',')) {
         true => first.contains('='),
         false => {
@@ -178,7 +179,8 @@ fn topic(name: &str, line: &str, columns: &mut Columns, known: &mut ClusterDescr
     }
     settings::of_topic(name, settings::pairs(&columns.take("Configs").unwrap_or_default()), known);
     let topic = known.topics.entry(name.to_owned()).or_default();
-    (topic.count, topic.factor) = (Some(count), Some(factor));
+    topic.count = Some(count);
+    topic.factor = Some(factor);
     Some(())
 }
 

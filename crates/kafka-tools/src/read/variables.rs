@@ -15,7 +15,8 @@ pub(super) fn fill(text: &str, variables: &Config) -> String {
 
 fn fill_nested(text: &str, variables: &Config, depth: usize) -> String {
     let is_name = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    let (mut filled, mut rest) = (String::new(), text);
+    let mut filled = String::new();
+    let mut rest = text;
     while depth > 0
         && filled.len() < text.len() + MAX_GROWTH_BYTES
         && let Some((before, after)) = rest.split_once('$')

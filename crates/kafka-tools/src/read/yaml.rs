@@ -111,8 +111,8 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) -> bo
                 .extend(["items", "objects"].iter().flat_map(|key| items(take(&mut document, key))));
         } else if !kind.is_empty() && (document.get("spec").is_some() || document.get("metadata").is_some()) {
             input.resources.push(document);
-        } else if let Some(services) =
-            compose::services(&document).filter(|_| !helm::is_values(is_named_kafka, &document))
+        } else if let Some(services) = compose::services(&document)
+            && !helm::is_values(is_named_kafka, &document)
         {
             compose::add(&document, services, input);
         } else if document.get("include").is_some() {

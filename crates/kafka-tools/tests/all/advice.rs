@@ -24,7 +24,8 @@ fn the_crash_of_a_second_combined_node_loses_the_quorum() {
         let advisor = Advisor::new(&text).expect("a scenario");
         assert_eq!(advisor.unavailable(), ["broker-3"]);
         let found = advisor.outlooks().expect("advice for each broker");
-        let (leaders, writes) = (names("carts-0 carts-2"), names("carts-1"));
+        let leaders = names("carts-0 carts-2");
+        let writes = names("carts-1");
         assert_eq!(found[0].death, Impact { leaders, writes, controller: true, heirs: vec![] }, "{release}");
         assert!(
             found.iter().all(|one| one.restart.controller && one.death.controller),

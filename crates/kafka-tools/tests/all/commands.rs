@@ -218,7 +218,9 @@ fn assert_printable(history: &History) {
 
 #[test]
 fn a_random_topic_name_arrives_unchanged_or_gets_no_command() {
-    let (mut history, mut expected, mut dice) = (run("", "run 1s"), Vec::new(), Rng::stream(30, 0));
+    let mut history = run("", "run 1s");
+    let mut expected = Vec::new();
+    let mut dice = Rng::stream(30, 0);
     for name in (0..120).map(|_| random_name(&mut dice)) {
         let text = Text::new(&name).expect("a short name");
         ask(
@@ -233,7 +235,8 @@ fn a_random_topic_name_arrives_unchanged_or_gets_no_command() {
         ask(&mut history, Command::DeleteTopic(topic));
         if name.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c)) && name != "." && name != ".."
         {
-            let (plain, pattern) = (option("--topic", &name), option("--topic", &name.replace('.', "\\.")));
+            let plain = option("--topic", &name);
+            let pattern = option("--topic", &name.replace('.', "\\."));
             expected.extend([
                 call(
                     "kafka-topics.sh --bootstrap-server K --create",
@@ -258,7 +261,8 @@ fn a_random_topic_name_arrives_unchanged_or_gets_no_command() {
 fn a_random_group_name_arrives_unchanged_or_gets_no_command() {
     let mut history = run(GROUPS, "run 8s / send producer-1 carts-0 - 5");
     let partition = history.names().partition("carts-0").expect("a partition");
-    let (mut expected, mut dice) = (Vec::new(), Rng::stream(30, 1));
+    let mut expected = Vec::new();
+    let mut dice = Rng::stream(30, 1);
     for name in (0..200).map(|_| random_name(&mut dice)) {
         let group = Text::new(&name).expect("a short name");
         ask(&mut history, Command::ResetOffsets { group, partition, offset: Default::default() });
@@ -266,7 +270,8 @@ fn a_random_group_name_arrives_unchanged_or_gets_no_command() {
         // The second deletion fails, which puts the name into a commented-out command and into the tool's output.
         ask(&mut history, Command::DeleteGroup(group));
         if !name.contains(|c: char| c.is_control() || c == '\u{202e}') {
-            let (tool, group) = ("kafka-consumer-groups.sh --bootstrap-server K", option("--group", &name));
+            let tool = "kafka-consumer-groups.sh --bootstrap-server K";
+            let group = option("--group", &name);
             expected.push(call(tool, &group, "--topic carts:0 --reset-offsets --to-offset 0 --execute"));
             expected.push(call(&format!("{tool} --delete"), &group, ""));
         }
@@ -279,8 +284,10 @@ fn a_random_group_name_arrives_unchanged_or_gets_no_command() {
 /// Source: the options of each tool in 0.10.2.2, 1.1.1, 2.0.1, 2.3.1, 2.4.1, 2.5.1 and 2.6.3.
 #[test]
 fn flags_match_the_release() {
-    let (topics, configs, election, reassign) =
-        ("topics", "configs", "leader-election", "reassign-partitions");
+    let topics = "topics";
+    let configs = "configs";
+    let election = "leader-election";
+    let reassign = "reassign-partitions";
     for (release, on_zookeeper) in [
         ("0.10.2", [topics, configs, "preferred-replica-election", reassign].as_slice()),
         ("2.3", &[topics, configs, "preferred-replica-election", reassign]),

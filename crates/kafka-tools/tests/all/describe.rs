@@ -321,7 +321,8 @@ fn an_unanswerable_query_fails_with_a_remedy() {
 
 #[test]
 fn synthetic_ids_have_kafkas_format_and_are_stable() {
-    let (first, again) = (play(SHOP), play(SHOP));
+    let first = play(SHOP);
+    let again = play(SHOP);
     let output = topics(first.sim(), &[]).expect("the topics can be described");
     assert_eq!(Ok(&output), topics(again.sim(), &[]).as_ref());
     let mut ids: Vec<&str> = output.split("TopicId: ").skip(1).map(|rest| &rest[..22]).collect();

@@ -27,7 +27,8 @@ fn counts(outlook: &SiteOutlook) -> (usize, usize, usize, bool) {
 fn with_the_controller_in_a_third_site_min_isr_decides_between_one_site_and_no_writes() {
     for servers in ["controllers 1", "mode zookeeper\nzookeepers 1"] {
         let genesis = format!("{servers}\nsite north controller-1");
-        let (two, three) = (advisor(&genesis, 2, ""), advisor(&genesis, 3, ""));
+        let two = advisor(&genesis, 2, "");
+        let three = advisor(&genesis, 3, "");
         assert_eq!((two.faults().len(), two.partitions_in_one_site().len()), (6, 0));
         assert_eq!(counts(&power(&two, "east")), (0, 0, 3, true), "{servers}");
         assert_eq!(counts(&power(&three, "east")), (0, 3, 0, true), "{servers}");

@@ -30,9 +30,12 @@ fn mutants(lab: &Brief) -> Vec<String> {
         &["find", "findLast"],
     ];
     let class = |letter: char| (letter.is_alphanumeric(), "=!<>&|".contains(letter));
-    let (rule, mut start, mut mutants) = (lab.solution, 0, Vec::new());
+    let rule = lab.solution;
+    let mut start = 0;
+    let mut mutants = Vec::new();
     for token in rule.as_bytes().chunk_by(|a, b| class(char::from(*a)) == class(char::from(*b))) {
-        let (before, after) = (&rule[..start], &rule[start + token.len()..]);
+        let before = &rule[..start];
+        let after = &rule[start + token.len()..];
         let token = &rule[start..start + token.len()];
         start += token.len();
         let similar = operators.into_iter().chain([&names[..]]).find(|group| group.contains(&token));
@@ -47,7 +50,9 @@ fn mutants(lab: &Brief) -> Vec<String> {
 
 fn check(name: &str) {
     let lab = brief(name, "en").expect("a lab");
-    let (wrong, right, harmless) = (listed(name, "wrong"), listed(name, "right"), listed(name, "harmless"));
+    let wrong = listed(name, "wrong");
+    let right = listed(name, "right");
+    let harmless = listed(name, "harmless");
     assert!(wrong.len() >= 8 && right.len() >= 3 && wrong.contains(&lab.start.to_owned()));
     let mut errors = Vec::new();
     for rule in sample(&right, 1).into_iter().map(String::as_str).chain([lab.solution]) {

@@ -38,7 +38,8 @@ fn the_documented_differences_from_javascript_hold() {
 
 #[test]
 fn errors_give_the_location_and_the_remedy() {
-    let (deep, long) = ("(".repeat(30) + "1", "1+".repeat(251));
+    let deep = "(".repeat(30) + "1";
+    let long = "1+".repeat(251);
     let slow = "sum(replicas.map(a => ".repeat(7) + "1" + &"))".repeat(7);
     for (rule, expected) in [
         ("", "«» The rule ends too early"),
@@ -154,13 +155,15 @@ fn the_parser_and_the_evaluator_survive_fuzzing() {
         include_str!("../rules/javascript.txt").lines().filter_map(|line| Some(line.split_once(' ')?.1));
     let corpus: Vec<&str> =
         samples.chain(NAMES.map(|name| brief(name, "en").expect("a lab").solution)).collect();
-    let (mut rng, mut values) = (Rng::new(1), 0);
+    let mut rng = Rng::new(1);
+    let mut values = 0;
     let mut below = |limit: usize| rng.below(limit as u32) as usize;
     let rounds = test_support::sample_unless_ci(0..30_000, 5_000).len();
     for _ in 0..rounds {
         let mut rule: Vec<char> = corpus[below(corpus.len())].chars().collect();
         for _ in 0..=below(2) {
-            let (from, other) = (below(rule.len() + 1), corpus[below(corpus.len())]);
+            let from = below(rule.len() + 1);
+            let other = corpus[below(corpus.len())];
             let piece = [odd[below(odd.len())], &other[below(other.len())..], other][below(3)];
             let to = (from + below(4)).min(rule.len());
             rule.splice(from..to, piece.chars());

@@ -42,8 +42,11 @@ fn has_harm(history: &History, Harm { kind, node, offset, span, .. }: Harm) -> b
     let epoch_at = |log: &LogView| log.cells.iter().find(|cell| cell.offset == offset).map(|cell| cell.epoch);
     let logs = || history.notes(0..history.first_note(history.event().next()));
     let mut recent = logs().filter(|log| log.time + span > view.now).map(|log| log.note);
-    let is_acknowledged = logs().any(|log| {
-        matches!(log.note, Note::ProduceAcknowledged { base, count, .. } if (base.0..base.0 + u64::from(count)).contains(&offset.0))
+    let is_acknowledged = logs().any(|log| match log.note {
+        Note::ProduceAcknowledged { base, count, .. } => {
+            (base.0..base.0 + u64::from(count)).contains(&offset.0)
+        }
+        _ => false,
     });
     let commit = logs().find(|log| match log.note {
         Note::MetadataCommitted { to, .. } => kind == HarmKind::MetadataLoss && to > offset,

@@ -19,7 +19,8 @@ const LEVEL_0_VERSION: i16 = 4;
 pub(super) fn offered(api: &Api, state: &State) -> Option<ApiVersion> {
     let genesis = state.history.genesis();
     let (first, last) = releases::versions(api.key, genesis.settings.release, genesis.mode)?;
-    let (first, last) = (first.max(api.first()), last.min(api.last));
+    let first = first.max(api.first());
+    let last = last.min(api.last);
     let offered = ApiVersion::default().with_api_key(api.key as i16);
     (first <= last).then(|| offered.with_min_version(first).with_max_version(last))
 }

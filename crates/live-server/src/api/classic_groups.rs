@@ -267,7 +267,8 @@ pub(super) fn join(caller: &Caller<'_>, call: Call) -> Answer {
             format!("{}: {why}", request.group_id.as_str()),
         );
     }
-    let (group, mut member) = (request.group_id.as_str(), request.member_id.to_string());
+    let group = request.group_id.as_str();
+    let mut member = request.member_id.to_string();
     let instance = request.group_instance_id.as_ref();
     let pass_on = |member: &str| {
         caller.ask_group(&call, MemberIds(group, member, instance), |state, sender| {
@@ -406,7 +407,8 @@ pub(super) fn sync(caller: &Caller<'_>, call: Call) -> Answer {
                 state.group_data.assignments.insert((group, member), (generation, given.assignment.clone()));
             }
         }
-        let (generation, member) = (generation.max(0) as u32, leader);
+        let generation = generation.max(0) as u32;
+        let member = leader;
         GroupMessage::SyncGroupRequest(wire::SyncGroupRequest {
             group,
             generation,
@@ -452,7 +454,8 @@ pub(super) fn leave(caller: &Caller<'_>, call: Call) -> Answer {
     // Older versions have a single member id.
     let one = MemberIdentity::default().with_member_id(request.member_id.clone());
     let leaving = if call.version < 3 { vec![one] } else { request.members };
-    let (mut members, mut about) = (Vec::new(), Vec::new());
+    let mut members = Vec::new();
+    let mut about = Vec::new();
     for MemberIdentity { member_id, group_instance_id, reason, .. } in leaving {
         let ids = MemberIds(group, member_id.as_str(), group_instance_id.as_ref());
         let answer = caller.ask_group(&call, ids, |state, Sender { group, member, instance }| {

@@ -33,7 +33,8 @@ impl CommitMetadata {
         if metadata.encode_utf16().count() > MAX_METADATA_LENGTH || bytes > MAX_TOTAL_BYTES {
             return None;
         }
-        let (id, metadata) = (MetadataId(self.strings.len() as u32), Arc::<str>::from(metadata));
+        let id = MetadataId(self.strings.len() as u32);
+        let metadata = Arc::<str>::from(metadata);
         self.strings.push(Arc::clone(&metadata));
         self.ids.insert(metadata, id);
         self.bytes = bytes;

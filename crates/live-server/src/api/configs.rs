@@ -57,7 +57,8 @@ pub(super) fn alter(caller: &Caller<'_>, call: Call) -> Answer {
         let configs = resource.configs.into_iter();
         let set =
             configs.map(|config| AlterableConfig::default().with_name(config.name).with_value(config.value));
-        let (kind, name) = (resource.resource_type, resource.resource_name);
+        let kind = resource.resource_type;
+        let name = resource.resource_name;
         Alteration { kind, name, operations: set.collect(), replaces: true }
     });
     let (responses, about) =
@@ -74,7 +75,8 @@ pub(super) fn alter(caller: &Caller<'_>, call: Call) -> Answer {
 pub(super) fn alter_incrementally(caller: &Caller<'_>, call: Call) -> Answer {
     let request: IncrementalAlterConfigsRequest = read(&call)?;
     let alterations = request.resources.into_iter().map(|resource| {
-        let (kind, name) = (resource.resource_type, resource.resource_name);
+        let kind = resource.resource_type;
+        let name = resource.resource_name;
         Alteration { kind, name, operations: resource.configs, replaces: false }
     });
     let (responses, about) =
@@ -98,7 +100,8 @@ fn alter_all<R>(
     let mut seen = BTreeSet::new();
     let all = alterations.iter().map(|alteration| (alteration.kind, alteration.name.as_str()));
     let repeated: BTreeSet<Resource<'_>> = all.filter(|&resource| !seen.insert(resource)).collect();
-    let (mut responses, mut about) = (Vec::new(), Vec::new());
+    let mut responses = Vec::new();
+    let mut about = Vec::new();
     for alteration in &alterations {
         let name = alteration.name.as_str();
         let (code, why) = error_fields(if repeated.contains(&(alteration.kind, name)) {
@@ -116,7 +119,8 @@ fn alter_all<R>(
 /// Applies all changes to a resource or none, and waits until this broker sees them.
 fn alter_one(caller: &Caller<'_>, alteration: &Alteration, validate_only: bool) -> Result<(), ApiError> {
     check_operations(&alteration.operations)?;
-    let (kind, name) = (alteration.kind, alteration.name.as_str());
+    let kind = alteration.kind;
+    let name = alteration.name.as_str();
     let changes = caller.cluster.with(|state| {
         let changes = match kind {
             TOPIC => of_topic(state, caller.broker, alteration)?,
@@ -138,12 +142,14 @@ fn alter_one(caller: &Caller<'_>, alteration: &Alteration, validate_only: bool) 
             let logs = topic.map(|topic| *topic.logs).unwrap_or_default();
             ordered = tiering::checked_order(&state.history.genesis().settings, logs, ordered)?;
         }
-        for (key, value) in ordered.into_iter().filter(|_| !validate_only) {
-            match (kind, value) {
-                (TOPIC, _) => configure(state, name, key, value),
-                (BROKER, Some(value)) => state.stored_configs.set((kind, name), key, value),
-                (_, Some(_)) => state.stored_configs.warn((kind, name), key),
-                (_, None) => state.stored_configs.remove((kind, name), key),
+        if !validate_only {
+            for (key, value) in ordered {
+                match (kind, value) {
+                    (TOPIC, _) => configure(state, name, key, value),
+                    (BROKER, Some(value)) => state.stored_configs.set((kind, name), key, value),
+                    (_, Some(_)) => state.stored_configs.warn((kind, name), key),
+                    (_, None) => state.stored_configs.remove((kind, name), key),
+                }
             }
         }
         Ok(changes)
@@ -296,8 +302,12 @@ fn value_after_delete(now: &ConfigEntry) -> Option<String> {
 
 /// The value that results from a SET, APPEND or SUBTRACT operation.
 fn combined(operation: &AlterableConfig, now: Option<&ConfigEntry>) -> Result<String, ApiError> {
-    let (key, value) = (operation.name.as_str(), operation.value.as_deref().unwrap_or_default());
-    let Some(now) = now.filter(|_| operation.config_operation != SET) else { return Ok(value.into()) };
+    let key = operation.name.as_str();
+    let value = operation.value.as_deref().unwrap_or_default();
+    if operation.config_operation == SET {
+        return Ok(value.into());
+    }
+    let Some(now) = now else { return Ok(value.into()) };
     let appends = operation.config_operation == APPEND;
     if !topic_configs::is_list(key) {
         let verb = if appends { "APPEND" } else { "SUBTRACT" };
@@ -312,7 +322,8 @@ fn combined(operation: &AlterableConfig, now: Option<&ConfigEntry>) -> Result<St
 
 /// Validates the changes to a broker, or to all brokers if the name is empty. Only dynamic configs can be updated.
 fn of_broker(state: &State, asked: NodeId, alteration: &Alteration) -> Result<Changes, ApiError> {
-    let (name, own) = (alteration.name.as_str(), asked.number().to_string());
+    let name = alteration.name.as_str();
+    let own = asked.number().to_string();
     if !name.is_empty() && name != own {
         let why = match name.parse::<i32>() {
             Ok(_) => format!("Unexpected broker id, expected {own}, but received {name}"),
@@ -321,8 +332,11 @@ fn of_broker(state: &State, asked: NodeId, alteration: &Alteration) -> Result<Ch
         return Err(ApiError::new(ResponseError::InvalidRequest, why));
     }
     let stored: BTreeSet<&String> = state.stored_configs.of((BROKER, name)).map(|(key, _)| key).collect();
-    let replaced = stored.iter().filter(|_| alteration.replaces).map(|&key| (key.clone(), None));
-    let changes: Changes = replaced.chain(alteration.operations.iter().map(plain_change)).collect();
+    let mut changes = Changes::new();
+    if alteration.replaces {
+        changes.extend(stored.iter().map(|&key| (key.clone(), None)));
+    }
+    changes.extend(alteration.operations.iter().map(plain_change));
     let image = state.broker(asked).map(|broker| &broker.image);
     let present = image.map(|image| settings::of_broker(state, image, asked)).unwrap_or_default();
     if let Some(fixed) = present.iter().find(|entry| entry.is_fixed && changes.contains_key(&entry.name)) {
@@ -339,6 +353,6 @@ fn of_broker(state: &State, asked: NodeId, alteration: &Alteration) -> Result<Ch
 
 /// The change that an operation makes to a config whose type is unknown.
 fn plain_change(operation: &AlterableConfig) -> (String, Option<String>) {
-    let value = operation.value.as_ref().filter(|_| operation.config_operation != DELETE);
+    let value = if operation.config_operation == DELETE { None } else { operation.value.as_ref() };
     (operation.name.to_string(), value.map(|value| value.to_string()))
 }

@@ -165,7 +165,8 @@ fn subscribed(
     request: &ConsumerGroupHeartbeatRequest,
 ) -> Option<Vec<TopicId>> {
     let before = state.group_data.subscribed.remove(&who);
-    let (names, pattern) = (&request.subscribed_topic_names, &request.subscribed_topic_regex);
+    let names = &request.subscribed_topic_names;
+    let pattern = &request.subscribed_topic_regex;
     let says = names.is_some() || pattern.is_some();
     if before.is_none() && !says {
         return None;
@@ -176,7 +177,7 @@ fn subscribed(
         None => before.names,
     };
     let pattern = pattern.clone().unwrap_or(before.pattern);
-    let covers = Pattern::parse(&pattern).filter(|_| !pattern.is_empty());
+    let covers = if pattern.is_empty() { None } else { Pattern::parse(&pattern) };
     let is_wanted = |name: &str| {
         names.iter().any(|one| one.as_str() == name)
             || covers.as_ref().is_some_and(|cover| cover.matches(name))

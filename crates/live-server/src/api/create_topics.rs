@@ -89,13 +89,13 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         about.push(format!("{}: {}", topic.name.as_str(), outcome(error)));
         let result = CreatableTopicResult::default().with_name(topic.name.clone()).with_error_code(error);
         let result = result.with_error_message(why);
-        let result = match counts.filter(|_| call.version >= 5) {
-            None => result,
-            Some((partitions, replicas)) => {
+        let result = match counts {
+            Some((partitions, replicas)) if call.version >= 5 => {
                 let result =
                     result.with_num_partitions(partitions.into()).with_replication_factor(replicas as i16);
                 caller.cluster.with(|state| describe(state, caller.broker, result))
             }
+            _ => result,
         };
         results.push(if call.version < 7 { result.with_topic_id(Default::default()) } else { result });
     }
@@ -149,7 +149,8 @@ fn create(
                     .cluster
                     .with(|state| count(state))
                     .ok_or(ResponseError::UnknownTopicOrPartition)?;
-                let (topic, replicas) = (found.0, Some(replicas));
+                let topic = found.0;
+                let replicas = Some(replicas);
                 let command = Command::AddPartitions { topic, count: there, replicas };
                 caller.decide(command, until, has(usize::from(there)))?;
             }

@@ -33,7 +33,7 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         let (error, why) = error_fields(delete(caller, text, found, until));
         about.push(format!("{}: {}", text.unwrap_or("?"), outcome(error)));
         let answer = DeletableTopicResult::default().with_name(name).with_error_code(error);
-        let id = found.filter(|_| call.version >= 6).map_or(id, topics::uuid);
+        let id = if call.version >= 6 { found.map_or(id, topics::uuid) } else { id };
         let answer = if call.version < 5 { answer } else { answer.with_error_message(why) };
         answer.with_topic_id(id)
     });

@@ -24,9 +24,13 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         let (error, why) = match request.endpoint_type {
             CONTROLLER_ENDPOINT => (
                 ResponseError::MismatchedEndpointType.code(),
-                "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER".into(),
+                "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type \
+                 CONTROLLER"
+                    .into(),
             ),
-            other => (ResponseError::UnsupportedEndpointType.code(), format!("Unsupported endpoint type {other}")),
+            other => {
+                (ResponseError::UnsupportedEndpointType.code(), format!("Unsupported endpoint type {other}"))
+            }
         };
         let answer = DescribeClusterResponse::default().with_error_code(error);
         return write(&answer.with_error_message(Some(text(&why))), call.version, format!("error {error}"));
@@ -69,7 +73,8 @@ pub(super) fn cluster_id(state: &State) -> StrBytes {
 fn id_of(seed: u64) -> String {
     let mut rng = Rng::new(seed);
     loop {
-        let (high, low) = (rng.next() & !0xf000 | 0x4000, rng.next() >> 2 | 1 << 63);
+        let high = rng.next() & !0xf000 | 0x4000;
+        let low = rng.next() >> 2 | 1 << 63;
         let id = BASE64_URL_SAFE_NO_PAD.encode([high.to_be_bytes(), low.to_be_bytes()].concat());
         if !id.starts_with('-') {
             return id;

@@ -55,13 +55,13 @@ fn to_result(entry: &ConfigEntry, version: i16, with_synonyms: bool) -> Describe
             .with_value(Some(text(value)))
             .with_source(*source as i8)
     };
-    let synonyms = entry.synonyms.iter().filter(|_| with_synonyms).map(synonym);
+    let synonyms = if with_synonyms { entry.synonyms.iter().map(synonym).collect() } else { Vec::new() };
     let answer = DescribeConfigsResourceResult::default()
         .with_name(text(&entry.name))
         .with_value(entry.value.as_deref().map(text))
         .with_read_only(entry.is_fixed)
         .with_config_source(entry.source as i8)
-        .with_synonyms(synonyms.collect());
+        .with_synonyms(synonyms);
     if version < 3 { answer } else { answer.with_config_type(entry.form as i8).with_documentation(None) }
 }
 

@@ -48,7 +48,8 @@ fn describe(
     };
     let mut topics: Vec<DescribeLogDirsTopic> = Vec::new();
     for (id, replica) in disk.logs_in(index) {
-        let (name, number) = (names.name(id.topic), i32::from(id.partition));
+        let name = names.name(id.topic);
+        let number = i32::from(id.partition);
         if !is_asked(&name, number) {
             continue;
         }

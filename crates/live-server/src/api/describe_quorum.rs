@@ -45,7 +45,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
 
 /// The leader's view of the quorum, or `None` if there is no leader.
 fn quorum_state(state: &State) -> Option<PartitionData> {
-    let (world, now) = (state.history.sim().world(), state.time());
+    let world = state.history.sim().world();
+    let now = state.time();
     let me = world.active_controller()?;
     let quorum = world.process(me)?.quorum()?;
     let leader = quorum.role().as_leader()?;

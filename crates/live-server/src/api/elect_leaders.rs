@@ -41,7 +41,8 @@ fn asked(state: &State, broker: NodeId, request: &ElectLeadersRequest) -> Vec<(T
 
 pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     let request: ElectLeadersRequest = read(&call)?;
-    let (unclean, until) = (request.election_type == UNCLEAN, deadline(request.timeout_ms));
+    let unclean = request.election_type == UNCLEAN;
+    let until = deadline(request.timeout_ms);
     let mut about = Vec::new();
     let topics = caller.cluster.with(|state| asked(state, caller.broker, &request));
     let results = topics.into_iter().map(|(name, partitions)| {

@@ -38,9 +38,11 @@ pub(super) struct Feature {
 /// The features of this cluster's release, at the levels that the simulation implements.
 pub(super) fn of(state: &State) -> Vec<Feature> {
     let genesis = state.history.genesis();
-    let (release, switches) = (genesis.settings.release, genesis.settings.features);
+    let release = genesis.settings.release;
+    let switches = genesis.settings.features;
     let has_coordinators = no_transactions(state).is_none();
-    let (is_kraft, is_4) = (genesis.mode != Mode::ZooKeeper, release >= Release::V4_0);
+    let is_kraft = genesis.mode != Mode::ZooKeeper;
+    let is_4 = release >= Release::V4_0;
     // Each row has the first release, the highest level and whether that level is enabled.
     let rows = [
         ("eligible.leader.replicas.version", Release::V4_0, 1, switches.elr && genesis.mode == Mode::KRaft),

@@ -69,7 +69,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     let longest = if request.min_bytes <= 0 { 0 } else { request.max_wait_ms.clamp(0, MAX_WAIT_MS) };
     let until = Instant::now() + Duration::from_millis(longest as u64);
     let bytes = |bytes: i32| bytes.max(0) as usize;
-    let (min_bytes, max_bytes) = (bytes(request.min_bytes), bytes(request.max_bytes).min(MAX_RESPONSE_BYTES));
+    let min_bytes = bytes(request.min_bytes);
+    let max_bytes = bytes(request.max_bytes).min(MAX_RESPONSE_BYTES);
     let min_bytes = min_bytes.min(max_bytes);
     let params = FetchParams { committed: request.isolation_level == 1, min_bytes, max_bytes };
     let mut parts = caller.cluster.with(|state| asked(state, caller.broker, &request, call.version));
@@ -141,8 +142,7 @@ fn asked(state: &State, broker: NodeId, request: &FetchRequest, version: i16) ->
                 last_stable: -1,
                 start: -1,
                 preferred: -1,
-                aborted: Some(Vec::new())
-                    .filter(|_| partition.is_none() || (error == 0 && request.isolation_level == 1)),
+                aborted: (partition.is_none() || (error == 0 && request.isolation_level == 1)).then(Vec::new),
                 leader: None,
                 records: Vec::new(),
             }
@@ -164,7 +164,8 @@ fn build_response(
     let mut topics: Vec<FetchableTopicResponse> = request.topics.iter().map(topic).collect();
     let mut leaders: Vec<NodeId> = Vec::new();
     for part in parts {
-        let (place, leader) = (part.topic, part.leader.filter(|_| version >= LEADER_HINT_VERSION));
+        let place = part.topic;
+        let leader = if version >= LEADER_HINT_VERSION { part.leader } else { None };
         let mut answer = part.into_answer();
         if answer.error_code == ResponseError::UnknownTopicId.code() && version < TOPIC_ID_VERSION {
             answer.error_code = ResponseError::UnknownTopicOrPartition.code();
@@ -200,7 +201,8 @@ fn ready_partitions(
     if state.is_paused(broker) {
         return None;
     }
-    let (mut found, mut weight) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut weight = 0;
     for (place, part) in parts.iter().enumerate() {
         match part.readable(state, broker, params.committed) {
             Some(end) if end.0 as i64 == part.offset => continue,
@@ -281,7 +283,8 @@ impl PartitionFetch {
 
     /// Applies the leader's response, except for its records.
     fn apply_result(&mut self, fetched: &FetchedPartition) {
-        (self.error, self.leader) = (code(fetched.error), fetched.current_leader);
+        self.error = code(fetched.error);
+        self.leader = fetched.current_leader;
         if self.error != 0 {
             self.aborted = None;
             return;
@@ -309,7 +312,8 @@ impl PartitionFetch {
         let stable = hw.and_then(|hw| Some(log?.last_stable_offset(hw)));
         let number = |offset: Option<Offset>| offset.map_or(-1, |offset| offset.0 as i64);
         if self.high_watermark < 0 {
-            (self.high_watermark, self.start) = (number(hw), number(log.map(|log| log.log_start())));
+            self.high_watermark = number(hw);
+            self.start = number(log.map(|log| log.log_start()));
         }
         if self.last_stable < 0 {
             self.last_stable = number(stable).min(self.high_watermark);

@@ -76,7 +76,7 @@ impl<'a> FetchedBatches<'a> {
         }
         let text = format!("{} #{}", record.producer, record.value);
         let key = Some(record.key.as_bytes()).filter(|key| !key.is_empty());
-        let value = Some(text.as_bytes()).filter(|_| !record.is_tombstone());
+        let value = if record.is_tombstone() { None } else { Some(text.as_bytes()) };
         let by = if record.is_transactional() { record.stamp.producer() } else { ProducerIdAndEpoch::NONE };
         self.dated(batch::single_record(key, value, time, by), record)
     }

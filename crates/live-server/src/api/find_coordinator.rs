@@ -47,8 +47,9 @@ impl State {
         if has_topic(self) {
             return;
         }
-        let (name, partitions, first_broker) =
-            (topic.name, topic.partitions, topic.first_broker.map(NodeId::broker));
+        let name = topic.name;
+        let partitions = topic.partitions;
+        let first_broker = topic.first_broker.map(NodeId::broker);
         let replication_factor = topic.replicas;
         let command = Command::CreateTopic { name, partitions, replication_factor, first_broker };
         // If this fails, the client's next request still finds no topic.
@@ -130,8 +131,9 @@ fn find_one(caller: &Caller<'_>, call: &Call, kind: i8, key: &str) -> Result<Coo
         },
         Some(_) => return Err(Disconnect::Gone),
     };
-    let Some(broker) = coordinator.filter(|_| error.is_none()) else {
-        return Ok(refused(code(error), error.name()));
+    let broker = match coordinator {
+        Some(broker) if error.is_none() => broker,
+        _ => return Ok(refused(code(error), error.name())),
     };
     let (host, port) = caller.address(broker);
     Ok(nobody.with_node_id(number(broker)).with_host(host).with_port(port))

@@ -59,7 +59,9 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
                     None => ResponseError::UnknownTopicOrPartition.code(),
                     Some(_) => 0,
                 };
-                let (topic, index, wanted) = (topic.name.clone(), asked.partition_index, asked.timestamp);
+                let topic = topic.name.clone();
+                let index = asked.partition_index;
+                let wanted = asked.timestamp;
                 PartitionLookup {
                     topic,
                     index,
@@ -147,14 +149,16 @@ impl PartitionLookup {
             _ => response.found(),
         };
         let Some(offset) = found else { return };
-        (self.offset, self.time) = (offset.0 as i64, state.calendar.unix(response.timestamp));
+        self.offset = offset.0 as i64;
+        self.time = state.calendar.unix(response.timestamp);
         // The epoch cache also covers the records that are only in the remote tier.
         let written = replica.and_then(|replica| match replica.log.get(offset) {
             None if offset < replica.log.start() => replica.epochs.epoch_at(offset),
             entry => entry.map(|entry| entry.epoch),
         });
         let present = leader.and_then(|(process, id)| process.replicas.partition(id));
-        let present = present.map(|known| known.leader_epoch).filter(|_| self.wanted != LATEST_TIERED);
+        let present =
+            if self.wanted == LATEST_TIERED { None } else { present.map(|known| known.leader_epoch) };
         self.epoch = written.or(present).map_or(-1, |epoch| epoch.0 as i32);
     }
 

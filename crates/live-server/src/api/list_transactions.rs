@@ -35,7 +35,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     let found: Vec<Listed> = caller.cluster.with(|state| {
         let now = state.time();
         let is_wanted = |metadata: &TransactionMetadata| {
-            let (name, id) = (metadata.state.name(), i64::from(metadata.producer.producer_id.0));
+            let name = metadata.state.name();
+            let id = i64::from(metadata.producer.producer_id.0);
             let lasts = metadata.started.map_or(0, |started| (now.since(started).0 / 1000) as i64);
             (request.state_filters.is_empty() || request.state_filters.iter().any(|one| one.as_str() == name))
                 && (request.producer_id_filters.is_empty()

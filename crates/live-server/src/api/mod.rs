@@ -149,7 +149,8 @@ pub(crate) fn answer(caller: &Caller<'_>, request: Request) -> Result<Option<Byt
     let api = APIS.iter().find(|api| api.key as i16 == key).ok_or_else(unknown)?;
     let has = caller.cluster.with(|state| offered(api, state)).ok_or_else(unknown)?;
     let is_offered = (has.min_version..=has.max_version).contains(&version);
-    let reply = match api.form(version).filter(|_| is_offered) {
+    let form = if is_offered { api.form(version) } else { None };
+    let reply = match form {
         Some(form) => {
             // In flexible versions, the request header ends with tagged fields.
             has_tags = form.contains('t');
@@ -171,7 +172,8 @@ pub(crate) fn answer(caller: &Caller<'_>, request: Request) -> Result<Option<Byt
         None => return Err(unknown()),
     };
     let time = caller.cluster.with(|state| state.time());
-    let (broker, took) = (caller.broker, begun.elapsed().as_millis());
+    let broker = caller.broker;
+    let took = begun.elapsed().as_millis();
     let line = format!("{time}  {broker}  {client}  {}  {}  ({took} ms)", what(), reply.about);
     caller.cluster.notify(Notification::Request(line));
     Ok(reply.body.map(|body| {

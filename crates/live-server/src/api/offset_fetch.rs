@@ -69,7 +69,7 @@ fn fetch_one(
 ) -> Result<GroupOffsets, Disconnect> {
     let name = group.group_id.as_str();
     let member = group.member_id.as_ref().map_or("", |member| member.as_str());
-    let epoch = u32::try_from(group.member_epoch).ok().filter(|_| !member.is_empty());
+    let epoch = if member.is_empty() { None } else { u32::try_from(group.member_epoch).ok() };
     let mut asked: Vec<(TopicName, i32, Option<TopicPartition>)> = Vec::new();
     let answer = caller.ask_group(call, MemberIds(name, member, None), |state, sender| {
         asked = match &group.topics {
@@ -108,8 +108,8 @@ fn committed(
     id: Option<TopicPartition>,
 ) -> OffsetFetchResponsePartitions {
     let offset = found.offsets.iter().find(|(partition, _)| Some(*partition) == id).and_then(|(_, at)| *at);
-    let (epoch, metadata) =
-        (id.and_then(|id| found.epochs.get(&id)), id.and_then(|id| found.metadata.get(&id)));
+    let epoch = id.and_then(|id| found.epochs.get(&id));
+    let metadata = id.and_then(|id| found.metadata.get(&id));
     OffsetFetchResponsePartitions::default()
         .with_committed_offset(offset.map_or(-1, |offset| offset.0 as i64))
         .with_committed_leader_epoch(epoch.map_or(-1, |epoch| epoch.0 as i32))

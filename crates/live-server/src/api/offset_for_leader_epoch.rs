@@ -34,7 +34,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         }
         requests
     })?;
-    let (mut known, mut answers) = (known.into_iter(), answers.into_iter());
+    let mut known = known.into_iter();
+    let mut answers = answers.into_iter();
     let mut about = Vec::new();
     let topics = request.topics.iter().map(|topic| {
         let partitions = topic.partitions.iter().map(|asked| {
@@ -51,7 +52,9 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
                 }
                 _ => end.error_code = ResponseError::UnknownTopicOrPartition.code(),
             }
-            let (name, index, offset) = (topic.topic.as_str(), asked.partition, end.end_offset);
+            let name = topic.topic.as_str();
+            let index = asked.partition;
+            let offset = end.end_offset;
             about.push(format!("{name}-{index}: epoch {} ends at {offset}", asked.leader_epoch));
             end
         });

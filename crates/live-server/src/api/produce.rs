@@ -90,13 +90,15 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
             for (data, batch) in topic.partition_data.iter().zip(parsed.by_ref()) {
                 let mut part = PartitionWrite::new(caller, state, call.version, (place, topic), data);
                 let kept = part.check(acks, id, batch, call.version).and_then(|(at, batch)| {
-                    (part.count, part.before.1) = (batch.0.count, batch.0.latest);
+                    part.count = batch.0.count;
+                    part.before.1 = batch.0.latest;
                     is_transactional |= batch.0.transactional;
                     keep(state, (call.guest, at), batch, &data.records.clone().unwrap_or_default(), &batches)
                 });
                 match kept {
                     Ok((key, batch)) => {
-                        (part.key, part.records) = (Some(key), batch.records.clone());
+                        part.key = Some(key);
+                        part.records = batch.records.clone();
                         batches.push(batch);
                     }
                     Err(error) => part.error = error.code(),
@@ -104,8 +106,11 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
                 parts.push(part);
             }
         }
-        let acks = acks.filter(|_| !batches.is_empty())?;
-        let id = id.filter(|_| is_transactional);
+        if batches.is_empty() {
+            return None;
+        }
+        let acks = acks?;
+        let id = if is_transactional { id } else { None };
         if id.is_some() {
             let marks = RecordAttributes::in_transaction(call.version < transactions::PRODUCE_VERSION_2);
             batches
@@ -115,7 +120,8 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         }
         let timeout = Span::millis(request.timeout_ms.max(0) as u64);
         let request = Message::ProduceRequest(wire::ProduceRequest::external(acks, timeout, id, batches));
-        Some(state.submit(call.guest, caller.broker, request)).filter(|_| acks != Acks::Zero)
+        let response = state.submit(call.guest, caller.broker, request);
+        if acks == Acks::Zero { None } else { Some(response) }
     });
     let response = response.map(|response| caller.await_response(&response)).transpose()?;
     if let Some(Message::ProduceResponse(response)) = response {
@@ -159,7 +165,8 @@ fn parse(
     client: NodeId,
 ) -> Vec<Result<Parsed, ResponseError>> {
     let calendar = caller.cluster.look(|state| state.calendar);
-    let (mut bytes_left, mut records_left) = (batch::MAX_UNPACKED_BYTES, MAX_REQUEST_RECORDS);
+    let mut bytes_left = batch::MAX_UNPACKED_BYTES;
+    let mut records_left = MAX_REQUEST_RECORDS;
     let batches = request.topic_data.iter().flat_map(|topic| &topic.partition_data);
     let parse = |data: &PartitionProduceData| {
         let bytes = data.records.as_deref().unwrap_or_default();
@@ -260,7 +267,9 @@ fn build_response(
             if part.error == ResponseError::InvalidTxnState.code() && version >= RECORD_ERRORS_VERSION {
                 answer.error_message = Some(text("Partition was not added to the transaction"));
             }
-            if let Some(hint) = part.leader.filter(|_| version >= LEADER_HINT_VERSION) {
+            if version >= LEADER_HINT_VERSION
+                && let Some(hint) = part.leader
+            {
                 answer.current_leader = LeaderIdAndEpoch::default()
                     .with_leader_id(number(hint.leader))
                     .with_leader_epoch(hint.leader_epoch.0 as i32);
@@ -313,9 +322,11 @@ fn keep(
 /// Applies the leader's result for one partition.
 fn apply_result(caller: &Caller<'_>, version: i16, parts: &mut [PartitionWrite], result: &ProduceResult) {
     let Some(part) = parts.iter_mut().find(|part| part.partition == Some(result.partition)) else { return };
-    (part.error, part.leader) = (code(result.error), result.current_leader);
-    part.base = result.base_offset.filter(|_| result.error.is_none()).map_or(-1, |base| base.0 as i64);
-    if result.error.is_none() && result.base_offset.is_some_and(|base| base < part.before.0) {
+    part.error = code(result.error);
+    part.leader = result.current_leader;
+    let base_offset = if result.error.is_none() { result.base_offset } else { None };
+    part.base = base_offset.map_or(-1, |base| base.0 as i64);
+    if base_offset.is_some_and(|base| base < part.before.0) {
         part.time = part.before.1;
     }
     if result.error == ErrorCode::TransactionAbortable && version < transactions::PRODUCE_VERSION_2 {
@@ -331,13 +342,13 @@ fn apply_result(caller: &Caller<'_>, version: i16, parts: &mut [PartitionWrite],
     ];
     caller.cluster.with(|state| {
         part.key.into_iter().for_each(|key| state.batch_store.answered(key));
-        let Some(broker) = state.broker(caller.broker).filter(|_| !early.contains(&result.error)) else {
+        if early.contains(&result.error) {
             return;
-        };
+        }
+        let Some(broker) = state.broker(caller.broker) else { return };
         let Some(replica) = broker.replicas.disk.replicas.get(&result.partition) else { return };
         part.start = replica.log_start().0 as i64;
-        let first =
-            result.base_offset.filter(|_| result.error.is_none()).and_then(|base| replica.log.get(base));
+        let first = base_offset.and_then(|base| replica.log.get(base));
         if let Some(entry) = first.filter(|entry| entry.body.marks.has(RecordAttributes::LOG_APPEND_TIME)) {
             part.time = state.calendar.unix(entry.body.timestamp);
         }

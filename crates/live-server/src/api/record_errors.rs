@@ -29,7 +29,8 @@ pub(super) fn of(
             ErrorCode::InvalidTimestamp => {
                 has_invalid_timestamp = true;
                 format!(
-                    "Timestamp {} of message with offset {index} is out of range. The timestamp should be within [{}, {}]",
+                    "Timestamp {} of message with offset {index} is out of range. The timestamp should be \
+                     within [{}, {}]",
                     state.calendar.unix(record.timestamp),
                     range.0,
                     range.1
@@ -45,8 +46,8 @@ pub(super) fn of(
     let message = match has_invalid_timestamp {
         true => String::from("One or more records have been rejected due to invalid timestamp"),
         false => format!(
-            "One or more records have been rejected due to {} record errors in total, and only showing the first three \
-             errors at most: [{}]",
+            "One or more records have been rejected due to {} record errors in total, and only showing the \
+             first three errors at most: [{}]",
             errors.len(),
             first.collect::<Vec<_>>().join(", ")
         ),

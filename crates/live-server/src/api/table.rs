@@ -61,8 +61,11 @@ impl Api {
 
     /// The request shape of this version, if the version is supported.
     pub(super) fn form(&self, version: i16) -> Option<&'static str> {
+        if version > self.last {
+            return None;
+        }
         let known = self.shapes.iter().rev().find(|(from, _)| *from <= version);
-        known.filter(|_| version <= self.last).map(|(_, form)| *form)
+        known.map(|(_, form)| *form)
     }
 }
 

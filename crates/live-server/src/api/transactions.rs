@@ -113,7 +113,8 @@ fn init_response(call: &Call, who: &str, given: &Given) -> Answer {
     if !given.error.is_none() {
         return write(&answer, call.version, format!("{who}: {}", given.error.name()));
     }
-    (answer.producer_id, answer.producer_epoch) = (Id(i64::from(producer_id.0)), epoch.0 as i16);
+    answer.producer_id = Id(i64::from(producer_id.0));
+    answer.producer_epoch = epoch.0 as i16;
     write(&answer, call.version, format!("{who}: producer id {producer_id}, epoch {epoch}"))
 }
 
@@ -173,7 +174,8 @@ fn fenced(error: ErrorCode, version: i16, since: i16) -> i16 {
 
 pub(super) fn add_offsets(caller: &Caller<'_>, call: Call) -> Answer {
     let request: AddOffsetsToTxnRequest = read(&call)?;
-    let (id, group) = (request.transactional_id.as_str(), request.group_id.as_str());
+    let id = request.transactional_id.as_str();
+    let group = request.group_id.as_str();
     let producer = producer(request.producer_id.0, request.producer_epoch);
     let error = match caller.cluster.with(|state| state.name(group)) {
         None => ResponseError::InvalidGroupId.code(),
@@ -235,7 +237,8 @@ pub(super) fn end(caller: &Caller<'_>, call: Call) -> Answer {
     let request: EndTxnRequest = read(&call)?;
     let id = request.transactional_id.as_str();
     let producer = producer(request.producer_id.0, request.producer_epoch);
-    let (commit, same_epoch) = (request.committed, Rare(call.version < VERSION_2));
+    let commit = request.committed;
+    let same_epoch = Rare(call.version < VERSION_2);
     let end =
         |id| TransactionMessage::EndTxnRequest(wire::EndTxnRequest { id, producer, commit, same_epoch });
     let mut answer = EndTxnResponse::default();

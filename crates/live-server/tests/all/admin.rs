@@ -249,7 +249,8 @@ fn metadata_by_topic_id_ignores_names() {
     let unknown = "ffffffff-ffff-ffff-ffff-ffffffffffff".parse().expect("a UUID");
     let mut request = metadata(&["", "", "audit"]);
     let topics = request.topics.as_mut().expect("a list");
-    (topics[0].topic_id, topics[1].topic_id) = (id, unknown);
+    topics[0].topic_id = id;
+    topics[1].topic_id = unknown;
     let answer: MetadataResponse = Client::to(addresses[0], "ids").ask(ApiKey::Metadata, 12, &request);
     let found: Vec<_> =
         answer.topics.into_iter().map(|topic| (topic.error_code, topic.name, topic.topic_id)).collect();
@@ -264,8 +265,8 @@ fn each_log_directory_reports_its_space_or_its_failure() {
         "brokers 1\ntopic orders partitions 2\nproducer topics orders\nlimit brokers log-dirs 2 disk-size 1MB\n",
     );
     topic(&addresses, "orders");
-    let (mut client, all) =
-        (Client::to(addresses[0], "dirs"), DescribeLogDirsRequest::default().with_topics(None));
+    let mut client = Client::to(addresses[0], "dirs");
+    let all = DescribeLogDirsRequest::default().with_topics(None);
     let mut dirs = || client.ask::<DescribeLogDirsResponse>(ApiKey::DescribeLogDirs, 4, &all).results;
     let write = || {
         for partition in 0..2 {

@@ -213,7 +213,8 @@ fn malformed_requests_cause_no_panic_and_do_not_affect_other_clients() {
         PANICS.fetch_add(1, Ordering::Relaxed);
         usual(panic);
     }));
-    let (clusters, seed) = (number("KRAFTSCOPE_CLUSTERS", 1), number("KRAFTSCOPE_SEED", 7));
+    let clusters = number("KRAFTSCOPE_CLUSTERS", 1);
+    let seed = number("KRAFTSCOPE_SEED", 7);
     let before = memory();
     for cluster in 0..clusters {
         let (live, _news) = live(&format!("{QUICK}{TOPICS}"));
@@ -222,7 +223,8 @@ fn malformed_requests_cause_no_panic_and_do_not_affect_other_clients() {
         let requests = requests(&good.versions());
         assert!(requests.len() > 100, "there are enough requests to mutate");
         let mut rng = Rng((seed + cluster) as u64);
-        let (mut slowest, mut answered) = (Duration::ZERO, 0);
+        let mut slowest = Duration::ZERO;
+        let mut answered = 0;
         for visitor in 0..CLIENTS_PER_CLUSTER {
             // A misbehaving client may be disconnected.
             let _ = misbehave(addresses[visitor % 3], &requests, &mut rng, &mut answered);
@@ -234,7 +236,8 @@ fn malformed_requests_cause_no_panic_and_do_not_affect_other_clients() {
         }
         good.is_served();
         let session = live.stop();
-        let (bytes, megabytes) = (session.text.len(), memory());
+        let bytes = session.text.len();
+        let megabytes = memory();
         println!(
             "cluster {cluster}: {answered} answers, the slowest after {slowest:?}, {bytes} bytes, {megabytes} MB"
         );

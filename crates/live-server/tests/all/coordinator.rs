@@ -14,7 +14,10 @@ pub(crate) fn coordinator(addresses: &[SocketAddr], kind: i8, key: &str, name: &
         let found: FindCoordinatorResponse = any.try_ask(ApiKey::FindCoordinator, 4, &request)?;
         let found = &found.coordinators[0];
         assert_eq!(found.key, word(key));
-        let place = usize::try_from(found.node_id.0 - 1).ok().filter(|_| found.error_code == 0)?;
+        if found.error_code != 0 {
+            return None;
+        }
+        let place = usize::try_from(found.node_id.0 - 1).ok()?;
         addresses.get(place).filter(lives).map(|address| Client::to(*address, name))
     })
 }

@@ -71,7 +71,8 @@ fn members_with_their_own_ids_share_a_topic_and_survive_a_coordinator_failover()
     let (live, addresses) = start(THREE);
     let orders = topic(&addresses, "orders");
     let mut client = coordinator(&addresses, 0, "billing", "first");
-    let (one, two) = ("3XkaQ-_8TvKq0example7A", "9aabQ-_8TvKq0example7B");
+    let one = "3XkaQ-_8TvKq0example7A";
+    let two = "9aabQ-_8TvKq0example7B";
     let response = beat(&mut client, &joins(one, &["orders"]));
     assert_eq!((response.error_code, response.member_epoch, given(&response)), (0, 1, Some(vec![0, 1])));
     let assigned = response.assignment.expect("the response has an assignment").topic_partitions;

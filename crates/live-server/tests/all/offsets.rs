@@ -110,8 +110,8 @@ impl Billing {
         let id = || TransactionalId(word("shop"));
         let mut client = coordinator(&self.addresses, 1, "shop", "app");
         let init = InitProducerIdRequest::default().with_transactional_id(Some(id()));
-        let (init, mut producer) =
-            (init.with_transaction_timeout_ms(60_000), InitProducerIdResponse::default());
+        let init = init.with_transaction_timeout_ms(60_000);
+        let mut producer = InitProducerIdResponse::default();
         retry(|| {
             producer = client.ask(ApiKey::InitProducerId, 4, &init);
             producer.error_code

@@ -58,7 +58,8 @@ fn batch(compression: Compression, samples: &[Sample<'_>]) -> Bytes {
         }
         Ok(())
     };
-    let (records, mut bytes): (Vec<Record>, _) = ((0..).zip(samples).map(record).collect(), BytesMut::new());
+    let records: Vec<Record> = (0..).zip(samples).map(record).collect();
+    let mut bytes = BytesMut::new();
     let options = RecordEncodeOptions { version: 2, compression };
     RecordBatchEncoder::encode_with_custom_compression(&mut bytes, &records, &options, Some(pack))
         .expect("a batch");
@@ -118,7 +119,8 @@ impl Broker {
             }
             Ok(Bytes::from(plain))
         };
-        let (mut bytes, mut records) = (self.fetch_bytes(), Vec::new());
+        let mut bytes = self.fetch_bytes();
+        let mut records = Vec::new();
         while !bytes.is_empty() {
             records.extend(
                 RecordBatchDecoder::decode_with_custom_compression(&mut bytes, Some(unpack))
@@ -136,7 +138,8 @@ impl Broker {
 
 #[test]
 fn a_lookup_by_time_looks_inside_a_compressed_batch() {
-    let (mut broker, first) = (Broker::with(""), now() - HOUR);
+    let mut broker = Broker::with("");
+    let first = now() - HOUR;
     let samples: Vec<Sample<'_>> = (0..100).map(|second| (None, Some(100), first + 1000 * second)).collect();
     assert_eq!(broker.produce(Compression::Gzip, &samples).error_code, 0);
     assert_eq!(broker.offset_for(first + 49_001), (50, first + 50_000));
@@ -183,7 +186,8 @@ fn one_record_with_a_future_timestamp_fails_its_batch() {
 
 #[test]
 fn log_append_time_replaces_any_timestamp() {
-    let (mut broker, begun) = (Broker::with("message.timestamp.type LogAppendTime"), now());
+    let mut broker = Broker::with("message.timestamp.type LogAppendTime");
+    let begun = now();
     let time = broker.produce(Compression::Gzip, &[(None, Some(10), begun + 24 * HOUR)]).log_append_time_ms;
     assert!((begun - HOUR..begun + HOUR).contains(&time), "{time}");
     assert_eq!(broker.offset_for(0), (0, time));
@@ -196,7 +200,8 @@ fn log_append_time_replaces_any_timestamp() {
 fn compaction_removes_single_records_and_tombstones_from_compressed_batches() {
     let configs =
         "cleanup.policy compact segment.ms 60000 min.cleanable.dirty.ratio 0.01 delete.retention.ms 0";
-    let (mut broker, time) = (Broker::with(configs), now() - HOUR);
+    let mut broker = Broker::with(configs);
+    let time = now() - HOUR;
     assert_eq!(broker.produce(Compression::Gzip, &[(None, Some(100), time)]).error_code, INVALID_RECORD);
     broker
         .produce(Compression::Gzip, &["a", "b", "c", "a", "d", "b"].map(|key| (Some(key), Some(100), time)));

@@ -58,7 +58,8 @@ impl Producer {
         });
         assert_eq!(error, 0);
         let leader = Client::to(addresses[leader as usize - 1], name);
-        let (id, epoch) = (given.producer_id, given.producer_epoch);
+        let id = given.producer_id;
+        let epoch = given.producer_epoch;
         Producer { coordinator, leader, id, epoch, sequence: 0, version_2: false }
     }
 
@@ -122,7 +123,8 @@ impl Producer {
             told.error_code
         });
         if self.version_2 && error == 0 {
-            (self.epoch, self.sequence) = (told.producer_epoch, 0);
+            self.epoch = told.producer_epoch;
+            self.sequence = 0;
         }
         error
     }

@@ -71,7 +71,8 @@ impl ActionGroup {
         // The sentence of a single power failure also explains it, and a lifted delay has none of its own.
         let is_crash = matches!(first, Action::Crash(..));
         let is_lifted = matches!(first, Action::Configure(_)) && !first.is_fault();
-        group(plural_key(first).filter(|_| actions.len() > 1 || is_crash || is_lifted), &nodes, &[])
+        let key = if actions.len() > 1 || is_crash || is_lifted { plural_key(first) } else { None };
+        group(key, &nodes, &[])
     }
 
     /// `brokers 2 and 3 crash`, without a capital or a full stop.

@@ -119,7 +119,8 @@ impl Draft<'_> {
     }
 
     fn links(&mut self) -> String {
-        let (beat, name) = (self.beat, self.beat.kind.name());
+        let beat = self.beat;
+        let name = self.beat.kind.name();
         let whole = self.nodes(|fact| match fact {
             Fact::Action(Action::Isolate(node) | Action::Rejoin(node)) => Some(node),
             _ => None,

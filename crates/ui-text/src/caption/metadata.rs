@@ -13,7 +13,10 @@ const MAX_NAMED: usize = 6;
 impl Draft<'_> {
     pub(super) fn metadata(&mut self) -> Option<String> {
         let beat = self.beat;
-        let first = beat.main().next().filter(|_| beat.subject == Subject::METADATA)?;
+        if beat.subject != Subject::METADATA {
+            return None;
+        }
+        let first = beat.main().next()?;
         let key = match (beat.kind, first.note()?) {
             (Kind::Elected, Note::RaftLeaderElected { partition, .. }) => {
                 self.node("at", first.node?);

@@ -93,7 +93,9 @@ fn describe(words: &Words<'_>, beat: &Beat, lab: Option<Point>) -> Caption {
     }
     // The event that violates an invariant is what happened; the violation is its consequence.
     let cause = beat.parts.iter().filter_map(|part| part.kind).filter(|kind| *kind < Kind::Violation).max();
-    if let Some(kind) = cause.filter(|_| beat.kind == Kind::Violation) {
+    if beat.kind == Kind::Violation
+        && let Some(kind) = cause
+    {
         let why = t(words.lang, "beat.violation.caused", &draft.args);
         let caused = Caption { why, ..describe(words, &Beat { kind, ..beat.clone() }, lab) };
         if length(&caused.sentence()) + length(&caused.why) <= MAX_CAPTION_WORDS {
@@ -199,8 +201,8 @@ impl Draft<'_> {
         let (text, why) = match part.fact {
             Fact::Note(note) => {
                 let text = sentence::note(self.words, part.node, &note);
-                let short =
-                    label(self.words, &note).zip(part.node).filter(|_| length(&text) > MAX_CAPTION_WORDS);
+                let is_long = length(&text) > MAX_CAPTION_WORDS;
+                let short = if is_long { label(self.words, &note).zip(part.node) } else { None };
                 let short = short.map(|(label, at)| {
                     capital(&t(
                         self.words.lang,
@@ -255,7 +257,9 @@ impl Draft<'_> {
             })
             .collect();
         // Topic names are never capitalized.
-        if let Some(first) = phrases.first_mut().filter(|_| !template.starts_with("{partition}")) {
+        if !template.starts_with("{partition}")
+            && let Some(first) = phrases.first_mut()
+        {
             first.text = capital(&first.text);
         }
         let why = self.template(&format!("{key}.why")).map(|why| fill(why, &self.args)).unwrap_or_default();

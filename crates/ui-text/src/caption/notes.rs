@@ -43,7 +43,10 @@ impl Draft<'_> {
             _ => None,
         });
         let left = |broker| {
-            let leaves = |(_, note)| matches!(note, Note::IsrChanged { old, new, .. } if old.contains(broker) && !new.contains(broker));
+            let leaves = |(_, note)| match note {
+                Note::IsrChanged { old, new, .. } => old.contains(broker) && !new.contains(broker),
+                _ => false,
+            };
             self.beat.notes().any(leaves)
         };
         let leaves_isr = brokers.clone().all(left);

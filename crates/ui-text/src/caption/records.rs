@@ -172,7 +172,7 @@ impl Draft<'_> {
 
     /// A transactional write is appended when its coordinator answers, so its producer is not always known.
     fn append(&mut self, is_single: bool) -> &'static str {
-        if let Some(successor) = self.beat.successor().filter(|_| is_single) {
+        if is_single && let Some(successor) = self.beat.successor() {
             self.set("leader", &successor);
             return "append.stale";
         }

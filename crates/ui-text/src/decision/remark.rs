@@ -119,8 +119,9 @@ impl Context<'_> {
 
     fn earlier_shutdown(&self) -> Option<String> {
         let subject = self.decision.subject?;
-        let latest = self.all_notes().find(|log| {
-            matches!(log.note, Note::ShutdownAllowed { broker } | Note::BrokerRegistered { broker, .. } if broker == subject)
+        let latest = self.all_notes().find(|log| match log.note {
+            Note::ShutdownAllowed { broker } | Note::BrokerRegistered { broker, .. } => broker == subject,
+            _ => false,
         })?;
         (self.decision.conclusion == Conclusion::Fenced
             && matches!(latest.note, Note::ShutdownAllowed { .. }))
@@ -137,11 +138,20 @@ impl Context<'_> {
 
     /// Unclean election was enabled while the partition was offline.
     fn periodic_election(&self) -> Option<String> {
-        let partition = self.decision.partition.filter(|_| self.decision.procedure == Procedure::Leader)?;
-        let mut since = self.all_notes().filter(|log| log.event < self.decision.event).skip_while(|log| {
-            !matches!(log.note, Note::TopicConfigured { topic, key: TopicConfig::UncleanLeaderElectionEnable, .. } if topic == partition.topic)
-                && !is_change_of_leader(&log.note, self.decision)
-        });
+        if self.decision.procedure != Procedure::Leader {
+            return None;
+        }
+        let partition = self.decision.partition?;
+        let enables = |note: Note| match note {
+            Note::TopicConfigured { topic, key: TopicConfig::UncleanLeaderElectionEnable, .. } => {
+                topic == partition.topic
+            }
+            _ => false,
+        };
+        let mut since = self
+            .all_notes()
+            .filter(|log| log.event < self.decision.event)
+            .skip_while(|log| !enables(log.note) && !is_change_of_leader(&log.note, self.decision));
         let was_offline = since.next().is_some_and(|log| matches!(log.note, Note::TopicConfigured { .. }))
             && since
                 .find(|log| is_change_of_leader(&log.note, self.decision))
@@ -186,8 +196,8 @@ impl Context<'_> {
         let later =
             history.notes(history.first_note(decision.event)..history.first_note(self.sim.event().next()));
         let removal = later.take(MAX_SCANNED_NOTES).find(|log| {
-            log.node == Some(decision.node)
-                && matches!(log.note, Note::LogTruncated { partition, to, .. } if Some(partition) == decision.partition && to <= offsets.start)
+            let Note::LogTruncated { partition, to, .. } = log.note else { return false };
+            log.node == Some(decision.node) && Some(partition) == decision.partition && to <= offsets.start
         })?;
         Some(self.text("removed-since", &[self.time(removal)]))
     }
@@ -195,7 +205,10 @@ impl Context<'_> {
     /// Followers that have the record which their leader is waiting for.
     fn unreported_progress(&self) -> Option<String> {
         let decision = self.decision;
-        let offset = decision.offsets.as_ref().filter(|_| self.sim.event() == decision.event)?.start;
+        if self.sim.event() != decision.event {
+            return None;
+        }
+        let offset = decision.offsets.as_ref()?.start;
         let epoch_in = |node| Some(log_of(self.sim, node, decision.partition?)?.get(offset)?.epoch);
         let epoch = epoch_in(decision.node)?;
         let mut followers = super::slowest(decision);
@@ -211,7 +224,8 @@ impl Context<'_> {
     }
 
     fn earlier_commit(&self) -> Option<String> {
-        let first = self.decision.offsets.as_ref().filter(|_| self.decision.partition.is_some())?.start;
+        let Decision { offsets: Some(offsets), partition: Some(_), .. } = self.decision else { return None };
+        let first = offsets.start;
         let mut since = self.notes_since_append(first);
         let is_own = |log: &NoteLog| log.node == Some(self.decision.node);
         since.find(|log| is_own(log) && matches!(log.note, Note::BecameLeader { .. }))?;
@@ -259,9 +273,15 @@ impl Context<'_> {
     }
 
     fn retry(&self) -> Option<String> {
+        if self.decision.rule != RuleKind::Write {
+            return None;
+        }
         let sent = self.history.step_log(self.decision.event)?.cause?;
-        let producer = self.decision.subject.filter(|_| self.decision.rule == RuleKind::Write)?;
-        let is_retry = |note: &Note| matches!(*note, Note::BatchSent { partition, attempt: 2.., .. } if Some(partition) == self.decision.partition);
+        let producer = self.decision.subject?;
+        let is_retry = |note: &Note| match *note {
+            Note::BatchSent { partition, attempt: 2.., .. } => Some(partition) == self.decision.partition,
+            _ => false,
+        };
         self.history.notes_of(sent).find(|note| is_retry(note))?;
         self.notes().filter(|log| log.node == Some(producer) && log.event <= sent).find_map(|log| {
             let Note::ProduceRetried { error, .. } = log.note else { return None };

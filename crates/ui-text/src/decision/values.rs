@@ -124,8 +124,10 @@ impl CardWriter<'_> {
 
     /// A vote compares the lengths of two logs only if they end in the same epoch.
     fn shared_last_epoch(&self, check: &Check) -> Option<Fact> {
-        let epochs =
-            self.check(Question::LastEpochRecent).filter(|_| check.question == Question::LogLongEnough)?;
+        if check.question != Question::LogLongEnough {
+            return None;
+        }
+        let epochs = self.check(Question::LastEpochRecent)?;
         let has_records = check.operands.iter().any(|it| matches!(it.value, Value::Offset(end) if end.0 > 0));
         let epoch = self.plain_value(epochs.operands.first()?.value)?;
         has_records.then(|| Fact::new(&self.label("same-last-epoch", &[]), epoch, false))

@@ -266,7 +266,9 @@ fn roles(
 ) -> Vec<Segment> {
     let mut holders: Vec<(Position, NodeList)> = Vec::new();
     for (start, nodes) in changes {
-        if matches!(holders[..], [_, .., (since, last)] if last != nodes && start.time.since(since.time) < SHORT_WAIT)
+        if let [_, .., (since, last)] = holders[..]
+            && last != nodes
+            && start.time.since(since.time) < SHORT_WAIT
         {
             holders.pop();
         }

@@ -163,7 +163,9 @@ impl Planner<'_> {
             let mut rows = if epoch == commit.epoch { vec![committer] } else { self.candidates(epoch, last) };
             let log = before(&self.logs[*rows.first()?], epoch + 1);
             let mut ends = self.logs.shared_with(log);
-            if let Some(laggard) = commit.laggard.filter(|_| epoch < commit.epoch) {
+            if epoch < commit.epoch
+                && let Some(laggard) = commit.laggard
+            {
                 ends[laggard] = ends[laggard].min(hw);
             }
             rows.retain(|&row| {

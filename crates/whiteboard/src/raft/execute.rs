@@ -38,7 +38,10 @@ pub(crate) fn execute<'a>(goal: &Drawing, epoch_plans: &[EpochPlan], stop: Stop<
 /// The rows that have voted for a candidate in its current epoch, including itself.
 pub(crate) fn voters(run: &Recorder<'_>, row: usize) -> Vec<usize> {
     let current = replica(&run.sim, row).map(|replica| replica.leader_epoch);
-    let is_vote = |note: &Note| matches!(*note, Note::RaftVoteGranted { epoch, candidate, .. } if candidate == node(row) && Some(epoch) == current);
+    let is_vote = |note: &Note| match *note {
+        Note::RaftVoteGranted { epoch, candidate, .. } => candidate == node(row) && Some(epoch) == current,
+        _ => false,
+    };
     let others: Vec<usize> =
         run.notes.iter().filter(|(_, note)| is_vote(note)).map(|&(id, _)| row_of(id)).collect();
     (0..run.filter.goals.len()).filter(|voter| *voter == row || others.contains(voter)).collect()

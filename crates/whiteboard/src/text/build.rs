@@ -73,7 +73,8 @@ fn skipped_records(kind: Kind, syntax: &Syntax<'_>, notation: Notation, warnings
 fn default_epoch(rows: &[RowSyntax<'_>], notation: Notation, warnings: &mut Warnings) -> Epoch {
     let epochs: Vec<_> =
         rows.iter().flat_map(|row| row.log.records()).map(|(_, record)| notation.epoch(record)).collect();
-    let epoch = leader_value(rows, Class::Term).filter(|_| epochs.iter().all(Option::is_none)).unwrap_or(1);
+    let has_epochs = epochs.iter().any(Option::is_some);
+    let epoch = if has_epochs { 1 } else { leader_value(rows, Class::Term).unwrap_or(1) };
     let has_bare_end = rows.iter().filter_map(RowSyntax::bare_log_end).any(|end| end.number() > 0);
     if epochs.contains(&None) || (has_bare_end && !epochs.is_empty()) {
         warnings.push(Warning::AssumedEpoch { epoch });

@@ -61,7 +61,7 @@ impl Notation {
             Shape::Single => of_single_numbers(kind, rows, numbers_from(0).ok(), warnings)?,
         };
         let is_unmarked = last.fields.len() > 1 && last.value(Class::Epoch, 0).is_none();
-        if let Some(epoch) = notation.epoch(last).filter(|_| is_unmarked) {
+        if is_unmarked && let Some(epoch) = notation.epoch(last) {
             warnings.push(Warning::Pair { record: last.token.excerpt(), epoch });
         }
         Ok(notation)

@@ -39,7 +39,10 @@ fn may_have_header(syntax: &Syntax<'_>, drawing: &Drawing, has_labels: bool) -> 
 /// Whether unnamed rows begin with different numbers that count up, or of which one is too high for a first epoch.
 fn may_have_labels(rows: &[RowSyntax<'_>]) -> bool {
     let id = |row: &RowSyntax<'_>| {
-        bare_number(row.log.cells.first()?.as_ref()?).filter(|_| row.label.name.is_none())
+        if row.label.name.is_some() {
+            return None;
+        }
+        bare_number(row.log.cells.first()?.as_ref()?)
     };
     let Some(ids) = rows.iter().map(id).collect::<Option<Vec<u32>>>() else { return false };
     let are_distinct = ids.iter().enumerate().all(|(index, id)| !ids[..index].contains(id));
@@ -52,7 +55,7 @@ fn may_have_labels(rows: &[RowSyntax<'_>]) -> bool {
 }
 
 fn bare_number(record: &Record<'_>) -> Option<u32> {
-    record.value(Class::Number, 0).filter(|_| peek(&record.fields) == [Some(Class::Number), None])
+    if peek(&record.fields) == [Some(Class::Number), None] { record.value(Class::Number, 0) } else { None }
 }
 
 fn counts_up(numbers: &[u32]) -> bool {

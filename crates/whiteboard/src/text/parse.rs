@@ -206,7 +206,10 @@ impl<'a> Parser<'a> {
         let row = RowSyntax::read(first, &tokens, attributes, self.has_pairs, &mut self.warnings)?;
         // In a table, the comma in `| 1,005 |` would start another cell.
         let is_table = self.syntax.header.is_some() && line.iter().any(|token| token.is_one_of("| \t"));
-        if let Some(number) = split_number(line).filter(|_| is_table && row.log.end() == 0) {
+        if is_table
+            && row.log.end() == 0
+            && let Some(number) = split_number(line)
+        {
             return Err(number.refuse(Advice::NoSeparator));
         }
         let rows = &mut self.syntax.rows;

@@ -28,7 +28,7 @@ impl fmt::Display for Drawing {
         if let Some(hw) = self.high_watermark {
             writeln!(f, "high-watermark {hw}")?;
         }
-        if let Some(min) = self.min_insync_replicas.filter(|_| has_isr) {
+        if has_isr && let Some(min) = self.min_insync_replicas {
             writeln!(f, "min.insync.replicas {min}")?;
         }
         Ok(())

@@ -221,10 +221,13 @@ fn check_separators(separators: &[Vec<Token<'_>>], warnings: &mut Warnings) -> R
             .iter()
             .filter_map(|between| between.iter().find(|token| token.is_one_of(signs)))
             .collect();
-        match found.first().filter(|_| found.len() < separators.len()) {
-            Some(sign) if signs == ";" => return Err(sign.refuse(Advice::OneRowPerLine)),
-            Some(&&sign) => warnings.ignore(&[sign]),
-            None => {}
+        if found.len() < separators.len()
+            && let Some(&&sign) = found.first()
+        {
+            if signs == ";" {
+                return Err(sign.refuse(Advice::OneRowPerLine));
+            }
+            warnings.ignore(&[sign]);
         }
     }
     Ok(())

@@ -76,18 +76,22 @@ impl fmt::Display for Warning {
             }
             Warning::MayBeOffsets { count } => write!(
                 f,
-                "the numbers are read as {count} different epochs; if they are offsets, write 'LEO={count}' after the longest log"
+                "the numbers are read as {count} different epochs; if they are offsets, write 'LEO={count}' \
+                 after the longest log"
             ),
             Warning::MayBeHeader => f.write_str(
-                "the first row is read as the log of broker 1; if it numbers the columns, write it as in 'index 1 2 3'",
+                "the first row is read as the log of broker 1; if it numbers the columns, write it as in \
+                 'index 1 2 3'",
             ),
             Warning::MayBeLabels => f.write_str(
-                "the first number of each row is read as a record; if it names the broker, add a colon, as in '2: 1 1'",
+                "the first number of each row is read as a record; if it names the broker, add a colon, as \
+                 in '2: 1 1'",
             ),
             Warning::AssumedEpoch { epoch } => {
                 write!(
                     f,
-                    "records with only a name or an offset get epoch {epoch}; to state one, write 'm0:e2' or '0:e2'"
+                    "records with only a name or an offset get epoch {epoch}; to state one, write 'm0:e2' \
+                     or '0:e2'"
                 )
             }
             Warning::Shortened { count } => {

@@ -62,7 +62,7 @@ impl<'a> RowSyntax<'a> {
 
     /// The `LEO` that stands in place of its records.
     pub(super) fn bare_log_end(&self) -> Option<&Attribute<'a>> {
-        self.attribute(Class::LogEnd).filter(|_| self.log.cells.is_empty())
+        if self.log.cells.is_empty() { self.attribute(Class::LogEnd) } else { None }
     }
 
     /// Whether a line that begins with `ISR` or `OSR` is about one replica, and has records that cannot be brokers.

@@ -158,7 +158,10 @@ fn word(text: &[char]) -> Option<(Class, usize)> {
 /// The first numbers that seem to be one, with a thousands separator: `1,500` or `1 005`, but not `99,100`.
 pub(super) fn split_number<'a>(line: &[Token<'a>]) -> Option<Token<'a>> {
     words(line).windows(2).find_map(|pair| {
-        let whole = span(pair).filter(|_| peek(pair) == [Some(Class::Number); 2])?;
+        if peek(pair) != [Some(Class::Number); 2] {
+            return None;
+        }
+        let whole = span(pair)?;
         let group = pair[1].text();
         let is_separated = pair[0].distance(&pair[1]) == 1
             && (whole.text().contains(',') || (whole.text().contains(' ') && group.starts_with('0')));

@@ -112,22 +112,20 @@ const ACKNOWLEDGEMENT: &[Share] = &[
     share([3, 3, 3], partition_runs::uneven_progress, |situation| {
         refutes(situation, "all-means-every-replica")
     }),
-    share(
-        [2, 2, 1],
-        partition_runs::uneven_progress,
-        |situation| matches!(situation, Acknowledgement(last) if is_yes(situation) && last.batch.end == last.partition.me.log_end),
-    ),
+    share([2, 2, 1], partition_runs::uneven_progress, |situation| match situation {
+        Acknowledgement(last) => is_yes(situation) && last.batch.end == last.partition.me.log_end,
+        _ => false,
+    }),
     share([1, 1, 1], partition_runs::uneven_progress, |situation| refutes(situation, "min-isr-copies")),
     // The slowest follower may have the first waiting batch without having said so, but it does lack the later ones.
     share([3, 3, 2], partition_runs::uneven_progress, |situation| {
         refutes(situation, "min-isr-copies")
             && matches!(situation, Acknowledgement(later) if later.partition.hw < later.batch.start)
     }),
-    share(
-        [1, 1, 0],
-        partition_runs::uneven_progress,
-        |situation| matches!(situation, Acknowledgement(waiting) if waiting.partition.hw == waiting.batch.start),
-    ),
+    share([1, 1, 0], partition_runs::uneven_progress, |situation| match situation {
+        Acknowledgement(waiting) => waiting.partition.hw == waiting.batch.start,
+        _ => false,
+    }),
     share([0, 0, 3], partition_runs::isr_too_small, |situation| situation.solution() == Choice::Fail),
 ];
 
@@ -145,9 +143,8 @@ const TRUNCATION: &[Share] = &[
     share([0, 0, 2], partition_runs::alternating_leaders::<3>, |situation| {
         matches!(situation, Truncation(_))
     }),
-    share(
-        [0, 0, 2],
-        partition_runs::alternating_leaders::<4>,
-        |situation| matches!(situation, Truncation(log) if log.epochs.iter().all(|epoch| epoch.number != log.reply.number)),
-    ),
+    share([0, 0, 2], partition_runs::alternating_leaders::<4>, |situation| match situation {
+        Truncation(log) => log.epochs.iter().all(|epoch| epoch.number != log.reply.number),
+        _ => false,
+    }),
 ];

@@ -20,7 +20,8 @@ impl Gradebook {
         target: &Target,
         (max_points, out_of): (u32, f64),
     ) -> Filled {
-        let (mut notes, mut answers) = (Vec::new(), vec![Vec::new(); self.students.len()]);
+        let mut notes = Vec::new();
+        let mut answers = vec![Vec::new(); self.students.len()];
         for index in (0..marks.len()).filter(|index| marks[*index].is_graded()) {
             match students[index].and_then(|student| answers.get_mut(student)) {
                 Some(own) => own.push(index),
@@ -34,7 +35,7 @@ impl Gradebook {
             let text = ((grade * 100.0).round() / 100.0).to_string();
             if has_decimal_comma { text.replace('.', ",") } else { text }
         };
-        let lock = self.lock_column().filter(|_| self.worksheet_column() == Some(column));
+        let lock = if self.worksheet_column() == Some(column) { self.lock_column() } else { None };
         let scored = scored_questions(marks);
         let most = marks.iter().map(Mark::max_item_points).max().unwrap_or_default();
         // A student who had a shorter version of a lesson could not earn the additional points.
@@ -93,7 +94,11 @@ impl Gradebook {
         // Canvas reads `Kafka (2)` as the column with the id 2, and Blackboard reads `Kafka |2` in the same way.
         let requested = one_line(requested);
         let canvas_id = requested.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
-        let id = canvas_id.filter(|_| is_canvas).or(requested.rsplit_once('|').filter(|_| is_blackboard));
+        let id = match canvas_id {
+            Some(id) if is_canvas => Some(id),
+            _ if is_blackboard => requested.rsplit_once('|'),
+            _ => None,
+        };
         match id.filter(|(_, id)| headings::is_id(id)) {
             Some((title, id)) => {
                 let heading = format!("{title}#{}", id.trim());

@@ -50,7 +50,8 @@ impl Gradebook {
     /// If the instructor has to be asked, which is always the case for a new column.
     pub fn maximum(&self, target: &Target) -> Result<f64, UnknownMaximum> {
         let Target::Column(index) = *target else { return Err(UnknownMaximum::Missing) };
-        if let Some(column) = self.position(Role::MaxGrade).filter(|_| self.worksheet_column() == Some(index))
+        if self.worksheet_column() == Some(index)
+            && let Some(column) = self.position(Role::MaxGrade)
         {
             let mut stated = self.values(column).filter(|text| !text.is_empty());
             let first = stated.next().unwrap_or_default();

@@ -222,7 +222,7 @@ impl Gradebook {
         let ids: Vec<String> =
             self.cells(row, Role::Participant).chain(self.cells(row, Role::Id)).map(fold).collect();
         // In German, the participant's heading is "ID".
-        let participant = ids.first().filter(|_| is_worksheet || first(Role::Participant).is_some());
+        let participant = if is_worksheet || first(Role::Participant).is_some() { ids.first() } else { None };
         let participant = participant.map(|cell| cell.chars().filter(char::is_ascii_digit).collect());
         (!name.is_empty() || !ids.is_empty()).then(|| Student {
             row,
@@ -263,7 +263,8 @@ impl Gradebook {
         marks: &mut [Mark],
         chosen: &dyn Fn(usize) -> Option<usize>,
     ) -> Vec<Option<usize>> {
-        let (roster, labels) = (Roster::new(&self.students), self.students());
+        let roster = Roster::new(&self.students);
+        let labels = self.students();
         let identify = |(index, mark): (usize, &mut Mark)| {
             let found = chosen(index).filter(|student| *student < self.students.len());
             let found = found.or_else(|| roster.find(mark))?;

@@ -6,7 +6,8 @@ const MAX_MOODLE_GRADE: f64 = 10_000.0;
 /// Parses a number with a decimal point or a decimal comma. `1,000` is ambiguous, so it is not a number.
 pub(super) fn number(text: &str) -> Option<f64> {
     let decimals = text.rsplit_once(['.', ',']).filter(|(whole, _)| !whole.contains(['.', ',']));
-    decimal(text).filter(|_| decimals.is_none_or(|(_, decimals)| decimals.len() != 3))
+    let is_ambiguous = decimals.is_some_and(|(_, decimals)| decimals.len() == 3);
+    if is_ambiguous { None } else { decimal(text) }
 }
 
 /// Whether the text is a number, even if its value is ambiguous.

@@ -50,11 +50,10 @@ impl Student {
 
     /// The name, with an id if `is_shared`, or only the id if the roster is anonymous.
     pub(super) fn label(&self, is_shared: bool) -> String {
-        let id = self.ids.first().filter(|_| is_shared || self.name.is_empty());
-        match id {
+        match self.ids.first() {
             Some(id) if self.name.is_empty() => id.clone(),
-            Some(id) => format!("{} ({id})", self.name),
-            None => self.name.clone(),
+            Some(id) if is_shared => format!("{} ({id})", self.name),
+            _ => self.name.clone(),
         }
     }
 }
@@ -180,6 +179,7 @@ fn blackboard_users(file: &str) -> impl Iterator<Item = &str> {
 fn canvas_user(file: &str) -> Option<&str> {
     let mut parts = file.split('_').skip(1).skip_while(|part| *part == "late");
     let is_number = |part: &&str| !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_digit());
-    let (user, next) = (parts.next().filter(is_number)?, parts.next()?);
+    let user = parts.next().filter(is_number)?;
+    let next = parts.next()?;
     (is_number(&next) || next.starts_with("text.html") || next.starts_with("link.html")).then_some(user)
 }

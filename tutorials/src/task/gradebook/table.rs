@@ -70,8 +70,12 @@ impl Table {
     pub(super) fn split(source: &Source, delimiter: u8) -> Table {
         let bytes = source.text.as_bytes();
         let mut reader = ReaderBuilder::new().delimiter(delimiter).build();
-        let (mut rows, mut row, mut content) = (Vec::new(), Vec::new(), Vec::new());
-        let (mut start, mut end, mut buffer) = (0, 0, [0; 4096]);
+        let mut rows = Vec::new();
+        let mut row = Vec::new();
+        let mut content = Vec::new();
+        let mut start = 0;
+        let mut end = 0;
+        let mut buffer = [0; 4096];
         loop {
             let (result, read, wrote) = reader.read_field(&bytes[end..], &mut buffer);
             end += read;
@@ -102,8 +106,10 @@ impl Table {
 
     /// The file with new content in one column. `cells` has a row index and a text, in ascending order of rows.
     pub(super) fn write(&self, column: usize, cells: &[(usize, String)]) -> Vec<u8> {
-        let (old, delimiter) = (&self.source.text, char::from(self.delimiter));
-        let (mut text, mut copied) = (String::new(), 0);
+        let old = &self.source.text;
+        let delimiter = char::from(self.delimiter);
+        let mut text = String::new();
+        let mut copied = 0;
         for (row, content) in cells {
             let row = &self.rows[*row];
             let Some(nearest) = row.get(column).or(row.last()) else { continue };

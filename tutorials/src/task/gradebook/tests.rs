@@ -208,8 +208,8 @@ fn a_new_column_comes_with_what_the_course_system_will_make_of_it() {
         (CANVAS, "Kafka (2)", "Kafka #2", vec![renamed()]),
         (BLACKBOARD, "Kafka |2", "Kafka #2", vec![Note::TextColumn, renamed()]),
     ] {
-        let (book, target) =
-            (Gradebook::read(sheet.as_bytes()).expect("a gradebook"), Target::New(heading.into()));
+        let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
+        let target = Target::New(heading.into());
         let filled = book.fill(&[], &[], &target, (4, 4.0));
         assert!(text(&filled).lines().next().is_some_and(|line| line.ends_with(written)), "{heading}");
         assert_eq!((filled.notes, book.maximum(&target)), (notes, Err(UnknownMaximum::Missing)));

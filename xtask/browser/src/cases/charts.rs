@@ -51,8 +51,8 @@ fn seeks_by_plot(page: &mut Page) -> Result<()> {
     page.wait_for_paint()?;
     let end = page.js_number("kraftscope.view().now")?;
     let canvas = "document.querySelector('.tl-canvas').getBoundingClientRect()";
-    let (x, y) =
-        (page.js_number(&format!("{canvas}.x"))? as i64, page.js_number(&format!("{canvas}.y"))? as i64);
+    let x = page.js_number(&format!("{canvas}.x"))? as i64;
+    let y = page.js_number(&format!("{canvas}.y"))? as i64;
     page.drag(Pointer::Mouse, &[(x + 100, y + 20), (x + 100, y + 20)])?;
     page.wait_until(&format!("kraftscope.view().now < {end} / 2"))?;
     focus(page)?;

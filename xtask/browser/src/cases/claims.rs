@@ -67,8 +67,8 @@ fn on_a_phone(page: &mut Page) -> Result<()> {
         page.js_number(&format!("document.querySelector('{css}').getBoundingClientRect().{edge}"))
     };
     page.wait_until("document.querySelector('.sc-target')")?;
-    let (card, sheet) =
-        (edge(SCENE_SHAPES, "bottom")?, edge(".bottom", "top")?.min(edge(".side.left", "top")?));
+    let card = edge(SCENE_SHAPES, "bottom")?;
+    let sheet = edge(".bottom", "top")?.min(edge(".side.left", "top")?);
     ensure!(card <= sheet, "the partition ends at {card}, the claim begins at {sheet}");
     ensure!(page.sees("play")? && page.sees("sentence")?, "the run cannot be played with its captions");
     Ok(())

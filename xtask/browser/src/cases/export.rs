@@ -58,7 +58,8 @@ pub(super) fn caught(page: &Page) -> Result<(String, Vec<u8>)> {
         return [name, address.slice(address.indexOf(',') + 1)];
       })()";
     let file = page.run(read, &[])?;
-    let (name, bytes) = (file[0].as_str(), file[1].as_str());
+    let name = file[0].as_str();
+    let bytes = file[1].as_str();
     let bytes = STANDARD.decode(bytes.context("a file without content")?)?;
     let name = name.context("a file without a name")?;
     shell::write(&shell::target_dir()?.join("browser").join("taken").join(name), &bytes)?;

@@ -39,7 +39,8 @@ fn composes(page: &mut Page) -> Result<()> {
 fn steps(page: &mut Page) -> Result<()> {
     const BEAT: &str = "JSON.stringify(kraftscope.at().beat)";
     page.run("kraftscope.pause(); kraftscope.beat(2)", &[])?;
-    let (start, first) = (event(page)?, page.js(BEAT)?);
+    let start = event(page)?;
+    let first = page.js(BEAT)?;
     for has_ended in [false, true] {
         page.press(&["ArrowRight"])?;
         page.wait_until(&format!("{BEAT} !== {first}"))?;

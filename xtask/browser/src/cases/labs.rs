@@ -69,7 +69,8 @@ pub(super) fn check(page: &Page, rule: &str) -> Result<bool> {
 pub(crate) fn all() -> Result<Vec<(String, [String; 2])>> {
     let files = shell::files_below(&shell::root().join("tutorials/labs"));
     let read = |file: &std::path::PathBuf| {
-        let (name, text) = (file.parent().and_then(|parent| parent.file_name()), shell::read(file)?);
+        let name = file.parent().and_then(|parent| parent.file_name());
+        let text = shell::read(file)?;
         let rule = |key| text.lines().find_map(|line| line.strip_prefix(key)).map(String::from).context(key);
         Ok((name.context("no folder")?.to_string_lossy().into(), [rule("start ")?, rule("solution ")?]))
     };
@@ -119,7 +120,8 @@ fn editing(page: &mut Page) -> Result<()> {
     write(page, "1 + nonsense + 2")?;
     // The previous text may have been underlined too.
     page.wait_long_until("document.querySelector('[data-testid=lab-mark]')?.textContent === 'nonsense'")?;
-    let (marked, message) = (page.text_of("lab-mark")?, page.text_of("lab-value")?);
+    let marked = page.text_of("lab-mark")?;
+    let message = page.text_of("lab-value")?;
     ensure!(marked == "nonsense" && message.contains("nonsense"), "'{marked}' is underlined: {message}");
     page.click("lab-check")?;
     page.wait_long_until(&format!("document.activeElement === {FIELD} && {FIELD}.ariaInvalid === 'true'"))?;

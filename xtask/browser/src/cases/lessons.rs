@@ -61,7 +61,8 @@ pub(super) fn take_and_check(page: &mut Page, check: impl Fn(&Page) -> Result<()
     for _ in 0..MAX_PRESSES {
         // Fetch all three in one request, because the lessons take hundreds of clicks.
         let seen = page.js(&format!("[{STATE}, {HIDDEN}, {NEXT}]"))?;
-        let (before, hidden) = (&seen[0], &seen[1]);
+        let before = &seen[0];
+        let hidden = &seen[1];
         ensure!(*hidden == json!([]), "the scene lacks something: {hidden}");
         check(page)?;
         match seen[2]["button"].as_str().with_context(|| format!("no button leads on: {before}"))? {

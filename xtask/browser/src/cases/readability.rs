@@ -167,7 +167,8 @@ fn lesson_on_a_phone(page: &mut Page) -> Result<()> {
         page.js_number(&format!("document.querySelector('{css}').getBoundingClientRect().{edge}"))
     };
     page.wait_until("document.querySelector('.sc-target')")?;
-    let (card, sheet) = (bottom(SCENE_SHAPES, "bottom")?, bottom(".narration", "top")?);
+    let card = bottom(SCENE_SHAPES, "bottom")?;
+    let sheet = bottom(".narration", "top")?;
     ensure!(card <= sheet, "the partition ends at {card}, the lesson begins at {sheet}");
     ensure!(!page.sees("sentence")?, "the sentence of the moment takes the picture's room");
     ensure!(!page.sees("scrubber")?, "the lesson's buttons and the transport compete");

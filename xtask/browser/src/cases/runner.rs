@@ -38,7 +38,9 @@ struct Runner {
 /// `--release` builds the page as `dist` does, and `--after-dist` leaves
 /// out the cases that `--dist` has run on that build.
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let (strict, dist, is_quick) = (args.flag("--strict"), args.flag("--dist"), args.flag("--quick"));
+    let strict = args.flag("--strict");
+    let dist = args.flag("--dist");
+    let is_quick = args.flag("--quick");
     let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
     let is_after_dist = args.flag("--after-dist");
     let is_ci = args.flag("--ci");
@@ -64,7 +66,8 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         Stage::prepared(profile)?
     };
     let runner = Runner { stage, strict, tally: Mutex::default() };
-    let (next_case, next_engine) = (AtomicUsize::new(0), AtomicUsize::new(0));
+    let next_case = AtomicUsize::new(0);
+    let next_engine = AtomicUsize::new(0);
     let work = || {
         runner.run_cases(queue(&in_chromium, &next_case), || runner.stage.browser().context("Chromium"))?;
         queue(&elsewhere, &next_engine).try_for_each(|engine| runner.run_engine(engine))

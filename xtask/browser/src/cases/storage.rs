@@ -113,7 +113,8 @@ fn reloads_what_is_open(page: &mut Page) -> Result<()> {
     page.run("kraftscope.challenge('02-another-leader'); kraftscope.act('crash broker-3')", &[])?;
     page.click("level-hint")?;
     page.run("kraftscope.pause()", &[])?;
-    let (own, actions) = (page.js_text(DIGEST)?, page.text_of("level-actions")?);
+    let own = page.js_text(DIGEST)?;
+    let actions = page.text_of("level-actions")?;
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=hint-text]')")?;
     is_kept(page, &own, "a reload in a challenge")?;
@@ -185,7 +186,8 @@ fn goes_back(page: &mut Page) -> Result<()> {
 
 fn mends_links(page: &mut Page) -> Result<()> {
     page.run(OWN, &[])?;
-    let (own, link) = (page.js_text(DIGEST)?, page.js_text("kraftscope.share()")?);
+    let own = page.js_text(DIGEST)?;
+    let link = page.js_text("kraftscope.share()")?;
     let (_, run) = link.split_once('#').context("a link without a run")?;
     let (half, rest) = run.split_at(run.len() / 2);
     for changed in [
@@ -225,7 +227,8 @@ pub(super) fn file(name: &str, bytes: &[u8]) -> Result<PathBuf> {
 
 fn opens_files(page: &mut Page) -> Result<()> {
     page.run(OWN, &[])?;
-    let (own, text) = (page.js_text(DIGEST)?, page.js_text("kraftscope.text()")?);
+    let own = page.js_text(DIGEST)?;
+    let text = page.js_text("kraftscope.text()")?;
     let notepad: Vec<u8> = [0xfeff]
         .into_iter()
         .chain(text.replace('\n', "\r\n").encode_utf16())

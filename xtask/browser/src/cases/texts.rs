@@ -85,7 +85,8 @@ fn worker_fetches_lessons(page: &mut Page) -> Result<()> {
 fn speaks_chinese(page: &mut Page) -> Result<()> {
     page.look(View { language: "zh-CN", ..View::default() })?;
     page.open("?new")?;
-    let (fetched, lang) = (page.js_text(FETCHED)?, page.js_text("document.documentElement.lang")?);
+    let fetched = page.js_text(FETCHED)?;
+    let lang = page.js_text("document.documentElement.lang")?;
     ensure!(lang == "zh" && fetched.split(' ').all(|file| file == "i18n/zh.json"), "{lang}: {fetched}");
     Ok(())
 }

@@ -194,7 +194,10 @@ impl Member {
 
     /// A replica has recovered its lost records once it is back in another leader's ISR.
     fn clear_loss_if_in_sync(&mut self) {
-        let Some(broker) = self.broker().filter(|_| self.lost_records) else { return };
+        if !self.lost_records {
+            return;
+        }
+        let Some(broker) = self.broker() else { return };
         let epoch = broker.broker_epoch();
         let registered = broker.image.brokers.get(&self.id);
         let present = registered

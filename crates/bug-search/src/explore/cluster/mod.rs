@@ -156,9 +156,11 @@ impl ClusterWorld {
             ..*settings
         };
         settings.features.kraft_version_1 = false;
-        for name in KNOWN_BUGS.iter().filter(|_| !bounds.known_holes) {
-            let known = settings.features.set(name, "off");
-            debug_assert_eq!(known, Ok(()), "{name}");
+        if !bounds.known_holes {
+            for name in KNOWN_BUGS {
+                let known = settings.features.set(name, "off");
+                debug_assert_eq!(known, Ok(()), "{name}");
+            }
         }
         let controllers: Vec<NodeId> = (1..=u16::from(bounds.controllers)).map(NodeId::controller).collect();
         let key = |&id: &NodeId| ReplicaKey { id, directory: DirectoryId::first_of(id) };

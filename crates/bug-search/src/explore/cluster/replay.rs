@@ -86,10 +86,12 @@ fn write(
     producer: NodeId,
     leader: NodeId,
 ) -> Result<(), ReplayDiverged> {
-    let (there, back) = ((producer, leader), (leader, producer));
+    let there = (producer, leader);
+    let back = (leader, producer);
     replay.deliver(there, |message| matches!(message, Message::MetadataRequest))?;
     replay.deliver(back, |message| matches!(message, Message::MetadataResponse(_)))?;
-    let (topic, partition) = (partition.topic, Some(partition.partition));
+    let topic = partition.topic;
+    let partition = Some(partition.partition);
     let send = Command::Send { topic, partition, key: Text::default(), count: 1 };
     replay.act(Action::Call(producer, send))?;
     replay.deliver(there, |message| matches!(message, Message::ProduceRequest(_)))

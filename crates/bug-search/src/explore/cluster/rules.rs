@@ -138,9 +138,9 @@ fn of_registration(before: &Member, after: &Member, settings: &Settings) -> u64 
     let stray = is.leader.is_some_and(|leader| !is.isr.contains(leader) || !image.is_active(leader));
     let mut broken = broken_if(stray, InvariantId::P3);
     broken |= broken_if(!settings.features.elr && is.isr.is_empty(), InvariantId::P5);
-    let was = before.controller().and_then(|controller| controller.control.image().partitions.get(&id));
-    if let Some(was) =
-        was.filter(|_| before.controller().is_some_and(|controller| controller.control.is_active()))
+    if let Some(earlier) = before.controller()
+        && earlier.control.is_active()
+        && let Some(was) = earlier.control.image().partitions.get(&id)
     {
         let raised = is.partition_epoch >= was.partition_epoch
             && is.leader_epoch >= was.leader_epoch

@@ -226,7 +226,8 @@ impl World for QuorumWorld {
             let Some(quorum) = voter.quorum() else {
                 let breaks_connections = !voter.is_powered();
                 visit(Choice { place, act: Act::Start, budget: None, slow: true, breaks_connections });
-                let (act, budget) = (Act::ReplaceDisk, Some(DISKS));
+                let act = Act::ReplaceDisk;
+                let budget = Some(DISKS);
                 visit(Choice { place, act, budget, slow: true, breaks_connections: false });
                 continue;
             };

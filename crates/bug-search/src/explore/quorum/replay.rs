@@ -53,7 +53,8 @@ fn follow(walk: &Walk<QuorumWorld>, path: &Path, replay: &mut Replay) -> Result<
 /// Whether every node in the simulator has the same state as in the world.
 fn agrees(walk: &Walk<QuorumWorld>, board: &GlobalState, replay: &Replay) -> bool {
     let world = replay.history.sim().world();
-    let (ids, names) = (walk.world().ids(), Names::identity());
+    let ids = walk.world().ids();
+    let names = Names::identity();
     ids.iter().enumerate().all(|(place, &id)| {
         let mine = walk.node(board, place as NodeIndex);
         let theirs = world.process(id).and_then(|process| process.quorum());

@@ -80,7 +80,8 @@ fn agree(one: &Log<MetadataRecord>, other: &Log<MetadataRecord>, end: u64) -> bo
 
 /// The invariants violated by one step of one voter.
 pub(super) fn of_step(before: &Voter, after: &Voter, notes: &[Note]) -> u64 {
-    let (old, new) = (before.disk(), after.disk());
+    let old = before.disk();
+    let new = after.disk();
     // A replacement disk with a new directory ID has no earlier state.
     let same_disk = before.key() == after.key();
     let went_back = same_disk && new.election.leader_epoch < old.election.leader_epoch;
@@ -121,8 +122,10 @@ fn of_log(voter: &Voter) -> u64 {
 
 /// The invariants violated by a pair of voters.
 pub(super) fn of_pair(one: &Voter, other: &Voter) -> u64 {
-    let (a, b) = (one.disk(), other.disk());
-    let (named_a, named_b) = (a.election.leader, b.election.leader);
+    let a = one.disk();
+    let b = other.disk();
+    let named_a = a.election.leader;
+    let named_b = b.election.leader;
     let same_epoch = a.election.leader_epoch == b.election.leader_epoch;
     let disagree = same_epoch && named_a.is_some() && named_b.is_some() && named_a != named_b;
     let shared = a.log.end().0.min(b.log.end().0);
@@ -223,7 +226,8 @@ impl Ghost {
     }
 
     fn begin_term(&mut self, quorum: &Quorum, voter: &Voter) -> u64 {
-        let (epoch, me) = (quorum.epoch(), voter.id());
+        let epoch = quorum.epoch();
+        let me = voter.id();
         let newest = self.epoch_leaders.last().is_none_or(|&(last, ..)| last <= epoch);
         let committed = self.committed.iter().enumerate();
         let complete = committed.clone().all(|(offset, entry)| {

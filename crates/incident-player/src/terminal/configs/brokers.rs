@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 
 /// Changes one broker or the default. Returns a remark if a throttle has no effect.
 pub(super) fn alter(shift: &mut Shift, broker: Option<NodeId>, changes: &Changes<'_>) -> Printed {
-    let (mut store, mut commands) = (shift.workstation.configs.clone(), Vec::new());
+    let mut store = shift.workstation.configs.clone();
+    let mut commands = Vec::new();
     for &(name, value) in changes {
         put(&mut store.brokers, (broker, name.to_owned()), value.map(str::to_owned));
         match topics::inheritable(shift).find(|key| key.names().1 == name) {
@@ -48,7 +49,8 @@ pub(super) fn alter(shift: &mut Shift, broker: Option<NodeId>, changes: &Changes
     shift.reach(broker.as_slice(), "incrementalAlterConfigs")?;
     let remarks = changes
         .iter()
-        .filter_map(|&(name, value)| store.idle_throttle(shift, broker, name).filter(|_| value.is_some()));
+        .filter(|(_, value)| value.is_some())
+        .filter_map(|&(name, _)| store.idle_throttle(shift, broker, name));
     let remarks = remarks.collect();
     throttles::commit(shift, store)?;
     shift.request(commands).map(|()| remarks)
@@ -69,7 +71,8 @@ pub(super) fn describe(shift: &mut Shift, only: Option<NodeId>, args: &Args) -> 
 
 fn describe_one(shift: &Shift, broker: Option<NodeId>, with_defaults: bool) -> String {
     let mut lines = BTreeMap::new();
-    if let Some(own) = broker.filter(|_| with_defaults).map(|broker| shift.sim().settings_of(broker)) {
+    if with_defaults && let Some(broker) = broker {
+        let own = shift.sim().settings_of(broker);
         let shown = settings()
             .iter()
             .filter(|setting| setting.scope != Scope::Client && setting.source.contains("Config"));

@@ -24,10 +24,14 @@ pub(super) fn current_quotas(shift: &Shift) -> BTreeMap<(Option<String>, Limit),
 /// Changes the quotas of one client id, or the default.
 pub(super) fn alter(shift: &mut Shift, name: Option<&str>, changes: &Changes<'_>) -> Result<(), String> {
     let apps = name.map_or(Ok(shift.incident.apps.clone()), |name| shift.app(name).map(|app| vec![app]))?;
-    let (mut quotas, mut actions) = (shift.workstation.configs.quotas.clone(), Vec::new());
+    let mut quotas = shift.workstation.configs.quotas.clone();
+    let mut actions = Vec::new();
     for &(key, value) in changes {
         let limit = QUOTAS.into_iter().find(|limit| limit.name() == key).ok_or_else(|| {
-            format!("Only producer_byte_rate and consumer_byte_rate can be set for 'clients' here. Unexpected config name: {key}")
+            format!(
+                "Only producer_byte_rate and consumer_byte_rate can be set for 'clients' here. Unexpected \
+                 config name: {key}"
+            )
         })?;
         let parse = |text: &str| {
             let rate = text.parse::<f64>().ok().filter(|rate| rate.is_finite() && *rate >= 1.0);

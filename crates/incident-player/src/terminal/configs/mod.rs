@@ -108,7 +108,8 @@ fn configs(shift: &mut Shift, args: &Args) -> Printed {
         None => (args.required("--entity-type")?, args.get("--entity-name")),
     };
     shift.metadata()?;
-    let (changes, alters) = (parse_changes(args)?, action == "--alter");
+    let changes = parse_changes(args)?;
+    let alters = action == "--alter";
     if alters
         && (changes.is_empty() || (name.is_none() && (kind == "topics" || !args.has("--entity-default"))))
     {

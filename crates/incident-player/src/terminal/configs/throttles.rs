@@ -130,7 +130,8 @@ pub(in crate::terminal) fn set_for_reassignment(
     brokers: &[NodeId],
     rate: Option<u32>,
 ) -> Result<(), String> {
-    let (mut store, live) = (shift.workstation.configs.clone(), shift.live_brokers()?);
+    let mut store = shift.workstation.configs.clone();
+    let live = shift.live_brokers()?;
     for side in 0..2 {
         for (topic, lists) in lists {
             put(&mut store.topics, (*topic, REPLICAS[side].to_owned()), lists[side].clone());

@@ -114,8 +114,9 @@ impl ConfigStore {
 
 /// Applies all changes or none. Returns remarks on those that have no effect.
 pub(super) fn alter(shift: &mut Shift, topic: TopicId, changes: &Changes<'_>) -> Printed {
-    let (mut store, mut commands, mut remarks) =
-        (shift.workstation.configs.clone(), Vec::new(), String::new());
+    let mut store = shift.workstation.configs.clone();
+    let mut commands = Vec::new();
+    let mut remarks = String::new();
     for &(name, value) in changes {
         match (simulated(shift).find(|key| key.names().0 == name), value) {
             (Some(key), None) => commands.push(store.inherit(topic, key)),
@@ -153,8 +154,9 @@ pub(super) fn alter(shift: &mut Shift, topic: TopicId, changes: &Changes<'_>) ->
 pub(super) fn describe(shift: &mut Shift, name: Option<&str>, with_defaults: bool) -> Printed {
     let only = name.map(|name| shift.topic(name)).transpose()?;
     shift.look();
-    let (store, settings, mut text) =
-        (&shift.workstation.configs, &shift.history.genesis().settings, String::new());
+    let store = &shift.workstation.configs;
+    let settings = &shift.history.genesis().settings;
+    let mut text = String::new();
     for (&id, topic) in shift.metadata()?.topics.iter().filter(|(id, _)| only.is_none_or(|only| only == **id))
     {
         let own = |name: &str, value: &str| config_line(name, value, Some(("DYNAMIC_TOPIC_CONFIG", name)));

@@ -108,7 +108,13 @@ impl<'a> Parser<'a> {
             '/' => Expression::Regex(regex(self.quoted('/')?, false).ok()?),
             _ if self.eat("$") => Expression::Field(Box::new(self.operand()?)),
             _ if self.eat("!") => Expression::Not(Box::new(self.operand()?)),
-            _ if self.eat("(") => self.expression(0).filter(|_| self.eat(")"))?,
+            _ if self.eat("(") => {
+                let inner = self.expression(0)?;
+                if !self.eat(")") {
+                    return None;
+                }
+                inner
+            }
             '0'..='9' => Expression::Text(self.word()),
             _ => {
                 let name = self.word();
@@ -162,8 +168,10 @@ impl Machine<'_> {
             }
             Expression::Binary(operator, both) => (*operator, &**both),
         };
-        let (one, other) = (self.value(left), self.value(right));
-        let (a, b) = (leading_number(&one), leading_number(&other));
+        let one = self.value(left);
+        let other = self.value(right);
+        let a = leading_number(&one);
+        let b = leading_number(&other);
         let is_numeric = one.parse::<f64>().is_ok() && other.parse::<f64>().is_ok();
         let order = if is_numeric { a.total_cmp(&b) } else { one.cmp(&other) };
         match (operator, right) {
@@ -215,7 +223,8 @@ pub(super) fn awk(words: &[&str], lines: &[&str]) -> Printed {
         [program] if program.len() <= MAX_PROGRAM_BYTES => program,
         _ => return Err(format!("awk needs one quoted program of at most {MAX_PROGRAM_BYTES} bytes.")),
     };
-    let (mut parser, mut rules) = (Parser(program.trim()), Vec::new());
+    let mut parser = Parser(program.trim());
+    let mut rules = Vec::new();
     while !parser.0.is_empty() {
         rules.push(parser.rule().ok_or_else(|| {
             format!(
@@ -229,7 +238,8 @@ pub(super) fn awk(words: &[&str], lines: &[&str]) -> Printed {
     let separator =
         separator.map(|text| if text.len() == 1 { regex_lite::escape(text) } else { text.to_owned() });
     let separator = separator.map(|pattern| regex(&pattern, false)).transpose()?;
-    let (mut machine, mut text) = (Machine::default(), String::new());
+    let mut machine = Machine::default();
+    let mut text = String::new();
     for (&line, number) in lines.iter().zip(1_u32..) {
         machine.fields = vec![line];
         match &separator {

@@ -18,7 +18,9 @@ pub(in crate::terminal) fn regex(pattern: &str, ignores_case: bool) -> Result<Re
 /// Translates a POSIX pattern. In a basic one, `(){}+?` are special only after a backslash. Unlike in GNU grep, `|`
 /// always separates alternatives.
 fn translate(pattern: &str, is_extended: bool) -> String {
-    let (mut translated, mut chars, mut is_in_class) = (String::new(), pattern.chars(), false);
+    let mut translated = String::new();
+    let mut chars = pattern.chars();
+    let mut is_in_class = false;
     while let Some(sign) = chars.next() {
         let is_escaped = sign == '\\' && !chars.as_str().is_empty();
         let sign = if is_escaped { chars.next().unwrap_or(sign) } else { sign };
@@ -48,17 +50,19 @@ pub(super) fn grep(name: &str, words: &[&str], lines: &[&str]) -> Printed {
         true => regex_lite::escape(pattern),
         false => translate(pattern, flags.has('E') || name == "egrep"),
     };
-    let (pattern, edge) =
-        (patterns.iter().map(convert).collect::<Vec<_>>().join("|"), if flags.has('w') { r"\b" } else { "" });
+    let pattern = patterns.iter().map(convert).collect::<Vec<_>>().join("|");
+    let edge = if flags.has('w') { r"\b" } else { "" };
     let regex = regex(&format!("{edge}(?:{pattern}){edge}"), flags.has('i'))?;
     let found = (0..lines.len()).filter(|&at| regex.is_match(lines[at]) != flags.has('v'));
     let found: Vec<usize> = found.take(flags.number('m')?.unwrap_or(usize::MAX)).collect();
     let around = flags.number('C')?;
-    let (before, after) = (flags.number('B')?.or(around), flags.number('A')?.or(around));
+    let before = flags.number('B')?.or(around);
+    let after = flags.number('A')?.or(around);
     if flags.has('c') {
         return Ok(format!("{}\n", found.len()));
     }
-    let (mut text, mut next) = (String::new(), 0);
+    let mut text = String::new();
+    let mut next = 0;
     for &at in &found {
         let first = at.saturating_sub(before.unwrap_or(0)).max(next);
         if before.or(after).is_some() && next > 0 && first > next {

@@ -18,8 +18,8 @@ struct Flags<'a> {
 impl<'a> Flags<'a> {
     /// `switches` are the letters without a value, and `valued` those with one.
     fn parse(name: &str, words: &[&'a str], switches: &str, valued: &str) -> Result<Flags<'a>, String> {
-        let (mut flags, mut words) =
-            (Flags { options: Vec::new(), operands: Vec::new() }, words.iter().copied());
+        let mut flags = Flags { options: Vec::new(), operands: Vec::new() };
+        let mut words = words.iter().copied();
         while let Some(word) = words.next() {
             let Some(letters) = word.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
                 flags.operands.push(word);
@@ -116,8 +116,11 @@ fn sort(words: &[&str], lines: &mut Vec<&str>) -> Result<(), String> {
     let flags = Flags::parse("sort", words, "nrhu", "kt")?;
     // In a key such as `6,6nr`, only the first field and the letters count.
     let key = flags.values('k').last().unwrap_or("1");
-    let skipped = (leading_number(key) as usize).checked_sub(1).filter(|_| flags.operands.is_empty());
-    let skipped = skipped.ok_or("Usage: sort [-n] [-h] [-r] [-u] [-t SEPARATOR] [-k FIELD]")?;
+    let field = leading_number(key) as usize;
+    if field == 0 || !flags.operands.is_empty() {
+        return Err("Usage: sort [-n] [-h] [-r] [-u] [-t SEPARATOR] [-k FIELD]".into());
+    }
+    let skipped = field - 1;
     let has = |letter| flags.has(letter) || key.contains(letter);
     let sort_key = |line: &str| {
         let text = match flags.values('t').last() {
@@ -127,7 +130,10 @@ fn sort(words: &[&str], lines: &mut Vec<&str>) -> Result<(), String> {
         };
         let unit =
             text.trim_start_matches(|sign: char| sign.is_ascii_digit() || " .".contains(sign)).chars().next();
-        let magnitude = unit.filter(|_| has('h')).and_then(|unit| "KMGT".find(unit.to_ascii_uppercase()));
+        let magnitude = match unit {
+            Some(unit) if has('h') => "KMGT".find(unit.to_ascii_uppercase()),
+            _ => None,
+        };
         if has('n') || has('h') {
             (magnitude, (leading_number(&text) * 1e3) as i64, String::new())
         } else {
@@ -154,7 +160,10 @@ fn cut(words: &[&str], lines: &[&str]) -> Printed {
         };
         Some(bound(from, 1)?..=bound(to, usize::MAX)?)
     };
-    let list = flags.values('f').chain(flags.values('c')).next().filter(|_| flags.operands.is_empty());
+    if !flags.operands.is_empty() {
+        return Err(USAGE.into());
+    }
+    let list = flags.values('f').chain(flags.values('c')).next();
     let ranges: Vec<_> = list.and_then(|list| list.split(',').map(range).collect()).ok_or(USAGE)?;
     let delimiter = flags.values('d').last().unwrap_or("\t");
     if delimiter.chars().count() != 1 {
@@ -195,10 +204,10 @@ fn jq(words: &[&str], lines: &[&str]) -> Printed {
         values = values.into_iter().flat_map(select).collect();
     }
     let has = |flag| flags.iter().any(|candidate| candidate.contains(flag));
-    let show = |value: &Value| match value.as_str().filter(|_| has('r')) {
-        Some(text) => format!("{text}\n"),
-        None if has('c') => format!("{value}\n"),
-        None => format!("{value:#}\n"),
+    let show = |value: &Value| match value.as_str() {
+        Some(text) if has('r') => format!("{text}\n"),
+        _ if has('c') => format!("{value}\n"),
+        _ => format!("{value:#}\n"),
     };
     Ok(values.iter().map(show).collect())
 }

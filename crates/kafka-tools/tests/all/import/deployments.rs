@@ -224,7 +224,8 @@ fn a_script_in_a_config_map_is_part_of_the_command() {
 
 #[test]
 fn an_included_file_is_read_or_asked_for() {
-    let (top, kafka) = ("include:\n  - k.yml\n", format!("services:\n{}", node("k", "k", 5, BOTH, "5@k:1")));
+    let top = "include:\n  - k.yml\n";
+    let kafka = format!("services:\n{}", node("k", "k", 5, BOTH, "5@k:1"));
     let why = import([("top.yml", top.as_bytes())]).expect_err("no cluster");
     assert!(why.to_string().contains("k.yml"), "{why}");
     let imported = import([("top.yml", top.as_bytes()), ("k.yml", kafka.as_bytes())]).expect("a cluster");

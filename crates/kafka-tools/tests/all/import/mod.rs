@@ -76,7 +76,8 @@ fn the_order_of_crashes_is_found_by_simulation() {
 ",
     );
     assert_eq!(trouble(&imported), [""; 0], "{}", imported.text);
-    let (first, second) = (imported.text.find("crash broker-2"), imported.text.find("crash broker-1"));
+    let first = imported.text.find("crash broker-2");
+    let second = imported.text.find("crash broker-1");
     assert!(first.is_some() && first < second, "{}", imported.text);
 }
 
@@ -271,7 +272,8 @@ billing         carts           0          840             913             73   
         let line = table.unwrap_or_default().lines().nth(2).unwrap_or_default().to_owned();
         line.split_whitespace().nth(5).and_then(|lag| lag.parse::<u64>().ok())
     };
-    let (audit, billing) = (lag("audit").expect("a lag"), lag("billing").expect("a lag"));
+    let audit = lag("audit").expect("a lag");
+    let billing = lag("billing").expect("a lag");
     // The producer keeps writing in the meantime.
     assert!((13..20).contains(&audit) && (73..92).contains(&billing), "{audit} {billing}\n{}", imported.text);
 }

@@ -38,8 +38,8 @@ fn a_topic_that_cannot_be_tiered_is_imported_as_an_ordinary_one() {
         (",local.retention.ms=7200000", "log.retention.hours=1\n"),
         ("", "remote.log.storage.system.enable=false\n"),
     ] {
-        let (topic, broker) =
-            (topic(&format!("remote.storage.enable=true{configs}")), format!("node.id=1\n{broker}"));
+        let topic = topic(&format!("remote.storage.enable=true{configs}"));
+        let broker = format!("node.id=1\n{broker}");
         let files = [("topics.txt", topic.as_bytes()), ("server.properties", broker.as_bytes())];
         let imported = kraftscope_tools::import(files).expect("a cluster");
         assert_eq!(

@@ -103,12 +103,13 @@ pub(in crate::api) fn to_simulated_value(name: &str, value: &str) -> String {
 pub(in crate::api) fn of_topic(state: &State, image: &Image, topic: TopicId) -> Vec<ConfigEntry> {
     let Some(found) = image.topics.get(&topic) else { return Vec::new() };
     let brokers = &state.history.genesis().process_settings();
-    let (id, topic) = (topic, found.name.as_str());
+    let id = topic;
+    let topic = found.name.as_str();
     let describe = |&TopicConfigDef(name, form, _, default, synonym): &TopicConfigDef| {
         let key = simulated(name);
         let mut chain: Vec<Synonym> = Vec::new();
         if let Some(key) = key {
-            let file = brokers.get(key.names().1).filter(|_| brokers.is_set(key.names().1));
+            let file = if brokers.is_set(key.names().1) { brokers.get(key.names().1) } else { None };
             let of_all =
                 of_cluster(image, key).map(|value| (name.to_owned(), value, ConfigSource::AllBrokers));
             let file = file.zip(find(key.names().1));
@@ -195,7 +196,8 @@ pub(in crate::api) fn of_broker(state: &State, image: &Image, broker: NodeId) ->
     for set in of_all_brokers(state, image).into_iter().chain(of_one) {
         match entries.iter_mut().find(|entry| entry.name == set.name) {
             Some(entry) => {
-                (entry.value, entry.source) = (set.value, set.source);
+                entry.value = set.value;
+                entry.source = set.source;
                 entry.synonyms.splice(0..0, set.synonyms);
             }
             None => entries.push(set),
@@ -226,7 +228,8 @@ fn of_file(state: &State, row: &Setting) -> Option<ConfigEntry> {
     entry.form = of_topic.map_or_else(|| form(row.kafka_type), |topic| topic.1);
     entry.is_fixed = row.scope != Scope::Topic && !DYNAMIC.contains(&row.key);
     if is_none {
-        (entry.value, entry.synonyms) = (None, Vec::new());
+        entry.value = None;
+        entry.synonyms = Vec::new();
     }
     Some(entry)
 }

@@ -55,7 +55,8 @@ impl StoredConfigs {
         if self.reported.len() >= MAX_WARNINGS {
             return;
         }
-        let (key, name) = (printable(key), printable(name));
+        let key = printable(key);
+        let name = printable(name);
         let (resource, why) = match kind {
             TOPIC => (format!("topic {name}"), "it is not simulated"),
             BROKER if name.is_empty() => ("all brokers".into(), BROKERS_ARE_STATIC),

@@ -95,7 +95,8 @@ fn check(settings: &Settings, logs: &LogOverrides) -> Result<(), String> {
         logs.get(key).map(|value| key.show(value)).or_else(default)?.parse::<i64>().ok()
     };
     for (local_key, total_key) in LIMITS {
-        let (local_name, total_name) = (local_key.names().0, total_key.names().0);
+        let local_name = local_key.names().0;
+        let total_name = total_key.names().0;
         let (local, why) = match number(local_key).zip(number(total_key)) {
             Some((-1, total @ 0..)) => {
                 (-1, format!("Value must not be -1 as {total_name} value is set as {total}."))

@@ -59,10 +59,12 @@ const KEYS: [&str; 12] = [
 
 /// The differences, one line per field.
 pub(crate) fn between(name: &str, expected: &impl Debug, response: &impl Debug) -> Vec<String> {
-    let (expected, response) = (fields(expected), fields(response));
+    let expected = fields(expected);
+    let response = fields(response);
     let mut found = Vec::new();
     for path in expected.keys().chain(response.keys().filter(|path| !expected.contains_key(*path))) {
-        let (there, here) = (expected.get(path), response.get(path));
+        let there = expected.get(path);
+        let here = response.get(path);
         let place = format!(".{}", without_keys(path));
         // A field also covers all of its nested fields.
         let may = |(about, field, _): &Row| {
@@ -166,7 +168,8 @@ fn a_difference_is_reported_with_its_path() {
         text: &'static str,
     }
     let make = |port, error| {
-        let (a, b) = (Inner { name: Some("a"), error: 0 }, Inner { name: Some("b"), error });
+        let a = Inner { name: Some("a"), error: 0 };
+        let b = Inner { name: Some("b"), error };
         Outer { port, list: if port == 1 { vec![a, b] } else { vec![b, a] }, text: "a {" }
     };
     assert_eq!(between("Metadata v1", &make(1, 3), &make(2, 3)), Vec::<String>::new());

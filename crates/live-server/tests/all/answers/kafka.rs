@@ -88,7 +88,8 @@ impl Kafka {
 
     /// The versions in the given range that this cluster supports.
     pub(crate) fn versions<R: Shown>(&self, versions: RangeInclusive<i16>) -> Vec<i16> {
-        let (known, library) = (&self.versions[&R::KEY], R::VERSIONS);
+        let known = &self.versions[&R::KEY];
+        let library = R::VERSIONS;
         versions
             .filter(|version| known.contains(version) && (library.min..=library.max).contains(version))
             .collect()
@@ -159,11 +160,11 @@ impl Kafka {
         for broker in 1..=3 {
             self.until(broker, 8, &request, |response| {
                 response.topics.iter().all(|topic| {
-                    let led =
-                        |partition: &kafka_protocol::messages::metadata_response::MetadataResponsePartition| {
-                            partition.error_code == 0 && partition.isr_nodes.len() == partition.replica_nodes.len()
-                        };
-                    topic.error_code == 0 && topic.partitions.iter().all(led)
+                    topic.error_code == 0
+                        && topic.partitions.iter().all(|partition| {
+                            partition.error_code == 0
+                                && partition.isr_nodes.len() == partition.replica_nodes.len()
+                        })
                 })
             });
         }

@@ -27,7 +27,9 @@ impl Progress {
     /// Collects the program's output until all records have been consumed, crashing the leader partway through.
     fn hear(live: &Live, program: &Running) -> Progress {
         let mut told = Progress::default();
-        let (until, mut last, mut crashed) = (Instant::now() + TIMEOUT, Instant::now(), false);
+        let until = Instant::now() + TIMEOUT;
+        let mut last = Instant::now();
+        let mut crashed = false;
         let mut missing: BTreeSet<usize> = (0..COUNT).collect();
         while !missing.is_empty() {
             let Some(line) = program.line_with_context(until, || told.progress()) else {

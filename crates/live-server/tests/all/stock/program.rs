@@ -77,7 +77,8 @@ impl Running {
         let file = File::create(&errors).expect("a file for standard error");
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(file);
         let mut process = command.spawn().expect("the cluster starts");
-        let (input, output) = (process.stdin.take(), process.stdout.take().expect("the stream is piped"));
+        let input = process.stdin.take();
+        let output = process.stdout.take().expect("the stream is piped");
         let (sender, lines) = channel();
         std::thread::spawn(move || {
             for line in BufReader::new(output).lines().map_while(Result::ok) {

@@ -31,7 +31,8 @@ const MAY_DIFFER: [(&str, &str, &str); 9] = [
 /// Runs a command and returns its output, up to and including the exit status line.
 fn run(tools: &mut Running, command: &str) -> String {
     tools.write(command);
-    let (until, mut printed) = (Instant::now() + TIMEOUT, String::new());
+    let until = Instant::now() + TIMEOUT;
+    let mut printed = String::new();
     while !printed.lines().last().is_some_and(|line| line.starts_with("-- exit ")) {
         let line = tools.line(until).unwrap_or_else(|| panic!("{command}: {}", tools.errors()));
         printed += &(line + "\n");
@@ -77,7 +78,8 @@ fn interop_kafkas_tools_print_the_same_output_as_with_real_kafka() {
         while printed.contains("still in progress") || printed.contains("There is no active reassignment") {
             printed = run(&mut tools, command);
         }
-        let (there, here) = (compared(command, expected), compared(command, &printed));
+        let there = compared(command, expected);
+        let here = compared(command, &printed);
         if live.is_some() && !there.eq(here) {
             writeln!(differences, "\n$ {command}\nKafka:\n{expected}\nhere:\n{printed}").expect("memory");
         }

@@ -113,9 +113,10 @@ fn picture(sim: &Sim) -> Picture {
         .find(|it| it.is_true_leader && it.health == Health::Up && it.role == ReplicaRole::Leader);
     let records = leader.into_iter().flat_map(|copy| &copy.log.cells).filter_map(|cell| cell.record);
     let stored = Vec::from_iter(records.filter(|record| !record.is_no_op()).map(|record| record.value));
+    let has_isr = view.mode.replication() == ReplicationPlane::Isr;
     Picture {
         leader: leader.map(|copy| copy.broker),
-        isr: row.isr.sorted().iter().filter(|_| view.mode.replication() == ReplicationPlane::Isr).collect(),
+        isr: if has_isr { row.isr.sorted().iter().collect() } else { Default::default() },
         lost: sim.promises().all().filter(|(_, serial)| leader.is_some() && !stored.contains(serial)).count(),
         duplicates: stored.len() - BTreeSet::from_iter(&stored).len(),
         stopped: view.brokers.iter().filter(|broker| broker.health == Health::Down).count(),
@@ -334,7 +335,10 @@ fn phases_follow_the_winner_and_the_waiting_batch() {
         Vec::from_iter(wait.expect("a write").phases(&history).iter().map(|phase| phase.kind))
     });
     assert!(
-        outvoted.windows(2).any(|pair| matches!(pair, [PhaseKind::ElectionTimeout(first), PhaseKind::Election(winner)] if first == winner)),
+        outvoted.windows(2).any(|pair| match pair {
+            [PhaseKind::ElectionTimeout(first), PhaseKind::Election(winner)] => first == winner,
+            _ => false,
+        }),
         "{outvoted:?}"
     );
     assert!(

@@ -126,10 +126,10 @@ impl Model {
     }
 
     fn advance_hw(&mut self) {
-        let Some(leader) = self.running_leader().filter(|_| Some(self.isr().len()) >= self.state.min_isr)
-        else {
+        let Some(leader) = self.running_leader() else { return };
+        if Some(self.isr().len()) < self.state.min_isr {
             return;
-        };
+        }
         self.fetched[leader] = Some(self.state.logs[leader].len());
         let lowest = self.isr().into_iter().map(|row| self.fetched[row].unwrap_or(0)).min();
         self.hws[leader] = self.hws[leader].max(lowest.unwrap_or(0));

@@ -77,7 +77,10 @@ fn append(servers: &mut [Server], leader: usize, row: usize, rng: &mut Rng) {
         follower.log = log[..end].to_vec();
     }
     follower.commit = follower.commit.max(commit.min(end));
-    let Some(matched) = servers[leader].matched.as_mut().filter(|_| below(rng, 5) > 0) else { return };
+    let Some(matched) = servers[leader].matched.as_mut() else { return };
+    if below(rng, 5) == 0 {
+        return;
+    }
     matched[row] = end;
     matched[leader] = log.len();
     let is_on_majority =

@@ -174,7 +174,8 @@ fn offsets(kafka: &mut Kafka, at: usize, member: &StrBytes, generation: i32) {
     for version in kafka.versions::<OffsetCommitRequest>(2..=9) {
         kafka.ask(at, "a member", version, &commit("readers", member, generation, 0, 5));
     }
-    let (nobody, stranger) = (StrBytes::default(), word("somebody"));
+    let nobody = StrBytes::default();
+    let stranger = word("somebody");
     kafka.ask(at, "a wrong generation", 7, &commit("readers", member, generation + 1, 0, 9));
     kafka.ask(at, "a stranger", 7, &commit("readers", &stranger, generation, 0, 9));
     kafka.ask(at, "an unknown partition", 7, &commit("readers", member, generation, 9, 9));

@@ -79,7 +79,12 @@ impl Truth<'_> {
                         && done.action.is_fault()
                         && done.action.nodes() == [said.node("node")]
                 })?;
-                let (_, next) = self.history.steps(stop.event.next()..self.history.event()).find(|(_, step)| matches!(step.action, Action::Start(node) | Action::Resume(node) if node == said.node("node")))?;
+                let (_, next) = self.history.steps(stop.event.next()..self.history.event()).find(
+                    |(_, step)| match step.action {
+                        Action::Start(node) | Action::Resume(node) => node == said.node("node"),
+                        _ => false,
+                    },
+                )?;
                 next.time.since(stop.time) + Span::millis(50) >= said.span("span")
             }
             "start-failed.several" => {

@@ -18,7 +18,12 @@ impl Truth<'_> {
         let named = || all.iter().find(|it| it.id == said.node("node"));
         let is_majority = || said.number("of") == total && said.number("min") == total / 2 + 1;
         let was_refused = |why: &[VoteRefusal]| {
-            self.since(|_, note| matches!(note, Note::VoteRefused { candidate, reason, .. } if candidate == said.node("node") && why.contains(&reason)))
+            self.since(|_, note| match note {
+                Note::VoteRefused { candidate, reason, .. } => {
+                    candidate == said.node("node") && why.contains(&reason)
+                }
+                _ => false,
+            })
         };
         let survives = |count: u64| {
             let doomed = active.into_iter().chain(side.clone().filter(|node| Some(*node) != active));
@@ -65,15 +70,28 @@ impl Truth<'_> {
             }
             "elected.votes" => {
                 let has_voted = |node: &NodeId| {
-                    all.iter().any(|it| it.id == *node && u64::from(it.epoch.0) == said.number("n")) && (Some(*node) == active || self.logs().any(|log| {
-                    log.node == Some(*node) && matches!(log.note, Note::VoteGranted { candidate, pre_vote: false, .. } if Some(candidate) == active)
-                }))
+                    let has_epoch =
+                        all.iter().any(|it| it.id == *node && u64::from(it.epoch.0) == said.number("n"));
+                    let has_voted = self.logs().any(|log| match log.note {
+                        Note::VoteGranted { candidate, pre_vote: false, .. } => {
+                            log.node == Some(*node) && Some(candidate) == active
+                        }
+                        _ => false,
+                    });
+                    has_epoch && (Some(*node) == active || has_voted)
                 };
                 2 * said.nodes("nodes").len() as u64 > total && said.nodes("nodes").iter().all(has_voted)
             }
             "elected.split" => {
-                let candidates = self.logs().filter(|log| matches!(log.note, Note::BecameCandidate { epoch } if u64::from(epoch.0) == said.number("n")));
-                candidates.count() > 1 && !self.logs().any(|log| matches!(log.note, Note::BecameQuorumLeader { epoch, .. } if u64::from(epoch.0) == said.number("n")))
+                let candidates = self.logs().filter(|log| match log.note {
+                    Note::BecameCandidate { epoch } => u64::from(epoch.0) == said.number("n"),
+                    _ => false,
+                });
+                candidates.count() > 1
+                    && !self.logs().any(|log| match log.note {
+                        Note::BecameQuorumLeader { epoch, .. } => u64::from(epoch.0) == said.number("n"),
+                        _ => false,
+                    })
             }
             "elected.behind" => was_refused(&[VoteRefusal::LogBehind]),
             "support" => is_active() && is_majority() && side.clone().count() as u64 == said.number("n"),

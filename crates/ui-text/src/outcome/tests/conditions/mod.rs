@@ -115,7 +115,10 @@ impl<'a> Truth<'a> {
     }
 
     fn was_elected_uncleanly(&self) -> bool {
-        self.logs().any(|log| matches!(log.note, Note::LeaderElected { leader, choice: LeaderChoice::Unclean, .. } if self.leads(leader)))
+        self.logs().any(|log| match log.note {
+            Note::LeaderElected { leader, choice: LeaderChoice::Unclean, .. } => self.leads(leader),
+            _ => false,
+        })
     }
 
     fn has_controller(&self) -> bool {
