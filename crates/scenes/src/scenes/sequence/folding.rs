@@ -1,8 +1,8 @@
 //! Shortens long sequences.
 
+use super::marks::{DraftMark, MarkKind};
 use super::wording::Wording;
-use super::{Line, Mark, Row, captions};
-use crate::Paint;
+use super::{Row, captions};
 
 /// The most rows of a cycle.
 const MAX_PERIOD: usize = 8;
@@ -45,5 +45,5 @@ pub(super) fn middle(wording: Wording<'_>, rows: &mut Vec<Row>, max_rows: usize)
 /// A row that stands for several, of which this is the last.
 fn summary(last: &Row, label: String) -> Row {
     let caption = captions::plain(label.clone(), String::new());
-    Row { lines: vec![Line::Mark(Mark::plain(None, label, Paint::Quiet))], caption, ..last.clone() }
+    Row { lines: vec![DraftMark::plain(None, label, MarkKind::Fold).into_line()], caption, ..last.clone() }
 }

@@ -2,7 +2,7 @@
 
 use super::recording::{Event, Recording};
 use super::wording::Wording;
-use super::{Cause, Mark, Quantity, Value, arrows, evidence};
+use super::{Cause, Line, Mark, Quantity, Value, arrows, evidence};
 use crate::{Paint, parts};
 use kraftscope_core::account::Batch;
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -16,9 +16,50 @@ use kraftscope_core::wire::ErrorCode;
 use kraftscope_words::caption::ActionGroup;
 use kraftscope_words::{actions, capital, caption, has, message, sentence};
 
-impl Mark {
-    pub(super) fn plain(node: Option<NodeId>, label: String, paint: Paint) -> Mark {
-        Mark { node, masked: label.clone(), label, paint }
+/// A [`Mark`] while the sequence is being selected and shortened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct DraftMark {
+    pub(super) node: Option<NodeId>,
+    pub(super) label: String,
+    pub(super) kind: MarkKind,
+    /// The label without the values that a student should predict.
+    masked: String,
+}
+
+/// What a mark reports. This decides its colour, and whether a recap keeps it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum MarkKind {
+    /// A fault, a refusal or harm to records.
+    Warning,
+    /// A decision that the quorum has not committed.
+    Uncommitted,
+    /// A start, a repair or a commit.
+    Success,
+    /// A record that waits to reach a broker.
+    Send,
+    /// Any other action of the user.
+    Command,
+    /// Anything else that a node does.
+    Work,
+    /// Rows that are left out.
+    Fold,
+}
+
+impl DraftMark {
+    pub(super) fn plain(node: Option<NodeId>, label: String, kind: MarkKind) -> DraftMark {
+        DraftMark { node, masked: label.clone(), label, kind }
+    }
+
+    pub(super) fn into_line(self) -> Line {
+        let paint = match self.kind {
+            MarkKind::Warning | MarkKind::Uncommitted => Paint::Bad,
+            MarkKind::Success => Paint::Ok,
+            MarkKind::Send => Paint::Producer,
+            MarkKind::Command => Paint::Ink,
+            MarkKind::Work => self.node.map_or(Paint::Ink, parts::tone),
+            MarkKind::Fold => Paint::Quiet,
+        };
+        Line::Mark(Mark { node: self.node, label: self.label, paint, masked: self.masked })
     }
 }
 
@@ -27,12 +68,12 @@ pub(super) fn of(
     wording: Wording<'_>,
     recording: &Recording,
     index: usize,
-    note_marks: &[(Note, Mark)],
-) -> Vec<Mark> {
+    note_marks: &[(Note, DraftMark)],
+) -> Vec<DraftMark> {
     let event = &recording.events[index];
     let mut marks = Vec::new();
     if index == recording.first && recording.episode.cause == Cause::Startup {
-        marks.push(Mark::plain(None, wording.text("episode.startup"), Paint::Ok));
+        marks.push(DraftMark::plain(None, wording.text("episode.startup"), MarkKind::Success));
     }
     if event.is_action && !index.checked_sub(1).is_some_and(|last| is_reverse(&recording.events[last], event))
     {
@@ -42,36 +83,32 @@ pub(super) fn of(
     let shortened = event.changes.iter().find(|change| change.0.quantity == Quantity::LogEnd);
     if let (Action::Crash(..), Some((_, Value::Number(end)))) = (event.action, shortened) {
         let [label, masked] = [wording, wording.masked()].map(|it| it.with("mark.unflushed", it.value(end)));
-        marks.push(Mark { node: event.node, label, masked, paint: Paint::Bad });
+        marks.push(DraftMark { node: event.node, label, masked, kind: MarkKind::Warning });
     }
     for &node in &event.leftovers {
         let key = if node.is_client() { "mark.old-member" } else { "mark.old-session" };
-        marks.push(Mark::plain(
-            event.node,
-            wording.with(key, wording.node(node)),
-            event.node.map_or(Paint::Ink, parts::tone),
-        ));
+        marks.push(DraftMark::plain(event.node, wording.with(key, wording.node(node)), MarkKind::Work));
     }
     for note in &event.notes {
         marks.extend(note_marks.iter().filter(|(own, _)| own == note).map(|(_, mark)| mark.clone()));
         let Some(label) = of_note(wording, event, note) else { continue };
         let masked = of_note(wording.masked(), event, note).unwrap_or_default();
         let node = if matches!(note, Note::InvariantBroken { .. }) { None } else { event.node };
-        marks.push(Mark { node, label, masked, paint: paint(event, note) });
+        marks.push(DraftMark { node, label, masked, kind: kind_of(note) });
     }
     if event.lost > 0 {
         let mut label = wording.with("mark.lost", event.lost);
         if event.total_lost > event.lost {
             label = wording.fill("mark.lost-total", &[("label", label), ("n", event.total_lost.to_string())]);
         }
-        marks.push(Mark::plain(None, label, Paint::Bad));
+        marks.push(DraftMark::plain(None, label, MarkKind::Warning));
     }
     marks.dedup();
     marks
 }
 
 /// A record that does not reach a broker soon. It has left if it has a `destination`.
-pub(super) fn send(wording: Wording<'_>, event: &Event, destination: Option<NodeId>) -> Mark {
+pub(super) fn send(wording: Wording<'_>, event: &Event, destination: Option<NodeId>) -> DraftMark {
     let value = match event.action {
         Action::Call(_, Command::SendValue { value, .. }) if !value.is_empty() => Some(value.to_string()),
         _ => None,
@@ -84,26 +121,26 @@ pub(super) fn send(wording: Wording<'_>, event: &Event, destination: Option<Node
         (Some(value), None) => wording.with("mark.send-value", value),
         (None, None) => wording.text("mark.send"),
     };
-    Mark::plain(event.node, label, Paint::Producer)
+    DraftMark::plain(event.node, label, MarkKind::Send)
 }
 
 /// Records that were sent with `acks=0`. No event reports their loss.
-pub(super) fn missing(wording: Wording<'_>, count: u64) -> Mark {
-    Mark::plain(None, wording.with("mark.missing", count), Paint::Bad)
+pub(super) fn missing(wording: Wording<'_>, count: u64) -> DraftMark {
+    DraftMark::plain(None, wording.with("mark.missing", count), MarkKind::Warning)
 }
 
 /// The commit of a metadata record.
-pub(super) fn commit(wording: Wording<'_>, event: &Event) -> Mark {
+pub(super) fn commit(wording: Wording<'_>, event: &Event) -> DraftMark {
     let label = match event.commit().map(evidence::holders) {
         Some((holders, voters @ 2..)) => {
             wording.fill("mark.commit", &[("n", holders.len().to_string()), ("total", voters.to_string())])
         }
         _ => wording.text("mark.commit-alone"),
     };
-    Mark::plain(event.node, label, Paint::Ok)
+    DraftMark::plain(event.node, label, MarkKind::Success)
 }
 
-pub(super) fn append(wording: Wording<'_>, recording: &Recording, index: usize, write: &Batch) -> Mark {
+pub(super) fn append(wording: Wording<'_>, recording: &Recording, index: usize, write: &Batch) -> DraftMark {
     let node = recording.events[index].node;
     let mut args = vec![
         ("n", arrows::records(wording, recording, &write.records)),
@@ -111,31 +148,44 @@ pub(super) fn append(wording: Wording<'_>, recording: &Recording, index: usize, 
     ];
     args.extend(write.original.map(|offset| ("original", offset.to_string())));
     match write.original {
-        Some(_) => Mark::plain(node, wording.fill("mark.duplicate", &args), Paint::Bad),
-        None => Mark::plain(node, wording.fill("mark.append", &args), node.map_or(Paint::Ink, parts::tone)),
+        Some(_) => DraftMark::plain(node, wording.fill("mark.duplicate", &args), MarkKind::Warning),
+        None => DraftMark::plain(node, wording.fill("mark.append", &args), MarkKind::Work),
     }
 }
 
-pub(super) fn write_commit(wording: Wording<'_>, recording: &Recording, index: usize, write: &Batch) -> Mark {
+pub(super) fn write_commit(
+    wording: Wording<'_>,
+    recording: &Recording,
+    index: usize,
+    write: &Batch,
+) -> DraftMark {
     let args = [
         ("n", arrows::records(wording, recording, &write.records)),
         ("offsets", wording.stage.words.offsets(write.offsets.start, write.offsets.end)),
     ];
-    Mark::plain(recording.events[index].node, wording.fill("mark.committed", &args), Paint::Ok)
+    DraftMark::plain(recording.events[index].node, wording.fill("mark.committed", &args), MarkKind::Success)
 }
 
 /// Says why the running replicas are not elected.
-pub(super) fn passed_over(wording: Wording<'_>, event: &Event) -> Option<Mark> {
+pub(super) fn passed_over(wording: Wording<'_>, event: &Event) -> Option<DraftMark> {
     let (brokers, has_elr) = event.decisions.iter().rev().find_map(evidence::passed_over)?;
     let key = if has_elr && wording.shows_elr() { "mark.not-eligible" } else { "mark.not-in-sync" };
-    Some(Mark::plain(event.node, wording.with(key, wording.stage.words.list(&brokers)), Paint::Bad))
+    Some(DraftMark::plain(
+        event.node,
+        wording.with(key, wording.stage.words.list(&brokers)),
+        MarkKind::Warning,
+    ))
 }
 
 /// Says in words what a table without the high watermark cannot show.
-pub(super) fn record_commit(wording: Wording<'_>, event: &Event) -> Option<Mark> {
+pub(super) fn record_commit(wording: Wording<'_>, event: &Event) -> Option<DraftMark> {
     let commits =
         |note: &Note| matches!(note, Note::HighWatermarkAdvanced { .. } | Note::RaftCommitted { .. });
-    event.notes.iter().any(commits).then(|| Mark::plain(event.node, wording.stage.text("commit"), Paint::Ok))
+    event
+        .notes
+        .iter()
+        .any(commits)
+        .then(|| DraftMark::plain(event.node, wording.stage.text("commit"), MarkKind::Success))
 }
 
 /// An action's label with the name of its node.
@@ -165,8 +215,8 @@ fn is_reverse(previous: &Event, event: &Event) -> bool {
 }
 
 /// `reverse` is the next event, if it does the same to the link's other direction.
-fn of_action(wording: Wording<'_>, event: &Event, reverse: Option<&Event>) -> Option<Mark> {
-    let (mut label, paint) = action_label(wording, &event.action);
+fn of_action(wording: Wording<'_>, event: &Event, reverse: Option<&Event>) -> Option<DraftMark> {
+    let (mut label, kind) = action_label(wording, &event.action);
     match (event.action, reverse) {
         (Action::Cut(link), None) => label = wording.with("mark.cut-one-way", wording.node(link.to)),
         (
@@ -182,34 +232,34 @@ fn of_action(wording: Wording<'_>, event: &Event, reverse: Option<&Event>) -> Op
         let name = message::title(&wording.stage.words, transfer.packet.api(), transfer.packet.is_request());
         let is_on_arrow = matches!(event.action, Action::Drop(_)) && event.message().is_some();
         return (!is_on_arrow)
-            .then(|| Mark::plain(Some(transfer.route()[0]), wording.named(name, label), paint));
+            .then(|| DraftMark::plain(Some(transfer.route()[0]), wording.named(name, label), kind));
     }
     let node = event.action.nodes().first().copied().or(event.node);
     // The servers share a column.
     let is_server = node.is_some_and(|node| node.kind() == NodeKind::ZooKeeper);
-    Some(Mark::plain(node, if is_server { named(wording, &event.action) } else { label }, paint))
+    Some(DraftMark::plain(node, if is_server { named(wording, &event.action) } else { label }, kind))
 }
 
-fn action_label(wording: Wording<'_>, action: &Action) -> (String, Paint) {
-    let (key, paint) = match *action {
-        Action::Crash(_, Loss::Nothing) => ("crashed", Paint::Bad),
-        Action::Crash(..) => ("power-lost", Paint::Bad),
-        Action::ReplaceDisk(_) => ("disk-lost", Paint::Bad),
-        Action::Pause(_) | Action::PauseFor(..) => ("froze", Paint::Bad),
-        Action::Isolate(_) => ("isolated", Paint::Bad),
-        Action::Call(_, Command::ShutDown) => ("did.shutdown", Paint::Bad),
-        Action::Start(_) => ("started", Paint::Ok),
-        Action::Resume(_) => ("resumed", Paint::Ok),
-        Action::Rejoin(_) => ("reconnected", Paint::Ok),
-        Action::HealAll => ("healed", Paint::Ok),
-        Action::Cut(link) => return (wording.with("mark.cut", wording.node(link.to)), Paint::Bad),
-        Action::Heal(link) => return (wording.with("mark.heal", wording.node(link.to)), Paint::Ok),
+fn action_label(wording: Wording<'_>, action: &Action) -> (String, MarkKind) {
+    let (key, kind) = match *action {
+        Action::Crash(_, Loss::Nothing) => ("crashed", MarkKind::Warning),
+        Action::Crash(..) => ("power-lost", MarkKind::Warning),
+        Action::ReplaceDisk(_) => ("disk-lost", MarkKind::Warning),
+        Action::Pause(_) | Action::PauseFor(..) => ("froze", MarkKind::Warning),
+        Action::Isolate(_) => ("isolated", MarkKind::Warning),
+        Action::Call(_, Command::ShutDown) => ("did.shutdown", MarkKind::Warning),
+        Action::Start(_) => ("started", MarkKind::Success),
+        Action::Resume(_) => ("resumed", MarkKind::Success),
+        Action::Rejoin(_) => ("reconnected", MarkKind::Success),
+        Action::HealAll => ("healed", MarkKind::Success),
+        Action::Cut(link) => return (wording.with("mark.cut", wording.node(link.to)), MarkKind::Warning),
+        Action::Heal(link) => return (wording.with("mark.heal", wording.node(link.to)), MarkKind::Success),
         _ => {
             let label = actions::label(&wording.stage.words, action);
-            return (wording.renamed(label.trim_end_matches(['.', '。'])), Paint::Ink);
+            return (wording.renamed(label.trim_end_matches(['.', '。'])), MarkKind::Command);
         }
     };
-    (wording.stage.text(key), paint)
+    (wording.stage.text(key), kind)
 }
 
 fn of_note(wording: Wording<'_>, event: &Event, note: &Note) -> Option<String> {
@@ -296,16 +346,16 @@ fn of_note(wording: Wording<'_>, event: &Event, note: &Note) -> Option<String> {
     })
 }
 
-fn paint(event: &Event, note: &Note) -> Paint {
+fn kind_of(note: &Note) -> MarkKind {
     match note {
-        Note::ControllerActivated { .. } | Note::ControllerElected { .. } => Paint::Ok,
+        Note::ControllerActivated { .. } | Note::ControllerElected { .. } => MarkKind::Success,
         Note::InvariantBroken { .. }
         | Note::LogTruncated { .. }
         | Note::PartitionLeaderless { .. }
         | Note::DeliveryTimedOut { .. }
         | Note::ProduceFailed { .. }
         | Note::ClientDeclined { .. }
-        | Note::StartupFailed { .. } => Paint::Bad,
-        _ => event.node.map_or(Paint::Ink, parts::tone),
+        | Note::StartupFailed { .. } => MarkKind::Warning,
+        _ => MarkKind::Work,
     }
 }

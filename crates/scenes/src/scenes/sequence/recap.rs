@@ -2,12 +2,12 @@
 //!
 //! Actions stay, and so does every event that changes a value of the table.
 
+use super::marks::{DraftMark, MarkKind};
 use super::recording::Recording;
 use super::selection::Step;
 use super::table::Table;
 use super::wording::Wording;
-use super::{Lifeline, Mark, Quantity, Variable};
-use crate::Paint;
+use super::{Lifeline, Quantity, Variable};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, Message};
@@ -47,12 +47,12 @@ impl Omission {
             return;
         }
         join_cuts(wording, recording, steps);
-        drop_premature_warning(wording, recording, steps);
+        drop_premature_warning(recording, steps);
         let is_essential = |step: &Step| {
             let event = &recording.events[step.index];
             event.is_action || !table.changed_by(event).is_empty()
         };
-        let is_warning = |mark: &Mark| mark.paint == Paint::Bad;
+        let is_warning = |mark: &DraftMark| matches!(mark.kind, MarkKind::Warning | MarkKind::Uncommitted);
         let last_with = |is_wanted: &dyn Fn(&Step) -> bool| {
             steps.iter().rfind(|step| is_wanted(step)).map(|step| step.index)
         };
@@ -67,7 +67,7 @@ impl Omission {
             let event = &recording.events[step.index];
             let Some(transfer) = &event.transfer else {
                 // A single controller commits without a message.
-                step.marks.retain(|mark| mark.paint != Paint::Ok || event.node.is_some_and(is_broker));
+                step.marks.retain(|mark| mark.kind != MarkKind::Success || event.node.is_some_and(is_broker));
                 continue;
             };
             let [from, to] = transfer.route();
@@ -111,11 +111,10 @@ fn is_follower(recording: &Recording, node: NodeId) -> bool {
 }
 
 /// A card can end at the moment of a decision. It is then no fault that the decision is not committed yet.
-fn drop_premature_warning(wording: Wording<'_>, recording: &Recording, steps: &mut [Step]) {
+fn drop_premature_warning(recording: &Recording, steps: &mut [Step]) {
     let end = recording.events.last().map(|event| event.at.time);
-    let warning = wording.text("mark.uncommitted");
     for step in steps.iter_mut().filter(|step| Some(recording.events[step.index].at.time) == end) {
-        step.marks.retain(|mark| mark.label != warning);
+        step.marks.retain(|mark| mark.kind != MarkKind::Uncommitted);
     }
 }
 
@@ -126,7 +125,7 @@ fn join_cuts(wording: Wording<'_>, recording: &Recording, steps: &mut [Step]) {
         matches!(event.action, Action::Cut(..)).then_some(event.at.time)
     };
     for cuts in steps.chunk_by_mut(|one, next| cut(one).is_some() && cut(one) == cut(next)) {
-        let marks: Vec<&Mark> = cuts.iter().flat_map(|step| &step.marks).collect();
+        let marks: Vec<&DraftMark> = cuts.iter().flat_map(|step| &step.marks).collect();
         // Each direction of a link has its own step.
         if cuts.len() != 2 * marks.len()
             || marks.len() < 2
@@ -137,7 +136,7 @@ fn join_cuts(wording: Wording<'_>, recording: &Recording, steps: &mut [Step]) {
         let ends = cuts.iter().flat_map(|step| recording.events[step.index].action.nodes());
         let peers = distinct(ends.filter(|node| Some(*node) != marks[0].node));
         let label = wording.with("mark.cuts", wording.stage.words.list(&peers));
-        let joined = Mark::plain(marks[0].node, label, marks[0].paint);
+        let joined = DraftMark::plain(marks[0].node, label, marks[0].kind);
         cuts.iter_mut().for_each(|step| step.marks.clear());
         cuts[0].marks.push(joined);
     }

@@ -3,13 +3,13 @@
 //! A row consists of consecutive chosen events, so its values are those of a real moment. Within a row, messages that
 //! say the same thing share an arrow, unless that would draw one above its cause.
 
+use super::marks::{DraftMark, MarkKind};
 use super::recording::Recording;
 use super::scope::party;
 use super::selection::Step;
 use super::table::Table;
 use super::wording::Wording;
-use super::{Arrow, Line, Mark, Row, Transfer, Variable, captions};
-use crate::Paint;
+use super::{Arrow, Line, Row, Transfer, Variable, captions};
 use kraftscope_core::beats::Position;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
@@ -81,7 +81,7 @@ pub(super) fn group(
 }
 
 /// The mark of an event that changes a value without a message or a decision.
-fn silent_mark(wording: Wording<'_>, recording: &Recording, index: usize) -> Mark {
+fn silent_mark(wording: Wording<'_>, recording: &Recording, index: usize) -> DraftMark {
     let event = &recording.events[index];
     let label = match (&event.transfer, event.message()) {
         (Some(_), Some(_)) => wording.stage.text("commit"),
@@ -89,7 +89,7 @@ fn silent_mark(wording: Wording<'_>, recording: &Recording, index: usize) -> Mar
         (None, _) if matches!(event.action, Action::Start(_)) => wording.stage.text("started"),
         (None, _) => wording.text("mark.timer"),
     };
-    Mark::plain(event.node, label, event.node.map_or(Paint::Ink, crate::parts::tone))
+    DraftMark::plain(event.node, label, MarkKind::Work)
 }
 
 impl Draft {
@@ -181,7 +181,7 @@ impl Draft {
                 _ => self.lines.push(Line::Arrow(arrow)),
             }
         }
-        self.lines.extend(step.marks.into_iter().map(Line::Mark));
+        self.lines.extend(step.marks.into_iter().map(DraftMark::into_line));
     }
 }
 

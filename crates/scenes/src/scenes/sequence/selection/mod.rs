@@ -9,11 +9,11 @@ mod causes;
 mod messages;
 mod writes;
 
+use super::marks::{DraftMark, MarkKind};
 use super::recording::{Event, Recording};
 use super::table::Table;
 use super::wording::Wording;
-use super::{Arrow, Mark, Quantity, Transfer, Value, Variable, arrows, evidence, marks, traffic};
-use crate::Paint;
+use super::{Arrow, Quantity, Transfer, Value, Variable, arrows, evidence, marks, traffic};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::decision::{Conclusion, Decision};
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -31,7 +31,7 @@ pub(super) struct Step {
     /// Its index in the recording.
     pub(super) index: usize,
     pub(super) arrow: Option<Arrow>,
-    pub(super) marks: Vec<Mark>,
+    pub(super) marks: Vec<DraftMark>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -44,9 +44,9 @@ struct Choice {
     /// Whether the event has marks of its own.
     is_marked: bool,
     /// Further marks, each of which takes the place of a note in their order.
-    note_marks: Vec<(Note, Mark)>,
+    note_marks: Vec<(Note, DraftMark)>,
     /// The marks that follow all others.
-    marks: Vec<Mark>,
+    marks: Vec<DraftMark>,
     /// The later events that its arrow also stands for.
     repeats: Vec<usize>,
 }
@@ -62,7 +62,7 @@ struct Selection<'a> {
     /// The kinds of writes and catch-ups that have been shown since the last action or change of leader or ISR.
     samples: Vec<Signature>,
     /// The last mark that says who cannot be elected.
-    passed_over: Option<Mark>,
+    passed_over: Option<DraftMark>,
 }
 
 pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) -> Vec<Step> {
@@ -269,11 +269,8 @@ impl Selection<'_> {
                 || !event.notes.iter().any(|note| matches!(note, Note::ControllerActivated { .. }))
         };
         let Some(distance) = events[index..].iter().take_while(is_same_epoch).position(is_commit) else {
-            self.choices[index].marks.push(Mark::plain(
-                decision.node,
-                self.wording.text("mark.uncommitted"),
-                Paint::Bad,
-            ));
+            let label = self.wording.text("mark.uncommitted");
+            self.choices[index].marks.push(DraftMark::plain(decision.node, label, MarkKind::Uncommitted));
             return;
         };
         let commit = index + distance;
