@@ -1,13 +1,15 @@
 //! The user's own experiment: playback stops where they have a choice, and when there is a result.
 //!
 //! A stop is between two beats. It changes neither the run nor its beats, so links and scripts do not know of it.
-//! `prompt` has its caption and its buttons, and `forecast` finds out whether a goal needs another action.
+//! `stops` has its state, `prompt` its caption and its buttons, and `forecast` finds out whether a goal needs another
+//! action.
 
 mod follow_up;
 mod forecast;
 mod overview;
 mod prompt;
 mod safeguard;
+mod stops;
 #[cfg(test)]
 mod tests;
 mod window;
@@ -28,6 +30,7 @@ use kraftscope_core::node::Command;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use stops::{Stop, Stops};
 
 /// How long a result is shown if playback does not stop for it, in milliseconds.
 const RESULT_HOLD_MS: f64 = 6000.0;
@@ -69,14 +72,7 @@ pub struct Experiment {
     pub(super) wants_form: Option<bool>,
     /// In the order of the run. Undone moves remain until the next move.
     moves: Vec<Move>,
-    /// In the order of the run.
-    stops: Vec<Stop>,
-    /// While the last stop is on the screen, the version of the run that it belongs to.
-    shown_in: Option<u64>,
-    /// Where a stop has interrupted playback, which an action there resumes.
-    interrupted_at: Option<Position>,
-    /// The user has gone back to the last stop, and may go further back.
-    has_gone_back: bool,
+    stops: Stops,
     forecast: Option<Forecast>,
     follow_up: Option<follow_up::FollowUp>,
 }
@@ -93,12 +89,6 @@ struct Move {
     was_paused: bool,
     /// Records that are sent to a cluster in good order need no verdict.
     needs_result: bool,
-}
-
-#[derive(Clone, Debug)]
-struct Stop {
-    at: Position,
-    prompt: Prompt,
 }
 
 impl Model {
@@ -133,9 +123,9 @@ impl Model {
             && self.scope() == Some(Scope::Free)
             && self.impaired_partition().is_none();
         let experiment = &mut self.experiment;
-        experiment.has_gone_back = false;
+        self.player.playing |= experiment.stops.is_interrupted_at(before);
+        experiment.stops.on_move(before);
         experiment.moves.retain(|earlier| earlier.event <= before.event);
-        experiment.stops.retain(|stop| stop.at <= before);
         let disturbs = actions.iter().any(starts_experiment);
         experiment.moves.push(Move {
             before,
@@ -144,7 +134,6 @@ impl Model {
             was_paused: false,
             needs_result: !is_plain_write,
         });
-        self.player.playing |= experiment.interrupted_at.take() == Some(before);
         self.renew_fault();
         if self.may_stop() && self.wire_prompt().is_some() && !self.is_task_finishing() {
             self.interrupt();
@@ -196,10 +185,8 @@ impl Model {
     /// Decides whether to stop before the beat that has just started. If so, `previous` returns to the screen.
     pub(super) fn maybe_stop(&mut self, previous: Option<Shot>) -> bool {
         let position = self.position();
-        self.experiment.shown_in = None;
-        self.experiment.has_gone_back = false;
-        self.experiment.stops.retain(|stop| stop.at <= position);
-        let has_stopped_here = self.experiment.stops.last().is_some_and(|stop| stop.at == position);
+        self.experiment.stops.on_beat(position);
+        let has_stopped_here = self.experiment.stops.latest_at(position).is_some();
         if has_stopped_here || !self.plays_beats() || !self.is_experimenting() {
             return false;
         }
@@ -243,8 +230,7 @@ impl Model {
 
     fn show_stop(&mut self, prompt: Prompt) {
         self.experiment.wants_form = None;
-        self.experiment.stops.push(Stop { at: self.position(), prompt });
-        self.experiment.shown_in = Some(self.session.past());
+        self.experiment.stops.on_stop(Stop { at: self.position(), prompt }, self.session.past());
     }
 
     /// Tells the user that a task has paused because it needs another action.
@@ -255,7 +241,7 @@ impl Model {
     }
 
     fn interrupt(&mut self) {
-        self.experiment.interrupted_at = self.player.playing.then(|| self.position());
+        self.experiment.stops.on_pause(self.position(), self.player.playing);
         self.player.playing = false;
     }
 
@@ -327,7 +313,7 @@ impl Model {
 
     /// Whether a stop has interrupted playback here.
     pub(super) fn was_stopped_here(&self) -> bool {
-        self.experiment.interrupted_at == Some(self.position())
+        self.experiment.stops.is_interrupted_at(self.position())
     }
 
     /// Whether a result is yet to be told.
@@ -381,11 +367,8 @@ impl Model {
             model.session.wait(target.time);
         });
         self.notice = None;
-        self.experiment.stops.retain(|stop| stop.at <= target);
-        let known = self.experiment.stops.pop_if(|stop| stop.at == target);
-        self.show_stop(known.map_or(Prompt::Turn(None), |stop| stop.prompt));
-        self.experiment.interrupted_at = Some(target);
-        self.experiment.has_gone_back = true;
+        self.experiment.wants_form = None;
+        self.experiment.stops.on_return(self.position(), self.session.past());
     }
 }
 

@@ -68,8 +68,7 @@ impl Model {
     }
 
     fn shown_stop(&self) -> Option<&Stop> {
-        let is_shown = self.experiment.shown_in == Some(self.session.past());
-        self.experiment.stops.last().filter(|stop| is_shown && stop.at == self.position())
+        self.experiment.stops.shown(self.position(), self.session.past())
     }
 
     /// Whether playback has stopped between two beats. The picture then omits the arrows and labels of the last one.
@@ -197,7 +196,7 @@ impl Model {
         };
         let mut buttons = Vec::new();
         let is_missed = matches!(prompt, Prompt::Result(_)) && self.is_goal_open();
-        if (is_missed || self.experiment.has_gone_back) && self.last_choice().is_some() {
+        if (is_missed || self.experiment.stops.is_revisited()) && self.last_choice().is_some() {
             buttons.push(button("last-stop", &[], "", ActMsg::LastStop.into()));
         }
         if let Prompt::Result(_) = prompt

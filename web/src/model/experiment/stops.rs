@@ -1,0 +1,104 @@
+//! The stops of an experiment, and the state of the latest one. The parent module decides where to stop.
+
+use super::Prompt;
+use kraftscope_core::beats::Position;
+
+/// A position between two beats at which the user has a choice or gets a result.
+#[derive(Clone, Debug)]
+pub(super) struct Stop {
+    pub(super) at: Position,
+    pub(super) prompt: Prompt,
+}
+
+/// The state of the latest stop. `version` is the session's `past()`: a stop is hidden once the run is edited.
+#[derive(Clone, Copy, Debug, Default)]
+enum StopState {
+    /// A beat has started since, or there has been no stop.
+    #[default]
+    Passed,
+    /// It is on the screen while the cursor is at its position.
+    Reached { version: u64 },
+    /// The same, but the user has gone back to it and may go further back.
+    Revisited { version: u64 },
+}
+
+/// The stops so far.
+#[derive(Debug, Default)]
+pub(super) struct Stops {
+    /// In the order of the run.
+    all: Vec<Stop>,
+    state: StopState,
+    /// Where playback was interrupted, which a move there resumes. It outlasts the stop, because the user can step back.
+    interrupted_at: Option<Position>,
+}
+
+impl Stops {
+    /// A beat starts at this position.
+    pub(super) fn on_beat(&mut self, at: Position) {
+        self.forget_after(at);
+        self.state = StopState::Passed;
+    }
+
+    /// The run reaches a stop.
+    pub(super) fn on_stop(&mut self, stop: Stop, version: u64) {
+        self.all.push(stop);
+        self.state = match self.state {
+            StopState::Passed | StopState::Reached { .. } => StopState::Reached { version },
+            StopState::Revisited { .. } => StopState::Revisited { version },
+        };
+    }
+
+    /// The page pauses for a stop, or for messages on the wire.
+    pub(super) fn on_pause(&mut self, at: Position, was_playing: bool) {
+        self.interrupted_at = was_playing.then_some(at);
+    }
+
+    /// The user acts at this position.
+    pub(super) fn on_move(&mut self, at: Position) {
+        self.forget_after(at);
+        self.interrupted_at = None;
+        if let StopState::Revisited { version } = self.state {
+            self.state = StopState::Reached { version };
+        }
+    }
+
+    /// The user goes back to an earlier stop, or to the position of an earlier move.
+    pub(super) fn on_return(&mut self, at: Position, version: u64) {
+        self.forget_after(at);
+        if self.latest_at(at).is_none() {
+            self.all.push(Stop { at, prompt: Prompt::Turn(None) });
+        }
+        self.state = StopState::Revisited { version };
+        self.interrupted_at = Some(at);
+    }
+
+    pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &Stop> {
+        self.all.iter()
+    }
+
+    /// The latest stop, if it is at this position.
+    pub(super) fn latest_at(&self, at: Position) -> Option<&Stop> {
+        self.all.last().filter(|stop| stop.at == at)
+    }
+
+    /// The stop on the screen.
+    pub(super) fn shown(&self, cursor: Position, current_version: u64) -> Option<&Stop> {
+        let version = match self.state {
+            StopState::Passed => return None,
+            StopState::Reached { version } | StopState::Revisited { version } => version,
+        };
+        if version == current_version { self.latest_at(cursor) } else { None }
+    }
+
+    pub(super) const fn is_revisited(&self) -> bool {
+        matches!(self.state, StopState::Revisited { .. })
+    }
+
+    pub(super) fn is_interrupted_at(&self, at: Position) -> bool {
+        self.interrupted_at == Some(at)
+    }
+
+    fn forget_after(&mut self, at: Position) {
+        self.all.retain(|stop| stop.at <= at);
+    }
+}
