@@ -1,5 +1,5 @@
 /**
- * A package's frame, with the real `later/lms.js` and a stand-in for the app. Its work is a set of answers such as
+ * A package's frame, with the real `later/scorm/lms.js` and a stand-in for the app. Its work is a set of answers such as
  * `right3`, and each right answer earns 1%. `web/src/screens/saving_tests` covers how the app merges real work.
  */
 import { load } from './realm.mjs';
@@ -34,7 +34,7 @@ export class Frame {
     const addEventListener = (...given) => this.#events.addEventListener(...given);
     const task = { getAttribute: () => JSON.stringify(['', `#task=${moodle.title}`]) };
     profile.frames.add(this);
-    const lms = await load('later/lms.js', {
+    const lms = await load('later/scorm/lms.js', {
       window: { parent: this.player },
       document: Object.assign(this.#document, { addEventListener, querySelector: () => task }),
       location: { pathname: moodle.path, reload: () => this.start() },

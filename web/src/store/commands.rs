@@ -60,7 +60,7 @@ impl Store {
             Command::Announce(name, detail) => dom::announce(name, &detail),
             Command::Draw(format, html) => (self.export)(self, format, &html),
             Command::Print => keyboard::after_render(dom::print),
-            Command::FetchPage => later::call("scorm.page", &JsValue::NULL, move |page| {
+            Command::FetchPage => later::call("scorm/package.page", &JsValue::NULL, move |page| {
                 store.dispatch(ExportMsg::Page(page.ok().and_then(|page| page.as_string())).into());
             }),
             Command::ReportToCourse(report) => dom::announce("kraftscope-course", &report.json()),

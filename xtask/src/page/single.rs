@@ -4,7 +4,7 @@
 //! files, so everything is inlined. The content security policy allows only this script, by its hash, and the blobs
 //! that it creates from the embedded modules.
 //!
-//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm.js`.
+//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm/package.js`.
 use super::index::Link;
 use super::{Parts, Profile, root_of, script_hash, site, with_head};
 use crate::{articles, shell};
@@ -117,7 +117,7 @@ fn script(parts: &Parts) -> Result<String> {
          bootHooks.onStart();\n\
          try {{\n  \
            globalThis.kraftscopeTexts = await bootUnpack('{texts}').json();\n  \
-           if (document.querySelector('meta[name=kraftscope-task]')) await kraftscopeLater('lms.start');\n  \
+           if (document.querySelector('meta[name=kraftscope-task]')) await kraftscopeLater('scorm/lms.start');\n  \
            await {init}({{ module_or_path: await bootUnpack('{module}').arrayBuffer() }});\n  \
            bootHooks.onSuccess();\n\
          }} catch (error) {{\n  \

@@ -88,7 +88,7 @@ pub struct CourseReport {
 }
 
 impl CourseReport {
-    /// The report as `static/later/lms.js` reads it.
+    /// The report as `static/later/scorm/lms.js` reads it.
     pub fn json(self) -> String {
         let Progress { points, max, done, total } = self.progress;
         let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];

@@ -206,7 +206,7 @@ pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
     let may_have_unsent_work = homework.course.is_some() && !matches!(key.as_str(), "finished" | "paused");
     let needs_reload = homework.is_outdated() || matches!(key.as_str(), "paused" | "unsaved" | "file-only");
-    let reload = Callback::from(|_| later::start("lms.reload"));
+    let reload = Callback::from(|_| later::start("scorm/lms.reload"));
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
             if !needs_reload { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }

@@ -23,12 +23,13 @@ mod tests {
     /// Each folder in these is a screen, or a large part of one.
     const SCREENS: [&str; 3] = ["web/src/screens", "web/src/activities", "web/src/view"];
     /// Each module in these uses a browser API.
-    const BROWSER_APIS: [&str; 6] = [
+    const BROWSER_APIS: [&str; 7] = [
         "web/src/platform",
         "static/articles",
         "static/download",
         "static/embed",
         "static/later",
+        "static/later/scorm",
         "static/offline",
     ];
 

@@ -22,7 +22,7 @@ fn open_early(page: &mut Page) -> Result<Server> {
 fn waits(page: &mut Page) -> Result<()> {
     let server = open_early(page)?;
     ensure!(!page.sees("plan-replication")?, "the plans are listed without the worker");
-    page.run("kraftscopeLater('scorm.page').then((html) => { window.hasSingleFile = !!html })", &[])?;
+    page.run("kraftscopeLater('scorm/package.page').then((html) => { window.hasSingleFile = !!html })", &[])?;
     page.parts()?.complete(&server)?;
     appears(page, "plan-replication")?;
     // A reload would have lost the promise.

@@ -1,5 +1,5 @@
 /**
- * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`scorm.js`) calls
+ * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`package.js`) calls
  * `start` before the app loads.
  *
  * Work is stored in the course system. The browser keeps it only until a commit is confirmed (`journal.js`), and never
@@ -15,7 +15,7 @@ import { DurableStore } from './durable.js';
 import { revealFrame } from './frame.js';
 import { Gate, succeeds } from './gate.js';
 import { Journal } from './journal.js';
-import { drawn, page } from './page.js';
+import { drawn, page } from '../page.js';
 import { findPlayer, isStale, loadTime } from './player.js';
 
 /** @typedef {import('./commit.js').Player} Player */
