@@ -4,30 +4,30 @@
 //! [`History`](history::History), which runs a `Sim` from a scenario and records it so that you can step forward and
 //! back.
 //!
+//! # Inject a fault and wait for a condition
+//!
 //! ```
-//! use kraftscope_core::history::History;
-//!
-//! let scenario = "\
-//! brokers 3
-//! topic orders partitions 1 replicas 3 min.insync.replicas 2 first-broker 1
-//! producer topics orders interval 400ms
-//! ----
-//! until ready
-//! run 5s
-//! crash broker-1
-//! ";
-//! let mut history = History::from_text(scenario).expect("the scenario is valid");
-//! let leader = |history: &History| history.sim().view(0).partitions[0].leader;
-//!
-//! // Step until another broker takes over.
-//! let crashed = leader(&history);
-//! while leader(&history).is_none() || leader(&history) == crashed {
-//!     history.step().expect("a running cluster always has a next event");
-//! }
-//! println!("new leader at {}", history.now());
+#![doc = include_str!("../examples/inject_fault.rs")]
 //! ```
 //!
-//! See `examples/failover.rs` for a longer version that also reads notes and checks invariants.
+//! `examples/failover.rs` steps through a failover event by event, reads its notes and checks the invariants.
+//!
+//! # Read a run's result
+//!
+//! An [`Account`](account::Account) reports what happened to the records, and how long each write waited.
+//!
+//! ```
+#![doc = include_str!("../examples/read_result.rs")]
+//! ```
+//!
+//! # Drive one node without the simulator
+//!
+//! A [`Process`](process::Process) does no I/O. You pass it the time and an [`Input`](node::Input), and carry out its
+//! [`Effect`](node::Effect)s. The parts that it is built from are [internals](#internals).
+//!
+//! ```
+#![doc = include_str!("../examples/drive_node.rs")]
+//! ```
 //!
 //! # Common tasks
 //!
@@ -62,7 +62,7 @@ pub use kraftscope_protocol::{
     switches, time, transaction, wire,
 };
 #[cfg(not(doc))]
-pub use kraftscope_simulator::{check, explain, history, sim, view, world, world::net};
+pub use kraftscope_simulator::{account, check, explain, history, sim, view, world, world::net};
 
 // Rustdoc gets the modules below instead. Each lists its documented items, and a glob exports any others, so a new item
 // is hidden until it is listed.
@@ -172,6 +172,15 @@ pub mod view {
         SegmentView, SessionView, SiteView, StoreCondition, TieringView, TimerView, TransactionFate,
         TransactionView, ZnodeView, ZooKeeperView, ZooSessionView,
     };
+}
+
+/// The result of a run: what happened to its records, and how long its writes waited.
+#[cfg(doc)]
+pub mod account {
+    #[doc(hidden)]
+    pub use kraftscope_simulator::account::*;
+    #[doc(inline)]
+    pub use kraftscope_simulator::account::{Account, Ledger, Position, Wait};
 }
 
 /// Kafka's invariants, and their state in a run.
@@ -373,4 +382,4 @@ pub use kraftscope_protocol::{
     replication, rng, rule, segments, sequence, sizes, sort, voters, zk_controller, znode, zookeeper,
 };
 #[doc(hidden)]
-pub use kraftscope_simulator::{account, beats, compare, journey, measure, metrics};
+pub use kraftscope_simulator::{beats, compare, journey, measure, metrics};
