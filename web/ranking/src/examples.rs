@@ -34,7 +34,9 @@ impl Examples {
     }
 
     /// Exchanges the scores of the best documents that have examples. The other documents keep their places.
-    pub(crate) fn reorder(&self, question: &Sample, scores: &mut [f32]) {
+    ///
+    /// Returns each document's strength: its score, but with the classifier's distances between those documents.
+    pub(crate) fn reorder(&self, question: &Sample, scores: &mut [f32]) -> Vec<f32> {
         let eligible =
             |(score, examples): (&f32, &Vec<Sample>)| if examples.is_empty() { 0.0 } else { *score };
         let mut remaining: Vec<f32> = scores.iter().zip(&self.by_document).map(eligible).collect();
@@ -48,9 +50,16 @@ impl Examples {
         let combine = |(&(document, score), learned): (&(usize, f32), f32)| (document, learned + score.ln());
         let mut reordered: Vec<_> = candidates.iter().zip(learned).map(combine).collect();
         reordered.sort_by(|left, right| right.1.total_cmp(&left.1));
-        for ((document, _), (_, score)) in reordered.into_iter().zip(candidates) {
+        let mut strengths = scores.to_vec();
+        let (Some(&(_, best_rating)), Some(&(_, best_score))) = (reordered.first(), candidates.first())
+        else {
+            return strengths;
+        };
+        for ((document, rating), (_, score)) in reordered.into_iter().zip(candidates) {
             scores[document] = score;
+            strengths[document] = best_score * (rating - best_rating).exp();
         }
+        strengths
     }
 }
 

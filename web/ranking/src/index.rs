@@ -26,8 +26,8 @@ const MIN_SHARE_OF_BEST: f32 = 0.3;
 const MIN_HITS: usize = 3;
 /// A result is close if it has this share of the query's terms, each weighted by its highest score.
 const MIN_CLOSE_COVERAGE: f32 = 0.33;
-/// The same for the answer to a query that also names an uncovered subject.
-const MIN_COVERAGE_BESIDE_UNCOVERED: f32 = 0.55;
+/// A result clearly wins if it is this many times as strong as every later one. `docs/search.md` has the measurements.
+const CLEAR_LEAD: f32 = 2.5;
 /// The weight of a term that no document has. It counts as a rare term.
 const UNKNOWN_TERM_SCORE: f32 = 5.0;
 
@@ -51,7 +51,8 @@ pub struct Hit {
     pub document: usize,
     /// It has a good part of what the query asks for.
     pub is_close: bool,
-    /// It is close, and any uncovered subject is only incidental to the query.
+    /// It is close, and either clearly beats the later hits or has the query as a heading. A query that names an
+    /// uncovered subject has no answer.
     pub is_answer: bool,
 }
 
@@ -154,24 +155,25 @@ impl Index {
         let exact = self.headings.iter().filter(|heading| heading.terms == query.sequence);
         let mut named: Vec<usize> = exact.map(|heading| heading.document).collect();
         named.dedup();
-        for document in named {
+        for &document in &named {
             scores[document] *=
                 if self.entries[document].is_definition { NAMED_DEFINITION } else { EXACT_HEADING };
         }
         // A single term names a subject, and asks nothing specific about it.
-        if query.terms.len() > 1
-            && let Some(examples) = &self.examples
-        {
-            examples.reorder(&query.features, &mut scores);
-        }
+        let mut strengths = match &self.examples {
+            Some(examples) if query.terms.len() > 1 => examples.reorder(&query.features, &mut scores),
+            _ => scores.clone(),
+        };
         let mut hits = Vec::new();
         while hits.len() < limit
             && let Some((document, score)) = take_best(&mut scores)
             && (score >= floor || hits.len() < MIN_HITS)
         {
             let is_close = coverage[document] >= MIN_CLOSE_COVERAGE;
-            let is_answer = is_close
-                && (query.uncovered.is_none() || coverage[document] >= MIN_COVERAGE_BESIDE_UNCOVERED);
+            let strength = std::mem::take(&mut strengths[document]);
+            let has_clear_lead = strengths.iter().all(|later| strength >= CLEAR_LEAD * later);
+            let is_answer =
+                is_close && query.uncovered.is_none() && (has_clear_lead || named.contains(&document));
             hits.push(Hit { document, is_close, is_answer });
             for (score, entry) in scores.iter_mut().zip(&self.entries) {
                 if entry.source == self.entries[document].source {

@@ -62,6 +62,22 @@ fn a_question_about_another_subject_is_recognised() {
 }
 
 #[test]
+fn a_hit_is_the_answer_only_with_a_clear_lead_or_the_query_as_its_heading() {
+    for (query, rival_weight, expected) in
+        [("green tea", 0.5, false), ("green tea", 0.3, true), ("drinks", 1.0, true)]
+    {
+        let mut analyzer = Analyzer::default();
+        let documents = [("Drinks", 1.0), ("Hot drinks", rival_weight)].map(|(title, weight)| Document {
+            headings: vec![title],
+            paragraphs: vec![("green tea", weight)],
+            ..Document::default()
+        });
+        let index = Index::new(&documents, &mut analyzer);
+        assert_eq!(index.search(&analyzer.query(query), 1)[0].is_answer, expected, "{query}, {rival_weight}");
+    }
+}
+
+#[test]
 fn among_texts_with_the_same_words_neighbours_and_weights_decide() {
     for texts in [
         [("green pot black tea", 1.0), ("green tea black pot", 1.0)],

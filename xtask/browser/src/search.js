@@ -37,7 +37,7 @@ async function measure(questions) {
   performance.clearResourceTimings();
   const asked = performance.now();
   type(questions[0]);
-  await shown('.ask-answer');
+  await shown('.ask-text');
   const answered = performance.now();
   const files = performance.getEntriesByType('resource').filter((it) => /\/(search|catalog|levels)\//.test(it.name));
   const keys = [];
@@ -50,6 +50,9 @@ async function measure(questions) {
       await painted();
       keys.push(performance.now() - pressed);
     }
+    // Without a clear winner, a passage has a picture only once it is selected.
+    const arrow = new KeyboardEvent('keydown', { key: 'ArrowDown', bubbles: true });
+    document.querySelector('#search-input').dispatchEvent(arrow);
     const typed = performance.now();
     await shown('[data-testid=search-picture] svg');
     pictures.push(performance.now() - typed);

@@ -70,7 +70,7 @@ struct SearchBox {
     /// `None` while they are out of date.
     results: Option<Rc<Results>>,
     selected: Option<usize>,
-    /// The row that is shown with its picture: the best answer, or the passage that was selected last.
+    /// The row that is shown with its picture: a clear winner, or the passage that was selected last.
     expanded: Option<usize>,
 }
 

@@ -1,7 +1,7 @@
 //! Merges passages, exercises and commands into one list.
 //!
 //! A command or an exercise that the words name comes first, unless they are also a term. Then come three passages, the
-//! related exercises and commands, and further passages.
+//! related exercises and commands, and further passages. The three look alike unless the first clearly wins.
 
 use super::answers::{is_short_answer, omits_address};
 use super::label::{Fit, Label, Pattern};
@@ -25,7 +25,7 @@ const MAX_PASSAGES: usize = 5;
 /// Some hits may be withheld, or be of another kind than was asked for.
 const MAX_HITS: usize = 40;
 const MAX_RELATED: usize = 3;
-/// The length of the first answer's text and of any other's, in Latin letters.
+/// The length of a possible answer's text and of any other's, in Latin letters.
 const ANSWER_COLUMNS: usize = 560;
 const EXCERPT_COLUMNS: usize = 380;
 
@@ -33,7 +33,7 @@ const EXCERPT_COLUMNS: usize = 380;
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct Results {
     pub(super) rows: Vec<Row>,
-    /// The row of the best passage, if it answers the question.
+    /// The row of the best passage, if it clearly wins.
     pub(super) answer: Option<usize>,
     /// The test id and the text of each remark above the rows.
     pub(super) remarks: Vec<(&'static str, String)>,
@@ -171,7 +171,8 @@ impl Sources<'_> {
         if ranked.has_withheld {
             results.remarks.push(("search-withheld", tr(lang, "ask.withheld")));
         }
-        if (!is_answered || ranked.uncovered.is_some()) && !is_named {
+        let is_close = ranked.best.is_some_and(|best| best.is_close);
+        if (!is_close || ranked.uncovered.is_some()) && !is_named {
             results.remarks.extend(self.what_is_missing(&ranked, results.rows.is_empty()));
         }
         results
@@ -217,7 +218,9 @@ impl Sources<'_> {
             if ranked.passages.len() == MAX_PASSAGES || (query.uncovered.is_some() && !hit.is_close) {
                 continue;
             }
-            let columns = if ranked.best.is_none() { ANSWER_COLUMNS } else { EXCERPT_COLUMNS };
+            let has_winner = ranked.best.is_some_and(|best| best.is_answer);
+            let may_answer = !has_winner && ranked.passages.len() < FIRST_PASSAGES;
+            let columns = if may_answer { ANSWER_COLUMNS } else { EXCERPT_COLUMNS };
             let row = self.passage_row(library, hit.document, &query, columns);
             if row.run.is_none() && library.passages[hit.document].kind != PassageKind::Term {
                 ranked.has_withheld = true;

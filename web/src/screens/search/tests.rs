@@ -212,6 +212,7 @@ fn results_say_what_they_are_and_what_is_missing() {
     assert!(links(&ask(page, "how is the new leader chosen?")).contains(&"drill=leader-1".to_owned()));
     for (words, remark) in [
         ("Set up TLS", "search-uncovered"),
+        ("LEADER_NOT_AVAILABLE in docker", "search-uncovered"),
         ("Connect", "search-uncovered"),
         ("giraffe", "palette-empty"),
         ("?!", "palette-empty"),
@@ -220,7 +221,7 @@ fn results_say_what_they_are_and_what_is_missing() {
         assert_eq!((remarks(&results), results.answer), (vec![remark], None), "{words}");
     }
     let incidental = ask(page, "LEADER_NOT_AVAILABLE in docker");
-    assert_eq!((remarks(&incidental), incidental.answer), (vec!["search-uncovered"], Some(0)));
+    assert!(incidental.rows[0].run.is_some(), "its passages are still listed");
     let long = ask(page, &format!("tombstone{} rack", "，".repeat(MAX_QUERY_CHARS)));
     assert_eq!(remarks(&long), ["search-cut"]);
     assert_eq!(links(&long), links(&ask(page, "tombstone")));
@@ -238,6 +239,17 @@ fn an_answer_has_a_picture_and_enter_opens_it_only_once_it_is_selected() {
     page.send(SearchMsg::Move(1));
     page.send(SearchMsg::Enter);
     assert_eq!(page.model.place(), Some(Place::Passage("questions".into(), 7)));
+}
+
+#[test]
+fn without_a_clear_winner_no_passage_is_expanded_until_it_is_selected() {
+    let mut page = TestPage::open("search");
+    page.send(SearchMsg::Type("new leader".into()));
+    let results = ask(&mut page, "new leader");
+    assert!(results.remarks.is_empty() && results.rows[..3].iter().all(|row| row.run.is_some()));
+    assert_eq!(row_with_picture(&page), None);
+    page.send(SearchMsg::Move(1));
+    assert_eq!(row_with_picture(&page), Some(0));
 }
 
 #[test]

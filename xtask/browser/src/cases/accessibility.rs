@@ -125,7 +125,7 @@ fn on_pages(page: &mut Page) -> Result<()> {
         ("claims", "await click('course-claims'); await find('claims')"),
         (
             "answers",
-            "await click('nav-learn'); await enter('search-input', 'new leader'); await find('search-watch')",
+            "await click('nav-learn'); await enter('search-input', 'after append'); await find('search-watch')",
         ),
         ("drills", "await click('nav-practice'); await find('drills')"),
         (
