@@ -7,6 +7,7 @@ mod layers;
 mod manifests;
 mod shape;
 pub(crate) mod source;
+mod statements;
 mod texts;
 
 use crate::shell;
@@ -73,6 +74,7 @@ fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
             "rs" => {
                 shape::check(&source, advice);
                 forbidden::check(&source, &mut findings);
+                statements::check(&source, &mut findings);
             }
             "css" => texts::colours_are_variables(&source, &mut findings),
             "md" => texts::links_resolve(&source, root, &mut findings),
