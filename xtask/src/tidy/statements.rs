@@ -1,19 +1,16 @@
 //! Statements that hide a condition, or pack several assignments together.
 //!
-//! Left out: tuples that span lines, and the core.
+//! Left out: tuples that span lines, and tuples in the core, which still has many.
 use super::Findings;
 use super::source::Source;
 
 pub(super) fn check(source: &Source, findings: &mut Findings) {
-    if source.path.starts_with("core/") {
-        return;
-    }
     for (number, line) in source.code_lines() {
         if line.contains(".filter(|_|") || line.contains(".filter(move |_|") {
             let what = "this filter ignores its argument: use an `if` or an early return";
             findings.add(&source.path, number, what);
         }
-        if is_packed(line.trim()) {
+        if !source.path.starts_with("core/") && is_packed(line.trim()) {
             findings.add(&source.path, number, "a tuple packs several assignments: write one for each name");
         }
     }

@@ -379,7 +379,10 @@ impl GroupPart {
         // A prepared assignment replaces the assignor, as in Kafka's own tests.
         let mut planned = group.clone();
         let fits = planned.admit(self.now, request, &self.topics, &self.settings) == Ok(true);
-        if let Some(target) = self.planned.clone().filter(|_| fits && planned.epoch > planned.target_epoch) {
+        if fits
+            && planned.epoch > planned.target_epoch
+            && let Some(target) = self.planned.clone()
+        {
             planned.set_target(target);
             *group = planned;
             let told = group.reconcile(self.now, request, &self.settings);

@@ -326,7 +326,7 @@ fn fetch_as(
     command: &Command<'_>,
 ) -> Result<(), String> {
     let max_wait = command.or("wait", Span::millis(500), span)?;
-    let rack = hosted.client_rack().filter(|_| fetcher == Fetcher::Consumer);
+    let rack = if fetcher == Fetcher::Consumer { hosted.client_rack() } else { None };
     let request = FetchRequest {
         fetcher,
         max_wait,

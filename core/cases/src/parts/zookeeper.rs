@@ -142,11 +142,10 @@ fn ask(network: &mut TestNetwork, command: &Command<'_>) -> Result<(), String> {
 /// The named member or, by default, the member that has applied the most transactions.
 fn member<'a>(network: &'a TestNetwork, command: &Command<'_>) -> Result<&'a ZooKeeperServer, String> {
     let at = command.maybe("at", NodeId::parse)?;
-    let named =
-        |(id, member): (NodeId, Option<&'a ZooKeeperServer>)| member.filter(|_| at.is_none_or(|at| at == id));
     network
         .members()
-        .filter_map(named)
+        .filter(|(id, _)| at.is_none_or(|at| at == *id))
+        .filter_map(|(_, member)| member)
         .max_by_key(|member| member.zxid())
         .ok_or("no such member is running".to_string())
 }

@@ -138,9 +138,9 @@ impl Batch {
                 let count = if remaining > 0 { remaining } else { Batch::capacity(series, limit) }
                     .min(series.count - skipped);
                 let records = Record { stamp: BatchHeader::NONE, ..series.slice(skipped, count) };
-                match parts.last_mut().filter(|_| remaining > 0) {
-                    Some(part) => part.push(records),
-                    None => {
+                match parts.last_mut() {
+                    Some(part) if remaining > 0 => part.push(records),
+                    _ => {
                         let base = if self.has_sequence() {
                             self.base_sequence.plus(before)
                         } else {

@@ -266,7 +266,10 @@ impl Consumer {
         let metadata = &mut self.network.metadata;
         for (&partition, position) in &mut self.positions {
             let is_paused = self.pace.has_buffered(partition) || revoking.contains(&partition);
-            let Some(fetch_offset) = position.fetchable().filter(|_| !is_paused) else { continue };
+            if is_paused {
+                continue;
+            }
+            let Some(fetch_offset) = position.fetchable() else { continue };
             let Some(LeaderAndEpoch { leader: Some(leader), epoch }) = position.current_leader else {
                 metadata.request_update();
                 continue;

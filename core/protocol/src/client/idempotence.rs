@@ -144,7 +144,10 @@ impl Producer {
     /// Whether a batch rejected with UNKNOWN_PRODUCER_ID can be retried. It can if the leader lost the producer's state
     /// because its records were deleted; the sequence numbers then restart at 0 (`TransactionManager.canRetry` in 2.3).
     pub(super) fn recover_unknown_id(&mut self, batch: &mut Batch, log_start: Option<Offset>) -> bool {
-        let Some(log_start) = log_start.filter(|_| !batch.was_renumbered) else { return true };
+        if batch.was_renumbered {
+            return true;
+        }
+        let Some(log_start) = log_start else { return true };
         let is_deleted = self
             .transactions
             .as_ref()
@@ -157,15 +160,20 @@ impl Producer {
 
     /// Whether a rejected batch can be retried (`Sender.canRetry`).
     pub(super) fn can_retry(&mut self, batch: &Batch, error: ErrorCode) -> bool {
-        match self.transactions.as_mut().filter(|_| batch.has_sequence()) {
-            Some(transactions) => transactions.can_retry(batch, error, self.transaction.is_some()),
-            None => is_retriable(error),
+        match &mut self.transactions {
+            Some(transactions) if batch.has_sequence() => {
+                transactions.can_retry(batch, error, self.transaction.is_some())
+            }
+            _ => is_retriable(error),
         }
     }
 
     /// Updates the sequence state after a batch was reported to the application as expired.
     pub(super) fn on_batch_expired(&mut self, batch: &Batch) {
-        let Some(transactions) = self.transactions.as_mut().filter(|_| batch.has_sequence()) else { return };
+        if !batch.has_sequence() {
+            return;
+        }
+        let Some(transactions) = &mut self.transactions else { return };
         transactions.on_failed(batch, false);
         if batch.attempts > 0 {
             transactions.mark_unresolved(batch);

@@ -443,8 +443,8 @@ impl NetworkClient {
             }
         }
         // An overdue update is waiting for a connection, so it needs no timer.
-        let next = Some(self.metadata.next_update(settings)).filter(|&next| next > now);
-        let next = next.filter(|_| !self.is_updating());
+        let due = self.metadata.next_update(settings);
+        let next = (due > now && !self.is_updating()).then_some(due);
         self.alarms.set(Timer::MetadataRefresh, next, now, out);
     }
 }

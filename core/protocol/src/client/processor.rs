@@ -87,7 +87,10 @@ impl Processor {
 
     /// The offsets to commit with the transaction.
     pub(super) fn offsets(&self) -> Option<OffsetCommitRequest> {
-        let group = self.consumer.spec.group.filter(|_| !self.range.is_empty())?;
+        if self.range.is_empty() {
+            return None;
+        }
+        let group = self.consumer.spec.group?;
         let offsets = self.range.iter().map(|(&at, &(_, to))| (at, to)).collect();
         let (member, generation) = self.member;
         Some(OffsetCommitRequest {

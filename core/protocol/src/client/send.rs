@@ -78,8 +78,10 @@ impl Producer {
         let mut has_memory = true;
         waiting.retain_mut(|send| {
             let topic = self.resolve(send);
-            let outcome =
-                topic.filter(|_| has_memory).and_then(|topic| self.append(topic, send, settings, now, out));
+            let outcome = match topic {
+                Some(topic) if has_memory => self.append(topic, send, settings, now, out),
+                _ => None,
+            };
             let timed_out = outcome.is_none() && now.since(send.since) >= settings.max_block;
             match (outcome, topic) {
                 (Some(_), _) => {}

@@ -357,7 +357,9 @@ impl Producer {
     }
 
     fn acknowledge(&mut self, batch: &Batch, base: Offset, now: Time, out: &mut Out) {
-        if let Some(transactions) = self.transactions.as_mut().filter(|_| batch.has_sequence()) {
+        if let Some(transactions) = &mut self.transactions
+            && batch.has_sequence()
+        {
             transactions.on_completed(batch.partition, batch.last_sequence(), batch.key());
             transactions
                 .on_acked_offset(batch.partition, base.plus(u64::from(batch.count().saturating_sub(1))));

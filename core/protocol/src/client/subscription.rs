@@ -65,7 +65,7 @@ pub enum Validated {
 impl Position {
     /// The offset to fetch from; `None` if the partition is not fetchable (`isFetchable`).
     pub fn fetchable(&self) -> Option<Offset> {
-        self.offset.filter(|_| !self.awaits_update && !self.awaits_validation && !self.paused)
+        if self.awaits_update || self.awaits_validation || self.paused { None } else { self.offset }
     }
 
     /// Whether the position is waiting to be reset (`AWAIT_RESET`).

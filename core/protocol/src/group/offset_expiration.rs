@@ -95,7 +95,8 @@ impl OffsetTimestamps {
                 State::Stable if !subscribes(group, at.topic) => committed,
                 State::Stable | State::PreparingRebalance(_) | State::CompletingRebalance => None,
             },
-            Readers::Consumer(group) => committed.filter(|_| !group.topics.contains_key(&at.topic)),
+            Readers::Consumer(group) if group.topics.contains_key(&at.topic) => None,
+            Readers::Consumer(_) => committed,
         }
     }
 }

@@ -156,9 +156,9 @@ impl Quorum {
         } else {
             ErrorCode::None
         };
-        match self.voters().with(change.voter).filter(|_| error.is_none()) {
-            Some(voters) => self.append_change(now, change, voters, out),
-            None => self.abort_change(error, out),
+        match self.voters().with(change.voter) {
+            Some(voters) if error.is_none() => self.append_change(now, change, voters, out),
+            _ => self.abort_change(error, out),
         }
         response.error
     }
@@ -264,7 +264,7 @@ impl Quorum {
     fn append_change(&mut self, now: Time, change: VoterChange, voters: VoterSet, out: &mut Out) {
         let offset = self.next_append_offset();
         let early = change.adds && !change.ack_when_committed;
-        let asker = change.asker.filter(|_| !early);
+        let asker = if early { None } else { change.asker };
         let Role::Leader(leader) = &mut self.role else { return };
         leader.change = Some(VoterChange { offset: Some(offset), asker, ..change });
         self.append_voters(now, voters, out);
@@ -311,9 +311,10 @@ impl Quorum {
     pub(super) fn begin_with_voters(&mut self, now: Time, out: &mut Out) {
         let me = self.described();
         let known = self.voters.last_offset().is_some() && !self.voters().needs_update(me);
-        let Some(voters) = self.voters().updated(me).filter(|_| !known && self.kraft_version() >= 1) else {
+        if known || self.kraft_version() < 1 {
             return;
-        };
+        }
+        let Some(voters) = self.voters().updated(me) else { return };
         let (epoch, level) = (self.epoch(), self.kraft_version());
         self.disk.log.append(Entry { epoch, body: MetadataRecord::KRaftVersion { level } });
         let offset = self.disk.log.append(Entry { epoch, body: MetadataRecord::Voters { voters } });

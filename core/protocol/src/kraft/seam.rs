@@ -28,7 +28,7 @@ pub(super) fn vote(
     let mut verdict = begin_vote(quorum, request);
     let role_allows = matches!(verdict, Ok(()) | Err(VoteRefusal::VotedForOther | VoteRefusal::LogBehind));
     let voted = if role_allows {
-        quorum.vote_in(request.replica_epoch).filter(|_| !request.pre_vote)
+        if request.pre_vote { None } else { quorum.vote_in(request.replica_epoch) }
     } else {
         quorum.voted()
     };

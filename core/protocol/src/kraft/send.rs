@@ -62,7 +62,7 @@ impl Quorum {
             fetch_offset: self.disk.log.end(),
             last_fetched_epoch: self.disk.last_epoch(),
             max_wait: MAX_FETCH_WAIT,
-            high_watermark: self.hw.filter(|_| self.settings.features.fetch_carries_hw),
+            high_watermark: if self.settings.features.fetch_carries_hw { self.hw } else { None },
         };
         let timeout = self.settings.controller_quorum_request_timeout;
         self.connections.send(to, timeout, Message::MetadataFetchRequest(request), out);

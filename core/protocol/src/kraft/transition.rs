@@ -116,7 +116,7 @@ impl Quorum {
     pub(super) fn become_unattached(&mut self, epoch: LeaderEpoch, timer: ElectionTimer, out: &mut Out) {
         self.strand_parked_fetches();
         let resigned = matches!(self.role, Role::Resigned { .. });
-        let voted = self.voted().filter(|_| epoch == self.epoch());
+        let voted = if epoch == self.epoch() { self.voted() } else { None };
         self.persist(ElectionState { leader_epoch: epoch, leader: None, voted });
         let was_due = self.is_election_due && timer == ElectionTimer::Keep;
         self.enter(Role::Unattached {}, out);
@@ -134,7 +134,7 @@ impl Quorum {
     }
 
     pub(super) fn become_follower(&mut self, epoch: LeaderEpoch, leader: NodeId, out: &mut Out) {
-        let voted = self.voted().filter(|_| epoch == self.epoch());
+        let voted = if epoch == self.epoch() { self.voted() } else { None };
         self.persist(ElectionState { leader_epoch: epoch, leader: Some(leader), voted });
         let (has_fetched_from_leader, succeeds_after, fetching_snapshot) = (false, None, None);
         let update = UpdatePeriod::Idle;

@@ -138,7 +138,7 @@ impl QuorumController {
         active.heartbeats.contact(now, broker, request.broker_epoch);
         let image = active.current.image();
         let is_this_life = image.brokers.get(&broker).is_some_and(|b| b.broker_epoch == request.broker_epoch);
-        let registered_at = active.current.registered_at(broker).filter(|_| is_this_life);
+        let registered_at = if is_this_life { active.current.registered_at(broker) } else { None };
         let circumstances = HeartbeatContext {
             current: active.heartbeats.current_state(broker),
             registered_at: registered_at.ok_or(ErrorCode::StaleBrokerEpoch)?,

@@ -122,7 +122,7 @@ impl RaftGroup {
     /// Until when the leader may serve reads without a confirmation round; `None` without a lease.
     pub fn lease_until(&self, now: Time) -> Option<Time> {
         let length = self.options.silence() - self.options.clock_drift;
-        self.confirmed(now).filter(|_| self.options.check_quorum).map(|at| at + length)
+        if self.options.check_quorum { self.confirmed(now).map(|at| at + length) } else { None }
     }
 
     /// Whether the leader has committed an entry of its own epoch. Until then it does not know what is committed
@@ -156,7 +156,10 @@ impl RaftGroup {
 
     /// Check quorum: whether no majority has responded for an election timeout, or too many followers are disconnected.
     fn has_lost_majority(&self, now: Time) -> bool {
-        let Some(leader) = self.as_leader().filter(|_| self.options.check_quorum) else { return false };
+        if !self.options.check_quorum {
+            return false;
+        }
+        let Some(leader) = self.as_leader() else { return false };
         let connected = leader.progress.iter().filter(|follower| follower.connected).count() as u32;
         report!(begin_in_group(Procedure::RaftCheckQuorum));
         let has_majority = check!(

@@ -258,9 +258,11 @@ fn read_epochs(
     leader: &LeaderState,
     features: &Features,
 ) {
-    for (member, epoch) in proposal.new_isr.iter_mut().filter(|_| features.broker_epoch_checked) {
-        let known = leader.follower(*member).and_then(|follower| follower.broker_epoch);
-        *epoch = if *member == me { mine } else { known };
+    if features.broker_epoch_checked {
+        for (member, epoch) in &mut proposal.new_isr {
+            let known = leader.follower(*member).and_then(|follower| follower.broker_epoch);
+            *epoch = if *member == me { mine } else { known };
+        }
     }
 }
 

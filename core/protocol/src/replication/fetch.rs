@@ -135,9 +135,12 @@ impl ReplicaManager {
                 }
                 Ok(Readable::Until(end)) => {
                     known = true;
-                    let hosted = hosted.filter(|_| asked.fetch_offset < end);
-                    let readable =
-                        hosted.map_or(0, |(_, log)| log.bytes_between(asked.fetch_offset, end, enough));
+                    let readable = match hosted {
+                        Some((_, log)) if asked.fetch_offset < end => {
+                            log.bytes_between(asked.fetch_offset, end, enough)
+                        }
+                        _ => 0,
+                    };
                     bytes += readable.min(u64::from(asked.max_records));
                     if bytes >= enough {
                         return true;

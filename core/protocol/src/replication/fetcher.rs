@@ -103,7 +103,7 @@ impl ReplicaManager {
     /// The broker epoch to send in fetches. ZooKeeper mode never checks it, because a leader's metadata cache has no
     /// broker epochs (`Partition.isReplicaIsrEligible`).
     pub(super) fn epoch_in_fetches(&self, ctx: Ctx) -> Option<BrokerEpoch> {
-        ctx.broker_epoch.filter(|_| self.plane == MetadataPlane::KRaft)
+        if self.plane == MetadataPlane::KRaft { ctx.broker_epoch } else { None }
     }
 
     /// Sends the fetcher's next request if none is in flight.
@@ -156,7 +156,7 @@ impl ReplicaManager {
                 partition: id,
                 current_leader_epoch: Some(partition.leader_epoch),
                 fetch_offset: replica.fetch_offset(),
-                last_fetched_epoch: replica.latest_epoch().filter(|_| names_epoch),
+                last_fetched_epoch: if names_epoch { replica.latest_epoch() } else { None },
                 log_start_offset: replica.log_start(),
                 max_records: self.settings.replica_fetch_max_records,
             });

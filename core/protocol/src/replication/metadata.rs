@@ -87,9 +87,10 @@ impl ReplicaManager {
         registration: &PartitionRegistration,
         out: &mut Out,
     ) {
-        let Some(new_epoch) = self.is_new_epoch(id, registration).filter(|_| self.disk.open_log(id)) else {
+        let Some(new_epoch) = self.is_new_epoch(id, registration) else { return };
+        if !self.disk.open_log(id) {
             return;
-        };
+        }
         self.leave_fetcher(id);
         let features = &self.settings.features;
         let replica = self.disk.replicas.entry(id).or_default();
@@ -123,9 +124,10 @@ impl ReplicaManager {
         registration: &PartitionRegistration,
         out: &mut Out,
     ) {
-        let Some(new_epoch) = self.is_new_epoch(id, registration).filter(|_| self.disk.open_log(id)) else {
+        let Some(new_epoch) = self.is_new_epoch(id, registration) else { return };
+        if !self.disk.open_log(id) {
             return;
-        };
+        }
         self.stop_uploading(image, id, out);
         let stops =
             self.shutting_down && (registration.leader.is_none() || !registration.isr.contains(self.me));

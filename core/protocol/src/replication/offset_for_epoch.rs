@@ -36,9 +36,10 @@ impl ReplicaManager {
             let Some(replica) = self.disk.replicas.get(&id) else { continue };
             let (leader_epoch, leo) = (partition.leader_epoch, replica.leo());
             let Role::Follower(following) = &mut partition.role else { continue };
-            let Some(epoch) = replica.latest_epoch().filter(|_| following.fetch.asks_at(now)) else {
+            let Some(epoch) = replica.latest_epoch() else { continue };
+            if !following.fetch.asks_at(now) {
                 continue;
-            };
+            }
             following.asked = Some((leader_epoch, leo));
             let current_leader_epoch = Some(leader_epoch);
             partitions.push(OffsetForLeaderPartition {
@@ -146,7 +147,7 @@ impl ReplicaManager {
             answer.error = not_hosted(image, id);
             return answer;
         };
-        let known = asked.current_leader_epoch.filter(|_| features.truncation_needs_same_epoch);
+        let known = if features.truncation_needs_same_epoch { asked.current_leader_epoch } else { None };
         let checked = check_leader(partition, known)
             .and_then(|()| self.check_confirmable(id))
             .and_then(|()| self.check_complete(id, Offset(0), Some(asked.leader_epoch)));
@@ -159,7 +160,7 @@ impl ReplicaManager {
             // Before KIP-279 an epoch below the earliest known one had no end.
             let first = replica.epochs.entries().first();
             let known = first.is_some_and(|first| first.epoch <= asked.leader_epoch);
-            answer.end_offset = end.filter(|_| known).map(|end| end.end);
+            answer.end_offset = if known { end.map(|end| end.end) } else { None };
         } else if let Some(end) = end {
             (answer.leader_epoch, answer.end_offset) = (Some(end.epoch), Some(end.end));
         }

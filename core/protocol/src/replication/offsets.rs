@@ -132,7 +132,7 @@ impl ReplicaManager {
         let checked = self.settings.features.fetch_checks_leader_epoch;
         let found = match (self.partitions.get(&id), self.disk.replicas.get(&id)) {
             (Some(partition), Some(replica)) => {
-                check_leader(partition, current_leader_epoch.filter(|_| checked))
+                check_leader(partition, if checked { current_leader_epoch } else { None })
                     .and_then(|()| self.check_confirmable(id))
                     .and_then(|()| {
                         let remote = match which {
@@ -149,8 +149,8 @@ impl ReplicaManager {
         };
         let error = found.err().unwrap_or_default();
         let (offset, timestamp) = found.unwrap_or_default();
-        let replica =
-            self.disk.replicas.get(&id).filter(|_| which == OffsetSpec::EarliestLocal && error.is_none());
+        let names_epoch = which == OffsetSpec::EarliestLocal && error.is_none();
+        let replica = if names_epoch { self.disk.replicas.get(&id) } else { None };
         let leader_epoch = replica.and_then(|replica| replica.epochs.epoch_at(offset));
         ListOffsetsResponse { partition: id, error, offset, which, timestamp, leader_epoch }
     }

@@ -236,7 +236,8 @@ impl ProducerStateManager {
     /// Validates a client's batch of `count` records (`ProducerStateEntry.findDuplicateBatch`,
     /// `ProducerAppendInfo.checkProducerEpoch`, `checkSequence`).
     pub fn check(&self, producer: ProducerIdAndEpoch, base: Sequence, count: u32) -> Verdict {
-        let Some(entry) = self.producers.get(&producer.producer_id).filter(|_| producer.is_some()) else {
+        let entry = if producer.is_some() { self.producers.get(&producer.producer_id) } else { None };
+        let Some(entry) = entry else {
             report!(failed(Question::KnownProducer, &[]));
             // An unknown producer may start at any sequence number, because its records may have been deleted.
             return Verdict::New;
@@ -310,11 +311,11 @@ impl ProducerStateManager {
         if record.is_control() {
             return;
         }
-        match entry.batches.last_mut().filter(|_| stamp.index > 0) {
-            Some(last) => {
+        match entry.batches.last_mut() {
+            Some(last) if stamp.index > 0 => {
                 *last = BatchMetadata { offset_delta: last.offset_delta + record.count, ..single };
             }
-            None => entry.batches.push(single),
+            _ => entry.batches.push(single),
         }
     }
 

@@ -65,7 +65,7 @@ pub(super) fn check_fetch(
     replica: Option<&FetchingReplica>,
     features: &Features,
 ) -> Result<Readable, ErrorCode> {
-    let epoch = asked.current_leader_epoch.filter(|_| features.fetch_checks_leader_epoch);
+    let epoch = if features.fetch_checks_leader_epoch { asked.current_leader_epoch } else { None };
     if replica.is_none() && features.fetch_from_follower {
         check_epoch(partition, epoch)?;
     } else {

@@ -21,7 +21,10 @@ pub(super) fn preferred(
 ) -> Option<NodeId> {
     let aware =
         settings.features.fetch_from_follower && settings.replica_selector == ReplicaSelector::RackAware;
-    let rack = rack.filter(|_| aware)?;
+    if !aware {
+        return None;
+    }
+    let rack = rack?;
     let stands_there = |id: NodeId| settings.broker_rack.get(id.number()) == Some(rack);
     if stands_there(me) {
         return None;

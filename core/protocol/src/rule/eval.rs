@@ -188,7 +188,7 @@ impl Machine<'_> {
             Method::Length => Value::Number(length as f64),
             Method::Index => {
                 let index = self.number(&arguments[0])?;
-                item(index as i64).filter(|_| floor(index) == index).unwrap_or(Value::Null)
+                if floor(index) == index { item(index as i64).unwrap_or(Value::Null) } else { Value::Null }
             }
             Method::At => item(from_end(self.number(&arguments[0])?)).unwrap_or(Value::Null),
             Method::Slice => {

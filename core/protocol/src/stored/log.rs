@@ -121,7 +121,10 @@ impl<R: Clone> Log<R> {
 
     /// Epoch of the last entry; `None` when the log is empty.
     pub fn last_epoch(&self) -> Option<LeaderEpoch> {
-        self.chunks.last().filter(|_| self.start < self.end)?.entries.last().map(|entry| entry.epoch)
+        if self.start >= self.end {
+            return None;
+        }
+        self.chunks.last()?.entries.last().map(|entry| entry.epoch)
     }
 
     /// Appends an entry that takes one offset, and returns that offset.
@@ -277,7 +280,10 @@ impl<R: Clone> Log<R> {
         let mut chunks = if next < until { &self.chunks[self.chunk_of(next)..] } else { &[] }.iter();
         let mut place = chunks.next().map(|chunk| (chunk, chunk.index_of(next)));
         core::iter::from_fn(move || {
-            let (chunk, index) = place.filter(|_| next < until)?;
+            if next >= until {
+                return None;
+            }
+            let (chunk, index) = place?;
             next = chunk.offset_of(index + 1);
             let is_last = index + 1 == chunk.entries.len();
             place = if is_last { chunks.next().map(|chunk| (chunk, 0)) } else { Some((chunk, index + 1)) };

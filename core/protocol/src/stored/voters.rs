@@ -124,7 +124,10 @@ impl VoterSet {
 
     /// The set with this voter's address updated; `None` if it is not a member (`updateVoter`).
     pub fn updated(&self, voter: Voter) -> Option<VoterSet> {
-        let place = self.place(voter.key.id).filter(|_| self.contains(voter.key))?;
+        if !self.contains(voter.key) {
+            return None;
+        }
+        let place = self.place(voter.key.id)?;
         let mut set = *self;
         set.addresses[place] = voter.address;
         Some(set)

@@ -137,8 +137,10 @@ impl Host<'_> {
 impl OnCommit {
     /// Sends the response with this error code.
     pub(super) fn answer(self, error: ErrorCode, metadata: Option<&TransactionMetadata>, out: &mut Out) {
-        let producer =
-            metadata.filter(|_| error.is_none()).map(|metadata| metadata.producer).unwrap_or_default();
+        let producer = match metadata {
+            Some(metadata) if error.is_none() => metadata.producer,
+            _ => Default::default(),
+        };
         let response = InitProducerIdResponse { error, producer };
         let (asker, message) = match self {
             OnCommit::Nothing | OnCommit::Expired => return,

@@ -288,8 +288,10 @@ impl TransactionMetadata {
 
     /// When the open transaction times out.
     pub fn times_out_at(&self) -> Option<Time> {
-        let started = self.started.filter(|_| self.state == TransactionState::Ongoing);
-        started.map(|started| started + self.timeout)
+        if self.state != TransactionState::Ongoing {
+            return None;
+        }
+        self.started.map(|started| started + self.timeout)
     }
 }
 

@@ -176,7 +176,9 @@ impl TransactionCoordinator {
     pub(super) fn retry_verifications(&mut self, now: Time, host: &Host<'_>, out: &mut Out) {
         for index in 0..self.held.len() {
             let held = &self.held[index];
-            if let Some((coordinator, _)) = held.asked.filter(|_| held.retry_at.is_some_and(|at| at <= now)) {
+            if let Some((coordinator, _)) = held.asked
+                && held.retry_at.is_some_and(|at| at <= now)
+            {
                 self.ask(now, host, index, coordinator, out);
             }
         }

@@ -246,7 +246,9 @@ impl KafkaController {
                 && of == topic
             {
                 config.retain(|&(known, _)| known != other);
-                config.extend(Some((other, value)).filter(|_| !other.is_unset(value)));
+                if !other.is_unset(value) {
+                    config.push((other, value));
+                }
             }
         }
         let mut logs = LogOverrides::default();
@@ -255,7 +257,9 @@ impl KafkaController {
             return io.out.reply(call, Outcome::Refused(ErrorCode::InvalidConfig));
         }
         config.retain(|&(other, _)| other != key);
-        config.extend(Some((key, value)).filter(|_| !key.is_unset(value)));
+        if !key.is_unset(value) {
+            config.push((key, value));
+        }
         config.sort();
         let data = Data::Config(Arc::new(config));
         let write = match exists {

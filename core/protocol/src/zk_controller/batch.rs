@@ -130,7 +130,8 @@ impl ControllerBrokerRequestBatch {
         }
         for (broker, partitions) in batch.stop_replica {
             let Some(stamp) = stamp(broker) else { continue };
-            let epoch_of = |epoch: Option<LeaderEpoch>| epoch.filter(|_| features.stop_replica_epoch);
+            let epoch_of =
+                |epoch: Option<LeaderEpoch>| if features.stop_replica_epoch { epoch } else { None };
             let partitions =
                 partitions.into_iter().map(|(id, (epoch, deletes))| (id, epoch_of(epoch), deletes)).collect();
             let request = StopReplicaRequest { stamp, partitions };

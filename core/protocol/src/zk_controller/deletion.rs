@@ -83,8 +83,8 @@ impl KafkaController {
             deletion.asked.extend(asked);
         }
         let mut waits_for = NodeList::EMPTY;
-        for (_, broker) in dead.into_iter().filter(|_| waits) {
-            if !waits_for.contains(broker) {
+        for (_, broker) in dead {
+            if waits && !waits_for.contains(broker) {
                 waits_for.push(broker);
             }
         }

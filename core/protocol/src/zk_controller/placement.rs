@@ -47,7 +47,7 @@ pub(super) fn spread(
     (start, mut shift): (u32, u32),
 ) -> Vec<NodeList> {
     let all_have_racks = brokers.iter().all(|id| racks.get(id.number()).is_some());
-    let rack_of = |id: NodeId| racks.get(id.number()).filter(|_| all_have_racks);
+    let rack_of = |id: NodeId| if all_have_racks { racks.get(id.number()) } else { None };
     let (ring, rack_count) = alternate(brokers, rack_of);
     let count = ring.len() as u32;
     let wanted = u32::from(replication_factor).min(count);

@@ -37,7 +37,7 @@ impl ZooKeeperServer {
                 return self.on_connect(now, client, correlation, message, out);
             }
             message => {
-                if let Some(connection) = self.clients.get_mut(&client).filter(|_| is_current) {
+                if is_current && let Some(connection) = self.clients.get_mut(&client) {
                     connection.stream.arrived(correlation, message);
                 }
             }
@@ -97,13 +97,12 @@ impl ZooKeeperServer {
     pub(super) fn on_validated(&mut self, session: SessionId, lives: bool, out: &mut Out) {
         let waits = |of: &Connection| of.wanted == session && of.session == SessionId(0);
         let Some((&client, _)) = self.clients.iter().find(|(_, of)| waits(of)) else { return };
-        let known = self.database.sessions().get(&session).filter(|_| lives);
-        match known.map(|is| is.timeout) {
-            Some(timeout) => {
+        match self.database.sessions().get(&session).map(|known| known.timeout) {
+            Some(timeout) if lives => {
                 out.note(Note::SessionMoved { client, session });
                 self.accept(client, session, timeout, out);
             }
-            None => {
+            _ => {
                 self.send(
                     client,
                     ZooKeeperMessage::ConnectResponse { session: SessionId(0), timeout: Span::ZERO },

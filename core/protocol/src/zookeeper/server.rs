@@ -277,7 +277,7 @@ impl ZooKeeperServer {
     /// The leader this member may serve under, which requires having applied that leader's first entry.
     fn current_leader(&self) -> Option<NodeId> {
         let last = self.applied.0.checked_sub(1).and_then(|last| self.disk.log.get(Offset(last)));
-        self.raft.leader().filter(|_| last.is_some_and(|entry| entry.epoch == self.disk.epoch))
+        if last?.epoch == self.disk.epoch { self.raft.leader() } else { None }
     }
 
     fn update_state(&mut self, now: Time, out: &mut Out) {

@@ -111,7 +111,10 @@ impl Batch {
     }
 
     fn read(sim: &Sim, leader: NodeId, partition: TopicPartition, offsets: Range<Offset>) -> Option<Batch> {
-        let log = log_of(sim, leader, partition).filter(|_| !offsets.is_empty())?;
+        if offsets.is_empty() {
+            return None;
+        }
+        let log = log_of(sim, leader, partition)?;
         log.record(offsets.start).filter(|entry| !entry.body.is_no_op() && !entry.body.is_control())?;
         Some(Batch {
             records: log.series(offsets.start, offsets.end).map(|(_, entry)| entry.body).collect(),

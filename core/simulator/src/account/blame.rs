@@ -156,8 +156,11 @@ impl Blame {
             // A successor has committed it.
             Note::BecameLeader { partition, epoch, .. } if self.partition == Some(partition) => {
                 self.uncommitted.retain(|change| {
-                    change.time + MAX_COMMIT_TIME < log.time
-                        || !matches!(change.note, Note::LeaderElected { leader_epoch, .. } if leader_epoch == epoch)
+                    let is_of_epoch = match change.note {
+                        Note::LeaderElected { leader_epoch, .. } => leader_epoch == epoch,
+                        _ => false,
+                    };
+                    change.time + MAX_COMMIT_TIME < log.time || !is_of_epoch
                 });
             }
             Note::ControllerActivated { .. }

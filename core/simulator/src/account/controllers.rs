@@ -80,7 +80,7 @@ impl Account<'_> {
             side,
             apart: voters.iter().find(|node| is_up(sim, *node) && reached(sim, *node, side).is_empty()),
             resigned: self.notes().find_map(resignation).filter(|node| !side.contains(*node)),
-            spare: side.len().checked_sub(majority(voters.len())).filter(|_| is_uniform),
+            spare: if is_uniform { side.len().checked_sub(majority(voters.len())) } else { None },
         })
     }
 
@@ -102,7 +102,10 @@ const fn contested_epoch(log: &NoteLog) -> Option<LeaderEpoch> {
 }
 
 fn resignation(log: &NoteLog) -> Option<NodeId> {
-    log.node.filter(|_| matches!(log.note, Note::BecameResigned { reason: ResignReason::CheckQuorum, .. }))
+    match log.note {
+        Note::BecameResigned { reason: ResignReason::CheckQuorum, .. } => log.node,
+        _ => None,
+    }
 }
 
 /// The first candidate that was refused for one of these reasons.

@@ -68,7 +68,10 @@ impl Account<'_> {
         else {
             return None;
         };
-        let consumer = member_node(member).filter(|_| group == view.group)?;
+        if group != view.group {
+            return None;
+        }
+        let consumer = member_node(member)?;
         let mut own =
             self.notes().take_while(|it| it.event <= log.event).filter(|it| it.node == Some(consumer));
         let missed_poll = own.find_map(|it| match it.note {
@@ -86,7 +89,7 @@ impl Account<'_> {
         Some(Departure {
             consumer,
             missed_poll,
-            silence: fault.filter(|_| is_expiry).map(|fault| log.time.since(fault.at.time)),
+            silence: if is_expiry { fault.map(|fault| log.time.since(fault.at.time)) } else { None },
             has_returned: self.notes().any(|it| match it.note {
                 Note::GroupMemberJoined { member: id, .. } => {
                     is_current(id) && (id != member || it.event > log.event)

@@ -98,9 +98,10 @@ impl Account<'_> {
     /// Whether the deletion of the partition's topic has begun.
     pub fn is_being_deleted(&self, partition: TopicPartition) -> bool {
         let deletion = Command::DeleteTopic(partition.topic);
-        let request = self.history.interventions().iter().find(
-            |done| matches!(done.action, Action::Ask(command) | Action::Call(_, command) if command == deletion),
-        );
+        let request = self.history.interventions().iter().find(|done| match done.action {
+            Action::Ask(command) | Action::Call(_, command) => command == deletion,
+            _ => false,
+        });
         request.is_some_and(|done| {
             notes_after(self.history, done.event)
                 .any(|log| log.note == Note::ReplicaStopped { partition, deleted: true })

@@ -113,8 +113,11 @@ pub fn duplicates(sim: &Sim, partition: TopicPartition) -> Option<Vec<Record>> {
 /// records that only this broker has.
 pub fn single_copies(sim: &Sim, partition: TopicPartition) -> Option<(NodeId, u32)> {
     let replicas = sim.world().registration(partition)?.replicas;
+    if replicas.len() <= 1 {
+        return None;
+    }
     let longest = || replicas.iter().max_by_key(|node| log_of(sim, *node, partition).map(Log::end));
-    let holder = leader(sim, partition).or_else(longest).filter(|_| replicas.len() > 1)?;
+    let holder = leader(sim, partition).or_else(longest)?;
     let log = log_of(sim, holder, partition)?;
     let others: Vec<_> =
         replicas.without(holder).iter().filter_map(|node| log_of(sim, node, partition)).collect();

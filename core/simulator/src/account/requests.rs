@@ -42,15 +42,19 @@ impl Account<'_> {
 
     /// Whether a broker has refused a write to this partition with this error.
     pub fn has_refused_write(&self, own: TopicPartition, wanted: ErrorCode) -> bool {
-        self.notes().any(|log| {
-            matches!(log.note, Note::ProduceRefused { partition, error, .. } if (partition, error) == (own, wanted))
+        self.notes().any(|log| match log.note {
+            Note::ProduceRefused { partition, error, .. } => (partition, error) == (own, wanted),
+            _ => false,
         })
     }
 
     /// Whether a write was refused during this wait, because too few replicas were in sync.
     pub fn has_lacked_replicas(&self, wait: &Wait) -> bool {
-        wait.notes(self.history).iter().any(|log| {
-            matches!(log.note, Note::ProduceRefused { partition, error: ErrorCode::NotEnoughReplicas, .. } if partition == wait.partition)
+        wait.notes(self.history).iter().any(|log| match log.note {
+            Note::ProduceRefused { partition, error: ErrorCode::NotEnoughReplicas, .. } => {
+                partition == wait.partition
+            }
+            _ => false,
         })
     }
 

@@ -45,8 +45,11 @@ impl Account<'_> {
     pub fn survivor(&self, own: TopicPartition) -> Option<Survivor> {
         let history = self.history;
         let new_leader = leader(history.sim(), own)?;
-        let election = notes_after(history, self.start.event).rfind(|log| {
-            matches!(log.note, Note::LeaderElected { partition, .. } | Note::RaftLeaderElected { partition, .. } if partition == own)
+        let election = notes_after(history, self.start.event).rfind(|log| match log.note {
+            Note::LeaderElected { partition, .. } | Note::RaftLeaderElected { partition, .. } => {
+                partition == own
+            }
+            _ => false,
         })?;
         let mut recent = notes_back_from(history, election.event)
             .take_while(|log| log.event.0 + MAX_AGE_EVENTS > election.event.0);

@@ -320,8 +320,9 @@ const fn behind(part: &Part, note: Note) -> Part {
 fn of_truncation(truncation: &Part, earlier: &[NoteLog]) -> Option<Part> {
     truncation.via.filter(|via| via.is(Api::Fetch))?;
     let own = (truncation.partition()?, truncation.node?);
-    let answer = earlier.iter().find(|log| {
-        matches!(log.note, Note::LogDiverged { partition, follower, .. } if (partition, follower) == own)
+    let answer = earlier.iter().find(|log| match log.note {
+        Note::LogDiverged { partition, follower, .. } => (partition, follower) == own,
+        _ => false,
     })?;
     Some(behind(truncation, answer.note))
 }

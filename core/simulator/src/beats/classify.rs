@@ -97,7 +97,10 @@ impl Classifier {
             return (role == Main(Kind::Violation) || !(self.is_election() && is_about_client))
                 .then_some(role);
         }
-        let node = step.node.filter(|_| !self.is_repeated(note))?;
+        let node = step.node?;
+        if self.is_repeated(note) {
+            return None;
+        }
         match self.subject {
             // Its `Observer` classifies the rest.
             Subject::METADATA => None,
@@ -230,7 +233,13 @@ impl Classifier {
             self.row(partition).is_none_or(|row| row.shown().is_some_and(|copy| copy.broker == node));
         match *note {
             Note::SegmentRolled { .. } if is_shown && step.delivered.is_some() => Some(Main(Kind::Roll)),
-            _ if upkeep(note).is_some() => upkeep(note).filter(|_| is_shown),
+            _ if upkeep(note).is_some() => {
+                if is_shown {
+                    upkeep(note)
+                } else {
+                    None
+                }
+            }
             Note::TransactionOpened { .. } if is_shown => Some(Detail),
             _ => match self.of_partition(step, node, note)? {
                 Main(Kind::Commit | Kind::Acknowledge) => Some(Detail),

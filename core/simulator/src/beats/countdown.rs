@@ -214,19 +214,21 @@ pub fn countdowns(sim: &Sim, view: &ClusterView, subject: Subject) -> Vec<Countd
     if is(&[Subject::METADATA]) || (subject == Subject::Quorum && view.ensemble.is_some()) {
         view.brokers.iter().for_each(|broker| search.session(broker.id));
     }
-    for row in subject.partitions(view).filter(|_| !matches!(subject, Subject::Group(_))) {
-        search.raft_election(row);
-        match subject {
-            Subject::Cluster | Subject::METADATA => search.lag(row),
-            Subject::Partition(_) if needs_controller => {
-                row.replicas.iter().for_each(|broker| search.session(broker));
-                search.lag(row);
+    if !matches!(subject, Subject::Group(_)) {
+        for row in subject.partitions(view) {
+            search.raft_election(row);
+            match subject {
+                Subject::Cluster | Subject::METADATA => search.lag(row),
+                Subject::Partition(_) if needs_controller => {
+                    row.replicas.iter().for_each(|broker| search.session(broker));
+                    search.lag(row);
+                }
+                Subject::Partition(_) => {
+                    search.found.extend(row.replicas.iter().filter_map(|broker| former_session(view, broker)))
+                }
+                Subject::Log(_) | Subject::Logs => search.retention(sim, row),
+                _ => {}
             }
-            Subject::Partition(_) => {
-                search.found.extend(row.replicas.iter().filter_map(|broker| former_session(view, broker)))
-            }
-            Subject::Log(_) | Subject::Logs => search.retention(sim, row),
-            _ => {}
         }
     }
     view.groups
@@ -305,7 +307,10 @@ impl Timers<'_> {
 
     fn session(&mut self, id: NodeId) {
         let Some(broker) = self.view.brokers.iter().find(|broker| broker.id == id) else { return };
-        let Some(session) = broker.session.filter(|_| !broker.fenced) else { return };
+        if broker.fenced {
+            return;
+        }
+        let Some(session) = broker.session else { return };
         let (timeout, is_cut) = if self.view.ensemble.is_some() {
             (Timeout::ZooKeeperSession, self.view.zookeepers.iter().all(|server| self.is_cut(id, server.id)))
         } else {

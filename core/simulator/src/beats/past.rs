@@ -73,7 +73,10 @@ impl Finder {
     /// Corrects a beat using later events, which show whether a send stalled and which timer a wait was for.
     fn look_ahead(self, history: &History, beat: &mut Beat, workload: bool) {
         let event = history.end().min(StepId(beat.to.event.0 + LOOK_AHEAD));
-        let Some(time) = history.time_of(event).filter(|_| event > beat.to.event) else { return };
+        if event <= beat.to.event {
+            return;
+        }
+        let Some(time) = history.time_of(event) else { return };
         let stretch = Stretch { until: Some(Position { event, time }), workload };
         let start = Replay::after(history, beat.from.event).into_sim();
         let mut search = self.search(start, beat.from.time, stretch);

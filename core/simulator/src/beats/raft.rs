@@ -35,7 +35,10 @@ pub(super) struct RaftObserver {
 impl RaftObserver {
     /// `None` unless the subject is a Raft group.
     pub(super) fn of(subject: Subject, sim: &Sim) -> Option<RaftObserver> {
-        let partition = subject.partition().filter(|_| subject.is_raft_group(sim.world().genesis.mode))?;
+        if !subject.is_raft_group(sim.world().genesis.mode) {
+            return None;
+        }
+        let partition = subject.partition()?;
         Some(RaftObserver { subject, partition, start: sim.event(), is_foreign: false, is_received: false })
     }
 
@@ -101,8 +104,8 @@ impl RaftObserver {
     fn has_records(&self, flight: &InFlight) -> bool {
         let Some(Message::FetchResponse(response)) = contents(flight) else { return false };
         response.partitions.iter().any(|answer| {
-            answer.partition == self.partition
-                && matches!(&answer.data, Fetched::Records(records) if records.iter().any(|it| !it.body.is_no_op()))
+            let Fetched::Records(records) = &answer.data else { return false };
+            answer.partition == self.partition && records.iter().any(|it| !it.body.is_no_op())
         })
     }
 
@@ -124,7 +127,10 @@ impl RaftObserver {
 pub(super) fn former_session(view: &ClusterView, id: NodeId) -> Option<Countdown> {
     let broker = view.brokers.iter().find(|broker| broker.id == id)?;
     let is_waiting = broker.health == Health::Up && broker.phase == BrokerPhase::Starting && !broker.fenced;
-    let session = broker.session.filter(|_| is_waiting)?;
+    if !is_waiting {
+        return None;
+    }
+    let session = broker.session?;
     let limit = session.expires.since(session.last_contact);
     Some(Countdown { timeout: Timeout::BrokerSession, node: id, since: session.last_contact, limit })
 }

@@ -224,9 +224,11 @@ impl ClientGhost {
         }
         // `last_step` still holds the previous input's records if this step delivered none, as with a dropped message.
         let got_some = notes.iter().any(|note| matches!(note, Note::RecordsConsumed { .. }));
-        for consumed in consumer.last_step.iter().filter(|_| got_some) {
-            let ghost = partitions.ghost(consumed.partition);
-            self.on_consumed(ghost, (slot, consumer.reads_committed()), consumed, findings);
+        if got_some {
+            for consumed in consumer.last_step.iter() {
+                let ghost = partitions.ghost(consumed.partition);
+                self.on_consumed(ghost, (slot, consumer.reads_committed()), consumed, findings);
+            }
         }
     }
 
@@ -270,7 +272,7 @@ impl ClientGhost {
             ghost.check_reader(from, consumed.offset, subject, findings);
         }
         let committed =
-            ghost.committed.get(consumed.offset).filter(|_| consumed.end() <= ghost.committed.end());
+            if consumed.end() <= ghost.committed.end() { ghost.committed.get(consumed.offset) } else { None };
         findings.check(InvariantId::C7, committed.is_some(), subject);
         if let Some(committed) = committed {
             let same =

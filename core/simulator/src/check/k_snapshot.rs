@@ -77,7 +77,9 @@ pub(super) fn check(
         return;
     }
     check_start(look.disk, look.subject(), findings);
-    if let Some(snapshot) = look.disk.snapshots.latest().filter(|_| before.snapshot != now.snapshot) {
+    if before.snapshot != now.snapshot
+        && let Some(snapshot) = look.disk.snapshots.latest()
+    {
         check_content(snapshot, images, committed, look.subject(), findings);
     }
     if before.start != now.start {

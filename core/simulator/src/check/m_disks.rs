@@ -12,8 +12,8 @@ use super::table::InvariantId;
 /// Checks M1 for a log that has grown.
 pub(super) fn check_size(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {
     let (disk, dir) = (&look.broker.replicas.disk, look.replica.dir);
-    if let Some(size) =
-        disk.dirs.get(usize::from(dir)).and_then(|dir| dir.size).filter(|_| !findings.has_groups())
+    if let Some(size) = disk.dirs.get(usize::from(dir)).and_then(|dir| dir.size)
+        && !findings.has_groups()
     {
         let used: u64 = disk.replicas.values().filter(|log| log.dir == dir).map(|log| log.disk_bytes()).sum();
         findings.check(InvariantId::M1, used <= size, subject);
@@ -23,7 +23,10 @@ pub(super) fn check_size(look: &ReplicaStep<'_>, subject: Subject, findings: &mu
 /// Checks M2 for a change that the controller has committed.
 pub(super) fn check_elected(truth: &Truth, change: &PartitionDelta, findings: &mut Findings) {
     let is_current = truth.image.partitions.get(&change.partition) == Some(&change.after);
-    let Some(leader) = change.after.leader.filter(|_| is_current && change.before.is_some()) else { return };
+    if !is_current || change.before.is_none() {
+        return;
+    }
+    let Some(leader) = change.after.leader else { return };
     let offline =
         truth.image.brokers.get(&leader).map(|broker| broker.offline).filter(|dirs| !dirs.is_empty());
     if let Some((offline, disk)) = offline.zip(change.after.disk_of(leader)) {

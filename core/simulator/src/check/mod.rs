@@ -163,8 +163,8 @@ impl Checker {
         let rule = *InvariantId::ALL.get(row as usize)?;
         let ghosts = &self.partitions.ghosts;
         let all = |why: fn(&PartitionGhost) -> Option<VoidReason>| {
-            let first = ghosts.first().and_then(|ghost| why(ghost));
-            first.filter(|_| ghosts.iter().all(|ghost| why(ghost).is_some()))
+            let first = why(ghosts.first()?)?;
+            ghosts.iter().all(|ghost| why(ghost).is_some()).then_some(first)
         };
         let given = RunFacts {
             void: all(|ghost| ghost.void),
@@ -337,7 +337,7 @@ impl Checker {
                     self.truth.check_broker(slot.id, broker, &mut self.findings);
                 }
                 let Checker { findings, truth, partitions, .. } = self;
-                let touched = broker.replicas.touched().filter(|_| scope == Scope::TouchedReplicas);
+                let touched = if scope == Scope::TouchedReplicas { broker.replicas.touched() } else { None };
                 partitions.observe(
                     &BrokerStep { world, truth, slot, broker, notes: &step.notes },
                     touched,

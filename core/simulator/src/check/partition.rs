@@ -99,11 +99,10 @@ impl PartitionGhost {
         {
             self.void.get_or_insert(VoidReason::ForgottenProposal { event, leader });
         }
-        let Some(leader) =
-            after.leader.filter(|_| before.is_none_or(|b| b.leader_epoch != after.leader_epoch))
-        else {
+        if before.is_some_and(|b| b.leader_epoch == after.leader_epoch) {
             return;
-        };
+        }
+        let Some(leader) = after.leader else { return };
         if let Err(place) = self.leaders.binary_search_by_key(&after.leader_epoch, |&(epoch, _)| epoch) {
             self.leaders.insert(place, (after.leader_epoch, leader));
         }

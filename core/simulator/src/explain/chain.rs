@@ -178,11 +178,10 @@ fn background(note: &Note, step: &StepRef, lookup: &impl Fn(StepId) -> Option<St
 /// Like [`background`], for notes from brokers, replicas and clients.
 fn background_of_replica(note: &Note, step: &StepRef, lookup: &impl Fn(StepId) -> Option<StepRef>) -> Found {
     match *note {
-        Note::BecameLeader { partition, epoch, .. } => latest(
-            step,
-            lookup,
-            |note| matches!(*note, Note::LeaderElected { partition: p, leader_epoch, .. } if p == partition && leader_epoch == epoch),
-        ),
+        Note::BecameLeader { partition, epoch, .. } => latest(step, lookup, |note| match *note {
+            Note::LeaderElected { partition: p, leader_epoch, .. } => p == partition && leader_epoch == epoch,
+            _ => false,
+        }),
         Note::BecameFollower { partition, epoch, .. } => latest(step, lookup, |note| match *note {
             Note::LeaderElected { partition: p, leader_epoch, .. }
             | Note::PartitionLeaderless { partition: p, leader_epoch, .. } => {
@@ -190,11 +189,14 @@ fn background_of_replica(note: &Note, step: &StepRef, lookup: &impl Fn(StepId) -
             }
             _ => false,
         }),
-        Note::IsrChangeAccepted { partition, partition_epoch, .. } => latest(
-            step,
-            lookup,
-            |note| matches!(*note, Note::IsrChanged { partition: p, partition_epoch: e, .. } if p == partition && e == partition_epoch),
-        ),
+        Note::IsrChangeAccepted { partition, partition_epoch, .. } => {
+            latest(step, lookup, |note| match *note {
+                Note::IsrChanged { partition: p, partition_epoch: e, .. } => {
+                    p == partition && e == partition_epoch
+                }
+                _ => false,
+            })
+        }
         Note::HighWatermarkFrozen { partition, .. } => latest(step, lookup, |note| shrinks(note, partition)),
         Note::BrokerRegistered { broker, .. } => {
             latest(step, lookup, |note| matches!(*note, Note::Started { node } if node == broker))
@@ -332,7 +334,10 @@ fn gives(note: &Note, reason: ChangeReason) -> bool {
 }
 
 fn shrinks(note: &Note, partition: TopicPartition) -> bool {
-    matches!(*note, Note::IsrChanged { partition: p, old, new, .. } if p == partition && new.len() < old.len())
+    match *note {
+        Note::IsrChanged { partition: p, old, new, .. } => p == partition && new.len() < old.len(),
+        _ => false,
+    }
 }
 
 /// Whether this note ends a fault on `node`.

@@ -90,37 +90,40 @@ impl fmt::Display for Gap {
         match self {
             Gap::Setting(key, release, first) => write!(
                 f,
-                "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove it, or use \
-                 release {first} or later"
+                "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove \
+                 it, or use release {first} or later"
             ),
-            Gap::Throttle(key) => write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft"),
+            Gap::Throttle(key) => {
+                write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft")
+            }
             Gap::WhatIf(WhatIf { node, case, answer, .. }) => write!(
                 f,
-                "this run is not Kafka's behaviour: {node} is made to answer '{answer}' at one {} decision; remove the \
-                 what-if line to see what Kafka does",
+                "this run is not Kafka's behaviour: {node} is made to answer '{answer}' at one {} decision; \
+                 remove the what-if line to see what Kafka does",
                 case.name()
             ),
             Gap::Release(stand_in) => write!(f, "{stand_in}"),
             Gap::OldCutLinks => write!(
                 f,
-                "in this run, as up to kraftscope 0.1.1, a cut link loses messages that TCP would deliver; for the \
-                 current rule, use 'format {FORMAT}' without the line '{OLD_CUT_LINKS}'"
+                "in this run, as up to kraftscope 0.1.1, a cut link loses messages that TCP would deliver; \
+                 for the current rule, use 'format {FORMAT}' without the line '{OLD_CUT_LINKS}'"
             ),
             Gap::LogDirs => f.write_str(
-                "log-dirs: in this mode and release, a broker stops when any of its directories fails, whereas Kafka \
-                 has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or later to simulate that",
+                "log-dirs: in this mode and release, a broker stops when any of its directories fails, \
+                 whereas Kafka has kept running since 1.0 (KIP-112); use mode kraft with release 3.7 or \
+                 later to simulate that",
             ),
             Gap::TieredLogDirs => f.write_str(
-                "log-dirs: before Kafka 3.8, a broker with tiered storage and several log directories does not start; \
-                 use one directory, or release 3.9 or later",
+                "log-dirs: before Kafka 3.8, a broker with tiered storage and several log directories does \
+                 not start; use one directory, or release 3.9 or later",
             ),
             Gap::LocalRetention => f.write_str(
                 "a real broker does not start if its local retention exceeds its total retention; lower \
                  log.local.retention.ms or log.local.retention.bytes",
             ),
             Gap::PartialRacks => f.write_str(
-                "broker.rack: with ZooKeeper, Kafka refuses to place a topic if only some brokers have a rack, whereas \
-                 this run ignores the racks; give every broker a rack, or none",
+                "broker.rack: with ZooKeeper, Kafka refuses to place a topic if only some brokers have a \
+                 rack, whereas this run ignores the racks; give every broker a rack, or none",
             ),
             Gap::SlowHeartbeat => f.write_str(
                 "broker.heartbeat.interval.ms is not below broker.session.timeout.ms, so brokers are fenced \
@@ -252,8 +255,9 @@ mod tests {
     /// Source: KIP-91 (2.1), KIP-354 (2.3), KIP-937 (3.6).
     #[test]
     fn a_setting_that_the_release_lacks_is_reported_once_wherever_it_is_set() {
-        let run = "topic a max.compaction.lag.ms 5000\ntopic b max.compaction.lag.ms 5000\n\
-                   set delivery.timeout.ms 90000\n----\nuntil ready\nconfig a message.timestamp.after.max.ms 1000\n";
+        let run = "topic a max.compaction.lag.ms 5000\ntopic b max.compaction.lag.ms 5000\nset \
+                   delivery.timeout.ms 90000\n----\nuntil ready\nconfig a message.timestamp.after.max.ms \
+                   1000\n";
         let old = caveats(&format!("release 2.0\nmode zookeeper\n{run}"));
         let keys = ["delivery.timeout.ms", "max.compaction.lag.ms", "message.timestamp.after.max.ms"];
         assert_eq!(old.len(), keys.len(), "{old:?}");

@@ -114,7 +114,8 @@ impl Chunk {
 
     pub(super) fn step(&self, event: StepId) -> Option<&StepLog> {
         let at = self.place(event);
-        self.steps.get(at).filter(|_| self.event(at) == event)
+        let step = self.steps.get(at)?;
+        (self.event(at) == event).then_some(step)
     }
 
     /// The retained events in `start..end`.

@@ -104,7 +104,10 @@ fn missing_setting(node: NodeId, command: &Command, genesis: &Genesis) -> Option
         let has_group = genesis.consumers.get(index)?.group.is_some();
         return (!has_group).then_some("has no group; add 'group NAME' to its line");
     }
-    let producer = genesis.producers.get(index).filter(|_| node.kind() == NodeKind::Producer)?;
+    if node.kind() != NodeKind::Producer {
+        return None;
+    }
+    let producer = genesis.producers.get(index)?;
     match command {
         _ if command.is_external() => None,
         _ if *producer.outside => Some("represents an external client, which the script cannot control"),

@@ -435,7 +435,7 @@ impl History {
         later.insert(index, (time, moved.action));
         let again = self.moved == Some(moved.event);
         let replay = self.replay_from(from, later);
-        if let Some(old) = replay.kept.filter(|_| again) {
+        if again && let Some(old) = replay.kept {
             self.others.remove(old as usize);
             self.branch_index -= 1;
         }

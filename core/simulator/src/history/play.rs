@@ -157,8 +157,9 @@ impl ScriptRunner {
 
     /// Whether a line that has not finished [needs the checker](Condition::needs_checker).
     pub fn needs_checker(&self) -> bool {
-        self.lines.iter().skip(self.next).any(|(_, line)| {
-            matches!(line, Line::Until(condition, _) | Line::Expect(condition, _) if condition.needs_checker())
+        self.lines.iter().skip(self.next).any(|(_, line)| match line {
+            Line::Until(condition, _) | Line::Expect(condition, _) => condition.needs_checker(),
+            _ => false,
         })
     }
 

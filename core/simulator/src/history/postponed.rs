@@ -22,10 +22,11 @@ impl History {
     /// Does one stage of a postponed snapshot, at the cursor. Returns whether there was one.
     #[doc(hidden)]
     pub fn continue_snapshot(&mut self) -> bool {
+        let Some(stage) = self.postponed.take() else { return false };
         // A replay would not reproduce a state in which the clock has moved on.
-        let Some(stage) = self.postponed.take().filter(|_| !self.live.has_waited()) else {
+        if self.live.has_waited() {
             return false;
-        };
+        }
         self.postponed = self.branch.continue_snapshot(&mut self.live, stage);
         true
     }

@@ -83,7 +83,9 @@ impl ControllerDowntime {
 
     fn update(&mut self, working: Option<NodeId>, is_elected: bool, now: Time) {
         let Some(node) = working else {
-            if let Some(former) = self.holder.filter(|_| self.lost_since().is_none()) {
+            if let Some(former) = self.holder
+                && self.lost_since().is_none()
+            {
                 self.vacancies.push(Vacancy { start: now, end: None, former, successor: None });
             }
             return;

@@ -204,7 +204,7 @@ impl Leaders {
     /// The partition's leader, if any.
     pub fn leader(&self, partition: TopicPartition) -> Option<NodeId> {
         let lead = self.partitions.get(&partition)?;
-        lead.leader.filter(|_| lead.missing.is_none())
+        if lead.missing.is_none() { lead.leader } else { None }
     }
 
     /// Each partition's leaderless time up to `now`, ordered by partition.

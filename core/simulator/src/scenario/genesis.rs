@@ -119,7 +119,10 @@ fn read_for_nodes(genesis: &mut Genesis, verb: &str, who: &str, rest: &[&str]) -
 
 /// The hint for a genesis line that appears in a script; `None` for any other line. `latency` and `rate` are valid in both.
 pub(super) fn misplaced(line: &str) -> Option<String> {
-    let instead = match line.split_whitespace().next().filter(|_| !is_for_nodes(line))? {
+    if is_for_nodes(line) {
+        return None;
+    }
+    let instead = match line.split_whitespace().next()? {
         "topic" => "; to create a topic in a script, use 'create-topic NAME PARTITIONS REPLICAS'",
         "set" => "; to change a topic in a script, use 'config', 'min-isr' or 'unclean'",
         "distance" => "; to slow a link in a script, use 'link-delay site:east site:west 50ms'",

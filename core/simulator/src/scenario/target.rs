@@ -199,9 +199,9 @@ fn symbolic(line: &str) -> Option<(&str, Target<'_>)> {
     };
     let first = words.clone().next();
     words.find_map(|word| {
-        Target::of(word)
-            .filter(|_| names_nodes(&word) || (verb == "set" && Some(word) == first))
-            .map(|place| (word, place))
+        let target = Target::of(word)?;
+        let is_target = names_nodes(&word) || (verb == "set" && Some(word) == first);
+        is_target.then_some((word, target))
     })
 }
 

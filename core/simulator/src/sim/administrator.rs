@@ -103,9 +103,11 @@ impl Sim {
             return;
         }
         for request in core::mem::take(&mut self.admin_requests) {
-            match self.responsible(&request.command).filter(|_| request.call.is_none()) {
-                Some(node) => self.pending.push_back(Action::Call(node, request.command)),
-                None => self.admin_requests.push(request),
+            match self.responsible(&request.command) {
+                Some(node) if request.call.is_none() => {
+                    self.pending.push_back(Action::Call(node, request.command))
+                }
+                _ => self.admin_requests.push(request),
             }
         }
     }

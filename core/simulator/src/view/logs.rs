@@ -114,7 +114,10 @@ fn show_segments(
             && let Some(record) = cell.record
             && let CompactionKey::By { key, .. } = CompactionKey::of(&record, of_groups)
         {
-            let replaces = |record: &Record| matches!(CompactionKey::of(record, of_groups), CompactionKey::By { key: other, replaces: true, .. } if other == key);
+            let replaces = |record: &Record| match CompactionKey::of(record, of_groups) {
+                CompactionKey::By { key: other, replaces: true, .. } => other == key,
+                _ => false,
+            };
             let mut later = replica.log.series(cell.offset.next(), log_end);
             cell.replaced_by = later.find(|(_, entry)| replaces(&entry.body)).map(|(offset, _)| offset);
         }
@@ -165,7 +168,8 @@ pub(super) fn replica<'a>(
         (Some(record), None, sim.promises().holds(record.producer, record.value))
     });
     let (topic, has_cells) = (partition.topic, !view.cells.is_empty());
-    let committed = sim.checker().filter(|_| has_cells).and_then(|checker| checker.committed(partition));
+    let committed =
+        if has_cells { sim.checker().and_then(|checker| checker.committed(partition)) } else { None };
     for cell in &mut view.cells {
         let known = committed.and_then(|log| log.record(cell.offset));
         cell.ever_committed =

@@ -19,8 +19,10 @@ impl Sim {
     /// The value of the record with this serial number: the one that `send` gave it, or a word that depends only on
     /// the producer and the number. Empty for a record that a coordinator or an external client wrote.
     pub fn value_of(&self, producer: NodeId, serial: u32) -> Text {
-        let slot = self.world().slot(producer).filter(|_| producer.kind() == NodeKind::Producer);
-        let Some(slot) = slot else { return Text::EMPTY };
+        if producer.kind() != NodeKind::Producer {
+            return Text::EMPTY;
+        }
+        let Some(slot) = self.world().slot(producer) else { return Text::EMPTY };
         match slot.process.as_ref().or(slot.disk.client.as_deref()) {
             Some(Process::External(_)) => return Text::EMPTY,
             Some(Process::Producer(state)) => {

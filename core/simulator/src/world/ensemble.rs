@@ -258,8 +258,8 @@ impl Ensemble {
 
     fn on_broker(&mut self, broker: NodeId, event: EventType) {
         let stat: Option<Stat> = self.database.tree().get(Path::Broker(broker)).map(|node| node.stat);
-        match stat.filter(|_| event != EventType::NodeDeleted) {
-            Some(stat) => {
+        match stat {
+            Some(stat) if event != EventType::NodeDeleted => {
                 let broker_epoch = BrokerEpoch(stat.czxid.0);
                 let registration = BrokerRegistration {
                     incarnation: Incarnation(0),
@@ -271,7 +271,7 @@ impl Ensemble {
                 self.image.brokers.insert(broker, registration);
                 self.events.push(Event::Registered(broker, broker_epoch));
             }
-            None => {
+            _ => {
                 self.image.brokers.remove(&broker);
                 self.events.push(Event::Unregistered(broker));
             }

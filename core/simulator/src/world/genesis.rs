@@ -402,6 +402,7 @@ impl Genesis {
         // Kafka's sample configuration sets one replica. A small cluster that does not set the factor is assumed to use it.
         let few = u32::from(self.first_brokers());
         let replicas = if wanted <= few || self.settings.is_set(key) { wanted } else { few };
+        let has_racks = !self.sites.is_empty() || *self.settings.placement_racks() != Racks::NONE;
         self.topics.iter().all(|topic| topic.name != name).then(|| TopicSpec {
             name,
             partitions,
@@ -409,11 +410,7 @@ impl Genesis {
             min_insync_replicas: None,
             unclean_leader_election_enable: None,
             // With racks the placer decides, so that the replicas are spread over them.
-            first_broker: self
-                .broker_ids()
-                .next()
-                .filter(|_| self.sites.is_empty() && *self.settings.placement_racks() == Racks::NONE)
-                .map(NodeId::number),
+            first_broker: if has_racks { None } else { self.broker_ids().next().map(NodeId::number) },
             logs: Rare::default(),
         })
     }

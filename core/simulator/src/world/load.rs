@@ -191,9 +191,10 @@ impl Machines {
         let Some(bytes) = record_bytes(message, |_| true) else { return Some(Span::ZERO) };
         let evicted = self.loads.get(&from).and_then(|load| load.evicted).map(Timestamp::of);
         let is_cached = self.configs.limit(from, Limit::PageCache).is_none();
-        let cold = evicted
-            .filter(|_| !is_cached)
-            .and_then(|at| record_bytes(message, |record| record.timestamp <= at));
+        let cold = match evicted {
+            Some(at) if !is_cached => record_bytes(message, |record| record.timestamp <= at),
+            _ => None,
+        };
         let is_request = matches!(message, Message::ProduceRequest(_) | Message::FetchRequest(_));
         let needs: [(NodeId, Limit, Select, Option<u64>); 4] = [
             (from, Limit::DiskSpeed, |load| &mut load.disk, Some(cold.unwrap_or(0))),
@@ -206,7 +207,7 @@ impl Machines {
             let work = if limit == Limit::RequestTime { Span(value) } else { time_for(amount, value) };
             Some((node, limit, select, work))
         });
-        let muted = self.loads.get(&to).filter(|_| is_request).map(|load| load.throttle(from, now));
+        let muted = if is_request { self.loads.get(&to).map(|load| load.throttle(from, now)) } else { None };
         let mut queued = Span::ZERO;
         for &(node, _, select, work) in work.iter().flatten() {
             queued = queued.max(select(self.loads.entry(node).or_default()).backlog(now) + work);

@@ -260,7 +260,10 @@ fn common_end(one: &ReplicaLog, other: &ReplicaLog) -> Offset {
     let shared = one.epochs.entries().iter().rev().find_map(|line| {
         let theirs = other.end_offset_for(line.epoch)?;
         let has_epoch = other.epochs.entries().iter().any(|own| own.epoch == line.epoch);
-        one.end_offset_for(line.epoch).filter(|_| has_epoch).map(|mine| mine.end.min(theirs.end))
+        if !has_epoch {
+            return None;
+        }
+        one.end_offset_for(line.epoch).map(|mine| mine.end.min(theirs.end))
     });
     // What the other replica has deleted by retention is not at risk.
     shared.unwrap_or_default().max(other.log.start())

@@ -134,7 +134,10 @@ pub fn offset_spec(text: &str) -> Result<OffsetSpec, String> {
         "latest" => Ok(OffsetSpec::Latest),
         "max-timestamp" => Ok(OffsetSpec::MaxTimestamp),
         time => millis(time).map(|millis| OffsetSpec::At(Timestamp(millis))).ok_or_else(|| {
-            format!("'{text}' is not a log position; expected earliest, latest, max-timestamp or a time such as 20s")
+            format!(
+                "'{text}' is not a log position; expected earliest, latest, max-timestamp or a time such as \
+                 20s"
+            )
         }),
     }
 }

@@ -108,7 +108,13 @@ fn any_cluster(seed: u64) -> Genesis {
         genesis.settings.metadata_max_retention_records = rng.below(150);
         genesis.settings.controller_quorum_fetch_snapshot_max_records = 1 + rng.below(10);
     }
-    for rate in Rate::ALL.into_iter().filter(|_| rng.below(3) == 0).collect::<Vec<_>>() {
+    let mut rates = Vec::new();
+    for rate in Rate::ALL {
+        if rng.below(3) == 0 {
+            rates.push(rate);
+        }
+    }
+    for rate in rates {
         let max = if rate == Rate::Cut { 10_000 } else { 20_000 };
         genesis.rates.insert(rate, rng.below(max));
     }

@@ -85,7 +85,8 @@ fn storm_of_produces(seed: u64) -> Harness<Producer> {
     harness.boot();
     for _ in 0..300 {
         let error = ERRORS[rng.below(10) as usize];
-        let named = hint(1 + rng.below(3) as u16, epoch + rng.below(2)).filter(|_| rng.chance(500_000));
+        let leader = hint(1 + rng.below(3) as u16, epoch + rng.below(2));
+        let named = if rng.chance(500_000) { leader } else { None };
         match rng.below(4) {
             0 => {
                 harness.call(send(rng.below(3) as u16, 1 + rng.below(3)));
@@ -135,7 +136,8 @@ fn storm_of_fetches(seed: u64) -> Harness<Consumer> {
     harness.boot();
     for _ in 0..300 {
         let error = ERRORS[rng.below(10) as usize];
-        let named = hint(1 + rng.below(3) as u16, epoch + rng.below(2)).filter(|_| rng.chance(500_000));
+        let leader = hint(1 + rng.below(3) as u16, epoch + rng.below(2));
+        let named = if rng.chance(500_000) { leader } else { None };
         match harness.outbox.front().map(|waiting| waiting.message.clone()) {
             Some(Message::FetchRequest(_)) if rng.chance(500_000) => {
                 let records = if error.is_none() { vec![entry(epoch, 1)] } else { Vec::new() };

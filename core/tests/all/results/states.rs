@@ -268,7 +268,10 @@ fn removal(sim: &Sim, path: Path, interval: &Interval) -> Option<Vec<Action>> {
             if node.kind() == NodeKind::Broker && !is_serving(node) =>
         {
             let keepers = account::voters(sim);
-            let tracks = |server: &NodeId| matches!(world.process(*server), Some(Process::ZooKeeper(it)) if it.tracker().is_some());
+            let tracks = |server: &NodeId| match world.process(*server) {
+                Some(Process::ZooKeeper(it)) => it.tracker().is_some(),
+                _ => false,
+            };
             return Some(vec![match world.ensemble() {
                 Some(_) => Action::Call(keepers.iter().find(tracks)?, Command::ExpireSession(node)),
                 None => Action::Ask(Command::FenceBroker(node)),

@@ -187,7 +187,10 @@ fn storm(seed: u64, leaders_leave: bool) -> Watched {
 /// Asserts that no invariant was violated and no node halted, except one that was named as the leader after getting a
 /// new disk, which also halts in Kafka.
 fn assert_healthy(seed: u64, cluster: &Watched) {
-    let halted = |note: &&Note| matches!(note, Note::QuorumHalted { reason, .. } if *reason != HaltReason::InconsistentLeader);
+    let halted = |note: &&Note| match note {
+        Note::QuorumHalted { reason, .. } => *reason != HaltReason::InconsistentLeader,
+        _ => false,
+    };
     let halted: Vec<&Note> = cluster.notes.iter().filter(halted).collect();
     assert!(cluster.broken.is_empty() && halted.is_empty(), "seed {seed}: {:#?} {halted:#?}", cluster.broken);
 }

@@ -30,7 +30,13 @@ fn a_session_end_is_reported_once_whenever_the_leader_fails() {
         let history = run(&format!(
             "crash broker-2\ncall {leader} expire-session broker-2\nrun {millis}ms\ncrash {leader} unflushed\nrun 17s"
         ));
-        let ends: Vec<_> = history.notes(0..u64::MAX).filter(|logged| matches!(logged.note, Note::SessionExpired { client, .. } if client == NodeId::broker(2))).collect();
+        let ends: Vec<_> = history
+            .notes(0..u64::MAX)
+            .filter(|logged| match logged.note {
+                Note::SessionExpired { client, .. } => client == NodeId::broker(2),
+                _ => false,
+            })
+            .collect();
         let database = history.sim().world().zookeeper_database().expect("a server runs");
         let has_ended = database.tree().get(Path::Broker(NodeId::broker(2))).is_none();
         assert_eq!(ends.len(), usize::from(has_ended), "after {millis} ms");

@@ -78,7 +78,7 @@ impl Consumer {
             instance: self.spec.instance,
             rebalance_timeout: all.then_some(settings.max_poll_interval),
             topics: all.then(|| self.subscribed()),
-            assignor: self.spec.remote_assignor.filter(|_| all),
+            assignor: if all { self.spec.remote_assignor } else { None },
             owned: (all || membership.sends_owned_partitions).then(|| membership.owned.clone()),
         };
         (membership.sends_all_fields, membership.sends_owned_partitions) = (false, false);

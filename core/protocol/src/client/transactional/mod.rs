@@ -366,9 +366,8 @@ impl Producer {
                 return;
             }
             TxnRequest::ProducerId => {
-                let (timeout, known) =
-                    (Span::millis(u64::from(settings.transaction_timeout.0)), transaction.needs_epoch);
-                let producer = Some(producer).filter(|_| known);
+                let timeout = Span::millis(u64::from(settings.transaction_timeout.0));
+                let producer = transaction.needs_epoch.then_some(producer);
                 TransactionMessage::InitProducerIdRequest(InitTransactionsRequest { id, timeout, producer })
             }
             TxnRequest::Partitions(partitions) => {

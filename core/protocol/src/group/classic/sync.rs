@@ -146,7 +146,7 @@ impl ClassicGroup {
     ) -> ErrorCode {
         if self.pending.remove(&request.member).is_none() {
             // An admin client identifies a static member by instance id only (`removeMembersFromConsumerGroup`).
-            let named = request.instance.filter(|_| request.member.is_empty());
+            let named = if request.member.is_empty() { request.instance } else { None };
             let member = named.and_then(|name| self.static_member(name)).unwrap_or(request.member);
             if let Err(error) = self.check_member(member, request.instance) {
                 return error;

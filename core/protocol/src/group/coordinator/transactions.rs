@@ -105,7 +105,10 @@ impl GroupCoordinator {
 impl Group {
     /// Applies this producer's pending offsets on commit, or discards them on abort.
     pub(super) fn end_transaction(&mut self, now: Time, name: Text, producer: ProducerId, commit: bool) {
-        let Some(facts) = self.transactional.remove(&producer).filter(|_| commit) else { return };
+        let Some(facts) = self.transactional.remove(&producer) else { return };
+        if !commit {
+            return;
+        }
         for fact in facts {
             self.apply(name, fact);
             if let Kind::Offset(at) = fact.kind {

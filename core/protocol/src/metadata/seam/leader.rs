@@ -57,7 +57,8 @@ fn reconsider(
     let is_clean =
         |elected: &Elected| !matches!(elected.choice, LeaderChoice::LastKnown | LeaderChoice::Unclean);
     let mut accepted = elected.filter(is_clean).map(|elected| elected.leader);
-    let preferred = candidates.replicas.first().filter(|_| candidates.election == Election::Preferred);
+    let preferred =
+        if candidates.election == Election::Preferred { candidates.replicas.first() } else { None };
     let needs_successor = accepted.is_none() || (accepted != candidates.leader && accepted != preferred);
     if needs_successor && let Some(rule) = hooks.rule {
         accepted = candidates.replicas.iter().find(|&replica| {

@@ -95,7 +95,11 @@ impl ZooKeeperPlane {
         self.shutdown.in_flight = Some((controller, correlation));
         let request = ControlledShutdownRequest {
             broker: self.me,
-            broker_epoch: self.broker_epoch.filter(|_| self.settings.features.broker_epoch_in_requests),
+            broker_epoch: if self.settings.features.broker_epoch_in_requests {
+                self.broker_epoch
+            } else {
+                None
+            },
         };
         let request = ControlMessage::ControlledShutdownRequest(request);
         out.send(controller, correlation, Message::Control(Box::new(request)));

@@ -100,7 +100,9 @@ impl ReplicaManager {
         let mut raft = RaftOut::new(out.dice);
         let given = input(group, &mut ReplicaStorage { replica, now, blocks_after_failure }, &mut raft);
         out.dice = raft.dice;
-        if let Some(as_it_was) = as_it_was.filter(|_| !replica.is_about_to_fail()) {
+        if let Some(as_it_was) = as_it_was
+            && !replica.is_about_to_fail()
+        {
             *group = as_it_was;
             report!(roll_back_group());
             rafts.due.remove(&(before, Due::Group(id)));
@@ -257,7 +259,10 @@ impl ReplicaManager {
         let id = message.partition;
         match message.body {
             PartitionRaftBody::Raft(message) => {
-                let appends = matches!(&message, crate::wire::RaftMessage::Append(request) if !request.entries.is_empty());
+                let appends = match &message {
+                    crate::wire::RaftMessage::Append(request) => !request.entries.is_empty(),
+                    _ => false,
+                };
                 if appends && self.append_fails(id, || 0, out) {
                     return;
                 }

@@ -158,7 +158,7 @@ impl ReplicaManager {
         }
         let confirms = rafts.read_mode != ReadMode::AskFollowers;
         // fetch.max.wait.ms is how long a consumer waits for records, not for a majority.
-        let max_wait = question.as_fetch().filter(|_| !confirms).map(|request| request.max_wait);
+        let max_wait = if confirms { None } else { question.as_fetch().map(|request| request.max_wait) };
         let until = now + max_wait.unwrap_or(rafts.options.silence());
         let ids: Vec<TopicPartition> = waits.keys().copied().collect();
         let fetched = question.as_fetch().map_or(&[][..], |request| &request.partitions);
@@ -203,9 +203,10 @@ impl ReplicaManager {
     ) -> Result<(), ErrorCode> {
         let reads_committed =
             self.rafts.as_ref().is_some_and(|rafts| rafts.read_mode != ReadMode::AskFollowers);
-        let Some(replica) = self.disk.replicas.get(&partition).filter(|_| reads_committed) else {
+        if !reads_committed {
             return Ok(());
-        };
+        }
+        let Some(replica) = self.disk.replicas.get(&partition) else { return Ok(()) };
         if read_epoch > Some(replica.vote.epoch) {
             return Err(ErrorCode::UnknownLeaderEpoch);
         }
@@ -276,7 +277,7 @@ impl ReplicaManager {
         let group = rafts.groups.get(&id);
         let leads = group.is_some_and(RaftGroup::is_leader);
         let knows = group.is_some_and(RaftGroup::knows_commits);
-        let confirmed = group.and_then(|group| group.confirmed(now)).filter(|_| knows);
+        let confirmed = if knows { group.and_then(|group| group.confirmed(now)) } else { None };
         for key in 0..rafts.reads.keys_end() {
             let Some(rafts) = &mut self.rafts else { return };
             let Some(read) = rafts.reads.get_mut(key) else { continue };
@@ -445,8 +446,11 @@ fn add_found(
     entry: Entry<Record>,
     out: &mut Out,
 ) {
+    if !answer.error.is_none() {
+        return;
+    }
     let asked = request.partitions.iter().find(|asked| asked.partition == answer.partition);
-    let Some(asked) = asked.filter(|_| answer.error.is_none()) else { return };
+    let Some(asked) = asked else { return };
     if matches!(&answer.data, Fetched::Records(records) if !records.is_empty()) {
         return;
     }

@@ -20,8 +20,12 @@ pub(in crate::replication) fn is_duplicate(
     (stamp, count): (BatchHeader, u32),
     out: &mut Out,
 ) -> Option<bool> {
-    let rule = settings.rule_for(Point::Duplicate).filter(|_| stamp.sequence.is_some())?;
-    Some(ask(rule, duplicate_inputs(replica, stamp, count), out))
+    let rule = settings.rule_for(Point::Duplicate)?;
+    if stamp.sequence.is_some() {
+        Some(ask(rule, duplicate_inputs(replica, stamp, count), out))
+    } else {
+        None
+    }
 }
 
 /// The offsets of a batch that a student's rule calls a duplicate, although the leader does not remember it, as after a

@@ -76,7 +76,7 @@ impl Positions {
         let mut parts =
             Vec::from_iter(fact(if is_leader { Kind::LogAppend } else { Kind::LogFetch }, old.end..new.end));
         let committed = others.clone().map(|other| other.committed).fold(old.committed, Offset::max);
-        if let Some(commit) = fact(Kind::LogCommit, committed..new.committed).filter(|_| is_leader) {
+        if is_leader && let Some(commit) = fact(Kind::LogCommit, committed..new.committed) {
             parts.push(commit);
             let reports = event.notes.iter().filter(|note| matches!(note, Note::MetadataCommitted { .. }));
             parts.extend(reports.map(|note| part(event, None, *note)));
@@ -104,7 +104,8 @@ impl MetadataLog<'_> {
 }
 
 fn moves_leader(log: MetadataLog<'_>, offsets: Range<Offset>) -> bool {
-    log.disk.log.iter(offsets.start, offsets.end).any(
-        |(_, entry)| matches!(entry.body, MetadataRecord::PartitionChange { change, .. } if change.leader.is_some()),
-    )
+    log.disk.log.iter(offsets.start, offsets.end).any(|(_, entry)| match entry.body {
+        MetadataRecord::PartitionChange { change, .. } => change.leader.is_some(),
+        _ => false,
+    })
 }

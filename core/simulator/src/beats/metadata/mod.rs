@@ -50,7 +50,9 @@ impl Observer {
         let Some(report) = replay.advance_with_message(history) else { return false };
         self.parts = reported(replay);
         self.parts.extend(tree::writes(replay, zxid));
-        if let Some((_, flight)) = report.message.filter(|_| report.is_received) {
+        if report.is_received
+            && let Some((_, flight)) = report.message
+        {
             self.parts.extend(tree::deliveries(replay, &flight, change));
         }
         true

@@ -360,8 +360,9 @@ impl Search {
             let background = background::of(&self.beat, before, &earlier);
             self.beat.parts.extend(background);
         }
-        if let Some(after) =
-            self.after.as_ref().filter(|_| self.beat.kind >= Kind::Action && !before.sites.is_empty())
+        if let Some(after) = &self.after
+            && self.beat.kind >= Kind::Action
+            && !before.sites.is_empty()
         {
             self.beat.sites =
                 sites::affected(&self.beat, before, &after.sim().view_in(Detail::Offsets).sites);
@@ -380,8 +381,9 @@ impl Search {
         else {
             return;
         };
-        let found = self.recent_notes(history).into_iter().find(|log| {
-            matches!(log.note, Note::LeaderElected { partition, leader_epoch, .. } if partition == led && leader_epoch == epoch)
+        let found = self.recent_notes(history).into_iter().find(|log| match log.note {
+            Note::LeaderElected { partition, leader_epoch, .. } => partition == led && leader_epoch == epoch,
+            _ => false,
         });
         if let Some(log) = found {
             let is_old = log.time + NOTICEABLE < self.beat.to.time;

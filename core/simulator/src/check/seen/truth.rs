@@ -39,7 +39,10 @@ impl PartitionDelta {
     pub(crate) fn unclean_revert(&self) -> Option<NodeId> {
         let (before, after) = (self.before?, &self.after);
         let reverts = Reassignment::of(&before).is_in_progress() && !Reassignment::of(after).is_in_progress();
-        let Revert { replicas, isr, unclean } = Revert::of(&before).filter(|_| reverts)?;
+        if !reverts {
+            return None;
+        }
+        let Revert { replicas, isr, unclean } = Revert::of(&before)?;
         (unclean && replicas == after.replicas && isr == after.isr).then_some(isr.first()?)
     }
 

@@ -146,7 +146,7 @@ fn no_action(line: &str, instead: Option<String>) -> String {
         Some(instead) => format!("'{line}' is not an action; use '{instead}'"),
         None => format!(
             "'{line}' is not an action; examples: 'crash broker-1', 'cut broker-1 broker-2', 'pause \
-                broker-2', 'send producer-1 orders key-1 5', 'elect orders-0'"
+             broker-2', 'send producer-1 orders key-1 5', 'elect orders-0'"
         ),
     }
 }
@@ -201,7 +201,10 @@ fn change(verb: &str, rest: &[&str]) -> Result<Change, String> {
             let number = percent.strip_suffix('%').and_then(|number| number.parse().ok());
             let number = number.filter(|&number: &u32| number <= MAX_CLOCK_PERCENT);
             let number = number.ok_or_else(|| {
-                format!("'{percent}' is not a clock speed; expected 0% to {MAX_CLOCK_PERCENT}%, or an offset such as +2h")
+                format!(
+                    "'{percent}' is not a clock speed; expected 0% to {MAX_CLOCK_PERCENT}%, or an offset \
+                     such as +2h"
+                )
             })?;
             Ok(Change::Clock(NodeId::parse(node)?, number))
         }

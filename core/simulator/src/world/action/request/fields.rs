@@ -120,8 +120,11 @@ impl Writer<'_> {
 /// Characters that have a meaning in a scenario, and a lone `-`, are percent-encoded.
 impl Word for Text {
     fn parse(word: &str, _: &Names) -> Result<Text, String> {
+        if word == NONE {
+            return Ok(Text::EMPTY);
+        }
         let mut parts = word.split('%');
-        let mut bytes = Vec::from(parts.next().filter(|_| word != NONE).unwrap_or_default());
+        let mut bytes = Vec::from(parts.next().unwrap_or_default());
         for part in parts {
             let escape = part.split_at_checked(2);
             let escape = escape.and_then(|(hex, rest)| Some((u8::from_str_radix(hex, 16).ok()?, rest)));
@@ -163,7 +166,10 @@ impl<T: Word> Word for Option<T> {
 /// A comma-separated list.
 impl<T: Word> Word for Vec<T> {
     fn parse(word: &str, names: &Names) -> Result<Vec<T>, String> {
-        word.split(',').filter(|_| word != NONE).map(|item| T::parse(item, names)).collect()
+        if word == NONE {
+            return Ok(Vec::new());
+        }
+        word.split(',').map(|item| T::parse(item, names)).collect()
     }
 
     fn show(&self, names: &Names) -> String {
