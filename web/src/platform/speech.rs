@@ -12,10 +12,10 @@ pub const REGION: &str = "aloud";
 const SOURCES: &str = ".narration-words, .moment, .strip-words, .cmp-result [data-testid=result-table] > p, \
     .notice[data-bad=false]:not([data-key='notice.done']) > span";
 /// Controls, the heading that gets the focus, and reminders of what has been said.
-const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, .key-caption, .strip-key, \
+const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, \
     .why-button, .skip-link, .busy, [data-testid=checking], [aria-hidden=true]";
-const CAPTIONS: &str = "[data-testid=sentence]";
-const REASONS: &str = "[data-testid=why-line], .strip-moment > .strip-why, .routine, .stuck";
+const CAPTIONS: &str = "[data-testid=sentence], .key-caption, .strip-key";
+const REASONS: &str = "[data-testid=why-line], .key-why, .strip-moment > .strip-why, .routine, .stuck";
 const BLOCKS: &str = "p, li, div, button, .finish > *, .finish a";
 
 /// The paragraphs that the page shows, each once.
