@@ -1,8 +1,7 @@
-//! The commands that need a real browser: `cargo xtask test`, `shots`, `picture` and `browser-bench`.
+//! The commands that need a real browser: `cargo xtask test`, `shots`, `manual`, `picture` and `browser-bench`.
 //!
 //! Each one builds the page, serves it locally and opens it in headless Chromium; see [`stage`]. To add a test, see
 //! [`cases`].
-mod animation;
 mod bench;
 mod cards;
 mod cases;
@@ -12,6 +11,7 @@ mod firefox;
 mod host;
 mod link;
 mod loading;
+mod manual;
 mod menus;
 mod nginx;
 mod page;
@@ -39,7 +39,8 @@ fn run() -> Result<()> {
         Some("test") => cases::run(args),
         Some("shots") => shots::run(args),
         Some("picture") => picture::run(args),
-        Some("animation") => animation::run(args),
+        Some("manual") => manual::run(args),
+        Some("animation") => manual::run_animation(args),
         Some("browser-bench") => bench::run(args),
         other => bail!("unknown browser command {other:?}; see `cargo xtask help`"),
     }

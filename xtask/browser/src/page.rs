@@ -7,6 +7,8 @@ use crate::shell;
 use crate::stage::Bundles;
 use crate::webdriver::{Pointer, Session, file_url};
 use anyhow::{Context, Result, ensure};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use page_server::Site;
 use serde_json::{Value, json};
 use std::cell::RefCell;
@@ -411,6 +413,13 @@ impl Page {
     /// Saves a screenshot.
     pub(crate) fn screenshot(&self, path: &Path) -> Result<()> {
         shell::write(path, self.session.screenshot()?)
+    }
+
+    /// Takes a screenshot as a WebP file with this quality, from 0 to 100.
+    pub(crate) fn screenshot_webp(&self, quality: u8) -> Result<Vec<u8>> {
+        let options = json!({ "format": "webp", "quality": quality });
+        let reply = self.session.devtools("Page.captureScreenshot", options)?;
+        Ok(STANDARD.decode(reply["data"].as_str().context("the screenshot has no data")?)?)
     }
 
     /// Collects whatever diagnostics are still available after a failure.

@@ -46,7 +46,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   shots DIR --challenge NAME[,NAME]          capture a challenge at the start, with its hints, and solved
   shots DIR --film MOMENT [--frames N]       capture consecutive frames during playback
   picture                                    regenerate the placeholder that index.html shows while the page loads
-  animation                                  record the README's animation
+  manual [NAME...]                           retake the pictures in docs/pictures/list.txt, or the named ones
+  animation                                  retake only the README's animation
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts

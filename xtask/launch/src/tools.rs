@@ -32,7 +32,7 @@ impl Tool {
             "lockstep" => ("kraftscope-lockstep", None),
             "twin" => ("kraftscope-twin", None),
             "dist" | "package" => ("xtask-dist", Some("wasm-release")),
-            "shots" | "picture" | "animation" => ("xtask-browser", Some("wasm-dev")),
+            "shots" | "picture" | "manual" | "animation" => ("xtask-browser", Some("wasm-dev")),
             "browser-bench" if has("--loading") => ("xtask-browser", None),
             "browser-bench" => {
                 ("xtask-browser", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
