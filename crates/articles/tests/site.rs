@@ -422,12 +422,12 @@ fn a_local_server_gets_a_page_with_its_frames_and_no_canonical_link() {
 
 #[test]
 fn the_election_and_the_high_watermark_have_a_sequence_as_a_diagram_and_as_a_list() {
-    for (name, label) in [
-        ("kraft-election", "BeginQuorumEpoch 2"),
-        ("high-watermark", "Produce milk"),
-        ("questions", "Produce tea"),
+    for (name, english, chinese) in [
+        ("kraft-election", "BeginQuorumEpoch 2", "BeginQuorumEpoch 2"),
+        ("high-watermark", "Produce milk", "Produce 牛奶"),
+        ("questions", "Produce tea", "Produce 茶叶"),
     ] {
-        for lang in Lang::WRITTEN {
+        for (lang, label) in [(Lang::English, english), (Lang::Chinese, chinese)] {
             let html = &SITE[&format!("articles/{}/{name}.html", lang.tag())];
             let sequence = only(html, "<section class=\"sequence\"", "</section>");
             assert!(only(sequence, "<svg", "</svg>").contains(label), "{name}");
