@@ -99,3 +99,25 @@ fn a_larger_screen_shows_more_records() {
         assert!(counts.is_sorted() && counts[0] < counts[2], "{subject:?}: {counts:?}");
     }
 }
+
+#[test]
+fn a_backlog_lands_beside_the_records_that_it_will_push_out_of_view() {
+    for size in [LAPTOP, PHONE] {
+        let mut history = cluster(Mode::KRaft, 1, SMALL);
+        play(&mut history, "send producer-1 orders-0 - 9; run 1s");
+        let beats = story(&mut history, "cluster", "send producer-1 orders-0 - 16; run 1s");
+        let beat = beats.iter().find(|beat| beat.kind == Kind::Append).unwrap();
+        for progress in [0.0, 0.2, 0.4, 0.6, 1.0] {
+            let picture = frame(&mut history, beat, size, progress);
+            assert!(!texts_of(&picture, "record").is_empty(), "{size:?} at {progress}");
+        }
+        let last = frame(&mut history, beat, size, 1.0);
+        let parcel = last.items.iter().find(|item| item.key.starts_with("parcel")).unwrap();
+        let target = last
+            .targets
+            .iter()
+            .rfind(|target| matches!(target.hit, Hit::Record(..)) && target.area.contains(parcel.shift));
+        let newest = Hit::Record(TopicPartition::default(), NodeId::broker(1), Offset(24));
+        assert_eq!(target.map(|target| target.hit), Some(newest), "{size:?}");
+    }
+}

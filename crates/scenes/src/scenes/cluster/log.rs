@@ -76,6 +76,8 @@ struct Window<'v> {
     start: u64,
     end: u64,
     columns: Columns,
+    /// The newest record of a backlog that will replace all records in view. It lands in the last column.
+    arriving: Option<Offset>,
     record_width: f64,
 }
 
@@ -96,9 +98,17 @@ impl<'v> Window<'v> {
         // A point of view has a question mark after the records that it knows of.
         let spare = u64::from(state.scene.belief.is_some() && count > 1);
         let usual = (end + spare).saturating_sub(count);
-        let first = state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
+        let mut first =
+            state.scene.script.first_in_view(row.view.partition, usual, count).max(start.min(end));
+        let mut arriving = None;
+        // To make room for a long backlog, all logs would first be emptied, as if they were lost.
+        let own_end = row.view.copies.iter().map(|copy| copy.log.end.0).max().unwrap_or(0);
+        if !state.scene.is_after && count > 1 && start < own_end && own_end <= first {
+            arriving = Some(Offset(end.min(first + count) - 1));
+            first = (own_end + 1).saturating_sub(count).max(start);
+        }
         let columns = Columns::new(first, count).with_pin(state.scene, row.view.partition);
-        Window { framed, start, end, columns, record_width }
+        Window { framed, start, end, columns, arriving, record_width }
     }
 
     fn cell(&self, log: Rect, offset: Offset) -> Rect {
@@ -175,6 +185,9 @@ pub(super) fn draw(
         parts::earlier_records(canvas, replica, first);
     }
     let last = Offset(window.columns.end - 1);
+    if let Some(offset) = window.arriving {
+        canvas.cells.push(Cell { replica, offset, area: window.cell(log, last) });
+    }
     if copy.log.end > last.next() {
         parts::later_records(canvas, replica, window.cell(log, last));
     }
@@ -207,7 +220,7 @@ pub(super) fn draw(
 
 /// The dark corner of the first record of a new epoch, so that its colour is not the only sign.
 pub(super) fn epoch_corner(record: Rect) -> Shape {
-    Shape::icon("M0 0H7L0 7Z", record.at(0.0, 0.0), 1.0, Paint::Ink)
+    Shape::icon("M-12-12H12L-12 12Z", record.at(0.0, 0.0).by(1.0, 1.0), 0.3, Paint::Ink)
 }
 
 /// Whether this replica sets the partition's high watermark.
