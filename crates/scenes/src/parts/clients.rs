@@ -14,7 +14,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ConsumerView, Health, ProducerView};
+use kraftscope_core::view::{ConsumerView, Health, PartitionView, ProducerView, ReplicaRole};
 use kraftscope_core::wire::Api;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::rounded;
@@ -135,8 +135,8 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
         };
         card.facts.push(Fact::new(text, Paint::Producer).or_brief(canvas.stage.count("waiting", waiting)));
     }
-    card.facts
-        .extend(insight.cached_leader.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
+    let cached = cached_leader(scene, producer.id);
+    card.facts.extend(cached.and_then(|cached| outdated_leader(scene, canvas, producer.id, cached)));
     if producer.failed > 0 {
         card.facts.push(Fact::new(canvas.stage.count("failed", producer.failed), Paint::Bad));
     }
@@ -178,6 +178,19 @@ fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact 
 fn counts_other_partitions(scene: &Scene<'_, '_>) -> bool {
     let shown = scene.stage.subject.partition();
     shown.is_some() && Subject::Logs.partitions(scene.view).any(|row| Some(row.partition) != shown)
+}
+
+/// The leader in a producer's metadata. It is withheld while a question offers that broker, if it is a replaced leader
+/// that still accepts writes, because the producer's wire would point at the answer.
+pub(crate) fn cached_leader(scene: &Scene<'_, '_>, producer: NodeId) -> Option<NodeId> {
+    let cached = scene.insight(producer).cached_leader?;
+    let is_zombie = |row: &PartitionView| {
+        let mut leaders = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader);
+        crowned(row) != Some(cached) && leaders.any(|copy| copy.broker == cached && copy.health == Health::Up)
+    };
+    let is_withheld = scene.stage.viewer.guesses.iter().any(|guess| guess.offers(cached))
+        && scene.stage.subject.partitions(scene.view).any(is_zombie);
+    (!is_withheld).then_some(cached)
 }
 
 /// The leader in a producer's metadata, if another broker has taken over.

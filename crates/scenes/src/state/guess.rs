@@ -1,5 +1,6 @@
 //! The options of a question that are marked in the picture.
 
+use kraftscope_core::id::NodeId;
 use kraftscope_tutorials::Spot;
 
 /// One such option.
@@ -11,6 +12,13 @@ pub struct Guess {
     pub spots: Vec<Spot>,
     /// How it is marked.
     pub status: GuessStatus,
+}
+
+impl Guess {
+    /// Whether it can be chosen, and stands for this process.
+    pub(crate) fn offers(&self, node: NodeId) -> bool {
+        self.status == GuessStatus::Open && self.spots.contains(&Spot::Node(node))
+    }
 }
 
 /// How far an option has come.

@@ -8,8 +8,9 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
+use kraftscope_scenes::guess::{Guess, GuessStatus};
 use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
-use kraftscope_tutorials::{Chapter, Lesson};
+use kraftscope_tutorials::{Chapter, Lesson, Spot};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -156,6 +157,17 @@ fn a_producer_shows_an_outdated_leader_and_keeps_its_losses() {
     play(&mut history, &["send producer-1 orders-0; run 200ms"; 20].join(";"));
     assert_says(&history, PRODUCER, &["3 ", "lost"]);
     assert!(!texts_of(&still(&history, LAPTOP), Some(NodeId::producer(2))).concat().contains("lost"));
+}
+
+#[test]
+fn no_wire_points_at_a_zombie_while_a_question_offers_it() {
+    let history = after_card("09-zombie-leader", 3);
+    for (status, is_shown) in [(GuessStatus::Open, false), (GuessStatus::Chosen, true)] {
+        let guesses = [Guess { option: 0, spots: vec![Spot::Node(NodeId::broker(1))], status }];
+        let picture = still_for(&history, LAPTOP, Viewer { guesses: &guesses, ..Viewer::default() });
+        assert_eq!(picture.items.iter().any(|item| item.key.starts_with("link producer")), is_shown);
+        assert_eq!(texts_of(&picture, Some(PRODUCER)).contains(&"thinks broker 1 leads"), is_shown);
+    }
 }
 
 #[test]

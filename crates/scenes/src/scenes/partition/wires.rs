@@ -11,7 +11,7 @@ use crate::place::Place;
 use crate::script::{Track, Trip};
 use crate::token::ICON;
 use crate::tracks::Route;
-use crate::{links, network, servers, wire};
+use crate::{clients, links, network, servers, wire};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
 
@@ -31,7 +31,7 @@ pub(super) fn believed_leaders(scene: &Scene<'_, '_>, row: &PartitionView) -> Ve
         return pairs;
     }
     for producer in &scene.view.producers {
-        pairs.extend(scene.insight(producer.id).cached_leader.map(|leader| (producer.id, leader)));
+        pairs.extend(clients::cached_leader(scene, producer.id).map(|leader| (producer.id, leader)));
     }
     for consumer in &scene.view.consumers {
         let source = consumer.read_replicas.iter().find(|source| source.0 == row.partition);
