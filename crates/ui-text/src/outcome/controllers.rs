@@ -15,6 +15,12 @@ fn share(study: &Study<'_>, number: u32) -> Vec<Arg> {
     vec![count(number), ("of", total.to_string()), ("min", majority(total).to_string())]
 }
 
+/// A finding about the time without a controller. If none could act at the start, the run has only the rest of that time.
+fn without_controller(study: &Study<'_>, key: &str, args: &[Arg]) -> Finding {
+    let ending = if working_controller(study.account.before()).is_none() { ".another" } else { "" };
+    study.finding(&format!("{key}{ending}"), args).lasting(study.account.vacancy())
+}
+
 /// No controller can act at the end, or the quorum has been lost meanwhile.
 fn vacancy(study: &Study<'_>) -> Option<Finding> {
     let sim = study.sim();
@@ -34,10 +40,8 @@ fn vacancy(study: &Study<'_>) -> Option<Finding> {
         .vacancy
         .iter()
         .find(|(time, remedy)| *remedy == Some(Remedy::Quorum) && time.0 > 0)?;
-    let span = study.account.vacancy();
-    let finding =
-        study.finding("vacancy", &[study.span(span)]).because(study.say("vacancy.why", &share(study, 0)));
-    Some(finding.lasting(span).noticed(Notice::Drawn))
+    let finding = without_controller(study, "vacancy", &[study.span(study.account.vacancy())]);
+    Some(finding.because(study.say("vacancy.why", &share(study, 0))).noticed(Notice::Drawn))
 }
 
 fn size(study: &Study<'_>) -> Option<Finding> {
@@ -68,15 +72,14 @@ fn split(study: &Study<'_>) -> Option<Finding> {
 
 fn election(study: &Study<'_>) -> Option<Finding> {
     let active = working_controller(study.sim())?;
-    let span = study.account.vacancy();
-    let args = [study.node(active), study.span(span)];
+    let args = [study.node(active), study.span(study.account.vacancy())];
     let Some(election) = study.account.controller_election() else {
         let challenge =
             study.account.challenger().map(|node| study.say("stays.refused", &[study.node(node)]));
         let notice = if challenge.is_some() { Notice::Drawn } else { Notice::Compared };
         return Some(match study.account.vacancies() {
             [] => study.finding("stays", &args).because(challenge).noticed(notice),
-            _ => study.finding("stays.back", &args).lasting(span).noticed(Notice::Drawn),
+            _ => without_controller(study, "stays.back", &args).noticed(Notice::Drawn),
         });
     };
     let reason = match (election.split_epoch, election.behind, election.votes) {
@@ -91,7 +94,7 @@ fn election(study: &Study<'_>) -> Option<Finding> {
     };
     let is_in_scene = matches!(study.subject, Subject::Quorum | Subject::METADATA);
     let notice = if is_in_scene { Notice::Stated } else { Notice::Drawn };
-    Some(study.finding("elected.late", &args).because(reason).lasting(span).noticed(notice))
+    Some(without_controller(study, "elected.late", &args).because(reason).noticed(notice))
 }
 
 fn spare(study: &Study<'_>) -> Option<Finding> {

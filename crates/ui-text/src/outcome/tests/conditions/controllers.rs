@@ -52,13 +52,13 @@ impl Truth<'_> {
                 u64::from(named()?.epoch.0) == said.number("n")
                     && !self.history.genesis().settings.features.pre_vote
             }
-            "stays" | "stays.back" => {
+            "stays" | "stays.back" | "stays.back.another" => {
                 is_active()
                     && Replay::after(self.history, self.start.event).sim().world().active_controller()
                         == active
             }
             "stays.refused" => was_refused(&[VoteRefusal::LeaderAlive, VoteRefusal::IsLeader]),
-            "elected.late" => {
+            "elected.late" | "elected.late.another" => {
                 is_active()
                     && self.since(|node, note| {
                         node == active
@@ -100,7 +100,9 @@ impl Truth<'_> {
             "no-controller.erased" => {
                 self.since(|_, note| matches!(note, Note::ClientDeclined { behind: true, .. }))
             }
-            "vacancy" => self.has_controller() && self.start.time + said.span("span") <= self.view.now,
+            "vacancy" | "vacancy.another" => {
+                self.has_controller() && self.start.time + said.span("span") <= self.view.now
+            }
             _ => return None,
         })
     }
