@@ -5,7 +5,7 @@ use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::insight::Insight;
 use crate::landmarks::Landmark;
-use crate::layout::{Fonts, MIN_TARGET, Viewport, space};
+use crate::layout::{Fonts, Viewport, space};
 use crate::machine::Machine;
 use crate::parts::meaning::Meaning;
 use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
@@ -363,7 +363,7 @@ impl<'a> Canvas<'a> {
     pub(crate) fn target(&mut self, hit: Hit, mut area: Rect, label: String) {
         if !label.is_empty() && matches!(hit, Hit::Link(..) | Hit::Flight(_) | Hit::Timer(..) | Hit::Group(_))
         {
-            area = area.at_least(MIN_TARGET);
+            area = self.picture.touchable(area);
         }
         self.picture.targets.push(Target { hit, area, label });
     }

@@ -75,6 +75,9 @@ impl Stage<'_> {
                 controls.push(Control { setting, area, label });
             }
         }
+        for control in &mut controls {
+            control.area = picture.touchable(control.area);
+        }
         controls
     }
 

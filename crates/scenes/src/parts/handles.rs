@@ -53,7 +53,10 @@ impl Handles {
         }
     }
 
-    pub(crate) fn add_to(self, picture: &mut Picture) {
+    pub(crate) fn add_to(mut self, picture: &mut Picture) {
+        for button in self.spots.iter_mut().filter(|spot| !spot.label.is_empty()) {
+            button.area = picture.touchable(button.area);
+        }
         let margins = self.lines.iter().chain(&self.spots).map(|target| Target {
             hit: target.hit,
             area: target.area.at_least(FINGER_WIDTH),

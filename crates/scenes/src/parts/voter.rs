@@ -288,7 +288,11 @@ impl<'v> Voter<'v> {
             facts.push(canvas.stage.fill("quorum.last-record", &values));
             let mut changes =
                 metadata::changes(scene.stage, scene.machines, self.id, self.log.start..self.log.end);
-            facts.extend(changes.next_back().map(|record| record.sentence(scene.stage)));
+            facts.extend(
+                changes
+                    .next_back()
+                    .map(|record| scene.stage.count("say.latest", record.sentence(scene.stage))),
+            );
         }
         canvas.anchor(self.id, area, &facts.iter().map(String::as_str).collect::<Vec<_>>());
     }

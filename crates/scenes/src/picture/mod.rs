@@ -10,7 +10,7 @@ pub mod text;
 pub(crate) mod timing;
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
+use crate::layout::{MIN_TARGET, space};
 use crate::place::Place;
 use crate::text::{bold_width_of, fit, fit_bold, width_of};
 use crate::timing::within;
@@ -454,6 +454,11 @@ impl Picture {
         for item in self.items.iter_mut().filter(|item| is_replaced(item)) {
             item.opacity *= 1.0 - within(progress, (0.0, 0.5));
         }
+    }
+
+    /// An area, enlarged until a finger can hit it at this scale.
+    pub(crate) fn touchable(&self, area: Rect) -> Rect {
+        area.at_least(MIN_TARGET / self.scale.min(1.0))
     }
 
     /// Frames the selected thing, if it is in the picture.

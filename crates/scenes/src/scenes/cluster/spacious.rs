@@ -87,10 +87,9 @@ fn status(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> F
         }
         "row.stale" => stage.text("stale-leader"),
         "row.cut-off" if crowned(row.view) == Some(copy.broker) => stage.text("row.leader-cut-off.short"),
-        // A broker that has been elected is no follower, even before it knows.
-        "row.synced" if copy.role == ReplicaRole::Follower && row.view.leader != Some(copy.broker) => {
-            both(stage.text("follower"), brief.clone())
-        }
+        // A broker that has been elected is no follower, even before it knows. It may have been behind.
+        "row.synced" if row.view.leader == Some(copy.broker) => stage.text("row.elected"),
+        "row.synced" if copy.role == ReplicaRole::Follower => both(stage.text("follower"), brief.clone()),
         _ => brief.clone(),
     };
     Fact::new(text, if role.key == "down" { Paint::Bad } else { role.paint }).or_brief(brief)

@@ -190,6 +190,13 @@ fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     }
     // With the size of the ISR in its key, it fades instead of sliding over a lane.
     canvas.add(format!("outside {}", row.isr.len()), Layer::Front, None, texts);
+    canvas.explain(Place::Scene, |canvas| {
+        let outside = row.copies.iter().filter(|copy| is_outside(scene, copy)).map(|copy| copy.broker);
+        let remarks = facts[1..].iter().map(|fact| fact.text.clone());
+        canvas
+            .stage
+            .titled(facts[0].text.clone(), [canvas.stage.node_list(outside)].into_iter().chain(remarks))
+    });
 }
 
 /// A lane's outline and targets.
