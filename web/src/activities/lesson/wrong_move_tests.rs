@@ -172,3 +172,16 @@ fn the_next_move_is_not_requested_before_the_solution_could_make_it() {
     assert!(model.prompt().is_some() && model.session.holds("isr orders-0 has broker-2"));
     assert_eq!(state(&model).setback(false), None);
 }
+
+#[test]
+fn a_power_cut_between_the_copies_and_the_acknowledgement_is_too_early() {
+    let name = "05-acknowledged-and-lost";
+    let lesson = Chapter::named(name).and_then(|it| it.lesson(Lang::English).ok()).expect("a lesson");
+    let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
+    let goal = lesson.steps[card].goal.as_ref().expect("a task");
+    let mut model = open(Lang::English, name, card);
+    let lines =
+        ["send producer-1 orders-0 - 1", "until leo orders-0 broker-2 = 3", "crash broker-1 unflushed"];
+    assert!(play(&mut model, goal, &lines.map(|line| Move::Line(line.to_owned()))));
+    assert_eq!(verdict(&mut model, goal), "mistake");
+}
