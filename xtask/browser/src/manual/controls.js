@@ -20,7 +20,11 @@ window.controls = {
 
   act: (line) => check(kraftscope.act(line)),
 
-  scene: (name) => check(kraftscope.scene(name)),
+  async scene(name) {
+    check(kraftscope.scene(name));
+    // The cards glide to their new places, which on the recorder's clock would be the start of the next beat.
+    await window.recorder?.skipMotion();
+  },
 
   scrollTo: (id) => document.querySelector(`[data-testid=${id}]`).scrollIntoView(),
 

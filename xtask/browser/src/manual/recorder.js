@@ -70,5 +70,9 @@ window.recorder = {
     throw new Error(`none of these captions has the text: ${captions.join(' | ')}`);
   },
 
+  async skipMotion() {
+    for (let passed = 0; passed < MOTION_MILLIS; passed += FRAME_MILLIS) await nextFrame();
+  },
+
   file: () => animation.toBase64(),
 };
