@@ -119,13 +119,17 @@ pub fn scroll(id: &str, to_end: bool) {
 
 /// Scrolls as little as it takes to show an element.
 pub fn reveal(id: &str) {
-    // web-sys has these options only with further features.
-    let scroll = |element: &wasm_bindgen::JsValue| {
-        let method: js_sys::Function = js_sys::Reflect::get(element, &"scrollIntoView".into())?.into();
-        method.call1(element, &js_sys::JSON::parse(r#"{"block":"nearest"}"#)?)
-    };
     if let Some(element) = element(id) {
-        let _ = scroll(element.as_ref());
+        call(&element, "scrollIntoView", r#"{"block":"nearest"}"#);
+    }
+}
+
+/// Calls a method with options in JSON. web-sys has such options only with further features.
+pub(super) fn call(element: &wasm_bindgen::JsValue, method: &str, options: &str) {
+    if let Ok(method) = js_sys::Reflect::get(element, &method.into())
+        && let Ok(options) = js_sys::JSON::parse(options)
+    {
+        let _ = js_sys::Function::from(method).call1(element, &options);
     }
 }
 
@@ -201,6 +205,13 @@ pub fn set_text(node: &NodeRef, text: &str) {
         && element.text_content().as_deref() != Some(text)
     {
         element.set_text_content(Some(text));
+    }
+}
+
+/// Sets an attribute of an element.
+pub fn set_attribute(node: &NodeRef, name: &str, value: &str) {
+    if let Some(element) = node.cast::<web_sys::Element>() {
+        let _ = element.set_attribute(name, value);
     }
 }
 

@@ -21,7 +21,9 @@ pub fn is_visible(event: &Event) -> bool {
 pub(super) fn mark_if_clicked(event: Event) {
     if let Some(element) = target(&event) {
         let _ = element.toggle_attribute_with_force("data-clicked", !is_visible(&event));
-        LATEST.set(Some(element));
+        // While its panel stays open, Tab continues from where the element was.
+        let panel = element.closest(".explainers, .side, .dock").ok().flatten();
+        LATEST.set(is_visible(&event).then(|| panel.unwrap_or(element)));
     }
 }
 
@@ -96,7 +98,7 @@ pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
 thread_local! {
     /// The element that had the focus before a dialog or menu opened.
     static OPENER: std::cell::Cell<Option<web_sys::Element>> = const { std::cell::Cell::new(None) };
-    /// The element that got the focus last.
+    /// The element or panel that has the focus, if the keyboard put it there.
     static LATEST: std::cell::Cell<Option<web_sys::Element>> = const { std::cell::Cell::new(None) };
     static HAS_USER_ACTED: std::cell::Cell<bool> = const { std::cell::Cell::new(false) };
 }
@@ -124,8 +126,11 @@ pub fn recover() {
     let Some(latest) = LATEST.take() else { return };
     if latest.is_connected() {
         LATEST.set(Some(latest));
-    } else if !latest.has_attribute("data-clicked") && focused().is_none() && is_available() {
-        move_to("[data-testid=play]");
+    } else if focused().is_none()
+        && is_available()
+        && let Some(play) = dom::all("[data-testid=play]").first()
+    {
+        dom::call(play, "focus", r#"{"preventScroll":true}"#);
     }
 }
 

@@ -2,21 +2,33 @@
 
 use super::dom;
 use crate::run::announcer::{Paragraph, Role};
+use gloo_timers::callback::Timeout;
+use std::cell::{Cell, RefCell};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Node};
 
 /// The id of the live region.
 pub const REGION: &str = "aloud";
+/// A change of focus interrupts a screen reader, so an announcement waits this long for one.
+const DELAY_MS: u32 = 300;
+/// An announcement is removed after this time, or it would be read again at the end of the page.
+const LIFETIME_MS: u32 = 8_000;
 
 /// Where the page narrates. An error is an alert of its own, and the caption already says what the user has done.
 const SOURCES: &str = ".narration-words, .moment, .strip-words, .cmp-result [data-testid=result-table] > p, \
-    .notice[data-bad=false]:not([data-key='notice.done']) > span";
+    .drill-exercise:not(:has(.drill-feedback)) :is(.drill-head > p, .drill-ask), .drill-response, .round-side, \
+    .notice[data-bad=false]:not([data-key='notice.done']) > span, #lesson-main.primary[aria-disabled=false]";
 /// Controls, the heading that gets the focus, and reminders of what has been said.
 const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, \
-    .why-button, .skip-link, .busy, [data-testid=checking], [aria-hidden=true]";
+    .why-button, .drill-actions, #drill-main, .skip-link, .busy, [data-testid=checking], [aria-hidden=true]";
 const CAPTIONS: &str = "[data-testid=sentence], .key-caption, .strip-key";
 const REASONS: &str = "[data-testid=why-line], .key-why, .strip-moment > .strip-why, .routine, .stuck";
-const BLOCKS: &str = "p, li, div, button, .finish > *, .finish a";
+const BLOCKS: &str = "h3, h4, p, li, div, button, .finish > *, .finish a";
+
+thread_local! {
+    static PENDING: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
+    static EXPIRY: Cell<Option<Timeout>> = const { Cell::new(None) };
+}
 
 /// The paragraphs that the page shows, each once.
 pub fn paragraphs() -> Vec<Paragraph> {
@@ -27,9 +39,13 @@ pub fn paragraphs() -> Vec<Paragraph> {
     }
     let mut distinct: Vec<Paragraph> = Vec::new();
     for Paragraph { role, text } in all {
-        let text = text.trim();
+        let mut text = text.trim().to_owned();
+        // Without a full stop, a button's label would run into the next sentence.
+        if text.ends_with(char::is_alphanumeric) {
+            text.push('.');
+        }
         if !text.is_empty() && distinct.iter().all(|other| other.text != text) {
-            distinct.push(Paragraph { role, text: text.to_owned() });
+            distinct.push(Paragraph { role, text });
         }
     }
     distinct
@@ -61,12 +77,23 @@ fn collect(node: &Node, paragraphs: &mut Vec<Paragraph>) {
     }
 }
 
-/// Has a screen reader say this.
-pub fn announce(mut text: String) {
+/// Has a screen reader say this, after any change of focus.
+pub fn announce(text: String) {
+    PENDING.with_borrow_mut(|pending| {
+        if pending.is_empty() {
+            Timeout::new(DELAY_MS, speak).forget();
+        }
+        pending.push(text);
+    });
+}
+
+fn speak() {
+    let mut text = PENDING.take().join("\n");
     let Some(region) = dom::element(REGION) else { return };
     // The same text again would not count as a change.
     if region.text_content().as_ref() == Some(&text) {
         text.push('\u{a0}');
     }
     region.set_text_content(Some(&text));
+    EXPIRY.set(Some(Timeout::new(LIFETIME_MS, move || region.set_text_content(None))));
 }

@@ -6,7 +6,7 @@ use crate::model::Model;
 use crate::model::activity::CARD_HEADING;
 use crate::model::navigation::Section;
 use crate::platform::{clock, dom, focus, speech};
-use crate::run::announcer::{Playback, Reading};
+use crate::run::announcer::{Paragraph, Playback, Reading, Role};
 
 /// The headings that can name the window: of a page or an exercise, and of a challenge or a claim.
 const HEADINGS: &str = "#heading, .side.left :is(.lesson, .claim) h2";
@@ -39,8 +39,13 @@ fn reading(model: &Model) -> Reading {
         (true, true) => Playback::Beats,
         (true, false) => Playback::Events,
     };
+    let mut paragraphs = speech::paragraphs();
+    // The sandbox has no heading to take the focus.
+    if model.page.is_none() && model.section() == Some(Section::Sandbox) {
+        paragraphs.insert(0, Paragraph { role: Role::Prose, text: window_title(model) });
+    }
     Reading {
-        paragraphs: speech::paragraphs(),
+        paragraphs,
         section: section_name(model).unwrap_or("home"),
         card: card.map(|(lesson, card)| (lesson.title.clone(), card)),
         step: model.reel.shot().map_or(model.session.event(), |shot| shot.beat.to.event),

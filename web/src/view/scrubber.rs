@@ -119,6 +119,7 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
         let is_rescaled = Cell::new(true);
         let guard = frames.subscribe(move |tick| {
             if dom::set_value(&input, &(tick.time.0 / 1000).to_string()) | is_rescaled.take() {
+                dom::set_attribute(&input, "aria-valuetext", &tick.time.to_string());
                 dom::set_style(&track, "--played", &format!("{:.1}%", percent(tick.time)));
             }
         });

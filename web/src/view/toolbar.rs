@@ -98,7 +98,7 @@ fn row(props: &ToolbarProps) -> Html {
         tr(lang, "chosen.inspect")
     };
     html! {
-        <div class="toolbar" role="toolbar" aria-label={tr(lang, "nav.sandbox")} data-violated={(props.violations > 0).to_string()}>
+        <div class="toolbar" role="region" aria-label={tr(lang, "nav.sandbox")} data-violated={(props.violations > 0).to_string()}>
             { picker(&props.scenes) }
             { for props.shows_sequence.map(|is_on| sequence::switch(lang, is_on, send)) }
             { for props.to_lesson.clone().map(|msg| button("to-lesson", "primary", tr(lang, "header.to-lesson"), send.on_click(msg))) }

@@ -18,7 +18,7 @@ pub(super) const SCRIPT: &str = "welcome.js";
 /// The start of the name of a file with the first screen's texts in one language.
 pub(crate) const WORDS: &str = "words-";
 /// The first words of the keys of those texts. A browser case fails if the first screen needs any other.
-const SECTIONS: [&str; 12] = [
+const SECTIONS: [&str; 13] = [
     "api",
     "beat",
     "header",
@@ -27,6 +27,7 @@ const SECTIONS: [&str; 12] = [
     "notice",
     "scene",
     "stage",
+    "touch",
     "transport",
     "unit",
     "welcome",

@@ -54,7 +54,7 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
                 key_shown={*is_revealed} has_digits={props.has_digits} on_choose={Some(props.on_choose.clone())} />
             <div class="drill-side">
                 <div class="drill-response" ref={response}>
-                    <div role="status">{ for is_revealed.then(|| feedback(&words, question, *chosen)) }</div>
+                    <div>{ for is_revealed.then(|| feedback(&words, question, *chosen)) }</div>
                     if *is_revealed { { explanation(&words, question) } }
                     { parent("div", "drill-actions", vec![props.actions.clone()]) }
                 </div>

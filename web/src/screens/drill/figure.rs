@@ -113,7 +113,7 @@ impl FigureView<'_> {
     fn log(&self, records: &[Record], is_own: bool) -> Html {
         let watermark = self.watermark();
         let mut strip: Vec<Html> =
-            records.iter().map(|it| record(it, watermark, self.is_certain(it))).collect();
+            records.iter().map(|it| record(self.words, it, watermark, self.is_certain(it))).collect();
         let mut labels = Vec::new();
         for mark in &self.contents.marks {
             let style = self.position(mark.offset);
@@ -159,6 +159,8 @@ impl FigureView<'_> {
         let mut label = drill::choice(self.words, &self.props.situation, choice);
         if !caption.is_empty() {
             label = self.words.tell(caption, &[("answer", label)]);
+        } else if matches!(choice, Choice::Broker(_)) {
+            label = format!("{} {label}", self.words.tell("drill.choice.elect", &[]));
         }
         let onclick =
             self.props.on_choose.as_ref().map(|on_choose| on_choose.reform(move |_: MouseEvent| choice));
@@ -194,17 +196,22 @@ fn tag(tag: &Tag) -> Html {
 }
 
 /// As in the scenes, a committed record is solid and an uncommitted one is hatched. One that could be either is an outline.
-fn record(record: &Record, watermark: Option<u64>, is_certain: bool) -> Html {
+fn record(words: &Words<'_>, record: &Record, watermark: Option<u64>, is_certain: bool) -> Html {
     let commit = match watermark {
         Some(watermark) if record.offset < watermark => "committed",
         Some(_) if is_certain => "uncommitted",
         _ => "unknown",
     };
+    let mut facts = vec![words.tell("scene.offset-n", &[("n", record.offset.to_string())])];
+    facts.extend(record.epoch.map(|epoch| words.tell("scene.epoch", &[("n", epoch.to_string())])));
+    if commit != "unknown" {
+        facts.push(words.tell(&format!("scene.{commit}"), &[]));
+    }
     let colour = record.epoch.map(|epoch| epoch % EPOCH_COLOURS);
     let style = colour.map(|n| format!("--record:var(--record-{n})"));
     let epoch = record.epoch.map(|epoch| text("b", "", format!("e{epoch}")));
     html! {
-        <span class="drill-record" data-commit={commit} data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
+        <span class="drill-record" role="img" aria-label={facts.join(", ")} data-commit={commit} data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
     }
 }
 

@@ -122,7 +122,7 @@ impl RoundView<'_> {
     fn feedback(&self, reasons: Vec<Html>) -> Html {
         let result = self.active_round.round.answer().map(|answer| result_name(answer.is_right));
         html! {
-            <div role="status">
+            <div>
                 if let Some(result) = result {
                     <div class="drill-feedback" data-testid="drill-feedback" data-result={result}>
                         { text("h4", "", tr(self.lang, &format!("lesson.{result}"))) }{ for reasons }

@@ -146,13 +146,13 @@ pub fn lesson(props: &LessonProps) -> Html {
         <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
             <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-hidden="true" />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
-            <div class="narration-words" tabindex="0" role="group">
+            <div class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
                 if is_passage {
                     <h2 class="passage-title" id={CARD_HEADING} tabindex="-1">{ &step.title }</h2>
                 } else {
                     <h2 key={lesson_state.step} class="caps" id={CARD_HEADING} tabindex="-1">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 }
-                if open_goal.is_some() && !progress.reached {
+                if open_goal.is_some() && !progress.reached && !props.is_homework {
                     <button class="button skip-link" data-testid="to-picture" onclick={|_| focus::move_to(".sc-target[data-node]")}>{ tr(lang, "lesson.to-picture") }</button>
                 }
                 <div class="narration-text">
@@ -251,8 +251,10 @@ fn question(
 ) -> Html {
     // A tap on a defined term would choose its option.
     let plain = ProseRenderer::new(&[], renderer.figures);
+    // Letters on only some of the options would look as if one were missing.
+    let has_marks = (0..predict.answers.len()).any(|option| step.has_spots(option));
     let answers = predict.answers.iter().enumerate().map(|(number, given)| {
-        let text = html! { <>{ badge(step, number) }{ plain.runs(&given.text) }</> };
+        let text = html! { <>if has_marks { { badge(number) } }{ plain.runs(&given.text) }</> };
         let is_chosen = answer == Some(number);
         let shown =
             Choice { number, text, why: None, is_chosen, verdict: "open", is_settled: answer.is_some() };
@@ -266,9 +268,9 @@ fn question(
     }
 }
 
-/// The letter of an option's mark in the picture, if it has one.
-pub fn badge(step: &Step, option: usize) -> Html {
-    html! { if step.has_spots(option) { <i class="guess-badge" aria-hidden="true" data-letter={letter(option)} /> } }
+/// The letter that links an option to its mark in the picture.
+pub fn badge(option: usize) -> Html {
+    html! { <i class="guess-badge" aria-hidden="true" data-letter={letter(option)} /> }
 }
 
 /// The question and the chosen answer, without a verdict.
