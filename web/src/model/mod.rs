@@ -25,6 +25,8 @@ pub mod message;
 pub mod mode;
 pub mod msg;
 pub mod navigation;
+#[cfg(test)]
+mod notice_tests;
 pub mod opening;
 pub mod page;
 pub mod panels;
@@ -77,7 +79,7 @@ use panels::Panels;
 use presentation::Presentation;
 use std::rc::Rc;
 
-/// How long a notice is shown, in milliseconds.
+/// How long a notice that fades is shown, in milliseconds.
 const NOTICE_MS: f64 = 9000.0;
 
 /// The page's entire state.
@@ -148,7 +150,7 @@ pub struct Model {
     pub is_link_copied: bool,
     /// The current notice.
     pub notice: Option<Notice>,
-    /// The remaining display time of the notice, in milliseconds.
+    /// The remaining display time of the notice in milliseconds, if it fades.
     notice_ms_left: f64,
     /// The welcome screen is shown.
     pub welcome: bool,
@@ -260,6 +262,7 @@ impl Model {
         if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
             self.close_menu();
         }
+        self.clear_lasting_notice(&msg);
         let intercept = self.activity.hooks().intercept;
         let steered = self.steer_result(&msg).or_else(|| self.steer_excursion(&msg));
         if let Some(effects) = steered.or_else(|| intercept(self, &msg)) {
@@ -297,6 +300,25 @@ impl Model {
         effects
     }
 
+    /// Removes a notice that does not fade, once its button is pressed or it could cover the caption of a new step.
+    fn clear_lasting_notice(&mut self, msg: &Msg) {
+        let Some(notice) = self.notice.as_ref().filter(|notice| !fades(notice)) else { return };
+        let is_pressed = notice.back.as_ref().is_some_and(|(_, button)| **button == *msg);
+        if is_pressed || self.is_narrated_step(msg) {
+            self.notice = None;
+        }
+    }
+
+    /// Whether a message moves through a lesson or a presentation.
+    fn is_narrated_step(&self, msg: &Msg) -> bool {
+        let is_playback = matches!(msg, Msg::Time(TimeMsg::Toggle | TimeMsg::Forward | TimeMsg::Back));
+        let is_remote = matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_)));
+        if self.profile().is_narrated {
+            return is_playback || is_remote || matches!(msg, Msg::Activity(_));
+        }
+        self.presentation.is_on && (is_playback || is_remote)
+    }
+
     /// Lets the activity judge the run. Returns an effect if its task has just been solved.
     pub fn judge(&mut self) -> Option<Effect> {
         (self.activity.hooks().judge)(self)
@@ -311,7 +333,12 @@ impl Model {
     /// Ages the notice by `passed` milliseconds. Returns whether it was dismissed.
     pub fn fade(&mut self, passed: f64) -> bool {
         self.notice_ms_left -= passed.min(200.0);
-        self.notice_ms_left <= 0.0 && self.notice.take().is_some()
+        self.notice_ms_left <= 0.0 && self.has_fading_notice() && self.notice.take().is_some()
+    }
+
+    /// Whether there is a notice that disappears by itself.
+    fn has_fading_notice(&self) -> bool {
+        self.notice.as_ref().is_some_and(fades)
     }
 
     /// The text of the current notice, if it is an error.
@@ -339,7 +366,7 @@ impl Model {
     pub fn notify(&mut self, notice: Notice) {
         // Native tests draw no notices, so this is where they find a missing argument.
         debug_assert!(!t(self.lang, notice.key, &notice.args).is_empty());
-        self.notice_ms_left = if notice.bad { 3.0 * NOTICE_MS } else { NOTICE_MS };
+        self.notice_ms_left = NOTICE_MS;
         self.notice = Some(notice);
     }
 
@@ -350,4 +377,12 @@ impl Model {
         self.reel.clear();
         self.filter.reset_if_cut(&self.session);
     }
+}
+
+/// Whether a notice disappears by itself. An error does not, nor does a button that the page has nowhere else
+/// (WCAG 2.2.1). *Undo* is also in a menu, the branches are in *Inspect*, and the previous run is in *Search*.
+fn fades(notice: &Notice) -> bool {
+    let is_elsewhere =
+        |msg: &Msg| matches!(msg, Msg::Act(ActMsg::Undo | ActMsg::Switch(_)) | Msg::Run(RunMsg::Swap));
+    !notice.bad && notice.back.as_ref().is_none_or(|(_, msg)| is_elsewhere(msg))
 }

@@ -1,0 +1,31 @@
+//! How long notices stay.
+
+use super::{ActMsg, Model, Notice, PresentMsg, TimeMsg};
+
+fn outlasts_a_minute(notice: Notice) -> bool {
+    let mut model = Model::sample();
+    model.notify(notice);
+    for _ in 0..600 {
+        model.fade(100.0);
+    }
+    model.notice.is_some()
+}
+
+#[test]
+fn only_errors_and_buttons_that_are_nowhere_else_stay() {
+    let loaded = || Notice::good("notice.loaded", Vec::new());
+    assert!(outlasts_a_minute(Notice::refusal("no such broker".into())));
+    assert!(outlasts_a_minute(loaded().with_button("notice.stopped.on", ActMsg::Line("run 1s".into()))));
+    assert!(!outlasts_a_minute(loaded()));
+    assert!(!outlasts_a_minute(loaded().with_way_back()));
+    assert!(!outlasts_a_minute(loaded().with_button("notice.undo", ActMsg::Undo)));
+}
+
+#[test]
+fn the_next_step_of_a_presentation_clears_an_error() {
+    let mut model = Model::sample();
+    model.send(PresentMsg::Toggle);
+    model.notify(Notice::refusal("no such broker".into()));
+    model.send(PresentMsg::Advance(TimeMsg::Forward));
+    assert_eq!(model.refusal(), None);
+}
