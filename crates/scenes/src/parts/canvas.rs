@@ -376,8 +376,8 @@ impl<'a> Canvas<'a> {
     /// Makes a process reachable for messages and for the user. `facts` describe it to a screen reader.
     pub(crate) fn anchor(&mut self, node: NodeId, area: Rect, facts: &[&str]) {
         self.anchors.push(Anchor { place: node.into(), area });
-        let facts = facts.iter().filter(|fact| !fact.is_empty());
-        let label = facts.fold(self.name(node), |label, fact| format!("{label}, {fact}"));
+        let facts = facts.iter().map(|fact| (*fact).to_owned());
+        let label = self.stage.listed(std::iter::once(self.name(node)).chain(facts));
         self.target(Hit::Node(node), area, label);
     }
 

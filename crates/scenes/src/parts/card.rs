@@ -195,12 +195,14 @@ impl Card {
 /// Makes a place reachable for messages and, if it is a process or a part of one, for the user.
 pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &[Fact]) {
     canvas.anchors.push(Anchor { place, area });
+    let comma = canvas.stage.text("say.comma");
+    let described =
+        |name: String| facts.iter().fold(name, |label, fact| format!("{label}{comma}{}", fact.text));
     if let Some(node) = place.node() {
-        let label = facts.iter().fold(canvas.name(node), |label, fact| format!("{label}, {}", fact.text));
+        let label = described(canvas.name(node));
         canvas.target(Hit::Node(node), area, label);
     } else if let (Place::ZooKeeper, Some(partition)) = (place, canvas.stage.subject.partition()) {
-        let label =
-            facts.iter().fold("ZooKeeper".to_owned(), |label, fact| format!("{label}, {}", fact.text));
+        let label = described("ZooKeeper".to_owned());
         canvas.target(Hit::Znode(Path::PartitionState(partition)), area, label);
     }
 }

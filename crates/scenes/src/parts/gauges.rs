@@ -250,7 +250,7 @@ pub(crate) fn describe(
 ) -> String {
     let texts: Vec<String> =
         of(scene, canvas, partition, broker).iter().map(|gauge| gauge.texts[0].clone()).collect();
-    texts.join(", ")
+    canvas.stage.listed(texts)
 }
 
 /// Why a replica is out of service, if it is.

@@ -139,7 +139,7 @@ pub(crate) fn mark_peers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
         if let Hit::Node(node) = target.hit {
             target.label = target.label.replace(UNKNOWN, &unknown);
             if let Some([age, _]) = scene.last_heard(node).filter(|[age, _]| !target.label.contains(age)) {
-                target.label = format!("{}, {age}", target.label);
+                target.label = scene.stage.listed([target.label.clone(), age]);
             }
         }
     }

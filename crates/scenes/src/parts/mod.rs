@@ -217,19 +217,41 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         _ => (colour, Paint::Ink, edge),
     };
     let is_hatched = !look.committed && !cell.removed;
-    let hatch = record_box(area, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
-    let ground = record_box(area, fill);
-    if canvas.has_small_records {
-        return vec![ground, hatch, edge, small_record::text(area, cell, ink)];
-    }
-    let [first, second] =
-        numbered::texts(canvas, area, cell, ink).unwrap_or_else(|| record_texts(canvas, area, cell, ink));
-    vec![ground, hatch, edge, first, second]
+    let texts = if canvas.has_small_records {
+        vec![small_record::text(area, cell, ink)]
+    } else {
+        numbered::texts(canvas, area, cell, ink)
+            .unwrap_or_else(|| record_texts(canvas, area, cell, ink))
+            .into()
+    };
+    let hatch = hatching(area, &edge, &texts).faded(f64::from(u8::from(is_hatched)));
+    let mut shapes = vec![record_box(area, fill), hatch, edge];
+    shapes.extend(texts);
+    shapes
 }
 
-/// The shape of a record. A tiny one has smaller corners, so that it does not look like a sign.
+/// The stripes of an uncommitted record. They are faint, so if its `edge` shows a divergence or a transaction, they get
+/// the blue outline just inside that, unless it would run through the `texts`.
+fn hatching(area: Rect, edge: &Shape, texts: &[Shape]) -> Shape {
+    let (paint, width) = edge.stroke;
+    let inset = (width + stroke::THIN) / 2.0;
+    let inner = area.grow(-inset);
+    let has_room = texts.iter().filter_map(Shape::text_area).all(|text| inner.encloses(&text));
+    if matches!(paint, Paint::None | Paint::Blue) || !has_room {
+        return record_box(area, Paint::Hatch);
+    }
+    let corner = (record_radius(area) - inset).max(0.0);
+    Shape::rect(inner, corner, Paint::Hatch).edged(Paint::Blue, stroke::THIN)
+}
+
+/// The shape of a record.
 pub(crate) fn record_box(area: Rect, fill: Paint) -> Shape {
-    Shape::rect(area, radius::RECORD.min(area.w * MAX_ROUNDNESS), fill)
+    Shape::rect(area, record_radius(area), fill)
+}
+
+/// A tiny record has smaller corners, so that it does not look like a sign.
+fn record_radius(area: Rect) -> f64 {
+    radius::RECORD.min(area.w * MAX_ROUNDNESS)
 }
 
 /// The two lines of a record of this size. Either can be empty.
@@ -343,7 +365,7 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
         first = canvas.stage.count("epoch", cell.epoch);
     }
     if let Some([number, _]) = numbered::wordings(canvas, cell) {
-        first = format!("{number}, {first}");
+        first = canvas.stage.listed([number, first]);
     }
     let state = if cell.removed {
         "removed"
@@ -352,7 +374,7 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
     } else {
         "uncommitted"
     };
-    format!("{}: {first} {second}, {}", canvas.stage.count("offset-n", cell.offset), canvas.stage.text(state))
+    canvas.stage.at_offset(cell.offset, [format!("{first} {second}"), canvas.stage.text(state)])
 }
 
 /// The state of a producer's transaction.

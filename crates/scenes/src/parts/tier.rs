@@ -194,7 +194,7 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
     let (key, ink) = problem.unwrap_or(("tier.store", Paint::Quiet));
     let tone = if problem.is_some() { ink } else { Paint::Blue };
     let name = canvas.stage.text("tier");
-    canvas.target(Hit::Store, area, format!("{name}, {}", canvas.stage.text(key)));
+    canvas.target(Hit::Store, area, canvas.stage.listed([name.clone(), canvas.stage.text(key)]));
     card::anchor(canvas, Place::Store, area, &[]);
     let body = Shape::rect(area, radius::CARD, Paint::Panel).edged(tone, stroke::THIN);
     canvas.add("tier", Layer::Body, None, vec![body]);

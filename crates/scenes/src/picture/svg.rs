@@ -13,6 +13,25 @@ pub const DEFS: &str = "<defs><pattern id=\"sc-hatch\" width=\"9\" height=\"9\" 
 
 const USUAL_SHAPE_BYTES: usize = 128;
 
+/// The outlines of a square without its top right quarter and of a cross, in fractions of the square's side.
+const NOTCHED: [(f64, f64); 6] = [(0.0, 0.0), (0.5, 0.0), (0.5, 0.5), (1.0, 0.5), (1.0, 1.0), (0.0, 1.0)];
+const CROSSED: [(f64, f64); 12] = [
+    (0.25, 0.0),
+    (0.5, 0.25),
+    (0.75, 0.0),
+    (1.0, 0.25),
+    (0.75, 0.5),
+    (1.0, 0.75),
+    (0.75, 1.0),
+    (0.5, 0.75),
+    (0.25, 1.0),
+    (0.0, 0.75),
+    (0.25, 0.5),
+    (0.0, 0.25),
+];
+/// A smaller square stays whole, because any other outline would only make it fainter.
+const MIN_SHAPED_SIDE: f64 = 5.0;
+
 /// A whole `<svg>` element.
 pub fn document(picture: &Picture) -> String {
     let size = (short(picture.width * picture.scale), short(picture.height * picture.scale));
@@ -122,7 +141,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
         Form::Curve(curve) => write!(out, "<path d=\"{}\"", path(curve)),
         Form::Squares { count: 0, .. } => return,
         &Form::Squares { corner, pitch, columns, first, count } => {
-            write!(out, "<path d=\"{}\"", squares(corner, pitch, columns, first..first + count))
+            write!(out, "<path d=\"{}\"", squares(corner, pitch, columns, first..first + count, shape.fill))
         }
         Form::Icon(path, at, scale, turn) => write!(
             out,
@@ -174,11 +193,20 @@ fn path(curve: &Curve) -> String {
 }
 
 /// The path data of these places in a grid of squares.
-fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>) -> String {
-    let side = short(pitch - (pitch * 0.16).clamp(0.5, 3.0));
+fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>, fill: Paint) -> String {
+    let side = pitch - (pitch * 0.16).clamp(0.5, 3.0);
+    let outline: &[(f64, f64)] = match fill {
+        Paint::Amber if side >= MIN_SHAPED_SIDE => &NOTCHED,
+        Paint::Bad if side >= MIN_SHAPED_SIDE => &CROSSED,
+        _ => &[],
+    };
     let square = |place: u32| {
         let at = corner.by(f64::from(place % columns) * pitch, f64::from(place / columns) * pitch);
-        format!("M{}h{side}v{side}h-{side}z", pair(at))
+        if outline.is_empty() {
+            return format!("M{0}h{1}v{1}h-{1}z", pair(at), short(side));
+        }
+        let points: Vec<String> = outline.iter().map(|(x, y)| pair(at.by(x * side, y * side))).collect();
+        format!("M{}z", points.join(" "))
     };
     places.map(square).collect()
 }
@@ -236,5 +264,26 @@ const fn name(paint: Paint) -> &'static str {
                 ["r0", "r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8", "r9", "r10", "r11"];
             NAMES[number as usize % NAMES.len()]
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_square_with_a_problem_has_its_own_outline_unless_it_is_tiny() {
+        let outlines = |pitch| {
+            [Paint::Ok, Paint::Amber, Paint::Bad].map(|fill| squares(Point::default(), pitch, 1, 0..1, fill))
+        };
+        assert_eq!(
+            outlines(23.0),
+            [
+                "M0 0h20v20h-20z",
+                "M0 0 10 0 10 10 20 10 20 20 0 20z",
+                "M5 0 10 5 15 0 20 5 15 10 20 15 15 20 10 15 5 20 0 15 5 10 0 5z"
+            ]
+        );
+        assert_eq!(outlines(2.5), ["M0 0h2v2h-2z"; 3]);
     }
 }

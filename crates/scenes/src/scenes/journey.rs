@@ -18,11 +18,12 @@ const TYPE: f64 = 10.0;
 /// One stage of a journey.
 pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
     let (offset, epoch) = journey.place.unwrap_or_default();
-    let cell = |area: Rect, text: String, is_own: bool, is_committed: bool| {
+    let cell = |area: Rect, text: String, is_committed: bool| {
+        let outline = if is_committed { Paint::None } else { Paint::Blue };
         [
             Shape::rect(area, 3.0, Paint::Record(epoch.0 as u8)),
             Shape::rect(area, 3.0, Paint::Hatch).faded(f64::from(u8::from(!is_committed))),
-            Shape::rect(area, 3.0, Paint::None).edged(if is_own { Paint::Blue } else { Paint::None }, 1.5),
+            Shape::rect(area, 3.0, Paint::None).edged(outline, 1.5),
             Shape::text(area.middle(), fit_number(&text, CELL, TYPE), TYPE, Paint::Ink).centred(),
         ]
     };
@@ -30,7 +31,7 @@ pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
     let log = |(icon, paint), line: Rect, has_it: bool, is_committed: bool| {
         let records = (0..2 + u64::from(has_it)).filter(|place| offset.0 + place >= 2).flat_map(|place| {
             let text = if line.h > TYPE + 2.0 { (offset.0 + place - 2).to_string() } else { String::new() };
-            cell(Rect { x: LOG + PITCH * place as f64, ..line }, text, place == 2, is_committed || place < 2)
+            cell(Rect { x: LOG + PITCH * place as f64, ..line }, text, is_committed || place < 2)
         });
         records
             .chain([Shape::icon(icon, Point::new(11.0, line.middle().y), 0.55, paint)])
@@ -48,7 +49,7 @@ pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
         journey::Picture::Sent => [
             vec![Shape::icon(RECORD, Point::new(13.0, 20.0), 0.9, Paint::Producer)],
             arrow(Point::new(28.0, 20.0), Point::new(61.0, 20.0), Paint::Producer),
-            cell(Rect::new(67.0, 12.0, CELL, 16.0), String::new(), true, false).to_vec(),
+            cell(Rect::new(67.0, 12.0, CELL, 16.0), String::new(), false).to_vec(),
         ]
         .concat(),
         journey::Picture::Appended => log(leader, line(12.0, 16.0), true, false),

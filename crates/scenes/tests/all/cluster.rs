@@ -329,3 +329,13 @@ fn a_commit_that_waits_for_a_slow_follower_shows_the_high_watermark() {
     play(&mut history, "link-delay broker-2 broker-1 50s; send producer-1 orders-0; run 5s");
     assert_shows(&still(&history, DESKTOP, Viewer::default()), &["commit is waiting", "high watermark"]);
 }
+
+#[test]
+fn a_partition_is_high_enough_for_a_finger_on_a_phone() {
+    let history = cluster(Mode::KRaft, 1, SMALL);
+    for size in [(390.0, 470.0), (320.0, 330.0)] {
+        let picture = still(&history, size, Viewer::default());
+        let row = picture.targets.iter().find(|target| matches!(target.hit, Hit::Partition(_))).unwrap();
+        assert!(row.area.h * picture.scale > 23.99, "{:?} at {size:?}", row.area);
+    }
+}

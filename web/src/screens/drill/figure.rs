@@ -211,7 +211,7 @@ fn record(words: &Words<'_>, record: &Record, watermark: Option<u64>, is_certain
     let style = colour.map(|n| format!("--record:var(--record-{n})"));
     let epoch = record.epoch.map(|epoch| text("b", "", format!("e{epoch}")));
     html! {
-        <span class="drill-record" role="img" aria-label={facts.join(", ")} data-commit={commit} data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
+        <span class="drill-record" role="img" aria-label={facts.join(&words.tell("scene.say.comma", &[]))} data-commit={commit} data-batch={record.in_batch.to_string()} {style}>{ record.offset.to_string() }{ for epoch }</span>
     }
 }
 

@@ -6,7 +6,7 @@ use crate::canvas::{Canvas, NARROW_BELOW};
 use crate::geometry::{Point, Rect};
 use crate::icons::{CROWN, DOT, HEART};
 use crate::layout::{space, stroke};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{Form, Layer, Paint, Shape};
 use crate::text::width_of;
 use crate::{Stage, parts};
 use kraftscope_core::mode::ReplicationPlane;
@@ -48,12 +48,14 @@ pub(super) enum Entry {
     Square {
         leads: bool,
     },
+    /// The square of a partition with a problem: its colour and the key of its meaning.
+    Problem(Paint, &'static str),
 }
 
 impl Entry {
     const fn key(self) -> &'static str {
         match self {
-            Entry::Icon(.., key) | Entry::Dashed(key) => key,
+            Entry::Icon(.., key) | Entry::Dashed(key) | Entry::Problem(_, key) => key,
             Entry::Record(_) => "legend.record",
             Entry::Uncommitted(_) => "uncommitted",
             Entry::Diverged(_) => "legend.diverged",
@@ -80,7 +82,7 @@ impl Entry {
             Entry::Epoch(_) => (6, 1),
             Entry::Earlier => (6, 2),
             Entry::NoOp => (7, 0),
-            Entry::Icon(..) | Entry::Dashed(_) | Entry::Diverged(_) => (8, 0),
+            Entry::Icon(..) | Entry::Dashed(_) | Entry::Diverged(_) | Entry::Problem(..) => (8, 0),
             Entry::OutOfSync => (8, 1),
         }
     }
@@ -111,6 +113,12 @@ impl Entry {
             Entry::Square { leads } => {
                 let square = Shape::rect(Rect::around(at, SQUARE, SQUARE), space::HAIR, Paint::Ok);
                 vec![square.faded(if leads { 1.0 } else { FOLLOWER_OPACITY })]
+            }
+            Entry::Problem(paint, _) => {
+                let corner = Rect::around(at, SQUARE, SQUARE).at(0.0, 0.0);
+                let form =
+                    Form::Squares { corner, pitch: SQUARE + space::HAIR, columns: 1, first: 0, count: 1 };
+                vec![Shape::new(form, paint)]
             }
         }
     }

@@ -168,7 +168,9 @@ fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: O
 }
 
 fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Option<Phrase>) {
-    add_target(drawing, row, area.grow(space::HAIR));
+    // The target grows into the gutter below, because a card can be directly above.
+    let target = area.grow(space::HAIR);
+    add_target(drawing, row, Rect { h: drawing.canvas.picture.touchable(target).h, ..target });
     let canvas = &mut drawing.canvas;
     let mut line = area.inset(NAME_PADDING, 0.0);
     let name = name(canvas, row, Rect { w: line.w * NAME_SHARE, ..line });

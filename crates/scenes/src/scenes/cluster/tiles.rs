@@ -10,7 +10,7 @@ use super::legend::Entry;
 use super::phrase::Phrase;
 use super::row::{self, Columns, Heights};
 use super::squares::{self, Squares};
-use super::state::{Row, State};
+use super::state::{Condition, Row, State};
 use super::tiling::Tiling;
 use super::{Drawing, FONTS, LINE, clients, grid, rack, sites, slot, summary};
 use crate::canvas::Scene;
@@ -164,6 +164,21 @@ impl Tiles {
         for leads in [true, false] {
             drawing.legend.note(Entry::Square { leads });
         }
+        // From the point of view of a client, a condition only says whether the leader is known.
+        if !state.knows_only_leaders() {
+            for entry in state.rows.iter().filter_map(problem) {
+                drawing.legend.note(entry);
+            }
+        }
+    }
+}
+
+/// The legend's entry for the squares of a partition that is not healthy.
+const fn problem(row: &Row<'_>) -> Option<Entry> {
+    match row.condition {
+        Condition::Unwritable => Some(Entry::Problem(Paint::Bad, "legend.unwritable")),
+        Condition::Waiting | Condition::Degraded => Some(Entry::Problem(Paint::Amber, "legend.degraded")),
+        Condition::Healthy => None,
     }
 }
 

@@ -203,7 +203,7 @@ impl Panel<'_> {
                 };
                 let (area, mut label) = self.draw_entry(canvas, "record line", offsets, row, entry);
                 if !is_typed {
-                    label = format!("{label}, {class}");
+                    label = format!("{label}{}{class}", canvas.stage.text("say.comma"));
                 }
                 canvas.target(Hit::Record(METADATA_PARTITION, self.log.owner, offsets.start), area, label);
             }
@@ -287,7 +287,11 @@ impl Panel<'_> {
         let state = stage.text(if is_committed { "committed" } else { "uncommitted" });
         let spoken: Vec<&str> =
             [&title, &subtitle, &state].into_iter().flat_map(|text| text.lines()).collect();
-        let label = format!("{}: {}", stage.words.offsets(offsets.start, offsets.end), spoken.join(", "));
+        let label = format!(
+            "{}: {}",
+            stage.words.offsets(offsets.start, offsets.end),
+            spoken.join(&stage.text("say.comma"))
+        );
         let ruler = row.cut_left(self.ruler);
         let area = row.inset(0.0, if canvas.narrow { 1.5 } else { 2.5 });
         let text = area.inset(if canvas.narrow { space::TIGHT } else { space::NORMAL }, 0.0);

@@ -159,7 +159,7 @@ impl Panel<'_> {
         let remark = self.remark(path);
         let spoken = [full_path.as_str(), &value, remark.as_ref().map_or("", |remark| &remark.text)];
         let spoken: Vec<&str> = spoken.into_iter().filter(|text| !text.is_empty()).collect();
-        canvas.target(Hit::Znode(path), whole, spoken.join(", "));
+        canvas.target(Hit::Znode(path), whole, spoken.join(&canvas.stage.text("say.comma")));
         let mut shown = vec![path];
         if path == Path::BrokerIds {
             shown.extend(self.draw_brokers(canvas, &mut row));

@@ -166,7 +166,8 @@ fn draw_controller_znode(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: R
     let tone = if owner.is_some() { Paint::Heart } else { Paint::Bad };
     let frame = Shape::rect(area, radius::RECORD, Paint::Panel).edged(tone, stroke::THIN);
     if owner.is_some() {
-        canvas.target(Hit::Znode(Path::Controller), area, format!("{CONTROLLER_PATH}, {value}"));
+        let label = canvas.stage.listed([CONTROLLER_PATH.to_owned(), value.clone()]);
+        canvas.target(Hit::Znode(Path::Controller), area, label);
     }
     let line = line_height(fonts.name);
     let mut text = Rect::around(area.middle(), area.w, area.h.min(2.0 * line + space::HAIR));
