@@ -29,12 +29,14 @@ pub struct ProseRenderer<'a> {
     explained: RefCell<Vec<usize>>,
     /// The `target` of links.
     link_target: Option<&'static str>,
+    /// The tag of the prose's language, if the page has another.
+    language: Option<&'static str>,
 }
 
 impl<'a> ProseRenderer<'a> {
     /// Creates a renderer with these terms and figures.
     pub fn new(terms: &'a [Term], figures: &'a [Figure]) -> ProseRenderer<'a> {
-        ProseRenderer { terms, figures, explained: RefCell::default(), link_target: None }
+        ProseRenderer { terms, figures, explained: RefCell::default(), link_target: None, language: None }
     }
 
     /// A renderer for a presentation. Its links open a new tab, so that the class and the speaker's window stay open.
@@ -42,9 +44,23 @@ impl<'a> ProseRenderer<'a> {
         ProseRenderer { link_target: Some("_blank"), ..ProseRenderer::new(&[], figures) }
     }
 
+    /// Marks the prose with this language tag, so that a screen reader changes its voice.
+    pub(crate) fn written_in(self, language: Option<&'static str>) -> ProseRenderer<'a> {
+        ProseRenderer { language, ..self }
+    }
+
+    /// The same renderer without definitions.
+    pub(crate) fn without_terms(&self) -> ProseRenderer<'a> {
+        ProseRenderer { terms: &[], explained: RefCell::default(), ..*self }
+    }
+
     /// Renders styled text.
     pub fn runs(&self, all: &[Run]) -> Html {
-        html! { <>{ for all.iter().map(|run| self.run(run)) }</> }
+        let runs = html! { <>{ for all.iter().map(|run| self.run(run)) }</> };
+        match self.language {
+            Some(lang) => html! { <span {lang}>{ runs }</span> },
+            None => runs,
+        }
     }
 
     /// Paragraphs and lists.

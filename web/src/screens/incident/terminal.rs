@@ -93,7 +93,10 @@ fn output_line(line: &str) -> Html {
         None if line.trim_start().contains('\t') || line.trim_start().contains("  ") => "oc-columns",
         _ => "oc-wrapped",
     };
-    text("div", class, if line.is_empty() { " " } else { line })
+    // Kafka's tools print English, but a hint is in the language of the incident.
+    let is_english = line.chars().filter(|it| it.is_alphabetic()).all(|it| it.is_ascii());
+    let line = if line.is_empty() { " " } else { line };
+    html! { <div {class} lang={is_english.then_some("en")}>{ line.to_owned() }</div> }
 }
 
 fn prompt(lang: Lang, desk: &Desk, link: &Link) -> Html {

@@ -99,17 +99,16 @@ pub fn lesson(props: &LessonProps) -> Html {
     let number = |card: usize| path.partition_point(|other| *other <= card).to_string();
     let place = [("n", number(lesson_state.step)), ("of", path.len().to_string())];
     let is_concluded = progress.ran && !*watching && !step.after.text.is_empty();
-    let renderer = ProseRenderer::new(
-        &lesson_state.terms,
-        if is_concluded { &lesson_state.figures_after } else { &lesson_state.figures },
-    );
+    let language = foreign_language(lang, lesson_state);
+    let figures = if is_concluded { &lesson_state.figures_after } else { &lesson_state.figures };
+    let renderer = ProseRenderer::new(&lesson_state.terms, figures).written_in(language);
     // A heading could give away the answer.
     let is_secret = step.predict.is_some() && (!progress.ran || *watching);
     let words = match (&props.caption, &step.predict) {
         (Some(beat_caption), _) if *watching => html! {
             // A column has room to keep the premise.
             <>
-                <div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).blocks(&step.before.text) }</div>
+                <div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).written_in(language).blocks(&step.before.text) }</div>
                 { prediction(lang, lesson_state) }
                 { caption(beat_caption) }
                 if props.controls.is_some() { { crate::view::cards::why::button(lang, props.is_explaining, send) } }
@@ -168,6 +167,12 @@ pub fn lesson(props: &LessonProps) -> Html {
             { turn(props) }
         </section>
     }
+}
+
+/// The tag of a built-in lesson's language, if the page has another.
+fn foreign_language(lang: Lang, lesson_state: &LessonState) -> Option<&'static str> {
+    let written = lang.of_lessons();
+    (written != lang && lesson_state.own.is_none()).then(|| written.tag())
 }
 
 /// The end of a lesson: the student's predictions, and what comes next. A prediction is made before its idea is taught,
@@ -250,7 +255,7 @@ fn question(
     send: &Dispatcher,
 ) -> Html {
     // A tap on a defined term would choose its option.
-    let plain = ProseRenderer::new(&[], renderer.figures);
+    let plain = renderer.without_terms();
     // Letters on only some of the options would look as if one were missing.
     let has_marks = (0..predict.answers.len()).any(|option| step.has_spots(option));
     let answers = predict.answers.iter().enumerate().map(|(number, given)| {
@@ -276,7 +281,8 @@ pub fn badge(option: usize) -> Html {
 /// The question and the chosen answer, without a verdict.
 fn prediction(lang: Lang, lesson_state: &LessonState) -> Html {
     let Some(predict) = &lesson_state.now().predict else { return Html::default() };
-    let renderer = ProseRenderer::new(&[], &lesson_state.figures);
+    let renderer =
+        ProseRenderer::new(&[], &lesson_state.figures).written_in(foreign_language(lang, lesson_state));
     let chosen = lesson_state.progress().answer.and_then(|number| predict.answers.get(number));
     html! {
         <p class="prediction" data-testid="prediction">
