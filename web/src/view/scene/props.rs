@@ -30,6 +30,9 @@ pub struct SceneProps {
     /// The 0-based card of the lesson that is shown.
     #[prop_or_default]
     pub card: Option<usize>,
+    /// The question of that card. A picture that is too tall opens at the processes that it names.
+    #[prop_or_default]
+    pub question: String,
     /// The names of topics.
     pub names: Rc<Names>,
     /// The language.

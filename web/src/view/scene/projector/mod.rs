@@ -155,7 +155,7 @@ impl Projector {
             focus::keep_one_stop(element);
         }
         self.follow_card(props.card, element);
-        self.scroll(inputs.shot.as_ref(), stage.viewer.selected, element);
+        self.scroll(inputs.shot.as_ref(), &stage, &props.question, element);
         self.describe(props, &stage, &inputs, tick.wall);
         self.shown = Some(inputs);
     }

@@ -4,7 +4,7 @@ use super::Projector;
 use crate::platform::{dom, scroll};
 use crate::run::reel::Shot;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Hit, Item, Layer, Picture};
+use kraftscope_scenes::{Hit, Item, Layer, Picture, Stage};
 use yew::NodeRef;
 
 impl Projector {
@@ -17,7 +17,14 @@ impl Projector {
     }
 
     /// Lets a picture that is taller than the stage scroll, and brings each new beat or selection into view.
-    pub(super) fn scroll(&mut self, shot: Option<&Shot>, selected: Option<Hit>, element: &NodeRef) {
+    pub(super) fn scroll(
+        &mut self,
+        shot: Option<&Shot>,
+        stage: &Stage<'_>,
+        question: &str,
+        element: &NodeRef,
+    ) {
+        let selected = stage.viewer.selected;
         let scale = self.picture.scale;
         let is_tall = self.picture.height * scale > self.size.height + 1.0;
         scroll::allow(element, is_tall);
@@ -33,11 +40,24 @@ impl Projector {
             // A card is usually about the logs, and on a phone they are below the clients.
             areas.extend(lowest_record(&self.picture));
         }
-        areas.extend(shot.map(|shot| self.areas_of(shot)).unwrap_or_default());
+        areas
+            .extend(shot.map_or_else(|| self.areas_asked_about(stage, question), |shot| self.areas_of(shot)));
         areas.extend(area_of(&self.picture, selected));
         for area in areas {
             scroll::reveal(element, area.y * scale, area.bottom() * scale);
         }
+    }
+
+    /// The lowest marked option of a question, and then the processes that the question names.
+    fn areas_asked_about(&self, stage: &Stage<'_>, question: &str) -> Vec<Rect> {
+        if question.is_empty() {
+            return Vec::new();
+        }
+        let badges = self.picture.guesses().map(|(_, [_, badge])| badge.grow(badge.h));
+        let lowest_badge = badges.max_by(|a, b| a.y.total_cmp(&b.y));
+        let is_named = |hit| matches!(hit, Hit::Node(node) if names(question, &stage.words.node(node)));
+        let named = self.picture.targets.iter().filter(|it| is_named(it.hit)).map(|it| it.area);
+        lowest_badge.into_iter().chain(named).collect()
     }
 
     /// Where a beat happens in its last frame. The most important area comes last, so it is shown if not all fit.
@@ -55,6 +75,12 @@ impl Projector {
         areas.extend(labels.flat_map(Item::texts).map(|(_, area)| area.grow(area.h)));
         areas
     }
+}
+
+/// Whether a text contains a name such as `broker 1`, other than as the start of `broker 12`.
+fn names(text: &str, name: &str) -> bool {
+    let text = text.to_lowercase();
+    text.split(&name.to_lowercase()).skip(1).any(|rest| !rest.starts_with(|next: char| next.is_ascii_digit()))
 }
 
 fn area_of(picture: &Picture, hit: Option<Hit>) -> Option<Rect> {
