@@ -32,6 +32,8 @@ use yew::prelude::*;
 const HEIGHT: i32 = 132;
 /// The minimum and maximum height.
 const BOUNDS: (i32, i32) = (88, 560);
+/// The heights that double clicks go through, so that resizing needs no drag.
+const PRESETS: [i32; 4] = [HEIGHT, 2 * HEIGHT, 3 * HEIGHT, BOUNDS.0];
 
 /// Props of [`Dock`].
 #[derive(Clone, Debug, PartialEq, Properties)]
@@ -107,6 +109,11 @@ fn bounded(height: i32) -> i32 {
     height.clamp(BOUNDS.0, BOUNDS.1)
 }
 
+/// The preset after this height. Any other height is followed by the default.
+fn next_preset(height: i32) -> i32 {
+    PRESETS.into_iter().skip_while(|preset| *preset != height).nth(1).unwrap_or(HEIGHT)
+}
+
 #[derive(Clone, Debug, PartialEq, Properties)]
 struct HandleProps {
     lang: Lang,
@@ -114,7 +121,7 @@ struct HandleProps {
     set: UseStateSetter<i32>,
 }
 
-/// The resize handle on the top edge. Drag it or use the arrow keys; double-click to restore the default height.
+/// The resize handle on the top edge. Drag it or use the arrow keys; double-click for the next preset.
 #[component]
 fn Handle(props: &HandleProps) -> Html {
     let own = use_node_ref();
@@ -147,11 +154,11 @@ fn Handle(props: &HandleProps) -> Html {
         })
     };
     let up = Callback::from(move |_: PointerEvent| *began.borrow_mut() = None);
-    let usual = {
-        let set = set.clone();
-        Callback::from(move |_: MouseEvent| set(HEIGHT))
-    };
     let height = props.height;
+    let cycle = {
+        let set = set.clone();
+        Callback::from(move |_: MouseEvent| set(next_preset(height)))
+    };
     let key = Callback::from(move |event: KeyboardEvent| {
         match event.key().as_str() {
             "ArrowUp" => set(height + 16),
@@ -166,6 +173,16 @@ fn Handle(props: &HandleProps) -> Html {
         <div class="dock-handle" ref={own} role="separator" aria-orientation="horizontal" tabindex="0"
             data-testid="dock-handle" aria-label={tr(props.lang, "dock.resize")} title={tr(props.lang, "dock.resize")}
             aria-valuemin={BOUNDS.0.to_string()} aria-valuemax={BOUNDS.1.to_string()} aria-valuenow={height.to_string()}
-            onpointerdown={down} onpointermove={moved} onpointerup={up} ondblclick={usual} onkeydown={key} />
+            onpointerdown={down} onpointermove={moved} onpointerup={up} ondblclick={cycle} onkeydown={key} />
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn double_clicks_go_through_the_presets_and_reset_a_dragged_height() {
+        assert_eq!([132, 264, 396, 88, 200].map(next_preset), [264, 396, 88, 132, 132]);
     }
 }
