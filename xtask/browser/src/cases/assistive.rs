@@ -5,11 +5,15 @@ use anyhow::{Result, ensure};
 pub(super) const CASES: &[Case] = &[
     Case { name: "a log can be read without its picture", run: reads_a_log },
     Case { name: "a new card takes the focus and is read in order", run: reads_a_card },
+    Case { name: "a drill's verdict and its next question are announced", run: reads_a_drill },
+    Case { name: "English prose is marked on the Portuguese page", run: marks_english },
     Case { name: "the first screen is silent until the user acts", run: is_silent },
     Case { name: "letter shortcuts can be turned off", run: turns_off_letters },
     Case { name: "each page has its own title", run: has_titles },
     Case { name: "a definition is at its word and answers nothing", run: defines },
     Case { name: "zooming keeps the offsets and the caption", run: zooms },
+    Case { name: "no row of buttons scrolls sideways at 320 pixels", run: reflows },
+    Case { name: "a tall picture opens at the broker in the question", run: shows_the_subject },
 ];
 
 const WORDS: &str = "document.querySelector('[data-testid=scene-words]').textContent";
@@ -31,6 +35,25 @@ fn reads_a_card(page: &mut Page) -> Result<()> {
     let said = page.js_text("aloud.textContent")?;
     ensure!(said == shown, "said {said:?}, but showed {shown:?}");
     Ok(())
+}
+
+fn reads_a_drill(page: &mut Page) -> Result<()> {
+    let is_said = |css: &str| {
+        format!("aloud.textContent.includes(document.querySelector('{css}')?.textContent ?? 'nothing yet')")
+    };
+    page.open("#drill=vote-1&seed=1")?;
+    page.observe(&is_said(".drill-feedback h4"), || page.click("drill-choice-yes"))?;
+    page.observe(&is_said(".drill-exercise:not(:has(.drill-feedback)) .drill-ask h3"), || {
+        page.click("drill-next")
+    })
+}
+
+fn marks_english(page: &mut Page) -> Result<()> {
+    page.look(View { language: "pt-BR", ..View::default() })?;
+    page.open("#lesson=10-zookeeper&card=news")?;
+    page.wait_until(
+        "['[data-testid=before]', '.question', '.answer'].every((css) => document.querySelector(`${css} [lang=en]`))",
+    )
 }
 
 fn is_silent(page: &mut Page) -> Result<()> {
@@ -86,4 +109,26 @@ fn zooms(page: &mut Page) -> Result<()> {
     page.wait_until("['sentence', 'play'].every((id) => document.querySelector(`[data-testid=${id}]`).getBoundingClientRect().bottom <= innerHeight)")?;
     page.open("#lesson=03-leader-dies&card=old-leader")?;
     page.wait_until("[...document.querySelectorAll('.sc-svg text')].some((text) => text.textContent === '5')")
+}
+
+fn reflows(page: &mut Page) -> Result<()> {
+    page.look(View { width: 320, height: 568, ..View::phone() })?;
+    page.open("#sandbox")?;
+    page.click("tab-timeline")?;
+    page.wait_until(
+        "['html', '.nav', '.toolbar', '.tabs'].map((css) => document.querySelector(css))
+            .every((it) => it && it.scrollWidth <= it.clientWidth + 1)",
+    )
+}
+
+fn shows_the_subject(page: &mut Page) -> Result<()> {
+    page.look(View { height: 664, ..View::phone() })?;
+    for (card, label) in [("news", "Broker 3"), ("next-controller", "/controller")] {
+        page.open(&format!("#lesson=10-zookeeper&card={card}"))?;
+        page.wait_until(&format!(
+            "(([stage, thing]) => thing && thing.top >= stage.top && thing.bottom <= stage.bottom + 1)(
+                ['.sc', '.sc-target[aria-label^=\"{label}\"]'].map((css) => document.querySelector(css)?.getBoundingClientRect()))"
+        ))?;
+    }
+    Ok(())
 }
