@@ -16,7 +16,8 @@ const MAX_NAMED_NODES: usize = 7;
 
 pub(super) type Line = fn(&Study<'_>) -> Option<Finding>;
 
-const PARTITION: [Line; 10] = [
+const PARTITION: [Line; 11] = [
+    offline,
     reassignment,
     stale_leader,
     single_copies,
@@ -57,6 +58,14 @@ pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
 fn listing(study: &Study<'_>, key: &str, nodes: NodeList) -> Option<Finding> {
     nodes.first()?;
     Some(study.finding(key, &[("nodes", study.words.list(nodes.sorted().as_slice())), count(nodes.len())]))
+}
+
+/// The verdict on one run reports its stopped writes instead. Two runs can both have those, for different reasons.
+fn offline(study: &Study<'_>) -> Option<Finding> {
+    if !study.is_offline() {
+        return None;
+    }
+    Some(study.finding("offline", &[]).noticed(Notice::Compared))
 }
 
 fn single_copies(study: &Study<'_>) -> Option<Finding> {

@@ -4,7 +4,7 @@ use super::{Run, changes, harms, stops};
 use crate::capital;
 use crate::caption::rounded;
 use crate::words::Words;
-use kraftscope_core::account::{Account, HarmKind, NOTICEABLE, PartitionTimeline};
+use kraftscope_core::account::{self, Account, HarmKind, NOTICEABLE, PartitionTimeline};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text, TopicPartition};
 use kraftscope_core::sim::Sim;
@@ -45,7 +45,7 @@ pub(super) enum Notice {
     Listed,
     /// Only in such a verdict, because a lane shows it. A stop that no record has met counts as such a line.
     Drawn,
-    /// Only if another run differs, because nothing has changed.
+    /// Only if another run differs, because nothing has changed or another finding implies it.
     Compared,
 }
 
@@ -96,6 +96,11 @@ impl<'a> Study<'a> {
     /// The main partition at the end.
     pub(super) fn row(&self) -> Option<&PartitionView> {
         self.view.partitions.iter().find(|row| Some(row.partition) == self.partition)
+    }
+
+    /// Whether the main partition ends without a working leader.
+    pub(super) fn is_offline(&self) -> bool {
+        self.row().is_some_and(|row| account::leader(self.sim(), row.partition).is_none())
     }
 
     /// The main partition over time.

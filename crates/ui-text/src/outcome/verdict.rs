@@ -86,13 +86,16 @@ pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Sett
     sentences.push(change.text);
     // Without the worst that remains, a small difference would look like a cure.
     if let Some(worst) = worst.filter(|finding| finding.topic != change.topic) {
-        let is_shared = without.find(worst.topic).is_some_and(|other| other.is_like(worst));
-        if is_shared && worst.topic < change.topic {
-            sentences.insert(sentences.len() - 1, with.phrase("word.both", &[("text", worst.text.clone())]));
+        let shared = without.find(worst.topic).filter(|other| other.is_like(worst));
+        if let Some(other) = shared
+            && worst.topic < change.topic
+        {
+            // It comes last, because a reader applies "Either way" to everything after it.
+            sentences.push(shared_sentence(with, worst, other));
             if change.topic > Topic::Reads {
                 reason = worst.reason.clone().or(reason);
             }
-        } else if !is_shared && worst.topic <= Topic::Reads {
+        } else if shared.is_none() && worst.topic <= Topic::Reads {
             sentences.push(worst.text.clone());
             reason = reason.or(worst.reason.clone());
         }
@@ -102,7 +105,7 @@ pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Sett
         headline: join(with, &sentences),
         reasons,
         differs: true,
-        is_minor: change.notice == Notice::Compared,
+        is_minor: change.notice == Notice::Compared && with.is_offline() == without.is_offline(),
         ..own
     }
 }
@@ -128,6 +131,14 @@ fn difference(with: &Study<'_>, without: &Study<'_>, topic: Topic, setting: &Set
             Some(with.finding("word.prevented", &[("text", other.text.clone())]))
         }
     }
+}
+
+/// Two findings without an end are alike whatever their wording, so the sentence of one may be false for the other run.
+fn shared_sentence(study: &Study<'_>, own: &Finding, other: &Finding) -> String {
+    if own.span == Some(Span::ZERO) && own.text != other.text {
+        return own.text.clone();
+    }
+    study.phrase("word.both", &[("text", own.text.clone())])
 }
 
 /// Whether the only news is that a Raft group has continued without one of its followers.

@@ -33,7 +33,7 @@ pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
     if has_old_settings
         && let Some(setting) = new_setting(route, words)
         && !report.verdict.starts_with(&setting)
-        && !report.verdict.starts_with(&either_way)
+        && !report.verdict.contains(&either_way)
     {
         report.verdict = attributed(words.lang, &setting, &report.verdict);
     }

@@ -181,6 +181,41 @@ fn the_same_means_that_no_fact_differs() {
 }
 
 #[test]
+fn either_way_covers_only_what_holds_in_both_runs() {
+    let wording = |text: &str| text.replace(|c: char| c.is_ascii_digit() || c == '.', "");
+    let mut checked = 0;
+    let mut failures = Vec::new();
+    for sending in ["run 1s", "write; run 1s"] {
+        for fault in [
+            "crash broker-1",
+            "pause broker-1",
+            "crash broker-1; run 15s; start broker-2",
+            "crash controller",
+        ] {
+            let line = format!("| crash broker-3; crash broker-2; run 15s; {sending} | {fault}");
+            let (history, start) = scripted(&line).expect("a run");
+            let usual = left_alone(Run::new(&history, start));
+            with_words(&history, |words| {
+                let headline = of_actions(words, Subject::Cluster, Run::new(&history, start)).headline;
+                let is_offline = picture(history.sim()).leader.is_none();
+                if is_offline != headline.contains("is offline") {
+                    failures.push(format!("{line}: {headline}"));
+                }
+                let Some((_, shared)) = headline.split_once("Either way: ") else { return };
+                checked += 1;
+                for run in [&history, &usual] {
+                    let study = Study::of(words, Subject::Cluster, Run::new(run, start));
+                    if study.findings.iter().all(|finding| wording(&finding.text) != wording(shared)) {
+                        failures.push(format!("{line}: {headline}"));
+                    }
+                }
+            });
+        }
+    }
+    report(checked, &failures);
+}
+
+#[test]
 fn a_cluster_that_is_left_alone_lacks_exactly_the_later_actions() {
     for experiment in experiments(3) {
         let (history, start) = experiment.play();

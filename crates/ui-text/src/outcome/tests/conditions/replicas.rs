@@ -8,6 +8,10 @@ use test_support::sentences::Sentence;
 impl Truth<'_> {
     pub(super) fn replicas(&self, name: &str, said: &Sentence) -> Option<bool> {
         let row = self.row();
+        if name == "offline" {
+            let mut leaders = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader);
+            return Some(!leaders.any(|copy| self.leads(copy.broker)));
+        }
         let leader = self.copy(row.leader?);
         let members = row
             .copies
