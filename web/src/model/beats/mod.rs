@@ -328,6 +328,7 @@ impl Model {
         self.player.playing = false;
         let until = self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.from);
         (self.activity.hooks().show_before)(self, until);
+        self.revisit_result();
     }
 
     pub(crate) fn show_before(&mut self, until: Position) {

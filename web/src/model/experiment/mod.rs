@@ -233,6 +233,11 @@ impl Model {
         self.experiment.stops.on_stop(Stop { at: self.position(), prompt }, self.session.past());
     }
 
+    /// Shows the latest result again, if a step back has led to it.
+    pub(super) fn revisit_result(&mut self) {
+        self.experiment.stops.on_step_back(self.position(), self.session.past());
+    }
+
     /// Tells the user that a task has paused because it needs another action.
     pub(crate) fn prompt_for_move(&mut self) {
         if matches!(self.scope(), Some(Scope::Task(_))) {

@@ -28,6 +28,8 @@ pub(super) struct Stops {
     /// In the order of the run.
     all: Vec<Stop>,
     state: StopState,
+    /// The version of the run at the latest stop.
+    latest_version: u64,
     /// Where playback was interrupted, which a move there resumes. It outlasts the stop, because the user can step back.
     interrupted_at: Option<Position>,
 }
@@ -42,10 +44,19 @@ impl Stops {
     /// The run reaches a stop.
     pub(super) fn on_stop(&mut self, stop: Stop, version: u64) {
         self.all.push(stop);
+        self.latest_version = version;
         self.state = match self.state {
             StopState::Passed | StopState::Reached { .. } => StopState::Reached { version },
             StopState::Revisited { .. } => StopState::Revisited { version },
         };
+    }
+
+    /// The user steps back to this position. A result that is there appears again, unless the run has been edited.
+    pub(super) fn on_step_back(&mut self, at: Position, version: u64) {
+        let is_result = self.latest_at(at).is_some_and(|stop| matches!(stop.prompt, Prompt::Result(_)));
+        if is_result && version == self.latest_version {
+            self.state = StopState::Reached { version };
+        }
     }
 
     /// The page pauses for a stop, or for messages on the wire.
