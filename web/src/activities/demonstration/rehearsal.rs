@@ -6,7 +6,8 @@
 use super::timeline;
 use crate::activities::what_if::{WhatIfState, what_if_title};
 use crate::address::Place;
-use crate::i18n::caption::Caption;
+use crate::i18n::caption::{self, Caption};
+use crate::i18n::{Lang, t};
 use crate::model::Model;
 use crate::model::beats::plain;
 use crate::model::experiment::Prompt;
@@ -41,6 +42,8 @@ struct Entry {
     is_moving: bool,
     /// It has no beat, stop, result or row of a sequence.
     is_plain_still: bool,
+    /// Its caption only invites the user to act on an idle cluster.
+    is_invitation: bool,
 }
 
 /// A run between two changes.
@@ -64,6 +67,11 @@ struct Sighting {
 impl Rehearsal {
     pub(crate) fn frames(&self) -> impl ExactSizeIterator<Item = &Frame> {
         self.entries.iter().map(|entry| &entry.frame)
+    }
+
+    /// The index of the frame that a demonstration ends on, unless the lecturer chooses another one.
+    pub(crate) fn last_index(&self) -> usize {
+        self.entries.iter().rposition(|entry| !entry.is_invitation).unwrap_or_default()
     }
 
     /// Starts again with the picture on the stage.
@@ -117,12 +125,20 @@ impl Rehearsal {
             && frame.verdict.is_empty()
             && !model.is_between_beats()
             && !model.shows_sequence();
-        self.add(Entry {
+        let invitation = model.words(|words| caption::from_key(words, "moment.quiet", &[], &[]));
+        let entry = Entry {
+            is_invitation: frame.sentence() == invitation.sentence(),
             frame,
             is_plain_still,
             run: self.version(model),
             is_moving: model.reel.is_moving(),
-        });
+        };
+        if let [opening] = &mut self.entries[..]
+            && let Some(still) = opening.still_before(&entry, model.lang)
+        {
+            *opening = still;
+        }
+        self.add(entry);
     }
 
     fn add(&mut self, new: Entry) {
@@ -215,6 +231,35 @@ impl Rehearsal {
 }
 
 impl Entry {
+    /// The cluster just before the new picture's action, if that has cut this beat short. The beat itself cannot be
+    /// shown, because it never reaches its end.
+    fn still_before(&self, new: &Entry, lang: Lang) -> Option<Entry> {
+        let start = self.frame.beat.as_ref()?.from;
+        let at = new.frame.beat.as_ref()?.from;
+        let is_same_run = self.frame.what_if == new.frame.what_if && self.run.genesis == new.run.genesis;
+        let has_acted = self.run.interventions != new.run.interventions
+            && new.run.interventions.last()?.event > at.position().event;
+        let is_cut_short = self.is_moving && start.0 <= at.0 && self.gives_way_to(new);
+        if !is_same_run || !has_acted || !is_cut_short {
+            return None;
+        }
+        let text = t(lang, "moment.still", &[("time", at.position().time.to_string())]);
+        let frame = Frame {
+            at,
+            view: self.frame.view.clone(),
+            phrases: vec![(text, false, None)],
+            what_if: self.frame.what_if.clone(),
+            ..Frame::default()
+        };
+        Some(Entry {
+            frame,
+            run: Rc::clone(&new.run),
+            is_moving: false,
+            is_plain_still: true,
+            is_invitation: false,
+        })
+    }
+
     /// Whether it has been undone, or was only on the way to the new picture.
     fn gives_way_to(&self, new: &Entry) -> bool {
         let event = self.frame.at.position().event;

@@ -30,6 +30,7 @@ use crate::model::activity::{
 use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion, Origin};
 use crate::model::navigation::Section;
+use crate::model::presentation::Cue;
 use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
 use crate::run::reel::Next;
 use crate::run::session::Session;
@@ -92,6 +93,8 @@ pub struct WhatIfState {
     syllabus: Rc<Syllabus>,
     /// The number that the page showed for the card.
     card: Option<usize>,
+    /// It interrupts a demonstration, whose later actions happen in neither of the compared runs.
+    interrupts_demonstration: bool,
 }
 
 impl WhatIfState {
@@ -305,6 +308,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
         text: model.stored_text(),
         syllabus: model.profile().syllabus.cloned().unwrap_or_default(),
         card: (model.activity.hooks().script)(model).map(|script| script.card),
+        interrupts_demonstration: matches!(model.cue(), Some(Cue::Demonstration(_))),
     };
     // A scene with neither readers nor a high watermark may omit the consumers, which a what-if's captions name.
     let needs_readers = model.hidden().contains(&Sign::HighWatermark);

@@ -90,7 +90,9 @@ fn return_label(lang: Lang, what_if: &WhatIfState) -> String {
 }
 
 fn heading(model: &Model) -> String {
+    let is_unattended = model.activity.get::<WhatIfState>().is_some_and(|it| it.interrupts_demonstration);
     match what_if_progress(model) {
+        _ if model.shows_ending() && is_unattended => tr(model.lang, "detour.outcome.unattended"),
         _ if model.shows_ending() => tr(model.lang, "detour.outcome"),
         Some((number, total)) => share(model.lang, "detour.step", number, total),
         None => tr(model.lang, "detour.heading"),

@@ -11,9 +11,12 @@ use crate::address::{Address, Place};
 use crate::i18n::{Lang, cluster_caveat, tr};
 use crate::model::export::Still;
 use crate::model::{Model, Theme, TimeMsg};
-use kraftscope_messages::demonstration::Demonstration;
+use kraftscope_core::account::Account;
+use kraftscope_core::beats::{Kind, RecordCopy};
+use kraftscope_core::history::History;
+use kraftscope_messages::demonstration::{Demonstration, Frame};
 use kraftscope_messages::plan::OpenPlan;
-use kraftscope_scenes::{Picture, svg};
+use kraftscope_scenes::{Hit, Picture, svg};
 use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
 use kraftscope_tutorials::{Chapter, Lesson, html_line, html_text};
 use std::ops::RangeInclusive;
@@ -28,6 +31,14 @@ struct Figure {
     picture: Picture,
     /// HTML.
     caption: String,
+}
+
+/// A frame that shows the record which a demonstration is about.
+#[derive(Debug)]
+pub(super) struct Evidence {
+    pub(super) index: usize,
+    /// The record's copies.
+    pub(super) marks: Vec<Hit>,
 }
 
 /// The handout as HTML, with all text escaped.
@@ -139,11 +150,15 @@ fn of_lesson(lesson: &Lesson, cards: &RangeInclusive<usize>, lang: Lang) -> Opti
 }
 
 fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
-    let index = shown.deciding_frame();
+    let result = shown.deciding_frame();
+    let shown = &Rc::new(shown.clone());
     let mut model = Model::opening(lang, Theme::Auto);
-    demonstration::show(&mut model, &Rc::new(shown.clone()), index);
+    demonstration::show(&mut model, shown, result);
+    let Evidence { index, marks } = evidence(&shown.frames[..=result], model.session.history())
+        .unwrap_or_else(|| Evidence { index: result, marks: model.causes() });
+    demonstration::show(&mut model, shown, index);
     let mut picture = model.still().draw(lang, SIZE);
-    for record in model.causes() {
+    for record in marks {
         picture.select(record);
     }
     let frame = &shown.frames[index];
@@ -151,10 +166,46 @@ fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
     let url = html_text(&crate::platform::files::shared_link(&address.to_string()));
     let words = html_text(&format!("{} {} {}", frame.what_if, frame.sentence(), frame.reason));
     let mut caption = format!("<a href=\"{url}\">{words}</a>");
+    if index != result {
+        let result = &shown.frames[result];
+        caption += &format!("<br>{}", html_text(&format!("{} {}", result.sentence(), result.reason)));
+    }
     for other in shown.frames.iter().filter(|it| it.timeline.is_some() && it.what_if != frame.what_if) {
         caption += &format!("<br><b>{}</b> {}", html_text(&other.what_if), html_text(&other.verdict));
     }
     Figure { picture, caption }
+}
+
+/// The last frame in which a log has the first harmed record, or else in which a leader rejects a record that has failed
+/// or is still waiting. By the time of the result, a lost record may have been truncated everywhere. `frames` end with
+/// the result, and `history` is its run, with the cursor there.
+pub(super) fn evidence(frames: &[Frame], history: &History) -> Option<Evidence> {
+    let result = frames.last()?;
+    let start = frames.iter().find(|frame| frame.what_if == result.what_if && frame.at <= result.at)?;
+    let start = start.beat.as_ref().map_or(start.at, |beat| beat.from);
+    let account = Account::new(history, start.position());
+    let ledger = account.ledger();
+    let mut candidates = frames.iter().enumerate().rev().filter(|(_, frame)| {
+        frame.what_if == result.what_if && frame.view.scene == result.view.scene && frame.at <= result.at
+    });
+    if let Some(record) = ledger.harms.first().and_then(|harm| harm.records.first()) {
+        let mut history = history.clone();
+        for (index, frame) in candidates.clone() {
+            history.seek(frame.at.position().event);
+            let copies = RecordCopy::all(history.sim(), *record);
+            if !copies.is_empty() {
+                let marks = copies.iter().map(|copy| Hit::Record(copy.partition, copy.broker, copy.offset));
+                return Some(Evidence { index, marks: marks.collect() });
+            }
+        }
+    }
+    if ledger.waiting == 0 && ledger.failed == 0 {
+        return None;
+    }
+    let is_rejection =
+        |frame: &Frame| frame.beat.as_ref().is_some_and(|beat| beat.kind == Kind::Reject.name());
+    let (index, _) = candidates.find(|(_, frame)| is_rejection(frame))?;
+    Some(Evidence { index, marks: Vec::new() })
 }
 
 fn of_comparison(text: String, lang: Lang) -> Option<Figure> {

@@ -35,7 +35,7 @@ use crate::activities::present::place::{self, CuePlace};
 use crate::activities::present::plan::PlanMsg;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
-use crate::input::keys::Press;
+use crate::input::keys::{self, Press};
 use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use crate::platform::{self, files};
 use class::{Bookmark, Class, Part};
@@ -174,7 +174,15 @@ impl Plans {
     }
 
     /// Lets F5 continue an interrupted class or presentation, because a remote's start button alternates it with Escape.
+    /// In a rehearsal the remote steps even while a field, such as the list of scenes, has the focus.
     pub fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
+        if self.is_rehearsing && matches!(press.key, "PageDown" | "PageUp") {
+            if model.page.is_some() || model.overlay.is_some() || model.is_guided() {
+                return None;
+            }
+            return keys::message(Press { typing: false, ..press }, model.presentation.is_on)
+                .map(AppMsg::from);
+        }
         if press.key != "F5" || press.control || press.alt {
             return None;
         }

@@ -19,9 +19,14 @@ pub(super) fn of(open: &OpenPlan, lang: Lang) -> Plan {
         if let Some(question) = own(open, step, Field::Question) {
             step.questions.push((plain(question), plain(own(open, step, Field::Answer).unwrap_or_default())));
         }
-        if step.kind == StepKind::Homework {
-            step.skipped =
-                plan.homework.is_empty() && step.questions.is_empty() && summary(open, lang).is_empty();
+        if step.kind == StepKind::Homework && plan.homework.is_empty() {
+            let has_summary = !summary(open, lang).is_empty();
+            step.skipped = !has_summary && step.questions.is_empty();
+            if own(open, step, Field::Heading).is_none() {
+                step.title = tr(lang, if has_summary { "plan.summary" } else { "plan.kind.discussion" });
+            }
+        } else if step.kind == StepKind::Homework {
+            step.skipped = false;
         }
     }
     plan

@@ -89,7 +89,7 @@ pub(super) struct Picker {
     cards: String,
     title: String,
     link: String,
-    /// `None` for the whole rehearsal.
+    /// `None` for the whole rehearsal, without its idle end.
     pub(super) range: Option<(usize, usize)>,
     /// The worker is checking a step.
     pub(super) is_busy: bool,
@@ -168,7 +168,7 @@ impl Picker {
     }
 
     fn range_in(&self, rehearsal: &Rehearsal) -> (usize, usize) {
-        self.range.unwrap_or((0, rehearsal.frames().len().saturating_sub(1)))
+        self.range.unwrap_or((0, rehearsal.last_index()))
     }
 
     fn read_link(&self, link: &str, lang: Lang) -> Result<Picked, &'static str> {

@@ -119,3 +119,32 @@ fn a_handout_has_a_picture_for_each_lesson_and_comparison_and_links_around_the_c
         assert!(html.contains(part), "{part}");
     }
 }
+
+#[test]
+fn the_last_step_is_called_homework_only_if_there_is_homework() {
+    let ending = |page: &TestPage| {
+        let open = page.screens.plan.opened().expect("an open plan");
+        outline::of(open, Lang::English).steps.pop().expect("a step").title
+    };
+    let mut page = with_text("a");
+    assert_eq!(ending(&page), "What we learned");
+    page.send(PickerMsg::Add(Source::Lesson));
+    assert_eq!(ending(&page), "Homework");
+    page.send(PlanEditorMsg::ToggleHomework);
+    assert_eq!(ending(&page), "What we learned");
+}
+
+#[test]
+fn a_plan_that_was_stored_in_format_1_opens() {
+    let stored = r#"{"format":1,"plans":{"blank-7":"plan 5\nfrom blank\nid 7\ntitle Week 3\nstep text-1 2\nheading Why three copies?\nline Disks fail.\n"}}"#;
+    storage::testing::plant("own-plans", stored);
+    assert_eq!(kept_title("blank-7").as_deref(), Some("Week 3"));
+    let address = shelf::plans().remove("blank-7").expect("a stored plan");
+    let mut page = TestPage::open(&Page::Plan(address).to_string());
+    page.send(PlanEditorMsg::Present(Entry::Title(false)));
+    let open = &class(&page).open;
+    let step = &open.plan.steps[0];
+    assert_eq!(open.plan.title, "Week 3");
+    assert_eq!((step.title.as_str(), step.minutes), ("Why three copies?", 2));
+    assert_eq!(outline::own_lines(open, step, Field::Lines), ["Disks fail."]);
+}

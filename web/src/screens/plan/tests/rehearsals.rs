@@ -2,10 +2,11 @@
 
 use super::*;
 use crate::activities::demonstration;
-use crate::activities::what_if::{WhatIfMsg, what_if_offers};
+use crate::activities::what_if::{self, WhatIfMsg, what_if_offers};
 use crate::model::{ActMsg, Theme};
 use kraftscope_core::beats::Kind;
-use kraftscope_scenes::{chart, svg};
+use kraftscope_core::id::NodeId;
+use kraftscope_scenes::{Hit, chart, svg};
 
 const ACTIONS: [&str; 8] = [
     "crash broker-1",
@@ -18,6 +19,7 @@ const ACTIONS: [&str; 8] = [
     "heal all",
 ];
 const SCENES: [&str; 4] = ["partition orders-0", "cluster", "quorum", "metadata"];
+const INVITATION: &str = "No record is on its way";
 
 /// What the audience sees.
 #[derive(Clone, PartialEq)]
@@ -110,6 +112,8 @@ fn random_rehearsals_are_presented_with_the_same_captions_and_pictures_in_both_d
         }
         page.send(PlanEditorMsg::AddShown);
         let mut shown = presented(&page);
+        while rehearsed.len() > 1 && rehearsed.pop_if(|last| last.caption.starts_with(INVITATION)).is_some() {
+        }
         // A refused action leaves the screen as it is.
         rehearsed.dedup();
         shown.dedup();
@@ -136,26 +140,30 @@ fn step_until(page: &mut TestPage, is_there: fn(&Model) -> bool) {
     panic!("it ends at '{}'", sentence(page));
 }
 
+/// A rehearsal at the result of a lost record, and the caption of its write.
+fn rehearse_loss(is_steady: bool) -> (TestPage, String) {
+    let mut page = rehearse(is_steady, SCENES[0]);
+    step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Acknowledge));
+    settle(&mut page, ActMsg::Line("acks producer-1 1".into()));
+    assert_eq!(page.model.refusal(), None);
+    if !is_steady {
+        settle(&mut page, ActMsg::Line("send producer-1 orders-0".into()));
+    }
+    step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Append));
+    let write = sentence(&page);
+    settle(&mut page, ActMsg::Line("crash broker-1".into()));
+    let lose = page.model.prompt_buttons().remove(0).msg;
+    settle(&mut page, lose);
+    step_until(&mut page, |model| model.report().is_some());
+    (page, write)
+}
+
 #[test]
 fn a_lost_record_keeps_its_write_its_acknowledgement_and_its_result() {
     for (is_steady, source) in
         [(false, Source::Shown), (true, Source::Shown), (false, Source::Sandbox), (true, Source::Sandbox)]
     {
-        let mut page = rehearse(is_steady, SCENES[0]);
-        step_until(&mut page, |model| {
-            model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Acknowledge)
-        });
-        settle(&mut page, ActMsg::Line("acks producer-1 1".into()));
-        assert_eq!(page.model.refusal(), None);
-        if !is_steady {
-            settle(&mut page, ActMsg::Line("send producer-1 orders-0".into()));
-        }
-        step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Append));
-        let write = sentence(&page);
-        settle(&mut page, ActMsg::Line("crash broker-1".into()));
-        let lose = page.model.prompt_buttons().remove(0).msg;
-        settle(&mut page, lose);
-        step_until(&mut page, |model| model.report().is_some());
+        let (mut page, write) = rehearse_loss(is_steady);
         page.go("plan=blank");
         page.send(PickerMsg::Add(source));
         let screens = presented(&page);
@@ -212,4 +220,97 @@ fn a_stored_demonstration_plays_by_its_times_and_a_damaged_one_keeps_its_place()
     ] {
         assert!(plan(&open(stored.replace(old, new))).steps[0].questions[0].0[0].text().contains(remedy));
     }
+}
+
+/// A rehearsal outside presentation mode, at the result of a follower's crash.
+fn rehearse_crash() -> TestPage {
+    let mut page = rehearse(false, SCENES[0]);
+    page.send(PresentMsg::Toggle);
+    step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Acknowledge));
+    settle(&mut page, ActMsg::Line("crash broker-3".into()));
+    step_until(&mut page, |model| model.report().is_some());
+    page
+}
+
+#[test]
+fn a_step_back_returns_to_the_result() {
+    let mut page = rehearse_crash();
+    let result = look(&page);
+    let count = page.screens.plan.rehearsal.frames().len();
+    settle(&mut page, TimeMsg::Forward);
+    assert!(page.model.report().is_none());
+    settle(&mut page, TimeMsg::Back);
+    assert_eq!(look(&page).caption, result.caption);
+    assert_eq!(page.screens.plan.rehearsal.frames().len(), count);
+    page.send(PlanEditorMsg::AddShown);
+    assert_eq!(presented(&page).pop().map(|last| last.caption), Some(result.caption));
+}
+
+#[test]
+fn a_demonstration_does_not_end_on_the_invitation_to_act() {
+    let mut page = rehearse(false, SCENES[0]);
+    let is_inviting =
+        |model: &Model| model.shown_caption().is_some_and(|it| it.sentence().starts_with(INVITATION));
+    step_until(&mut page, is_inviting);
+    settle(&mut page, NEXT);
+    page.send(PlanEditorMsg::AddShown);
+    let screens = presented(&page);
+    let all = captions(&screens);
+    assert!(all.len() > 1 && !all[all.len() - 1].starts_with(INVITATION), "{all:#?}");
+}
+
+#[test]
+fn an_action_in_the_middle_of_the_first_beat_keeps_the_cluster_before_it() {
+    let mut page = rehearse(false, SCENES[0]);
+    page.send(NEXT);
+    page.model.freeze();
+    assert!(page.model.reel.is_moving());
+    page.screens.plan.rehearsal.restart();
+    page.feed(crate::screens::Input::Frame(0.0));
+    settle(&mut page, ActMsg::Line("crash broker-3".into()));
+    let crash = look(&page);
+    page.send(PlanEditorMsg::AddShown);
+    let screens = presented(&page);
+    let all = captions(&screens);
+    assert!(all[0].starts_with("The cluster at"), "{all:#?}");
+    assert_eq!(all[1..], [crash.caption.as_str()]);
+}
+
+#[test]
+fn a_remote_steps_through_a_rehearsal_while_the_list_of_scenes_has_the_focus() {
+    let mut page = TestPage::open("plan=blank");
+    page.send(PlanEditorMsg::Rehearse);
+    let pressed = |page: &TestPage, key| {
+        page.screens.plan.key_message(Press { key, typing: true, ..Press::default() }, &page.model)
+    };
+    assert!(matches!(pressed(&page, "PageDown"), Some(AppMsg::Model(Msg::Time(TimeMsg::Forward)))));
+    assert!(matches!(pressed(&page, "PageUp"), Some(AppMsg::Model(Msg::Time(TimeMsg::Back)))));
+    assert!(pressed(&page, "ArrowDown").is_none());
+    page.go("plan=blank");
+    assert!(pressed(&page, "PageDown").is_none());
+}
+
+#[test]
+fn the_handout_shows_a_lost_record_before_it_is_truncated() {
+    let (mut page, _) = rehearse_loss(false);
+    settle(&mut page, ActMsg::Line("start broker-1".into()));
+    step_until(&mut page, |model| model.report().is_some());
+    let frames = Vec::from_iter(page.screens.plan.rehearsal.frames().cloned());
+    let evidence = handout::evidence(&frames, page.model.session.history()).expect("a frame with the record");
+    assert!(evidence.index < frames.len() - 1, "{evidence:?}");
+    assert!(
+        matches!(evidence.marks[..], [Hit::Record(_, broker, _)] if broker == NodeId::broker(1)),
+        "{evidence:?}"
+    );
+}
+
+#[test]
+fn a_what_if_in_a_demonstration_says_that_nobody_acts_again() {
+    let mut page = rehearse_crash();
+    page.send(PlanEditorMsg::AddShown);
+    settle(&mut page, PlanEditorMsg::Present(Entry::Step(0)));
+    settle(&mut page, ActMsg::Line("crash broker-1".into()));
+    settle(&mut page, TimeMsg::ToEnd);
+    let (heading, _) = what_if::view::projected(&page.model).expect("a what-if");
+    assert_eq!(heading, "What-if: the outcome if nobody acts again");
 }
