@@ -270,7 +270,7 @@ impl Model {
             || self.lacks_latest_beat()
             || self.job.is_some()
             || self.session.has_deferred_checks()
-            || self.notice.is_some()
+            || self.has_fading_notice()
             || self.session.follows()
             || (self.presentation.is_on && self.presentation.lecture.notes)
     }
