@@ -135,6 +135,11 @@ pub(crate) fn record(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> String
     stage.at_offset(cell.offset, facts)
 }
 
+/// A record that a beat has removed, whose text the picture still shows.
+pub(crate) fn removed_record(stage: &Stage<'_>, cell: &CellView) -> String {
+    stage.at_offset(cell.offset, [contents(stage, cell), stage.text("removed")])
+}
+
 fn contents(stage: &Stage<'_>, cell: &CellView) -> String {
     let key = cell.record.map(|record| record.key).unwrap_or_default();
     let name = crate::partitions::record_name(stage, cell);

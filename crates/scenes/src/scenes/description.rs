@@ -5,9 +5,10 @@
 
 use crate::canvas::{Canvas, Cues};
 use crate::geometry::Point;
+use crate::parts::meaning;
 use crate::picture::{Hit, Item, Layer, Target};
 use crate::place::Place;
-use crate::script::{Phase, Script};
+use crate::script::{self, Phase, Script};
 use crate::{Snapshot, Stage, countdown, handles, lapse, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
@@ -59,7 +60,8 @@ impl Stage<'_> {
             after.countdowns.contains(timer) && canvas.tracks.timer_area(&canvas, *timer).is_some()
         });
         countdown::draw(&mut canvas, timer, beat.to.time);
-        let outline = Outline::of(&canvas);
+        let mut outline = Outline::of(&canvas);
+        outline.add_removed_records(&script);
         let step = outline.section(stage.text("say.step"), outline.events(&script));
         let mut sections = outline.sections();
         if !step.lines.is_empty() {
@@ -102,6 +104,21 @@ impl<'c> Outline<'c> {
             }
         }
         outline
+    }
+
+    /// The records that a beat has removed are drawn by its highlights, not by the layout.
+    fn add_removed_records(&mut self, script: &Script) {
+        for highlight in &script.highlights {
+            if let script::Target::Removed(replica, cell) = &highlight.target
+                && self.canvas.cell(*replica, cell.offset).is_some()
+            {
+                self.add(
+                    (*replica).into(),
+                    Some(cell.offset),
+                    meaning::removed_record(self.canvas.stage, cell),
+                );
+            }
+        }
     }
 
     fn add_target(&mut self, target: &Target) {

@@ -268,3 +268,19 @@ fn a_still_of_a_wait_has_the_rings_and_the_clock_of_its_moment() {
     assert_eq!(still.len(), 4);
     assert_eq!(still, clocks(stage.lapse(wait, &now, 0.1)));
 }
+
+#[test]
+fn a_record_that_a_beat_removes_is_described_where_it_is_still_drawn() {
+    let mut history = runs::cluster(Mode::KRaft, 1, runs::SMALL);
+    runs::play(
+        &mut history,
+        "cut broker-1 broker-2; cut broker-1 broker-3; send producer-1 orders-0 - value milk; run 1s; \
+            crash producer-1; crash broker-1; heal all; run 15s",
+    );
+    let beats = runs::story(&mut history, "partition orders-0", "start broker-1; run 5s");
+    let beat = beats.iter().find(|beat| beat.kind == beats::Kind::Truncate).unwrap();
+    let names = history.names();
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &names };
+    let (_, sections, _) = shown(&Stage::new(words, beat.subject, ROOM), &mut history, beat);
+    assert!(lines(&sections, "broker 1").contains(&"offset 0: milk, removed".to_owned()), "{sections:#?}");
+}
