@@ -4,7 +4,7 @@ use super::props::Dispatcher;
 use crate::i18n::caption::ActionGroup;
 use crate::i18n::{actions, capital, tr};
 use crate::model::{Model, TimeMsg};
-use crate::platform::dom;
+use crate::platform::{dom, focus};
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use std::cell::Cell;
@@ -132,6 +132,13 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
         own.now(TimeMsg::Pause);
         own.now(TimeMsg::SeekTime(time.min(end)));
     };
+    let own = send.clone();
+    // A screen reader would speak the time of every frame.
+    let onfocus = move |event: FocusEvent| {
+        if focus::is_visible(&event) {
+            own.now(TimeMsg::Pause);
+        }
+    };
     let mut free_from = 0.0;
     let flag = |Flag { time, label, is_action, is_fault }: &Flag| {
         let left = percent(*time);
@@ -144,7 +151,8 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
     };
     html! {
         <div class="scrubber" ref={frame}>
-            <input type="range" data-testid="scrubber" ref={node} aria-label={label.clone()} min="0" max={(extent.0 / 1000).to_string()} {oninput} />
+            <input type="range" data-testid="scrubber" ref={node} aria-label={label.clone()}
+                min="0" max={(extent.0 / 1000).to_string()} {oninput} {onfocus} />
             <div class="scrubber-flags" aria-hidden="true">{ flags.iter().map(flag).collect::<Html>() }</div>
         </div>
     }
