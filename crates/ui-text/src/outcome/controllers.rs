@@ -72,14 +72,15 @@ fn split(study: &Study<'_>) -> Option<Finding> {
 
 fn election(study: &Study<'_>) -> Option<Finding> {
     let active = working_controller(study.sim())?;
-    let args = [study.node(active), study.span(study.account.vacancy())];
+    let span = study.account.vacancy();
+    let args = [study.node(active), study.span(span)];
     let Some(election) = study.account.controller_election() else {
         let challenge =
             study.account.challenger().map(|node| study.say("stays.refused", &[study.node(node)]));
         let notice = if challenge.is_some() { Notice::Drawn } else { Notice::Compared };
         return Some(match study.account.vacancies() {
             [] => study.finding("stays", &args).because(challenge).noticed(notice),
-            _ => without_controller(study, "stays.back", &args).noticed(Notice::Drawn),
+            _ => study.finding("stays.back", &args).lasting(span).noticed(Notice::Drawn),
         });
     };
     let reason = match (election.split_epoch, election.behind, election.votes) {

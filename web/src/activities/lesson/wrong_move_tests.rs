@@ -183,5 +183,7 @@ fn a_power_cut_between_the_copies_and_the_acknowledgement_is_too_early() {
     let lines =
         ["send producer-1 orders-0 - 1", "until leo orders-0 broker-2 = 3", "crash broker-1 unflushed"];
     assert!(play(&mut model, goal, &lines.map(|line| Move::Line(line.to_owned()))));
+    assert_eq!(verdict(&mut model, goal), "setback");
+    assert!(wait(&mut model, goal, DELAY, None));
     assert_eq!(verdict(&mut model, goal), "mistake");
 }

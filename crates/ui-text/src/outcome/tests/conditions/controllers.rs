@@ -52,7 +52,7 @@ impl Truth<'_> {
                 u64::from(named()?.epoch.0) == said.number("n")
                     && !self.history.genesis().settings.features.pre_vote
             }
-            "stays" | "stays.back" | "stays.back.another" => {
+            "stays" | "stays.back" => {
                 is_active()
                     && Replay::after(self.history, self.start.event).sim().world().active_controller()
                         == active
