@@ -2,9 +2,10 @@
 //! scenario text, so these tests share no replay with the account.
 
 use super::*;
-use kraftscope_core::account::{self, NOTICEABLE, PhaseKind, State};
+use kraftscope_core::account::{self, Flow, NOTICEABLE, PhaseKind, State, Timeline};
 use kraftscope_core::beats::has_settled;
 use kraftscope_core::compare::Summary;
+use kraftscope_core::config::Acks;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, TopicId};
 use kraftscope_core::mode::ReplicationPlane;
@@ -240,6 +241,14 @@ fn the_moment_beside_an_outcome_has_the_final_state() {
     }
 }
 
+fn time_without_reads(history: &History) -> Span {
+    let timeline = Timeline::between(history, Position::default(), Position::of(history));
+    let intervals = timeline.partitions[&ORDERS].reads.iter().flat_map(|(_, lane)| &lane.intervals);
+    let stops =
+        intervals.skip_while(|it| it.state != State::Works).filter(|it| it.state.flow() == Flow::Stopped);
+    Span(stops.map(|it| it.span().0).sum())
+}
+
 #[test]
 fn two_views_never_give_different_values_for_one_fact() {
     let mut checked = 0;
@@ -266,7 +275,13 @@ fn two_views_never_give_different_values_for_one_fact() {
         );
         let outages = account::outages(&history, history.now());
         let blocked: u64 = outages.iter().map(|it| it.to.unwrap_or(history.now()).since(it.from).0).sum();
-        check("the outages", blocked >= measured.leaderless_total.0 && Span(blocked) + NOTICEABLE >= longest);
+        check("the outages", Span(blocked) + NOTICEABLE >= longest);
+        // A Raft group without a majority counts as leaderless. Its leader still acknowledges writes with `acks=1`, so
+        // only the reads have to stop.
+        let is_exempt = sim.view(0).mode.replication() != ReplicationPlane::Isr
+            && sim.view(0).producers.iter().all(|producer| producer.acks == Acks::One);
+        let stopped = if is_exempt { time_without_reads(&history) } else { Span(blocked) };
+        check("the time without a leader", stopped >= measured.leaderless_total);
         let wait = account.waits().iter().max_by_key(|wait| wait.span()).expect("a write");
         let journey = account::fate(
             &history,
@@ -311,6 +326,19 @@ fn a_cluster_that_has_settled_keeps_its_leader_and_its_isr() {
         }
     }
     report(early, &failures);
+}
+
+/// Source: without check quorum (Ongaro's thesis, section 6.2), a leader that has lost its majority does not step down.
+#[test]
+fn a_raft_leader_without_a_majority_acknowledges_writes_with_acks_1_but_serves_no_reads() {
+    let experiment = Experiment::random("kafkaraft", 12, 3);
+    let (history, start) = experiment.play();
+    let account = Account::new(&history, start);
+    let lanes = &account.timeline().partitions[&ORDERS];
+    let last = [&lanes.writes[0].1, &lanes.reads[0].1].map(|lane| lane.outline().pop().map(|it| it.state));
+    assert_eq!(last, [Some(State::Works), Some(State::NoMajority)], "{experiment:?}");
+    assert!(account.waits().iter().all(|wait| wait.is_acknowledged() && wait.span() < NOTICEABLE));
+    assert!(Summary::of(history.sim()).expect("a measured run").leaderless_total > Span::secs(4));
 }
 
 /// Source: `request.timeout.ms` is 30 s, and a frozen process keeps its connections open.
