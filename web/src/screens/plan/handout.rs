@@ -27,10 +27,10 @@ const SIZE: (f64, f64) = (900.0, 380.0);
 /// A chart has larger text than a scene.
 const CHART_WIDTH: f64 = 1300.0;
 
-struct Figure {
+pub(super) struct Figure {
     picture: Picture,
     /// HTML.
-    caption: String,
+    pub(super) caption: String,
 }
 
 /// A frame that shows the record which a demonstration is about.
@@ -149,7 +149,7 @@ fn of_lesson(lesson: &Lesson, cards: &RangeInclusive<usize>, lang: Lang) -> Opti
     Some(Figure { picture: Still::of_card(&mut run, beats, None)?.draw(lang, SIZE), caption })
 }
 
-fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
+pub(super) fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
     let result = shown.deciding_frame();
     let shown = &Rc::new(shown.clone());
     let mut model = Model::opening(lang, Theme::Auto);

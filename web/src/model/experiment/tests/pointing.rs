@@ -81,6 +81,20 @@ fn a_student_who_points_and_steps_is_told_the_result_of_each_textbook_experiment
 }
 
 #[test]
+fn the_isr_is_credited_for_a_record_that_survives_only_with_acks_all() {
+    for (lines, is_credited) in
+        [("break crash-leader", true), ("producer-1 acks=1; break crash-leader", false)]
+    {
+        let mut model = quiet_sandbox();
+        perform_all(&mut model, lines);
+        step_to_result(&mut model);
+        let result = whole_result(&model);
+        assert!(result.contains("Nothing was lost") && result.contains("[Leader: broker 2]"), "{result}");
+        assert_eq!(result.contains("was in sync"), is_credited, "{result}");
+    }
+}
+
+#[test]
 fn the_retry_after_a_lost_acknowledgement_and_the_wait_after_a_slow_link_are_shown() {
     for (lines, expected) in [
         (&["producer-1 idempotence-off", "break lose-ack"][..], "retries"),

@@ -305,6 +305,34 @@ fn the_handout_shows_a_lost_record_before_it_is_truncated() {
 }
 
 #[test]
+fn the_handout_adds_the_last_caption_to_an_earlier_picture_only_if_it_is_a_result() {
+    let (mut page, _) = rehearse_loss(false);
+    settle(&mut page, ActMsg::Line("start broker-1".into()));
+    step_until(&mut page, |model| model.report().is_some());
+    let rehearsal = &page.screens.plan.rehearsal;
+    let mut shown = rehearsal.demonstration(String::new(), 0..=rehearsal.last_index()).expect("frames");
+    assert!(handout::of_demonstration(&shown, Lang::English).caption.contains("</a><br>"));
+    for frame in &mut shown.frames {
+        frame.verdict.clear();
+        frame.timeline = None;
+    }
+    assert!(handout::of_demonstration(&shown, Lang::English).caption.ends_with("</a>"));
+}
+
+#[test]
+fn the_handout_shows_the_rejection_of_a_record_that_no_log_has() {
+    let mut page = rehearse(false, SCENES[0]);
+    step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Acknowledge));
+    for line in ["crash broker-2", "crash broker-3", "run 15s", "send producer-1 orders-0"] {
+        settle(&mut page, ActMsg::Line(line.into()));
+    }
+    step_until(&mut page, |model| model.report().is_some());
+    let frames = Vec::from_iter(page.screens.plan.rehearsal.frames().cloned());
+    let evidence = handout::evidence(&frames, page.model.session.history()).expect("a rejection");
+    assert_eq!(frames[evidence.index].beat.as_ref().expect("a beat").kind, Kind::Reject.name());
+}
+
+#[test]
 fn a_what_if_in_a_demonstration_says_that_nobody_acts_again() {
     let mut page = rehearse_crash();
     page.send(PlanEditorMsg::AddShown);
