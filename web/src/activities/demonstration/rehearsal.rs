@@ -6,7 +6,7 @@
 use super::timeline;
 use crate::activities::what_if::{WhatIfState, what_if_title};
 use crate::address::Place;
-use crate::i18n::caption::{self, Caption};
+use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t};
 use crate::model::Model;
 use crate::model::beats::plain;
@@ -120,14 +120,15 @@ impl Rehearsal {
             self.entries.clear();
             self.origin = origin;
         }
-        let frame = self.capture(model);
+        let caption = resting_caption(model);
+        let is_invitation = caption.phrases == model.invitation().phrases;
+        let frame = self.capture(model, caption);
         let is_plain_still = frame.beat.is_none()
             && frame.verdict.is_empty()
             && !model.is_between_beats()
             && !model.shows_sequence();
-        let invitation = model.words(|words| caption::from_key(words, "moment.quiet", &[], &[]));
         let entry = Entry {
-            is_invitation: frame.sentence() == invitation.sentence(),
+            is_invitation,
             frame,
             is_plain_still,
             run: self.version(model),
@@ -179,9 +180,8 @@ impl Rehearsal {
         }
     }
 
-    fn capture(&self, model: &Model) -> Frame {
+    fn capture(&self, model: &Model, Caption { phrases, why }: Caption) -> Frame {
         let names = model.session.names();
-        let Caption { phrases, why } = resting_caption(model);
         let mark = |hit| match hit {
             Hit::Record(partition, broker, offset) => {
                 Some((names.show(partition), broker.to_string(), offset.0))

@@ -86,12 +86,15 @@ impl Model {
             {
                 return None;
             }
-            None if self.waits_for_record() => {
-                return Some(self.words(|words| caption::from_key(words, "moment.quiet", &[], &[])));
-            }
+            None if self.waits_for_record() => return Some(self.invitation()),
             None => tr(self.lang, "moment.routine"),
         };
         Some(plain(text, String::new()))
+    }
+
+    /// The caption that invites the user to act on an idle cluster.
+    pub(crate) fn invitation(&self) -> Caption {
+        self.words(|words| caption::from_key(words, "moment.quiet", &[], &[]))
     }
 
     /// Whether the scene of a sandbox has a producer with nothing to do.
