@@ -192,7 +192,13 @@ impl App {
             look: "is-quiet",
             toolbar: Html::default(),
             main: html! { <>if model.presentation.is_on { <h1 class="hidden-words">{ model.title() }</h1> }{ self.stage(model) }</> },
-            footer: html! { <>{ strip }{ self.messages(model) } if model.presentation.is_on { { remote(model, &self.send) } }</> },
+            footer: html! {
+                <>
+                    { strip }
+                    { self.messages(model) }
+                    if model.presentation.is_on { { remote(model, &self.send) } }
+                </>
+            },
         }
     }
 
@@ -277,7 +283,12 @@ impl App {
                 }
             </>
         };
-        let footer = html! { <>if state.covered { { self.messages(model) } } if model.presentation.is_on { { remote(model, send) } }</> };
+        let footer = html! {
+            <>
+                if state.covered { { self.messages(model) } }
+                if model.presentation.is_on { { remote(model, send) } }
+            </>
+        };
         Body { look, toolbar: Html::default(), main, footer }
     }
 

@@ -46,7 +46,8 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
         return html! {
             <div class={classes!("compare", (!beside.has_writes()).then_some("is-unplayed"))}>
                 <section class="stage" aria-label={label} data-testid="stage"><Scene ..shown /></section>
-                <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()} frames={frames.clone()} is_projected={model.presentation.is_on} {on} />
+                <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()}
+                    frames={frames.clone()} is_projected={model.presentation.is_on} {on} />
             </div>
         };
     }

@@ -24,13 +24,22 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     // A prompt needs the room, and its buttons must not move when the notice fades.
     let notice =
         model.notice.clone().filter(|notice| narration.prompt.is_none() || notice.key != "notice.done");
+    let moment_props = MomentProps {
+        lang,
+        narration,
+        busy: model.progress(),
+        checked: session.checked_percent(),
+        send: send.clone(),
+    };
+    let time_props =
+        TimeProps { lang, pace: model.player.pace, reached: model.player.reached(), send: send.clone() };
     html! {
         <div class="transport">
             { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }
-            { memo(moment, MomentProps { lang, narration, busy: model.progress(), checked: session.checked_percent(), send: send.clone() }) }
+            { memo(moment, moment_props) }
             { super::cards::why::button(lang, model.is_explaining(), send) }
             { notice.map(|notice| notice_bar(lang, notice, send)).unwrap_or_default() }
-            { memo(time, TimeProps { lang, pace: model.player.pace, reached: model.player.reached(), send: send.clone() }) }
+            { memo(time, time_props) }
             if !model.is_comparing() { { scrubber(model, send) } }
         </div>
     }

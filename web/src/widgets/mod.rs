@@ -107,7 +107,11 @@ pub fn select(
     chosen: &str,
     onchange: Callback<Event>,
 ) -> Html {
-    let option = |(value, label): (String, String)| html! { <option selected={value == chosen} value={value.clone()}>{ label }</option> };
+    let option = |(value, label): (String, String)| {
+        html! {
+            <option selected={value == chosen} value={value.clone()}>{ label }</option>
+        }
+    };
     html! {
         <select class="field" id={id.to_owned()} data-testid={id.to_owned()} aria-label={label} {onchange}>{ for options.into_iter().map(option) }</select>
     }

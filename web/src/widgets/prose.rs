@@ -136,7 +136,8 @@ fn DefinedTerm(DefinedTermProps { word, meaning }: &DefinedTermProps) -> Html {
     let class = classes!("term", (pointed.as_ref() == Some(word)).then_some("is-pointed"));
     html! {
         <span {class} tabindex="0" aria-description={meaning.clone()} onmousemove={point(Some(word.clone()))} onmouseleave={point(None)}
-            onmouseenter={|event: MouseEvent| undo_dismissal(&event)} onfocus={|event: FocusEvent| undo_dismissal(&event)}>
+            onmouseenter={|event: MouseEvent| undo_dismissal(&event)}
+            onfocus={|event: FocusEvent| undo_dismissal(&event)}>
             { word }<span class="term-tip" role="tooltip" aria-hidden="true" data-term={word.clone()}>{ meaning }</span>
         </span>
     }

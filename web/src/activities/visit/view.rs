@@ -27,7 +27,8 @@ pub(crate) fn form(Form { chart, destinations, .. }: Form, model: &Model, send: 
     let chart = GrowingChart { chart, periods: Vec::new() };
     html! {
         <section key={FORM} class="stage cmp-result" id={FORM} data-testid={FORM} tabindex="-1" aria-label={tr(model.lang, "compare.result")}>
-            <ChartView {chart} time={model.player.time()} {frames} is_projected={model.presentation.is_on} {on} {clickable} />
+            <ChartView {chart} time={model.player.time()} {frames} is_projected={model.presentation.is_on}
+                {on} {clickable} />
         </section>
     }
 }

@@ -264,7 +264,9 @@ fn result(screens: &Screens, published: &Published, lang: Lang, link: &Link) -> 
             };
             html! {
                 <button type="button" {class} {id} data-testid={id} aria-label={format!("{}: {}", tr(lang, "task.set.code"), tr(lang, key))} title={tr(lang, key)}
-                    onclick={link.on_click(AssignMsg::Enlarge(!assign.is_enlarged))} {onkeydown}>{ qr_code(code) }</button>
+                    onclick={link.on_click(AssignMsg::Enlarge(!assign.is_enlarged))} {onkeydown}>
+                    { qr_code(code) }
+                </button>
             }
         }
     };

@@ -139,7 +139,8 @@ fn bar(tally: &Tally, field: Field, option: &[Run], lang: Lang, link: &Link) -> 
     html! {
         <div class={classes!("hands-bar", class)}>
             <input id={field.id()} data-testid={field.id()} inputmode="numeric" autocomplete="off" placeholder="0" aria-label={label} {value}
-                data-here={(field == tally.cursor).to_string()} onfocus={link.on(AudienceMsg::Count(TallyMsg::Select(field)).into())}
+                data-here={(field == tally.cursor).to_string()}
+                onfocus={link.on(AudienceMsg::Count(TallyMsg::Select(field)).into())}
                 oninput={link.on_input(|text| AudienceMsg::Count(TallyMsg::Text(text)))} />
             <svg aria-hidden="true"><rect width={format!("{}%", 100 * count / tally.highest().max(1))} height="100%" rx="4" /></svg>
         </div>

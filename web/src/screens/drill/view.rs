@@ -59,7 +59,8 @@ impl RoundView<'_> {
             chosen.and_then(|choice| self.screens.overrides.offer(self.lang, question, choice, self.link));
         let actions: Html = offer.into_iter().chain([self.actions()]).collect();
         html! {
-            <Exercise lang={self.lang} question={Rc::clone(question)} {chosen} is_revealed={chosen.is_some()} {on_choose}
+            <Exercise lang={self.lang} question={Rc::clone(question)} {chosen} is_revealed={chosen.is_some()}
+                {on_choose}
                 progress={self.pills()} {actions} aside={self.aside()} />
         }
     }

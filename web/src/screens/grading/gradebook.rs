@@ -67,7 +67,8 @@ fn controls(sheet: &Sheet, marks: &Marks, points: u32, typed: &str, lang: Lang, 
     let grade = sheet.out_of.map(|grade| grade.to_string());
     let scale = html! {
         <input class="field" inputmode="decimal" required=true data-testid="gradebook-max" disabled={is_fixed}
-            value={if is_fixed { grade.clone().unwrap_or_default() } else { typed.to_owned() }} oninput={link.on_input(GradingMsg::OutOf)} />
+            value={if is_fixed { grade.clone().unwrap_or_default() } else { typed.to_owned() }}
+            oninput={link.on_input(GradingMsg::OutOf)} />
     };
     let count = grade.clone().map(|grade| {
         let scaled = t(lang, "gradebook.scaled", &[("points", points.to_string()), ("grade", grade)]);

@@ -133,7 +133,9 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
         };
         html! {
             <button class="answer" data-testid={format!("answer-{at}")} aria-pressed={(chosen == Some(at)).to_string()} aria-disabled={chosen.is_some().to_string()}
-                data-verdict={verdict} onclick={link.on(wrap(FormMsg::Choose(number, at)))}>{ runs(&line(&choices[at].text)) }</button>
+                data-verdict={verdict} onclick={link.on(wrap(FormMsg::Choose(number, at)))}>
+                { runs(&line(&choices[at].text)) }
+            </button>
         }
     };
     let verdict = match chosen.and_then(|chosen| choices.get(chosen)) {

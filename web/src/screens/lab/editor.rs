@@ -28,7 +28,8 @@ pub(super) fn editor(lab: &Lab, link: &Link) -> Html {
                     <div class="lab-mirror" aria-hidden="true">{ mirror(lab) }</div>
                     <textarea id={FIELD} data-testid={FIELD} rows="2" spellcheck="false" autocapitalize="off" autocomplete="off" autocorrect="off"
                         aria-autocomplete="list" aria-controls="lab-suggestions" aria-describedby="lab-value lab-keys" aria-activedescendant={active}
-                        aria-invalid={problem.is_some().to_string()} value={lab.rule.clone()} {oninput} onkeydown={keys(lab, link)}
+                        aria-invalid={problem.is_some().to_string()} value={lab.rule.clone()} {oninput}
+                        onkeydown={keys(lab, link)}
                         onblur={link.on(LabMsg::Dismiss.into())} onpointerdown={link.on(LabMsg::Dismiss.into())} />
                 </div>
                 <ul class="lab-suggestions" id="lab-suggestions" data-testid="lab-suggestions" role="listbox" aria-label={tr(lang, "lab.suggestions")}

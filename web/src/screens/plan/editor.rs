@@ -39,7 +39,8 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
     };
     let topic = html! {
         <input class="field mono" id="plan-topic" data-testid="plan-topic" spellcheck="false" autocapitalize="none" aria-invalid={plans.topic_error.is_some().to_string()}
-            value={plans.topic.clone()} oninput={link.on_input(PlanEditorMsg::TypeTopic)} onchange={link.on(PlanEditorMsg::RenameTopic.into())} />
+            value={plans.topic.clone()} oninput={link.on_input(PlanEditorMsg::TypeTopic)}
+            onchange={link.on(PlanEditorMsg::RenameTopic.into())} />
     };
     let topic = vec![
         parent("label", "", vec![tr(lang, "plan.topic").into(), topic]),

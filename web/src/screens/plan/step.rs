@@ -62,7 +62,8 @@ pub(super) fn view(
             </details>
             <span class="plan-controls">
                 <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
-                    value={step.minutes.to_string()} onchange={link.on_change(move |text| PlanEditorMsg::Minutes(index, text))} />
+                    value={step.minutes.to_string()}
+                    onchange={link.on_change(move |text| PlanEditorMsg::Minutes(index, text))} />
                 { text("span", "note", count(lang, "course.minutes", "")) }{ mover("up", "↑", index.wrapping_sub(1)) }{ mover("down", "↓", index + 1) }
             </span>
         </li>

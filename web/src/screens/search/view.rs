@@ -65,7 +65,8 @@ fn search_box(props: &BoxProps) -> Html {
             <input class="ask-input" {id} data-testid={id} value={state.text.clone()} placeholder={tr(lang, prompt)} aria-label={tr(lang, prompt)}
                 role="combobox" aria-haspopup="grid" aria-expanded={(!is_empty).to_string()} aria-controls={list}
                 aria-activedescendant={state.selected.map(|index| row_id(is_dialog, index))} autocomplete="off" spellcheck="false"
-                oninput={link.on_input(SearchMsg::Type)} onkeydown={on_key(link)} onfocus={(!is_dialog).then(|| link.on::<FocusEvent>(SearchMsg::Prepare.into()))} />
+                oninput={link.on_input(SearchMsg::Type)} onkeydown={on_key(link)}
+                onfocus={(!is_dialog).then(|| link.on::<FocusEvent>(SearchMsg::Prepare.into()))} />
             <div class="ask-results">
                 <div role="status">{ for remarks }</div>
                 <div id={list} role="grid" aria-label={tr(lang, "ask.results")} hidden={is_empty}>{ for rows }</div>

@@ -126,7 +126,8 @@ impl<'a> Figure<'a> {
         let onmousedown = is_presented.then(|| Callback::from(|event: MouseEvent| focus::decline(&event)));
         html! {
             <div class="board-lanes" role="group" aria-label={tr(self.lang, "board.keys")} {onpointerdown} {onpointerleave} {onmousedown}
-                onpointerover={move |event| { onpointerover.emit(event); }} onkeydown={move |event| { onkeydown.emit(event); }}
+                onpointerover={move |event| { onpointerover.emit(event); }}
+                onkeydown={move |event| { onkeydown.emit(event); }}
                 onclick={move |event| { onclick.emit(event); }}>{ lanes }</div>
         }
     }

@@ -172,7 +172,9 @@ fn question(question: Question, state: &Drawing, board: &Whiteboard, model: &Mod
     html! {
         <div key={question.name()}>
             <button type="button" class="board-question" data-testid={format!("board-ask-{}", question.name())} aria-expanded={is_open.to_string()}
-                onclick={link.on_click(BoardMsg::Tour(TourMsg::Toggle(question)))}>{ question.title(state.kind, lang) }</button>
+                onclick={link.on_click(BoardMsg::Tour(TourMsg::Toggle(question)))}>
+                { question.title(state.kind, lang) }
+            </button>
             { body }
         </div>
     }

@@ -56,16 +56,20 @@ pub fn Dock(props: &DockProps) -> Html {
         }
         Panel::Events(state) => html! { <Events {lang} state={state.clone()} send={send.clone()} /> },
         Panel::Checks(states) => {
-            html! { <Checks {lang} mode={props.state.mode} states={states.clone()} is_deferred={props.state.has_deferred_checks} send={send.clone()} /> }
+            html! {
+                <Checks {lang} mode={props.state.mode} states={states.clone()}
+                    is_deferred={props.state.has_deferred_checks} send={send.clone()} />
+            }
         }
         Panel::Screen(screen) => screen.clone(),
     };
+    let tabs = Tab::ALL.into_iter().filter(|tab| *tab != Tab::Clients || state.live);
     html! {
         <section class="dock" data-testid="dock" aria-label={tr(lang, "dock.label")}>
             <Handle {lang} height={*height} set={height.setter()} />
             <div class="dock-head">
                 <div class="tabs" role="tablist" aria-label={tr(lang, "dock.label")}>
-                    { for Tab::ALL.into_iter().filter(|tab| *tab != Tab::Clients || state.live).map(|tab| tab_button(props, tab)) }
+                    { for tabs.map(|tab| tab_button(props, tab)) }
                 </div>
                 { tools::of(lang, &state.panel, send) }
                 <button class="button quiet dock-toggle" data-testid="dock-toggle" title={tr(lang, "dock.collapse")} aria-label={tr(lang, "dock.collapse")}

@@ -93,7 +93,10 @@ fn branches(lang: Lang, branches: &[BranchInfo], send: &Dispatcher) -> Html {
         };
         html! {
             <button key={place} class="button" data-testid={format!("branch-{place}")} aria-pressed={branch.current.to_string()}
-                title={title.clone()} aria-label={title} onclick={send.on_click(ActMsg::Switch(place as u32))}>{ number }</button>
+                title={title.clone()} aria-label={title}
+                onclick={send.on_click(ActMsg::Switch(place as u32))}>
+                { number }
+            </button>
         }
     };
     html! {
@@ -165,7 +168,9 @@ fn partitions(lang: Lang, state: &EventsView, send: &Dispatcher) -> Html {
     });
     let option = |(partition, name): &(TopicPartition, String)| {
         html! {
-            <option key={name.clone()} value={name.clone()} selected={state.partition == Some(*partition)}>{ name.clone() }</option>
+            <option key={name.clone()} value={name.clone()} selected={state.partition == Some(*partition)}>
+                { name.clone() }
+            </option>
         }
     };
     html! {

@@ -68,7 +68,10 @@ pub(super) fn popup(
             ("board-menu", key)
         }
     };
-    html! { <Popover key={id} {id} is_menu=false label={tr(model.lang, key)} {at} entries={list.entries} send={send.clone()} /> }
+    html! {
+        <Popover key={id} {id} is_menu=false label={tr(model.lang, key)} {at} entries={list.entries}
+            send={send.clone()} />
+    }
 }
 
 /// A menu's entries. Each method that fills it returns the key of its name.

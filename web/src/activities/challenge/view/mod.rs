@@ -76,7 +76,8 @@ pub(crate) fn challenge_card(lang: Lang, look: &ChallengeView, watching: bool, s
             { for attempt.words.hints.iter().take(if solved { 0 } else { attempt.hints }).map(|hint| html! { <p class="note" data-testid="hint-text">{ runs(hint) }</p> }) }
             if solved && !attempt.words.shows.is_empty() { <div class="look" data-testid="level-shows"><p>{ runs(&attempt.words.shows) }</p></div> }
             { for homework.map(|homework| html! {
-                <HandIn {lang} enter={homework.task.enter} solved={solved || homework.solved.is_some()} who={homework.who.clone()} link={homework.link.clone()} send={send.clone()} />
+                <HandIn {lang} enter={homework.task.enter} solved={solved || homework.solved.is_some()}
+                    who={homework.who.clone()} link={homework.link.clone()} send={send.clone()} />
             }) }
             { buttons(lang, look, solved, watching, send) }
         </article>

@@ -41,7 +41,13 @@ pub fn framed(scene: Html, model: &Model, send: &Dispatcher) -> Html {
             Part::Segment(variant, phase) => send.now(CompareMsg::Show(variant, Some(phase))),
             Part::Mark(..) | Part::Entry(..) => {}
         });
-        html! { <>{ scene }<ChartView chart={compare.chart(lang)} time={model.player.time()} {frames} is_projected={model.presentation.is_on} {on} /></> }
+        html! {
+            <>
+                { scene }
+                <ChartView chart={compare.chart(lang)} time={model.player.time()} {frames}
+                    is_projected={model.presentation.is_on} {on} />
+            </>
+        }
     } else {
         visit::view::form(compare.slide(model).0, model, send)
     };

@@ -75,7 +75,8 @@ fn choices(lang: Lang, difference: &Dimension, send: &Dispatcher) -> Html {
                 <select class="field" data-testid="compare-setting" aria-label={tr(lang, "compare.kind.set")} onchange={send.on_change(CompareMsg::Setting)}>
                     { for SETTINGS.iter().map(|(name, _)| option(name, key)) }
                     <optgroup label={tr(lang, "compare.setting.all")}>
-                        { for settings().iter().map(|setting| setting.key).filter(is_other).map(|name| option(name, key)) }
+                        { for settings().iter().map(|setting| setting.key)
+                            .filter(is_other).map(|name| option(name, key)) }
                     </optgroup>
                 </select>
                 { for values.iter().enumerate().map(|(place, value)| html! {
@@ -103,7 +104,9 @@ fn releases(lang: Lang, place: usize, chosen: Release, send: &Dispatcher) -> Htm
             aria-label={t(lang, "compare.release", &[("n", (place + 1).to_string())])}
             onchange={send.on_change(move |name| CompareMsg::Release(place, name))}>
             { for Release::ALL.map(|release| html! {
-                <option key={release.name()} value={release.name()} selected={release == chosen}>{ release.name() }</option>
+                <option key={release.name()} value={release.name()} selected={release == chosen}>
+                    { release.name() }
+                </option>
             }) }
         </select>
     }

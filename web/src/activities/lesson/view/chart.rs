@@ -50,7 +50,8 @@ fn ChartStage(props: &ChartStageProps) -> Html {
     html! {
         <section class="stage card-chart" data-testid="stage" aria-label={tr(lang, "stage.label")}>
             if kind == CardChart::Failover { { slider(lang, &stop) } }
-            <ChartView {chart} time={Time::ZERO} frames={Frames::default()} {is_projected} on={Callback::noop()} clickable={Some(Vec::new())} />
+            <ChartView {chart} time={Time::ZERO} frames={Frames::default()} {is_projected}
+                on={Callback::noop()} clickable={Some(Vec::new())} />
         </section>
     }
 }

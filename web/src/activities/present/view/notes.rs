@@ -61,11 +61,17 @@ fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, planned: Opt
         <>
             <h1>{ &now.title }</h1>
             <p class="caps">{ &lesson_state.lesson.title }{ " · " }{ t(lang, "lesson.step", &place) }</p>
-            <section data-here={here(&[Stop::Opening, Stop::Asked, Stop::Sequence, Stop::Summary])}>{ scene(&now.before, &renderer) }</section>
+            <section data-here={here(&[Stop::Opening, Stop::Asked, Stop::Sequence, Stop::Summary])}>
+                { scene(&now.before, &renderer) }
+            </section>
             { for now.predict.as_ref().map(|asked| html! {
-                <section data-here={here(&[Stop::Asked, Stop::Watched, Stop::Answered])}>{ question(asked, &renderer) }</section>
+                <section data-here={here(&[Stop::Asked, Stop::Watched, Stop::Answered])}>
+                    { question(asked, &renderer) }
+                </section>
             }) }
-            <section data-here={here(&[Stop::Seen])}>{ scene(&now.after, &ProseRenderer::presenting(&lesson_state.figures_after)) }</section>
+            <section data-here={here(&[Stop::Seen])}>
+                { scene(&now.after, &ProseRenderer::presenting(&lesson_state.figures_after)) }
+            </section>
             { for now.goal.as_ref().map(|goal| html! {
                 <section data-here={here(&[Stop::Goal])}>{ task(lang, goal) }</section>
             }) }
@@ -84,7 +90,12 @@ fn question(asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
             <li key={i} data-right={choice.right.to_string()}>{ renderer.runs(&choice.text) }{ " " }<small>{ renderer.runs(&choice.explanation) }</small></li>
         }
     };
-    html! { <><p><b>{ renderer.runs(&asked.question) }</b></p><ol>{ for asked.answers.iter().enumerate().map(choice) }</ol></> }
+    html! {
+        <>
+            <p><b>{ renderer.runs(&asked.question) }</b></p>
+            <ol>{ for asked.answers.iter().enumerate().map(choice) }</ol>
+        </>
+    }
 }
 
 /// The goal for the class, and its solution.

@@ -183,7 +183,8 @@ fn question(lang: Lang, card: &Step, asked: &Predict, vote: Option<usize>, send:
     let choice = |(i, choice): (usize, &Answer)| {
         html! {
             <button key={i} class="strip-answer" role="radio" data-testid={format!("vote-{}", i + 1)} aria-checked={(vote == Some(i)).to_string()}
-                onclick={send.on_click(PresentMsg::Vote(i as u8 + 1))}><kbd>{ i + 1 }</kbd><span>{ runs(&choice.text) }</span>
+                onclick={send.on_click(PresentMsg::Vote(i as u8 + 1))}>
+                <kbd>{ i + 1 }</kbd><span>{ runs(&choice.text) }</span>
                 if card.has_spots(i) { { badge(i) } }
             </button>
         }
