@@ -11,7 +11,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 fn main() -> Result<()> {
     let mut files = Vec::new();
     std::env::args_os().skip(1).try_for_each(|folder| collect(Path::new(&folder), &mut files))?;
-    let (waiting, failed) = (Mutex::new(files.into_iter()), AtomicBool::new(false));
+    let waiting = Mutex::new(files.into_iter());
+    let failed = AtomicBool::new(false);
     let work = || {
         while !failed.load(Ordering::Relaxed) {
             let Some(file) = waiting.lock().ok().and_then(|mut files| files.next()) else { return };

@@ -207,7 +207,8 @@ const MAX_DIFF_CELLS: usize = 1_000_000;
 
 /// Diffs two texts by longest common subsequence: ` ` marks a common line, `-` an expected one, `+` an actual one.
 fn changes<'a>(expected: &'a [String], actual: &'a [String]) -> Vec<(char, &'a str)> {
-    let (rows, columns) = (expected.len(), actual.len());
+    let rows = expected.len();
+    let columns = actual.len();
     let mut found = Vec::with_capacity(rows + columns);
     if rows.saturating_mul(columns) > MAX_DIFF_CELLS {
         found.extend(expected.iter().map(|line| ('-', line.as_str())));
@@ -225,11 +226,13 @@ fn changes<'a>(expected: &'a [String], actual: &'a [String]) -> Vec<(char, &'a s
             };
         }
     }
-    let (mut row, mut column) = (0, 0);
+    let mut row = 0;
+    let mut column = 0;
     while row < rows || column < columns {
         if row < rows && column < columns && expected[row] == actual[column] {
             found.push((' ', expected[row].as_str()));
-            (row, column) = (row + 1, column + 1);
+            row += 1;
+            column += 1;
         } else if row < rows
             && (column == columns || common[(row + 1) * width + column] >= common[row * width + column + 1])
         {
@@ -316,7 +319,8 @@ ok
     #[test]
     fn a_diff_includes_the_common_lines() {
         let text = |lines: &[&str]| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
-        let (expected, actual) = (text(&["a", "b", "c"]), text(&["b", "x", "c", "d"]));
+        let expected = text(&["a", "b", "c"]);
+        let actual = text(&["b", "x", "c", "d"]);
         let found = changes(&expected, &actual);
         assert_eq!(found, [('-', "a"), (' ', "b"), ('+', "x"), (' ', "c"), ('+', "d")]);
     }

@@ -61,7 +61,8 @@ impl Watched {
     fn look(&mut self) {
         for note in &self.step.notes {
             if let Note::InvariantBroken { invariant, partition, node, offset } = note {
-                let (id, event) = (INVARIANTS[usize::from(*invariant)].id, self.step.event);
+                let id = INVARIANTS[usize::from(*invariant)].id;
+                let event = self.step.event;
                 self.broken.push(format!("{id} {partition:?} {node:?} {offset:?} at event {event}"));
             }
         }
@@ -120,7 +121,8 @@ impl Watched {
     pub fn heal(&mut self, calm: &Calm) -> Option<String> {
         self.act(Action::HealAll);
         let healed = self.sim.now();
-        let (mut restart, mut quiet) = (calm.restart, false);
+        let mut restart = calm.restart;
+        let mut quiet = false;
         while self.sim.now().since(healed) < calm.within {
             // A broker that could not register for a minute has shut itself down.
             self.raise();

@@ -177,7 +177,8 @@ fn settings_table(page: &str, group: &str) -> String {
         if sized.default_of(setting) != setting.default_of(sized.release) {
             default += &format!("; {} with record sizes", sized.default_of(setting));
         }
-        let (key, unit) = (setting.key, unit(setting));
+        let key = setting.key;
+        let unit = unit(setting);
         table += &format!("\n| `{key}` | {default} | {unit} | {} |", description(page, key));
     }
     table

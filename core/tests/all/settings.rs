@@ -188,7 +188,8 @@ fn every_default_round_trips_through_text() {
         copy.set(setting.key, &text).expect("a default is valid");
     }
     // For a few settings, it matters that the default was set explicitly.
-    let (enable_idempotence, explicit_defaults) = (EnableIdempotence::Explicit(true), copy.explicit_defaults);
+    let enable_idempotence = EnableIdempotence::Explicit(true);
+    let explicit_defaults = copy.explicit_defaults;
     assert_eq!(copy, Settings { enable_idempotence, explicit_defaults, ..Settings::default() });
     assert_eq!(
         copy.changed().into_iter().map(|(key, _)| key).collect::<Vec<_>>(),
@@ -494,7 +495,8 @@ fn a_single_replica_raises_a_warning() {
 /// Source: `KafkaConfig.validateValues` logs an error when two heartbeats do not fit into a session.
 #[test]
 fn a_heartbeat_interval_above_half_the_session_raises_a_warning() {
-    let (heartbeat, session) = (Span::millis(4501), Span::millis(9000));
+    let heartbeat = Span::millis(4501);
+    let session = Span::millis(9000);
     let warnings = warned(&[("broker.heartbeat.interval.ms", "4501")], 3);
     assert_eq!(warnings, [Warning::HeartbeatAboveHalfSession { heartbeat, session }]);
     assert_eq!(warned(&[("broker.heartbeat.interval.ms", "4500")], 3), []);
@@ -503,7 +505,8 @@ fn a_heartbeat_interval_above_half_the_session_raises_a_warning() {
 /// Source: `BrokerHeartbeatManager`: a session without a heartbeat is stale.
 #[test]
 fn a_heartbeat_interval_not_below_the_session_raises_a_warning() {
-    let (heartbeat, session) = (Span::millis(9000), Span::millis(9000));
+    let heartbeat = Span::millis(9000);
+    let session = Span::millis(9000);
     let warnings = warned(&[("broker.heartbeat.interval.ms", "9000")], 3);
     assert_eq!(warnings, [Warning::HeartbeatNotBelowSession { heartbeat, session }]);
 }
@@ -511,7 +514,8 @@ fn a_heartbeat_interval_not_below_the_session_raises_a_warning() {
 /// Source: `KafkaRaftClient.MAX_FETCH_WAIT_MS`.
 #[test]
 fn a_quorum_fetch_timeout_within_the_idle_wait_raises_a_warning() {
-    let (timeout, wait) = (Span::millis(500), Span::millis(500));
+    let timeout = Span::millis(500);
+    let wait = Span::millis(500);
     let warnings = warned(&[("controller.quorum.fetch.timeout.ms", "500")], 3);
     assert_eq!(warnings, [Warning::QuorumFetchTimeoutBelowWait { timeout, wait }]);
 }
@@ -538,14 +542,16 @@ fn zero_retries_raises_a_warning() {
 /// Source: `CommonClientConfigs.warnDisablingExponentialBackoff` (KIP-580).
 #[test]
 fn a_backoff_above_its_maximum_raises_a_warning() {
-    let (backoff, max) = (Span::millis(2000), Span::millis(1000));
+    let backoff = Span::millis(2000);
+    let max = Span::millis(1000);
     assert_eq!(warned(&[("retry.backoff.ms", "2000")], 3), [Warning::StaticRetryBackoff { backoff, max }]);
 }
 
 /// Source: `NetworkClient.handleTimedOutRequests`.
 #[test]
 fn a_long_poll_that_exceeds_the_request_timeout_raises_a_warning() {
-    let (wait, timeout) = (Span::millis(30_000), Span::millis(30_000));
+    let wait = Span::millis(30_000);
+    let timeout = Span::millis(30_000);
     let warnings = warned(&[("fetch.max.wait.ms", "30000")], 3);
     assert_eq!(warnings, [Warning::FetchWaitNotBelowRequestTimeout { wait, timeout }]);
 }
@@ -581,7 +587,8 @@ fn a_warning_has_a_translation_key() {
 /// ZooKeeper response.
 #[test]
 fn old_releases_use_six_second_zookeeper_sessions_and_one_request_in_flight() {
-    let (oldest, middle) = (Settings::of(Release::V0_10), Settings::of(Release::V2_3));
+    let oldest = Settings::of(Release::V0_10);
+    let middle = Settings::of(Release::V2_3);
     assert_eq!(
         (oldest.zookeeper_session_timeout, oldest.zookeeper_max_in_flight_requests),
         (Span::secs(6), 1)

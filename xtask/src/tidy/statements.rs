@@ -1,6 +1,6 @@
 //! Statements that hide a condition, or pack several assignments together.
 //!
-//! Left out: tuples that span lines, and tuples in the core, which still has many.
+//! Left out: tuples that span lines.
 use super::Findings;
 use super::source::Source;
 
@@ -10,7 +10,7 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
             let what = "this filter ignores its argument: use an `if` or an early return";
             findings.add(&source.path, number, what);
         }
-        if !source.path.starts_with("core/") && is_packed(line.trim()) {
+        if is_packed(line.trim()) {
             findings.add(&source.path, number, "a tuple packs several assignments: write one for each name");
         }
     }

@@ -100,7 +100,8 @@ impl AssignorPart {
         let lines: Vec<String> = assignment.iter().map(show).collect();
         if command.has("adopt") {
             for (member, (_, partitions)) in self.members.iter_mut().zip(assignment) {
-                (member.owned, member.generation) = (partitions, member.generation.saturating_add(1));
+                member.owned = partitions;
+                member.generation = member.generation.saturating_add(1);
             }
         }
         Ok(lines.join("\n"))

@@ -140,8 +140,8 @@ impl Printer<'_> {
             "disks" => Ok(super::show_disks::disks(self.history.sim(), &names)),
             "replicas" => Ok(replicas(&view(), &wanted(what, &names)?, &names)),
             "log" => {
-                let (partition, broker) =
-                    (what.read(0, |text| names.partition(text))?, what.read(1, NodeId::parse)?);
+                let partition = what.read(0, |text| names.partition(text))?;
+                let broker = what.read(1, NodeId::parse)?;
                 log(&view(), partition, broker)
             }
             "segments" | "sizes" => {

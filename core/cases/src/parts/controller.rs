@@ -141,7 +141,8 @@ impl ControllerPart {
             command.positional().iter().filter(|word| !matches!(**word, "fenced" | "in-controlled-shutdown"));
         for id in ids {
             let broker = broker(id)?;
-            let (incarnation, broker_epoch) = (Incarnation(u32::from(broker.0)), first_epoch(broker));
+            let incarnation = Incarnation(u32::from(broker.0));
+            let broker_epoch = first_epoch(broker);
             let fenced = command.has("fenced");
             self.seeds.push(MetadataRecord::RegisterBroker {
                 broker,

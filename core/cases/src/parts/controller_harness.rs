@@ -130,7 +130,8 @@ impl ControllerHarness {
 
     /// Returns the records written since the last call, except NoOps, followed by the replies.
     pub(super) fn take_output(&mut self, names: &Names) -> String {
-        let (end, log) = (self.quorum.log().end(), self.quorum.log());
+        let end = self.quorum.log().end();
+        let log = self.quorum.log();
         let written = log.iter(self.printed_up_to, end).map(|(_, entry)| entry.body);
         let mut lines: Vec<String> = written
             .filter(|record| !matches!(record, MetadataRecord::NoOp))

@@ -43,7 +43,8 @@ pub(super) fn show_runs<'a>(records: impl Iterator<Item = &'a Entry<Record>>) ->
 pub(super) fn show_state(partition: Option<&Partition>, log: Option<&ReplicaLog>) -> String {
     let end = log.map_or(Offset(0), ReplicaLog::leo);
     let Some(partition) = partition else { return format!("not hosted end={end}") };
-    let (epoch, hw) = (partition.leader_epoch, partition.hw);
+    let epoch = partition.leader_epoch;
+    let hw = partition.hw;
     match &partition.role {
         Role::Leader(_) => format!(
             "leader epoch={epoch} partition-epoch={} isr={} maximal-isr={} end={end} hw={hw}",
@@ -87,7 +88,8 @@ pub(super) fn show(message: &Message) -> String {
     match message {
         Message::FetchRequest(request) => {
             let asked = request.partitions.iter().map(|asked| {
-                let (epoch, last) = (or_none(asked.current_leader_epoch), or_none(asked.last_fetched_epoch));
+                let epoch = or_none(asked.current_leader_epoch);
+                let last = or_none(asked.last_fetched_epoch);
                 format!("epoch={epoch} offset={} last-epoch={last}", asked.fetch_offset)
             });
             format!("Fetch {}", join(asked))
@@ -106,7 +108,8 @@ pub(super) fn show(message: &Message) -> String {
             let proposals = request.partitions.iter().map(|proposal| {
                 let members: Vec<String> =
                     proposal.new_isr.iter().map(|(id, _)| id.number().to_string()).collect();
-                let (epoch, partition_epoch) = (proposal.leader_epoch, proposal.partition_epoch);
+                let epoch = proposal.leader_epoch;
+                let partition_epoch = proposal.partition_epoch;
                 format!("isr=[{}] epoch={epoch} partition-epoch={partition_epoch}", members.join(", "))
             });
             format!("AlterPartition {}", join(proposals))
@@ -128,7 +131,8 @@ pub(super) fn show(message: &Message) -> String {
         }
         Message::OffsetForLeaderEpochResponse(response) => {
             let answers = response.partitions.iter().map(|answer| {
-                let (epoch, end) = (or_none(answer.leader_epoch), or_none(answer.end_offset));
+                let epoch = or_none(answer.leader_epoch);
+                let end = or_none(answer.end_offset);
                 format!("{} epoch={epoch} end={end}", answer.error.name())
             });
             format!("OffsetForLeaderEpoch {}", join(answers))

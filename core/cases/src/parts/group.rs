@@ -267,9 +267,11 @@ impl GroupPart {
         let Group::Classic(group) = &mut self.group else {
             return Err(String::from("this is a KIP-848 group: run 'classic' first"));
         };
-        let (now, mut out) = (self.now, Out::new(1));
+        let now = self.now;
+        let mut out = Out::new(1);
         let generation = command.or("generation", group.generation, small)?;
-        let (id, instance) = (group.id, command.maybe("instance", words::short)?);
+        let id = group.id;
+        let instance = command.maybe("instance", words::short)?;
         match (command.verb, join) {
             ("join", Some(request)) => {
                 group.on_join(now, asker, request, member, &self.settings, &mut out);

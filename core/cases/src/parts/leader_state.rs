@@ -101,7 +101,8 @@ impl Part for LeaderStatePart {
 }
 
 fn leader(settings: Settings, command: &Command<'_>) -> Result<Harness, String> {
-    let (me, voters) = (command.need("id", raft::replica)?, command.need("voters", raft::replicas)?);
+    let me = command.need("id", raft::replica)?;
+    let voters = command.need("voters", raft::replicas)?;
     if !voters.contains(&me) {
         return Err(format!("replica {me} is not a voter, so it cannot be elected"));
     }

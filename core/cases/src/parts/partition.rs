@@ -227,7 +227,8 @@ fn act(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), Strin
         "broker" => change_broker(hosted, command)?,
         "min-isr" => {
             let value = command.read(0, small)?;
-            let (topic, key) = (Some(TP.topic), TopicConfig::MinInsyncReplicas);
+            let topic = Some(TP.topic);
+            let key = TopicConfig::MinInsyncReplicas;
             hosted.image.apply(&MetadataRecord::Config { topic, key, value });
         }
         "produce" => produce(hosted, command)?,

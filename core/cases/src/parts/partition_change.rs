@@ -94,7 +94,8 @@ impl Part for PartitionChangePart {
                 Ok(String::new())
             }
             "switch" => {
-                let (name, value) = (command.at(0).unwrap_or_default(), command.at(1).unwrap_or_default());
+                let name = command.at(0).unwrap_or_default();
+                let value = command.at(1).unwrap_or_default();
                 self.features.set(name, value).map(|()| String::new())
             }
             "min-isr" => {
@@ -150,12 +151,15 @@ fn set_targets(
     if let Some(target) = command.maybe("reassign", brokers)? {
         let to = Reassignment::between(&old.replicas, &target);
         builder.target_replicas = to.replicas;
-        (builder.target_removing, builder.target_adding) = (to.removing, to.adding);
+        builder.target_removing = to.removing;
+        builder.target_adding = to.adding;
     }
     if command.has("revert") {
         let revert = Revert::of(old).ok_or("cannot revert: every replica is still being added")?;
-        (builder.target_replicas, builder.target_isr) = (revert.replicas, revert.isr);
-        (builder.target_removing, builder.target_adding) = (nobody, nobody);
+        builder.target_replicas = revert.replicas;
+        builder.target_isr = revert.isr;
+        builder.target_removing = nobody;
+        builder.target_adding = nobody;
     }
     builder.election = command.or("election", Election::Online, one_of(ELECTIONS))?;
     builder.target_isr = command.or("isr", builder.target_isr, brokers)?;

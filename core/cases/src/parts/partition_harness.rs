@@ -81,7 +81,8 @@ pub(super) fn entries(runs: &[(u32, u64)], value: &mut u32) -> Vec<Entry<Record>
 fn image_of(registration: PartitionRegistration) -> Image {
     let mut image = Image::default();
     for broker in (0..10).map(NodeId::broker) {
-        let (incarnation, broker_epoch) = (Incarnation(u32::from(broker.0)), epoch_of(broker));
+        let incarnation = Incarnation(u32::from(broker.0));
+        let broker_epoch = epoch_of(broker);
         image.apply(&MetadataRecord::RegisterBroker {
             broker,
             incarnation,
@@ -106,7 +107,8 @@ impl PartitionHarness {
         log: &[(u32, u64)],
         hw: u64,
     ) -> PartitionHarness {
-        let (mut replica, mut value) = (ReplicaLog::default(), 0);
+        let mut replica = ReplicaLog::default();
+        let mut value = 0;
         for entry in entries(log, &mut value) {
             replica.append(entry, START);
         }

@@ -73,7 +73,8 @@ impl Part for ProducerStatePart {
             }
             "advance" => self.now += command.read(0, span)?,
             "expire" => {
-                let (now, limit) = (self.now, command.read(0, span)?);
+                let now = self.now;
+                let limit = command.read(0, span)?;
                 self.replica().producers.remove_expired(now, limit);
             }
             _ => return Ok(self.show()),

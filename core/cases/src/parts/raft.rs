@@ -110,7 +110,8 @@ pub(super) fn entries(runs: &[(u32, u64)]) -> Vec<Entry<MetadataRecord>> {
 
 /// Builds a disk on which these records are flushed.
 pub(super) fn disk(election: ElectionState, runs: &[(u32, u64)]) -> QuorumDisk {
-    let (mut log, mut epochs) = (Log::new(), LeaderEpochCache::default());
+    let mut log = Log::new();
+    let mut epochs = LeaderEpochCache::default();
     for entry in entries(runs) {
         epochs.assign(entry.epoch, log.end());
         log.append(entry);
@@ -223,7 +224,8 @@ impl Harness {
             text.push_str(&format!(" granted={} refused={}", ballots.granted, ballots.refused));
         }
         if let Some(download) = quorum.download() {
-            let (id, got) = (show_snapshot(download.id), download.records.len());
+            let id = show_snapshot(download.id);
+            let got = download.records.len();
             text.push_str(&format!(" fetching-snapshot={id} got={got}"));
         }
         if let Some(reason) = quorum.halted() {
@@ -261,7 +263,8 @@ impl Harness {
     /// Delivers a request. If there is no immediate response, prints that too.
     pub(super) fn request(&mut self, from: u16, message: Message) {
         self.next += 1;
-        let (from, to) = (NodeId::controller(from), self.quorum.me().id);
+        let from = NodeId::controller(from);
+        let to = self.quorum.me().id;
         let correlation = Correlation(self.next);
         let before = self.lines.len();
         let envelope = Envelope { from, to, correlation, message };
@@ -387,7 +390,8 @@ fn show_message(message: &Message) -> String {
                 Fetched::Diverging(at) => format!("diverging={}@{}", at.epoch, at.end),
             };
             let hw = or_unknown(response.high_watermark);
-            let (error, leader) = (response.error.name(), who(response.leader));
+            let error = response.error.name();
+            let leader = who(response.leader);
             let data = response.snapshot.map_or(data, |id| format!("snapshot={}", show_snapshot(id)));
             format!("Fetch {error} leader={leader} epoch={} hw={hw} {data}", response.epoch)
         }

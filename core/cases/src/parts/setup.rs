@@ -23,8 +23,8 @@ pub(super) fn run(settings: &mut Settings, command: &Command<'_>) -> Result<bool
     match command.verb {
         "release" => {
             // Keep the component's static voter set and its immediate appends, if it uses them.
-            let (voters_in_log, linger) =
-                (settings.features.kraft_version_1, settings.controller_quorum_append_linger);
+            let voters_in_log = settings.features.kraft_version_1;
+            let linger = settings.controller_quorum_append_linger;
             *settings = Settings::of(Release::of_version(word(0))?);
             settings.features.kraft_version_1 &= voters_in_log;
             settings.controller_quorum_append_linger = settings.controller_quorum_append_linger.min(linger);

@@ -20,7 +20,8 @@ pub(super) fn disks(sim: &Sim, names: &Names) -> String {
                 [(" broken", dir.broken), (" full", dir.filled.is_some()), (" offline", dir.offline)];
             let state: String = states.into_iter().filter(|state| state.1).map(|state| state.0).collect();
             let logs: Vec<_> = disk.logs_in(index).map(|(id, _)| id).collect();
-            let (used, logs) = (disk.used(index), list(names, &logs));
+            let used = disk.used(index);
+            let logs = list(names, &logs);
             lines.push(format!("{} dir={} used={used}{size}{state} logs={logs}", slot.id, index + 1));
         }
     }

@@ -14,7 +14,8 @@ pub(super) fn groups(view: &ClusterView, names: &Names) -> String {
 }
 
 fn group(view: &GroupView, names: &Names) -> String {
-    let (partition, coordinator) = (names.show(view.partition), view.coordinator);
+    let partition = names.show(view.partition);
+    let coordinator = view.coordinator;
     let mut text = format!(
         "{} {} at {coordinator} ({partition}) protocol={} epoch={}",
         view.group, view.state, view.protocol, view.epoch

@@ -71,8 +71,8 @@ pub(super) fn remote(view: &ClusterView, wanted: &[TopicPartition], names: &Name
                 SegmentState::CopyFinished => "finished",
                 SegmentState::DeleteStarted => "deleting",
             };
-            let (name, diverges) =
-                (names.show(found.partition), if segment.diverges { " diverges" } else { "" });
+            let name = names.show(found.partition);
+            let diverges = if segment.diverges { " diverges" } else { "" };
             format!(
                 "{name} {}..{} epoch={} {} {state}{diverges}",
                 segment.base, segment.end, segment.epoch, segment.uploader

@@ -25,7 +25,8 @@ pub(super) fn transactions(view: &ClusterView, names: &Names) -> String {
 }
 
 fn transaction(view: &TransactionView, names: &Names) -> String {
-    let (partition, coordinator) = (names.show(view.partition), view.coordinator);
+    let partition = names.show(view.partition);
+    let coordinator = view.coordinator;
     let mut text = format!(
         "{} {:?} at {coordinator} ({partition}) producer-id={} epoch={} partitions={}",
         view.id,

@@ -17,7 +17,8 @@ pub(super) fn show(to: NodeId, message: &Message, names: &Names) -> Vec<String> 
         }
         Message::AlterPartitionResponse(response) => {
             let line = |answer: &kraftscope_protocol::wire::IsrAnswer| {
-                let (partition, error) = (names.show(answer.partition), answer.error.name());
+                let partition = names.show(answer.partition);
+                let error = answer.error.name();
                 match answer.error {
                     ErrorCode::None => format!(
                         "AlterPartition {partition} {error} leader={} isr={} leader-epoch={} version={}",

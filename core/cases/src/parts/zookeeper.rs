@@ -75,7 +75,8 @@ impl Part for ZooKeeper {
     fn run(&mut self, command: &Command<'_>) -> Result<String, String> {
         if setup::run(&mut self.settings, command)? {
             if command.verb == "release" {
-                (self.settings.zookeeper_read, self.settings.zookeeper_write) = (Span::ZERO, Span::ZERO);
+                self.settings.zookeeper_read = Span::ZERO;
+                self.settings.zookeeper_write = Span::ZERO;
             }
             return Ok(String::new());
         }
@@ -107,7 +108,8 @@ impl Part for ZooKeeper {
             "pause" => network.pause(command.read(0, NodeId::parse)?, true),
             "resume" => network.pause(command.read(0, NodeId::parse)?, false),
             "cut" | "heal" => {
-                let (a, b) = (command.read(0, NodeId::parse)?, command.read(1, NodeId::parse)?);
+                let a = command.read(0, NodeId::parse)?;
+                let b = command.read(1, NodeId::parse)?;
                 network.cut(a, b, command.verb == "cut");
             }
             "expire" => {

@@ -128,7 +128,8 @@ impl TestNetwork {
             Some(Process::Client(_)) => {}
             None => return,
         }
-        (node.paused, node.backlog) = (false, Vec::new());
+        node.paused = false;
+        node.backlog = Vec::new();
         node.timers.clear();
         let others: Vec<NodeId> = self.nodes.keys().copied().filter(|other| *other != id).collect();
         for other in others {
@@ -180,7 +181,8 @@ impl TestNetwork {
     /// Sends requests. If `wait` is set, waits up to a minute for the responses.
     pub(super) fn ask(&mut self, id: NodeId, requests: Vec<ZkRequest>, wait: bool) -> Result<(), String> {
         self.tag += 1;
-        let (tag, now) = (self.tag, self.now);
+        let tag = self.tag;
+        let now = self.now;
         match self.nodes.get_mut(&id).and_then(|node| node.process.as_mut()) {
             Some(Process::Client(client)) => client.ask(now, Caller::Broker, tag, requests, &mut self.out),
             Some(Process::Member(_)) | None => return Err(format!("client {id} is not running")),

@@ -100,7 +100,8 @@ impl RecordAccumulator {
             let partition = TopicPartition { topic, partition };
             return (partition, self.push(partition, (record, memory), settings, now).0);
         }
-        let (size, max) = (record.size.unwrap_or(1).max(1), settings.batch_records);
+        let size = record.size.unwrap_or(1).max(1);
+        let max = settings.batch_records;
         let choice = PartitionerContext { topic, metadata, settings, producer: record.producer };
         let sticky = self.partitioners.entry(topic).or_default();
         let mut partition = TopicPartition { topic, partition: sticky.current(choice, out) };
@@ -126,7 +127,8 @@ impl RecordAccumulator {
         settings: &Settings,
         now: Time,
     ) -> (u32, u32) {
-        let (queue, size) = (self.queues.entry(partition).or_default(), record.size.unwrap_or(1));
+        let queue = self.queues.entry(partition).or_default();
+        let size = record.size.unwrap_or(1);
         if let Some(batch) = queue.back_mut()
             && let count @ 1.. = batch.capacity_for(size, settings.batch_records).min(record.count)
         {
@@ -301,7 +303,8 @@ impl RecordAccumulator {
                 break;
             }
             let Some(mut batch) = queue.pop_front() else { continue };
-            (batch.closed, batch.was_renumbered) = (true, false);
+            batch.closed = true;
+            batch.was_renumbered = false;
             batches.push(batch);
         }
         if (transactions.is_some() || bytes > u64::from(max_bytes))

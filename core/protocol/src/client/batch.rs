@@ -128,7 +128,8 @@ impl Batch {
     pub(super) fn split(&self, settings: &Settings) -> Vec<Batch> {
         let halves = self.was_split && settings.features.split_batches_halved;
         let limit = if halves { (self.bytes() / 2) as u32 } else { settings.batch_records };
-        let (mut parts, mut before) = (Vec::<Batch>::new(), 0);
+        let mut parts = Vec::<Batch>::new();
+        let mut before = 0;
         for series in &self.records {
             let series = &Record { size: series.size.map(|size| size - offset_delta(before).0), ..*series };
             let mut skipped = 0;
@@ -151,10 +152,14 @@ impl Batch {
                         parts.push(part);
                     }
                 }
-                (skipped, before) = (skipped + count, before + count);
+                skipped += count;
+                before += count;
             }
         }
-        parts.iter_mut().for_each(|part| (part.closed, part.was_split) = (true, true));
+        for part in &mut parts {
+            part.closed = true;
+            part.was_split = true;
+        }
         parts
     }
 
@@ -170,7 +175,8 @@ impl Batch {
 
     /// Assigns the producer id, epoch and base sequence (`setProducerState`).
     pub fn set_producer_state(&mut self, producer: ProducerIdAndEpoch, base: Sequence) {
-        (self.producer, self.base_sequence) = (producer, base);
+        self.producer = producer;
+        self.base_sequence = base;
     }
 
     /// Reassigns the producer id, epoch and base sequence (`resetProducerState`).

@@ -406,8 +406,11 @@ impl Consumer {
     ) {
         let Some(position) = self.positions.get_mut(&partition) else { return };
         let mut aborted = AbortedRecords::new(aborted);
-        let (max, before) = (self.settings.max_poll_records.max(1), self.last_step.len());
-        let (mut from, mut to, mut count) = (offset, offset, 0);
+        let max = self.settings.max_poll_records.max(1);
+        let before = self.last_step.len();
+        let mut from = offset;
+        let mut to = offset;
+        let mut count = 0;
         let mut delivered = false;
         for (index, &Entry { epoch, body }) in entries.iter().enumerate() {
             // A Raft leader's first entry (kafkaraft) and transaction markers are not delivered, but the position
@@ -420,7 +423,8 @@ impl Consumer {
             let end = to.plus(u64::from(body.count));
             while to < end {
                 let full = from.plus(u64::from(max));
-                (to, delivered) = (end.min(full), delivered || is_delivered);
+                to = end.min(full);
+                delivered = delivered || is_delivered;
                 if to == full || index + 1 == entries.len() {
                     if core::mem::take(&mut delivered) {
                         out.note(Note::RecordsConsumed { partition, from, to });

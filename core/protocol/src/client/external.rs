@@ -143,7 +143,8 @@ impl ExternalClient {
         let mut pending = PendingCall { call, to, correlation, batches: Vec::new(), deadline: Time::ZERO };
         let mut has_response = true;
         if let Message::ProduceRequest(produce) = &request {
-            (pending.batches, pending.deadline) = (sent_batches(produce).collect(), now + produce.timeout);
+            pending.batches = sent_batches(produce).collect();
+            pending.deadline = now + produce.timeout;
             has_response = produce.acks != Acks::Zero;
             for &SentBatch { partition, first, count } in &pending.batches {
                 self.next_value = self.next_value.max(first.saturating_add(count));

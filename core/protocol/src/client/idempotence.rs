@@ -96,7 +96,8 @@ impl Producer {
         let ProducerIdAndEpoch { producer_id, epoch } = response.producer;
         out.note(Note::ProducerIdAssigned { broker, producer_id, epoch });
         if let Some(transactions) = &mut self.transactions {
-            (transactions.producer, transactions.init) = (response.producer, InitProducerId::Idle);
+            transactions.producer = response.producer;
+            transactions.init = InitProducerId::Idle;
         }
     }
 

@@ -106,7 +106,8 @@ impl Consumer {
         let retry_at = now + self.settings.retry_backoff;
         for listing in self.listings.iter_mut() {
             if listing.asked.is_some_and(|asked| failed.contains(&asked)) {
-                (listing.asked, listing.retry_at) = (None, retry_at);
+                listing.asked = None;
+                listing.retry_at = retry_at;
             }
         }
     }

@@ -165,7 +165,8 @@ impl Metadata {
             self.equivalent = 0;
         }
         self.need_update |= self.is_incomplete(response);
-        let (initial, max) = (settings.retry_backoff, settings.retry_backoff_max);
+        let initial = settings.retry_backoff;
+        let max = settings.retry_backoff_max;
         self.allowed_at = now + backoff(initial, max, 0, out);
         self.allowed_at_equivalent = match self.equivalent.checked_sub(1) {
             Some(count) => now + backoff(initial, max, count, out),

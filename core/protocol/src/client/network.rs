@@ -200,8 +200,8 @@ impl NetworkClient {
     }
 
     fn connect(&mut self, node: NodeId, update: bool, settings: &Settings, now: Time, out: &mut Out) {
-        let (initial, max) =
-            (settings.socket_connection_setup_timeout, settings.socket_connection_setup_timeout_max);
+        let initial = settings.socket_connection_setup_timeout;
+        let max = settings.socket_connection_setup_timeout_max;
         let timeout = backoff(initial, max, self.connection(node).setup_failures, out);
         let connection = self.connection(node);
         connection.state = ConnectionState::Connecting;

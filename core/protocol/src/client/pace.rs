@@ -56,9 +56,11 @@ impl Pace {
 impl Buffered {
     /// Removes up to `remaining` records, stopping before one that `is_poison`. Reduces `remaining` by their number.
     fn take(&mut self, remaining: &mut u32, is_poison: impl Fn(&Record) -> bool) -> Vec<Entry<Record>> {
-        let (mut taken, mut whole) = (Vec::new(), 0);
+        let mut taken = Vec::new();
+        let mut whole = 0;
         for entry in &mut self.entries {
-            let (all, is_skipped) = (entry.body.count, entry.body.is_no_op());
+            let all = entry.body.count;
+            let is_skipped = entry.body.is_no_op();
             if !is_skipped && (*remaining == 0 || is_poison(&entry.body)) {
                 break;
             }
@@ -100,7 +102,8 @@ impl Consumer {
         {
             return;
         }
-        let (mut aborted, mut at) = (AbortedRecords::new(aborted), offset);
+        let mut aborted = AbortedRecords::new(aborted);
+        let mut at = offset;
         for Entry { body, .. } in &mut entries {
             if aborted.is_aborted(at, body) {
                 body.marks = body.marks.with(RecordAttributes::REMOVED);
@@ -132,9 +135,11 @@ impl Consumer {
         }
         let record_time = self.pace.record_time;
         let max = if record_time == Span::ZERO { u32::MAX } else { settings.max_poll_records.max(1) };
-        let (mut remaining, fails_on) = (max, self.spec.fails_on);
+        let mut remaining = max;
+        let fails_on = self.spec.fails_on;
         while let Some(first) = self.pace.buffer.first_mut() {
-            let (partition, offset) = (first.partition, first.offset);
+            let partition = first.partition;
+            let offset = first.offset;
             let taken = first.take(&mut remaining, |record| Some(record.payload) == fails_on);
             let is_done = first.entries.is_empty();
             self.consume(partition, offset, (&taken, &[]), out);

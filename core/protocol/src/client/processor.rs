@@ -182,7 +182,8 @@ impl Producer {
         else {
             return;
         };
-        let (mut taken, mut records) = (0, Vec::new());
+        let mut taken = 0;
+        let mut records = Vec::new();
         while let left @ 1.. = transaction.spec.records.max(1) - taken
             && let Some(next) = processor.waiting.pop_front()
         {
@@ -198,12 +199,14 @@ impl Producer {
                 processor.range.entry(consumed.partition).or_insert((consumed.offset, consumed.offset));
             range.1 = consumed.end();
         }
-        (transaction.phase, transaction.records) = (Phase::Committing, taken);
+        transaction.phase = Phase::Committing;
+        transaction.records = taken;
         for consumed in records {
             let topics = self.spec.topics.len().max(1);
             let Some(&name) = self.spec.topics.get(self.turn as usize % topics) else { continue };
             self.turn = self.turn.wrapping_add(1);
-            let (key, count) = (consumed.record.key, consumed.record.count);
+            let key = consumed.record.key;
+            let count = consumed.record.count;
             self.send(BlockedSend { count, ..BlockedSend::one(Target::Name(name), key, now) });
         }
     }

@@ -107,7 +107,8 @@ pub struct BlockedSend {
 impl BlockedSend {
     /// One plain record that no command is waiting for.
     pub(super) fn one(target: Target, key: Text, since: Time) -> BlockedSend {
-        let (marks, options) = (RecordAttributes::PLAIN, SendOptions::default());
+        let marks = RecordAttributes::PLAIN;
+        let options = SendOptions::default();
         BlockedSend {
             target,
             partition: None,
@@ -272,7 +273,8 @@ impl Producer {
                 self.read(now, Input::Deliver(envelope), out);
             }
             Input::Deliver(envelope) => {
-                let (from, overtakes) = (envelope.from, self.network.overtakes(&envelope));
+                let from = envelope.from;
+                let overtakes = self.network.overtakes(&envelope);
                 if self.network.on_response(&envelope, &settings, now, out) == Answer::Data {
                     self.on_answer(envelope, now, out);
                 }

@@ -172,7 +172,8 @@ impl Producer {
                 self.values.extend((0..count).map(|nth| (plain.value.wrapping_add(nth), send.value)));
             }
             self.next_value = self.next_value.wrapping_add(count);
-            (send.count, send.since) = (send.count - count, now);
+            send.count -= count;
+            send.since = now;
         }
         Some(Outcome::Done)
     }
@@ -189,7 +190,8 @@ impl Producer {
 
     fn finish(&mut self, send: &BlockedSend, outcome: Outcome, now: Time, out: &mut Out) {
         if let Outcome::Refused(error) = outcome {
-            (self.failed, self.last_error) = (self.failed.saturating_add(send.count), error);
+            self.failed = self.failed.saturating_add(send.count);
+            self.last_error = error;
         }
         match send.call {
             Some(call) => out.reply(call, outcome),

@@ -350,7 +350,9 @@ impl Producer {
 
     /// Reports a batch to the application as failed.
     fn fail_batch(&mut self, batch: &Batch, error: ErrorCode, now: Time, out: &mut Out) {
-        let (partition, first, count) = (batch.partition, batch.first(), batch.count());
+        let partition = batch.partition;
+        let first = batch.first();
+        let count = batch.count();
         self.failed = self.failed.saturating_add(count);
         out.note(Note::ProduceFailed { partition, error, first, count });
         self.remember(batch, Fate::Failed(error), now);
@@ -364,7 +366,9 @@ impl Producer {
             transactions
                 .on_acked_offset(batch.partition, base.plus(u64::from(batch.count().saturating_sub(1))));
         }
-        let (partition, first, count) = (batch.partition, batch.first(), batch.count());
+        let partition = batch.partition;
+        let first = batch.first();
+        let count = batch.count();
         self.acknowledged = self.acknowledged.saturating_add(count);
         out.note(Note::ProduceAcknowledged { partition, base, first, count });
         self.remember(batch, Fate::Acknowledged(base), now);
@@ -375,7 +379,8 @@ impl Producer {
         batch.reenqueued(&settings, now, out);
         batch.maybe_update_leader_epoch(self.network.metadata.leader_epoch(batch.partition));
         let backoff = if batch.has_new_leader() { Span::ZERO } else { batch.backoff };
-        let (partition, attempt) = (batch.partition, batch.attempts);
+        let partition = batch.partition;
+        let attempt = batch.attempts;
         out.note(Note::ProduceRetried { partition, error, attempt, backoff });
         self.retried = self.retried.saturating_add(1);
         self.accumulator.reenqueue(batch);
@@ -400,7 +405,9 @@ impl Producer {
         let any = !expired.is_empty();
         for batch in expired {
             self.on_batch_expired(&batch);
-            let (partition, first, count) = (batch.partition, batch.first(), batch.count());
+            let partition = batch.partition;
+            let first = batch.first();
+            let count = batch.count();
             self.failed = self.failed.saturating_add(count);
             self.last_error = ErrorCode::RequestTimedOut;
             out.note(Note::DeliveryTimedOut { partition, first, count, timeout });
@@ -434,7 +441,9 @@ impl Producer {
         if self.history.len() == MAX_HISTORY_BATCHES {
             self.history.remove(0);
         }
-        let (partition, first, count) = (batch.partition, batch.first(), batch.count());
+        let partition = batch.partition;
+        let first = batch.first();
+        let count = batch.count();
         self.history.push(Delivery { at, partition, first, count, fate });
     }
 

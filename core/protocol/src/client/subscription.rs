@@ -150,7 +150,9 @@ impl Position {
 
     /// The position to validate; `None` if no record has been consumed or there is no leader.
     pub fn fetch_position(&self) -> Option<FetchPosition> {
-        let (offset, epoch, leader) = (self.offset?, self.offset_epoch?, self.current_leader?);
+        let offset = self.offset?;
+        let epoch = self.offset_epoch?;
+        let leader = self.current_leader?;
         Some(FetchPosition { offset, epoch, leader })
     }
 }

@@ -118,7 +118,8 @@ impl TransactionManager {
         if !self.has_producer_id() {
             return false;
         }
-        let (producer, unresolved) = (self.producer, self.has_unresolved_sequence(first.partition));
+        let producer = self.producer;
+        let unresolved = self.has_unresolved_sequence(first.partition);
         let entry = self.partitions.entry(first.partition).or_default();
         if first.has_sequence() {
             // A retried batch waits for the batches before it.
@@ -133,8 +134,9 @@ impl TransactionManager {
             if !entry.in_flight.is_empty() {
                 return false;
             }
-            (entry.producer, entry.next_sequence, entry.last_acked_sequence) =
-                (producer, Sequence::FIRST, None);
+            entry.producer = producer;
+            entry.next_sequence = Sequence::FIRST;
+            entry.last_acked_sequence = None;
         }
         first.set_producer_state(producer, entry.next_sequence);
         entry.next_sequence = entry.next_sequence.plus(first.count());
@@ -270,7 +272,9 @@ impl TransactionManager {
             next = next.plus(batch.count());
             entry.in_flight.push(batch.key());
         }
-        (entry.producer, entry.next_sequence, entry.last_acked_sequence) = (self.producer, next, None);
+        entry.producer = self.producer;
+        entry.next_sequence = next;
+        entry.last_acked_sequence = None;
         self.unresolved.remove(&partition);
     }
 }

@@ -159,7 +159,8 @@ mod tests {
 
     #[test]
     fn a_handle_depends_only_on_the_request() {
-        let (mut one, mut other) = (Table::new(10_000), Table::new(10_000));
+        let mut one = Table::new(10_000);
+        let mut other = Table::new(10_000);
         let first = other.insert(request(1));
         assert_eq!(one.insert(request(2)), other.insert(request(2)));
         assert_ne!(one.insert(request(2)), first);
@@ -169,7 +170,8 @@ mod tests {
     #[test]
     fn owned_and_recent_requests_are_kept_and_the_rest_are_freed() {
         let mut table = Table::new(10 * ENTRY_BYTES);
-        let (owned, unowned) = (table.insert(request(0)), table.insert(request(1)));
+        let owned = table.insert(request(0));
+        let unowned = table.insert(request(1));
         let owner = Arc::clone(&table.entries[&owned].message);
         let handles: Vec<_> = (2..1000).map(|number| table.insert(request(number))).collect();
         assert!(table.entries.len() < 25 && !table.entries.contains_key(&unowned));

@@ -24,8 +24,10 @@ impl Producer {
         let Some(guest) = self.guest.as_mut() else { return Some(input) };
         guest.next_value = self.next_value;
         guest.on(now, input, out);
-        (self.next_value, self.last_error) = (guest.next_value, guest.last_error);
-        (self.acknowledged, self.unanswered) = (guest.acknowledged, guest.unanswered);
+        self.next_value = guest.next_value;
+        self.last_error = guest.last_error;
+        self.acknowledged = guest.acknowledged;
+        self.unanswered = guest.unanswered;
         None
     }
 }
@@ -125,7 +127,8 @@ impl RequestBuilder {
         let fetcher = Fetcher::Consumer;
         Some(match last {
             GuestRequest::Produce { acks, timeout } => {
-                let (mut batches, id) = (take(&mut self.batches), self.transaction.take().map(|(id, _)| id));
+                let mut batches = take(&mut self.batches);
+                let id = self.transaction.take().map(|(id, _)| id);
                 if id.is_some() {
                     let marks = RecordAttributes::in_transaction(!take(&mut self.version_2));
                     batches
@@ -161,7 +164,8 @@ impl RequestBuilder {
     }
 
     fn of_member(&mut self, last: GuestRequest) -> Option<GroupMessage> {
-        let ((group, member), instance) = (self.member, self.instance.take());
+        let (group, member) = self.member;
+        let instance = self.instance.take();
         Some(match last {
             GuestRequest::JoinGroup { session_timeout, rebalance_timeout, strategies } => {
                 let (topics, owned) = take(&mut self.subscription);
@@ -211,8 +215,9 @@ impl RequestBuilder {
     }
 
     fn commit(&mut self, generation: Option<u32>) -> OffsetCommitRequest {
-        let ((group, member), instance, offsets) =
-            (self.member, self.instance.take(), take(&mut self.offsets));
+        let (group, member) = self.member;
+        let instance = self.instance.take();
+        let offsets = take(&mut self.offsets);
         OffsetCommitRequest { group, generation, member, instance, offsets, ..Default::default() }
     }
 
@@ -241,7 +246,8 @@ impl RequestBuilder {
                 TransactionMessage::AddOffsetsToTxnRequest(AddOffsetsToTxnRequest { id, producer, group })
             }
             GuestTransaction::TxnOffsetCommit { generation } => {
-                let (commit, same_epoch) = (self.commit(generation), Rare(!take(&mut self.version_2)));
+                let commit = self.commit(generation);
+                let same_epoch = Rare(!take(&mut self.version_2));
                 let request = TxnOffsetCommitRequest { commit, id, producer, same_epoch };
                 return Some(GroupMessage::TxnOffsetCommitRequest(request).into());
             }

@@ -272,7 +272,8 @@ impl ConsumerGroup {
 
     /// Sets the target assignment for the current group epoch.
     pub fn set_target(&mut self, target: GroupAssignment) {
-        (self.target, self.target_epoch) = (target, self.epoch);
+        self.target = target;
+        self.target_epoch = self.epoch;
     }
 
     /// Advances the heartbeating member by one reconciliation step and builds its response.

@@ -105,7 +105,8 @@ impl Member {
         let (keeps, revokes): (Vec<_>, Vec<_>) = self.assigned.iter().copied().partition(kept);
         if !revokes.is_empty() && still_owns(owned, &revokes) {
             self.state = MemberState::UnrevokedPartitions;
-            (self.assigned, self.revoking) = (keeps, revokes);
+            self.assigned = keeps;
+            self.revoking = revokes;
             self.previous_epoch = self.epoch;
             return;
         }
@@ -117,7 +118,8 @@ impl Member {
         self.assigned.extend(free);
         self.assigned.sort();
         self.revoking.clear();
-        (self.previous_epoch, self.epoch) = (self.epoch, target_epoch);
+        self.previous_epoch = self.epoch;
+        self.epoch = target_epoch;
     }
 }
 

@@ -296,7 +296,8 @@ mod tests {
     /// Source: GroupCoordinatorRecordSerdeTest.testDeserialize.
     #[test]
     fn a_group_record_round_trips() {
-        let (group, member) = (Text::new("ten-lettrs"), member_id(NodeId::consumer(12), 98_765));
+        let group = Text::new("ten-lettrs");
+        let member = member_id(NodeId::consumer(12), 98_765);
         let at = TopicPartition { topic: TopicId(19), partition: 199 };
         let assigned = GroupRecord::of(Kind::Assigned(member), at);
         assert_eq!(group.zip(Some(assigned)), round(assigned.kind, assigned.value));

@@ -23,7 +23,8 @@ impl Quorum {
         }
         let period = self.settings.controller_quorum_fetch_timeout / 2;
         let silence = self.settings.features.begin_quorum_to_silent_voters_only.then_some(period);
-        let (me, leader_epoch) = (self.me.id, self.disk.election.leader_epoch);
+        let me = self.me.id;
+        let leader_epoch = self.disk.election.leader_epoch;
         for voter in leader.voters_to_notify(now, silence) {
             if self.connections.is_ready(voter.id) {
                 let request = BeginQuorumEpochRequest { leader: me, leader_epoch, voter };
@@ -105,7 +106,8 @@ impl Quorum {
         let max = self.settings.controller_quorum_election_backoff_max;
         let backoff = successor_backoff(position, successors.len(), max);
         *succeeds_after = Some(backoff);
-        let (leader, epoch) = (*leader, request.leader_epoch);
+        let leader = *leader;
+        let epoch = request.leader_epoch;
         out.note(Note::SuccessorChosen { leader, epoch, position, backoff });
         out.arm(Timer::QuorumFetch, backoff);
     }

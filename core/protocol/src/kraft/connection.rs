@@ -125,7 +125,8 @@ impl Connections {
     /// Records a response from `node`. The request timer keeps running; see [`Connections::settle`].
     pub(super) fn succeed(&mut self, node: NodeId) {
         let connection = self.of(node);
-        (connection.state, connection.failures) = (ConnectionState::Ready, 0);
+        connection.state = ConnectionState::Ready;
+        connection.failures = 0;
     }
 
     /// Stops the timer of an answered request, unless a newer request has already reset it.

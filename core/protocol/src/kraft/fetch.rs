@@ -48,7 +48,8 @@ impl Quorum {
             let response = self.empty_fetch_response(error, None);
             return out.respond(from, correlation, Message::MetadataFetchResponse(response));
         }
-        let (replica, fetch_offset) = (from, request.fetch_offset);
+        let replica = from;
+        let fetch_offset = request.fetch_offset;
         match self.validate_fetch(request) {
             Validity::Valid => {}
             Validity::Diverging(mine @ EpochEnd { epoch, end }) => {
@@ -73,7 +74,8 @@ impl Quorum {
         let knows_hw = !self.settings.features.fetch_carries_hw || request.high_watermark >= self.hw;
         let waits = request.max_wait > Span::ZERO && knows_hw && request.fetch_offset >= self.disk.log.end();
         if waits && let Role::Leader(leader) = &mut self.role {
-            let (fetch_offset, high_watermark) = (request.fetch_offset, self.hw);
+            let fetch_offset = request.fetch_offset;
+            let high_watermark = self.hw;
             leader.parked.push(ParkedFetch { from, position, correlation, fetch_offset, high_watermark });
             return out.arm(Timer::ParkedFetch(from), request.max_wait);
         }
@@ -242,7 +244,8 @@ impl Quorum {
         high_watermark: Option<Offset>,
         data: Fetched<crate::record::MetadataRecord>,
     ) -> MetadataFetchResponse {
-        let (leader, epoch) = (self.leader(), self.epoch());
+        let leader = self.leader();
+        let epoch = self.epoch();
         MetadataFetchResponse { error: ErrorCode::None, leader, epoch, high_watermark, data, snapshot: None }
     }
 

@@ -92,7 +92,8 @@ impl Quorum {
         records: Vec<MetadataRecord>,
     ) -> FetchSnapshotResponse {
         let FetchSnapshotRequest { snapshot, position, .. } = *request;
-        let (leader, epoch) = (self.leader(), self.epoch());
+        let leader = self.leader();
+        let epoch = self.epoch();
         FetchSnapshotResponse { error, leader, epoch, snapshot, size, position, records }
     }
 
@@ -149,7 +150,8 @@ impl Quorum {
     fn abandon_download(&mut self, out: &mut Out) {
         let Role::Follower { fetching_snapshot, .. } = &mut self.role else { return };
         if let Some(Download { id, records }) = fetching_snapshot.take().map(|download| *download) {
-            let (end, epoch) = (id.end, id.epoch);
+            let end = id.end;
+            let epoch = id.epoch;
             out.note(Note::SnapshotAbandoned { end, epoch, records: records.len() as u32 });
         }
     }
@@ -162,7 +164,8 @@ impl Quorum {
         let Some(Download { id, records }) = fetching_snapshot.take().map(|download| *download) else {
             return false;
         };
-        let (from, count) = (self.disk.log.end(), records.len() as u32);
+        let from = self.disk.log.end();
+        let count = records.len() as u32;
         if !self.disk.install(Snapshot { id, records }) {
             self.halt(HaltReason::SnapshotBehindLog, id.end, out);
             return false;

@@ -56,7 +56,8 @@ impl Quorum {
     pub(super) fn count_successful_fetch(&mut self, out: &mut Out) {
         let observes = self.is_observer();
         let Role::Follower { has_fetched_from_leader, succeeds_after, .. } = &mut self.role else { return };
-        (*has_fetched_from_leader, *succeeds_after) = (true, None);
+        *has_fetched_from_leader = true;
+        *succeeds_after = None;
         if !observes {
             out.arm(Timer::QuorumFetch, self.settings.controller_quorum_fetch_timeout);
         }

@@ -148,7 +148,8 @@ impl Quorum {
             && response.epoch == self.epoch()
         {
             if let Role::Follower { has_fetched_from_leader, succeeds_after, .. } = &mut self.role {
-                (*has_fetched_from_leader, *succeeds_after) = (true, None);
+                *has_fetched_from_leader = true;
+                *succeeds_after = None;
                 out.arm(Timer::QuorumFetch, self.settings.controller_quorum_fetch_timeout);
             }
             return ErrorCode::None;

@@ -279,8 +279,10 @@ impl LeaderState {
             replica.last_caught_up = replica.last_fetch;
         }
         let moved = replica.end != Some(offset);
-        (replica.leader_end, replica.end) = (leader_end, Some(offset));
-        (replica.last_fetch, replica.has_acknowledged) = (Some(now), true);
+        replica.leader_end = leader_end;
+        replica.end = Some(offset);
+        replica.last_fetch = Some(now);
+        replica.has_acknowledged = true;
         moved
     }
 

@@ -89,7 +89,8 @@ pub struct QuorumDisk {
 impl QuorumDisk {
     /// Truncates the log and the epoch cache according to `loss`. Returns the number of records lost.
     pub fn crash(&mut self, loss: Loss) -> u64 {
-        let (before, end) = (self.log.end(), loss.new_end(self.log.flushed(), self.log.end()));
+        let before = self.log.end();
+        let end = loss.new_end(self.log.flushed(), self.log.end());
         if self.log.truncate_to(end) {
             self.epochs.truncate_from_end(end);
         }
@@ -294,7 +295,8 @@ impl Quorum {
                 self.on_update_voter(now, from, correlation, &request, out);
             }
             Message::ApiVersionsRequest => {
-                let (error, kraft_version) = (ErrorCode::None, (0, self.kraft_version()));
+                let error = ErrorCode::None;
+                let kraft_version = (0, self.kraft_version());
                 let response = ApiVersionsResponse { error, kraft_version };
                 out.respond(from, correlation, Message::ApiVersionsResponse(response));
             }

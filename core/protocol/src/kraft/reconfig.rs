@@ -291,7 +291,8 @@ impl Quorum {
         let Role::Leader(leader) = &mut self.role else { return };
         let is_committed = |change: &mut VoterChange| change.offset.is_some_and(|offset| offset < hw);
         let Some(change) = leader.change.take_if(is_committed) else { return };
-        let (voters, removed) = (self.voters.last().ids(), !change.adds);
+        let voters = self.voters.last().ids();
+        let removed = !change.adds;
         leader.resign_requested |= removed && !leader.is_voter();
         out.disarm(Timer::VoterChange);
         out.note(Note::VotersCommitted { voters, epoch: self.epoch() });
@@ -315,7 +316,8 @@ impl Quorum {
             return;
         }
         let Some(voters) = self.voters().updated(me) else { return };
-        let (epoch, level) = (self.epoch(), self.kraft_version());
+        let epoch = self.epoch();
+        let level = self.kraft_version();
         self.disk.log.append(Entry { epoch, body: MetadataRecord::KRaftVersion { level } });
         let offset = self.disk.log.append(Entry { epoch, body: MetadataRecord::Voters { voters } });
         self.adopt_voters(offset, voters, now, out);

@@ -80,7 +80,8 @@ impl Quorum {
         if !others.as_slice().iter().any(ready) {
             return;
         }
-        let (first, all) = (out.pick(others.len()) as usize, others.len() as usize);
+        let first = out.pick(others.len()) as usize;
+        let all = others.len() as usize;
         let chosen = others.as_slice().iter().cycle().skip(first).take(all).copied().find(ready);
         if let Some(server) = chosen {
             self.send_fetch(server, out);

@@ -136,7 +136,9 @@ impl Quorum {
     pub(super) fn become_follower(&mut self, epoch: LeaderEpoch, leader: NodeId, out: &mut Out) {
         let voted = if epoch == self.epoch() { self.voted() } else { None };
         self.persist(ElectionState { leader_epoch: epoch, leader: Some(leader), voted });
-        let (has_fetched_from_leader, succeeds_after, fetching_snapshot) = (false, None, None);
+        let has_fetched_from_leader = false;
+        let succeeds_after = None;
+        let fetching_snapshot = None;
         let update = UpdatePeriod::Idle;
         self.enter(
             Role::Follower { leader, has_fetched_from_leader, succeeds_after, fetching_snapshot, update },
@@ -201,7 +203,8 @@ impl Quorum {
     }
 
     fn become_leader(&mut self, granting: NodeList, now: Time, out: &mut Out) {
-        let (epoch, epoch_start) = (self.epoch(), self.disk.log.end());
+        let epoch = self.epoch();
+        let epoch_start = self.disk.log.end();
         self.persist(ElectionState { leader_epoch: epoch, leader: Some(self.me.id), voted: None });
         let counts_itself = !self.settings.features.removed_leader_not_counted;
         let state = LeaderState::new(self.me, self.voters(), epoch_start, granting, counts_itself, now);

@@ -161,8 +161,10 @@ impl<'a> PartitionChangeBuilder<'a> {
         else {
             return;
         };
-        (self.target_isr, self.target_replicas) = (isr, replicas);
-        (self.target_removing, self.target_adding) = (NodeList::EMPTY, NodeList::EMPTY);
+        self.target_isr = isr;
+        self.target_replicas = replicas;
+        self.target_removing = NodeList::EMPTY;
+        self.target_adding = NodeList::EMPTY;
     }
 
     /// While the ISR is below min.insync.replicas the high watermark cannot advance, so any replica that leaves the ISR
@@ -172,7 +174,8 @@ impl<'a> PartitionChangeBuilder<'a> {
             return;
         }
         if check!(MinIsrMet, self.target_isr.len() >= self.min_isr) {
-            (self.target_elr, self.target_last_known_elr) = (NodeList::EMPTY, NodeList::EMPTY);
+            self.target_elr = NodeList::EMPTY;
+            self.target_last_known_elr = NodeList::EMPTY;
             return;
         }
         let candidates = self.registration.isr.iter().fold(self.target_elr, NodeList::with);
@@ -246,7 +249,8 @@ impl<'a> PartitionChangeBuilder<'a> {
     /// An unclean election clears the ELR, because the new leader's log defines what is committed.
     fn write_elr(&mut self, change: &mut PartitionChange) {
         if change.isr.is_some() || !self.features.elr {
-            (self.target_elr, self.target_last_known_elr) = (NodeList::EMPTY, NodeList::EMPTY);
+            self.target_elr = NodeList::EMPTY;
+            self.target_last_known_elr = NodeList::EMPTY;
         }
         if self.target_elr != self.registration.elr {
             change.elr = Some(self.target_elr);

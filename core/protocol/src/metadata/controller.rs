@@ -102,7 +102,8 @@ impl Active {
 impl QuorumController {
     /// A controller that has replayed nothing.
     pub fn new(settings: Arc<Settings>) -> QuorumController {
-        let (stable, snapshots) = (Replayed::default(), SnapshotGenerator::new(&settings));
+        let stable = Replayed::default();
+        let snapshots = SnapshotGenerator::new(&settings);
         QuorumController { settings, stable, snapshots, active: None, failed_epoch: None }
     }
 

@@ -65,11 +65,14 @@ impl ControllerResult {
             });
         }
         if change.leader == Some(None) && before.leader.is_some() {
-            let (leader_epoch, isr) = (after.leader_epoch, after.isr);
+            let leader_epoch = after.leader_epoch;
+            let isr = after.isr;
             self.note(Note::PartitionLeaderless { partition, leader_epoch, isr, reason });
         }
         if before.isr != after.isr {
-            let (old, new, partition_epoch) = (before.isr, after.isr, after.partition_epoch);
+            let old = before.isr;
+            let new = after.isr;
+            let partition_epoch = after.partition_epoch;
             self.note(Note::IsrChanged { partition, old, new, partition_epoch, reason });
         }
         self.note_reassignment(partition, before, &after);
@@ -87,7 +90,8 @@ impl ControllerResult {
         after: &PartitionRegistration,
     ) {
         let PartitionRegistration { replicas, isr, adding, removing, .. } = *after;
-        let (was, is) = (Reassignment::of(before), Reassignment::of(after));
+        let was = Reassignment::of(before);
+        let is = Reassignment::of(after);
         if is == was {
             return;
         }

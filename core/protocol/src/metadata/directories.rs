@@ -156,13 +156,15 @@ impl AssignmentsManager {
         (controller, broker_epoch): (Option<NodeId>, BrokerEpoch),
         out: &mut Out,
     ) {
-        (self.outdated, self.scheduled) = (false, false);
+        self.outdated = false;
+        self.scheduled = false;
         let mut partitions: Vec<TopicPartition> =
             image.partitions.keys().copied().filter(|id| self.is_misplaced(image, id)).collect();
         if let Some(dir) = partitions.first().map(|id| self.dir_of(id)) {
             self.outdated = partitions.iter().any(|id| self.dir_of(id) != dir);
             partitions.retain(|id| self.dir_of(id) == dir);
-            let (broker, directory) = (self.me, self.directory);
+            let broker = self.me;
+            let directory = self.directory;
             let request = AssignReplicasToDirsRequest { broker, broker_epoch, directory, partitions, dir };
             self.channel.send(now, controller, Message::AssignReplicasToDirsRequest(request), out);
         }

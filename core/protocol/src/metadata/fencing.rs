@@ -126,7 +126,8 @@ pub fn clean_up(
 /// removes its registration (`handleBrokerUnregistered`). As in Kafka, a replica in the ELR stays there, because the
 /// change only asks for a valid leader.
 pub fn unregister(image: &Image, settings: &Settings, broker: NodeId, decision: &mut ControllerResult) {
-    let (changing, reason) = (BrokerTransition::Leaves(broker), ChangeReason::Unregistered);
+    let changing = BrokerTransition::Leaves(broker);
+    let reason = ChangeReason::Unregistered;
     leave(image, settings, changing, |p| p.isr.contains(broker), reason, decision);
     leave(image, settings, changing, |p| p.elr.contains(broker), reason, decision);
     if let Some(registration) = image.brokers.get(&broker) {

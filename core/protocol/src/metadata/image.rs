@@ -216,8 +216,8 @@ impl Image {
 
     /// The partitions of a topic, in order.
     pub fn partitions_of(&self, topic: TopicId) -> Vec<TopicPartition> {
-        let (first, last) =
-            (TopicPartition { topic, partition: 0 }, TopicPartition { topic, partition: u16::MAX });
+        let first = TopicPartition { topic, partition: 0 };
+        let last = TopicPartition { topic, partition: u16::MAX };
         self.partitions.range(first..=last).map(|(&id, _)| id).collect()
     }
 

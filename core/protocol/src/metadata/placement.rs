@@ -97,7 +97,8 @@ impl StripedReplicaPlacer {
             }
             self.epoch = 0;
         }
-        let (epoch, count) = (self.epoch, self.racks.len());
+        let epoch = self.epoch;
+        let count = self.racks.len();
         let round = (self.offset..self.offset + count).map(|index| index % count);
         let leader = round.clone().find_map(|index| Some((index, self.racks[index].unfenced.next(epoch)?)));
         let mut replicas: NodeList = leader.iter().map(|&(_, broker)| broker).collect();

@@ -68,7 +68,8 @@ impl ProducerIdManager {
     /// and another whenever one is exhausted.
     #[must_use]
     pub const fn on_zookeeper(mut self) -> ProducerIdManager {
-        (self.from_zookeeper, self.requested) = (Some(true), true);
+        self.from_zookeeper = Some(true);
+        self.requested = true;
         self
     }
 

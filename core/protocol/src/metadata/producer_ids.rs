@@ -68,7 +68,8 @@ pub(super) fn allocate(
     if !registered {
         return Err(ErrorCode::StaleBrokerEpoch);
     }
-    let (start, len) = (image.next_producer_id, PRODUCER_ID_BLOCK_SIZE);
+    let start = image.next_producer_id;
+    let len = PRODUCER_ID_BLOCK_SIZE;
     let next = start.0.checked_add(len).filter(|&next| next < ProducerId::NONE.0);
     let next_producer_id = ProducerId(next.ok_or(ErrorCode::UnknownServerError)?);
     decision.record(MetadataRecord::ProducerIds { broker, broker_epoch, next_producer_id });

@@ -66,8 +66,10 @@ pub fn reassign(
         if revert.unclean && builder.election != Election::Unclean {
             return Err(ErrorCode::InvalidReplicaAssignment);
         }
-        (builder.target_isr, builder.target_replicas) = (revert.isr, revert.replicas);
-        (builder.target_removing, builder.target_adding) = (NodeList::EMPTY, NodeList::EMPTY);
+        builder.target_isr = revert.isr;
+        builder.target_replicas = revert.replicas;
+        builder.target_removing = NodeList::EMPTY;
+        builder.target_adding = NodeList::EMPTY;
     }
     if let Some(built) = builder.build() {
         decision.change(partition, registration, built, ChangeReason::Reassignment);

@@ -47,7 +47,8 @@ pub fn register(
     };
     let existing = image.brokers.get(&broker);
     if let Some(same) = existing.filter(|existing| existing.incarnation == incarnation) {
-        let (broker_epoch, fenced) = (same.broker_epoch, same.fenced);
+        let broker_epoch = same.broker_epoch;
+        let fenced = same.fenced;
         decision.record(record(broker_epoch, fenced));
         if same.in_controlled_shutdown {
             // Kafka's record has a field for this. Without it, a duplicate request would cancel the shutdown.

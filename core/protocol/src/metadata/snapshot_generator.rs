@@ -35,7 +35,8 @@ impl SnapshotGenerator {
 
     /// Resets the counters at process start, or after a snapshot was loaded or created.
     pub fn reset(&mut self, now: Time) {
-        (self.records, self.since) = (0, now);
+        self.records = 0;
+        self.since = now;
     }
 
     /// Counts `count` more replayed records. Returns whether a snapshot is due, and resets the counters if so.

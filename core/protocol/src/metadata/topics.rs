@@ -76,7 +76,8 @@ fn new_id(image: &Image, name: Text) -> Result<TopicId, ErrorCode> {
         return Err(ErrorCode::TopicAlreadyExists);
     }
     topic_name::validate(name.as_str()).map_err(|_| ErrorCode::InvalidTopicException)?;
-    let (known, deleted) = (image.topics.keys().next_back(), image.deleted_topics().next_back());
+    let known = image.topics.keys().next_back();
+    let deleted = image.deleted_topics().next_back();
     let last = known.max(deleted.map(|(id, _)| id));
     let next = last.map_or(Some(0), |last| last.0.checked_add(1)).ok_or(ErrorCode::InvalidRequest)?;
     Ok(TopicId(next))

@@ -240,7 +240,8 @@ impl Broker {
     fn on_message(&mut self, now: Time, envelope: Envelope, out: &mut Out) {
         let Some(envelope) = self.offer_to_plane(now, envelope, out) else { return };
         if matches!(envelope.message, Message::InitProducerIdRequest) {
-            let (asker, controller) = ((envelope.from, envelope.correlation), self.controller_of_ids());
+            let asker = (envelope.from, envelope.correlation);
+            let controller = self.controller_of_ids();
             self.producer_ids.on_init(now, controller, asker, out);
         } else if GroupCoordinator::handles_message(&envelope.message) {
             let admitted =

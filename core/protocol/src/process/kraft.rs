@@ -160,7 +160,8 @@ impl KRaftPlane {
         } else if let (Timer::DirectoryAssignment, Some(epoch)) = (timer, self.lifecycle.broker_epoch()) {
             self.assignments.send(now, image, (self.quorum.leader(), epoch), out);
         } else {
-            let (controller, applied) = (self.quorum.leader(), self.current_metadata_offset());
+            let controller = self.quorum.leader();
+            let applied = self.current_metadata_offset();
             self.lifecycle.on_timer(now, controller, applied, timer, out);
         }
     }
@@ -291,7 +292,8 @@ impl Broker {
         if active_replicas == ActiveReplicas::None {
             return;
         }
-        let (me, partitions) = (self.id, &self.image.partitions);
+        let me = self.id;
+        let partitions = &self.image.partitions;
         let leads = |id: &TopicPartition| partitions.get(id).is_some_and(|found| found.leader == Some(me));
         match (mem::replace(&mut plane.active_replicas, active_replicas), active_replicas) {
             (ActiveReplicas::None, _) => {
@@ -355,7 +357,8 @@ impl Broker {
 
     fn notice_controller(&mut self, now: Time, out: &mut Out) {
         let Plane::KRaft(plane) = &mut self.plane else { return };
-        let (controller, epoch) = (plane.quorum.leader(), plane.lifecycle.broker_epoch());
+        let controller = plane.quorum.leader();
+        let epoch = plane.lifecycle.broker_epoch();
         if controller != plane.known_controller {
             plane.known_controller = controller;
             plane.lifecycle.on_controller(now, controller, out);

@@ -90,7 +90,8 @@ impl RaftGroup {
         if !self.is_leader() {
             return None;
         }
-        let (epoch, base) = (disk.epoch(), disk.log().end());
+        let epoch = disk.epoch();
+        let base = disk.log().end();
         bodies.into_iter().for_each(|body| disk.append(Entry { epoch, body }));
         disk.flush();
         self.push_entries(disk, now, out);
@@ -150,7 +151,8 @@ impl RaftGroup {
         if let RaftRole::Leader(leader) = &mut self.role
             && let Some(follower) = leader.progress.iter_mut().find(|follower| follower.id == id)
         {
-            (follower.connected, follower.in_flight) = (false, None);
+            follower.connected = false;
+            follower.in_flight = None;
         }
     }
 

@@ -66,7 +66,8 @@ pub trait RaftStorage<R: RaftRecord> {
 
     /// The first offset whose epoch is `epoch` or later; the log end when there is none.
     fn start_of(&self, epoch: LeaderEpoch) -> Offset {
-        let (mut low, mut high) = (self.log().start(), self.log().end());
+        let mut low = self.log().start();
+        let mut high = self.log().end();
         while low < high {
             let middle = Offset(low.0 + (high.0 - low.0) / 2);
             if self.epoch_at(middle) < Some(epoch) {
@@ -116,7 +117,8 @@ impl<R: RaftRecord> RaftStorage<R> for RaftDisk<R> {
     }
 
     fn set_vote(&mut self, epoch: LeaderEpoch, voted: Option<NodeId>) {
-        (self.epoch, self.voted) = (epoch, voted);
+        self.epoch = epoch;
+        self.voted = voted;
     }
 
     fn log(&self) -> &Log<R> {

@@ -69,7 +69,8 @@ impl CompactionKey {
             return CompactionKey::Stays;
         }
         if !of_groups {
-            let (key, tombstone) = (record.key, record.is_tombstone());
+            let key = record.key;
+            let tombstone = record.is_tombstone();
             return if key.is_empty() {
                 CompactionKey::Without
             } else {
@@ -120,10 +121,12 @@ impl ReplicaLog {
     /// The cleanable range (`cleanableOffsets`, `calculateCleanableBytes`).
     fn to_clean(&self, hw: Offset, now: Time, config: &LogConfig) -> Option<LogToClean> {
         let segments = self.segments.as_deref()?;
-        let (list, log_end) = (segments.list(), self.leo());
+        let list = segments.list();
+        let log_end = self.leo();
         let first_dirty = segments.clean().clamp(self.log.start(), log_end);
         let holds = |offset: Offset| list.partition_point(|segment| segment.base <= offset).saturating_sub(1);
-        let (dirty, lag) = (holds(first_dirty), config.min_compaction_lag);
+        let dirty = holds(first_dirty);
+        let lag = config.min_compaction_lag;
         let clock = Timestamp::of(now);
         let is_young = |index: &usize| clock.since(list[*index].newest()) < lag;
         let young = (dirty..list.len() - 1).find(is_young).map(|index| list[index].base);
@@ -131,7 +134,8 @@ impl ReplicaLog {
         let end = holds(end);
         let size = |from: usize, to: usize| (from..to).map(|index| list[index].contents.bytes).sum();
         let before = list.partition_point(|segment| segment.base < first_dirty);
-        let (cleanable, clean): (u64, u64) = (size(dirty.min(end), end), size(0, before));
+        let cleanable: u64 = size(dirty.min(end), end);
+        let clean: u64 = size(0, before);
         let end = list[end].base.max(first_dirty);
         let is_overdue = list[dirty..list.len() - 1]
             .iter()
@@ -155,7 +159,9 @@ impl ReplicaLog {
                 newest.insert(key, last_of(first, &record));
             }
         }
-        let (mut removed, mut met, mut tombstones) = (Vec::new(), Vec::new(), 0);
+        let mut removed = Vec::new();
+        let mut met = Vec::new();
+        let mut tombstones = 0;
         // Producers with a record since their last marker.
         let mut in_transaction = ShortSet::new();
         for (first, record) in self.remaining(self.log.start(), todo.end) {
@@ -220,7 +226,8 @@ impl ReplicaManager {
             let config = image.log_config(id.topic, &self.settings);
             let Cleaned { removed, tombstones } =
                 replica.clean(&todo, CompactionKey::is_of_groups(image, id.topic), now, &config);
-            let (from, to) = (todo.first_dirty, todo.end);
+            let from = todo.first_dirty;
+            let to = todo.end;
             out.note(Note::LogCleaned { partition: id, from, to, removed, tombstones });
         }
         out.arm(Timer::LogCleaner, Span::millis(1));

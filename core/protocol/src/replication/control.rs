@@ -73,7 +73,8 @@ impl ReplicaManager {
             return (refused, Vec::new());
         }
         let mut answers = Vec::with_capacity(request.partitions.len());
-        let (mut lead, mut follow) = (Vec::new(), Vec::new());
+        let mut lead = Vec::new();
+        let mut follow = Vec::new();
         for info in &request.partitions {
             let error = self.refuses(info);
             answers.push((info.partition, error));

@@ -223,7 +223,8 @@ impl ReplicaLog {
     pub fn restart_at(&mut self, start: Offset) {
         self.epochs.clear();
         self.producers.clear();
-        (self.segments, self.tiering) = (Rare(None), None);
+        self.segments = Rare(None);
+        self.tiering = None;
         self.log.reset_to(start);
     }
 

@@ -121,7 +121,8 @@ impl ReplicaManager {
         if request.max_wait == Span::ZERO {
             return true;
         }
-        let (mut bytes, enough) = (0, u64::from(request.min_records.min(request.max_bytes)));
+        let mut bytes = 0;
+        let enough = u64::from(request.min_records.min(request.max_bytes));
         let mut known = false;
         let (before, after) = request.partitions.split_at(first);
         for asked in after.iter().chain(before) {
@@ -211,8 +212,8 @@ impl ReplicaManager {
             && self.rafts.is_none()
             && matches!(checked, Ok(_) | Err(ErrorCode::OffsetOutOfRange))
             && let Some(leader) = partition.as_leader()
-            && let (offset, rack) = (asked.fetch_offset, request.rack)
-            && let Some(id) = preferred(self.me, leader, offset, rack, image, &self.settings)
+            && let Some(id) =
+                preferred(self.me, leader, asked.fetch_offset, request.rack, image, &self.settings)
         {
             return Ok(Readable::Elsewhere(id));
         }
@@ -332,7 +333,8 @@ impl ReplicaManager {
             }
         }
         if let Some((state, log)) = hosted {
-            (answer.high_watermark, answer.log_start_offset) = (state.hw, log.log_start());
+            answer.high_watermark = state.hw;
+            answer.log_start_offset = log.log_start();
         }
         answer
     }

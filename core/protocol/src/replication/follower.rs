@@ -135,7 +135,8 @@ impl ReplicaManager {
         let features = &self.settings.features;
         let hosted = self.partitions.progress_mut(id).zip(self.disk.replicas.get_mut(&id));
         let Some((partition, replica)) = hosted else { return Next::Go };
-        let (epoch, hw) = (partition.leader_epoch, partition.hw);
+        let epoch = partition.leader_epoch;
+        let hw = partition.hw;
         let Role::Follower(following) = &mut partition.role else { return Next::Go };
         let Some(asked) = following.asked.take() else { return Next::Go };
         // Before KIP-320, the epoch was not checked.
@@ -219,7 +220,8 @@ impl Partition {
         features: &Features,
         out: &mut Out,
     ) {
-        let (base, epoch): (Offset, LeaderEpoch) = (replica.leo(), self.leader_epoch);
+        let base: Offset = replica.leo();
+        let epoch: LeaderEpoch = self.leader_epoch;
         let takes_all = !features.follower_refuses_later_epochs;
         let taken = records.iter().take_while(|entry| takes_all || entry.epoch <= epoch).count();
         replica.append_fetched(id, &records[..taken], now, config, out);

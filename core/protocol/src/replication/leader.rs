@@ -129,7 +129,8 @@ impl FollowerState {
         self.leo = Some(offset);
         self.last_fetch_leader_leo = self.last_fetch_leader_leo.max(Some(leader_leo));
         self.last_fetch = Some(now);
-        (self.broker_epoch, self.leader_epoch) = (broker_epoch, leader_epoch);
+        self.broker_epoch = broker_epoch;
+        self.leader_epoch = leader_epoch;
         moved
     }
 

@@ -21,7 +21,8 @@ impl ReplicaLog {
     /// The series in `from .. until`. Records that the cleaner removed are split off and marked.
     fn pieces(&self, from: Offset, until: Offset) -> impl Iterator<Item = (Offset, Entry<Record>)> + '_ {
         let gaps = self.segments.as_deref().map(Segments::gaps).filter(|gaps| !gaps.is_empty());
-        let (mut series, mut rest) = (self.log.series(from, until), None);
+        let mut series = self.log.series(from, until);
+        let mut rest = None;
         core::iter::from_fn(move || {
             let Some(gaps) = gaps else { return series.next() };
             let (offset, mut entry) = rest.take().or_else(|| series.next())?;
@@ -60,7 +61,8 @@ impl ReplicaLog {
     ) -> Vec<Entry<Record>> {
         let until = until.min(self.leo());
         let mut entries = Vec::with_capacity(until.saturating_sub(from).min(USUAL_ENTRIES) as usize);
-        let (mut reach, mut total) = (from, 0);
+        let mut reach = from;
+        let mut total = 0;
         // The number of entries before the batch that is being read.
         let mut complete = 0;
         for (offset, entry) in self.pieces(from, until) {

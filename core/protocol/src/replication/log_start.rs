@@ -58,7 +58,8 @@ impl Partition {
         to: Offset,
         out: &mut Out,
     ) -> bool {
-        let (from, to) = (replica.log_start(), to.min(self.hw));
+        let from = replica.log_start();
+        let to = to.min(self.hw);
         let moved = replica.advance_start(to);
         if moved {
             out.note(Note::LogStartMoved { partition: id, from, to });

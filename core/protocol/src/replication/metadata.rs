@@ -146,7 +146,8 @@ impl ReplicaManager {
         if restarts {
             partition.maybe_abandon_bootstrap(replica);
         }
-        let (epoch, leader) = (registration.leader_epoch, registration.leader);
+        let epoch = registration.leader_epoch;
+        let leader = registration.leader;
         out.note(Note::BecameFollower { partition: id, epoch, leader, leo: replica.leo() });
         if let Some(leader) = leader.filter(|leader| restarts && !stops && image.brokers.contains_key(leader))
         {

@@ -34,7 +34,8 @@ impl ReplicaManager {
         for &id in fetcher.partitions() {
             let Some(partition) = self.partitions.progress_mut(id) else { continue };
             let Some(replica) = self.disk.replicas.get(&id) else { continue };
-            let (leader_epoch, leo) = (partition.leader_epoch, replica.leo());
+            let leader_epoch = partition.leader_epoch;
+            let leo = replica.leo();
             let Role::Follower(following) = &mut partition.role else { continue };
             let Some(epoch) = replica.latest_epoch() else { continue };
             if !following.fetch.asks_at(now) {
@@ -140,7 +141,8 @@ impl ReplicaManager {
     }
 
     fn epoch_end(&self, image: &Image, asked: &OffsetForLeaderPartition) -> EpochEndAnswer {
-        let (id, features) = (asked.partition, &self.settings.features);
+        let id = asked.partition;
+        let features = &self.settings.features;
         let mut answer =
             EpochEndAnswer { partition: id, error: ErrorCode::None, leader_epoch: None, end_offset: None };
         let (Some(partition), Some(replica)) = (self.partitions.get(&id), self.disk.replicas.get(&id)) else {
@@ -162,7 +164,8 @@ impl ReplicaManager {
             let known = first.is_some_and(|first| first.epoch <= asked.leader_epoch);
             answer.end_offset = if known { end.map(|end| end.end) } else { None };
         } else if let Some(end) = end {
-            (answer.leader_epoch, answer.end_offset) = (Some(end.epoch), Some(end.end));
+            answer.leader_epoch = Some(end.epoch);
+            answer.end_offset = Some(end.end);
         }
         answer
     }

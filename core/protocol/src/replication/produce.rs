@@ -193,7 +193,8 @@ impl ReplicaManager {
         if raft {
             return self.append_to_group(now, image, id, records, out).ok_or(ErrorCode::NotLeaderOrFollower);
         }
-        let (base, epoch) = (replica.leo(), partition.leader_epoch);
+        let base = replica.leo();
+        let epoch = partition.leader_epoch;
         replica.roll_if_needed(id, &records, now, &config, out);
         for body in records {
             replica.append(Entry { epoch, body }, now);
@@ -306,7 +307,8 @@ const fn acceptance(acks: Acks) -> Conclusion {
 fn note_transaction(id: TopicPartition, record: &Record, at: Offset, open: Option<Offset>, out: &mut Out) {
     let BatchHeader { producer_id, epoch, .. } = record.stamp;
     if record.is_control() {
-        let (commit, first) = (!record.marks.has(RecordAttributes::ABORT), open.unwrap_or(at));
+        let commit = !record.marks.has(RecordAttributes::ABORT);
+        let first = open.unwrap_or(at);
         out.note(Note::TransactionMarkerWritten {
             partition: id,
             producer_id,

@@ -245,7 +245,8 @@ impl ProducerStateManager {
         // Transactional offset commits have no sequence numbers, so only the epoch is checked
         // (`AppendOrigin.COORDINATOR`).
         if !base.is_some() {
-            let (epoch, expected) = (entry.epoch, base);
+            let epoch = entry.epoch;
+            let expected = base;
             let is_late = producer.epoch < epoch;
             let error = ErrorCode::InvalidProducerEpoch;
             return if is_late { Verdict::Refused { error, expected, epoch } } else { Verdict::New };

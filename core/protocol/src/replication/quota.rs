@@ -134,7 +134,8 @@ impl Throttle {
 impl ReplicaManager {
     /// Limits the leader's and the follower's throttle to these partitions. `None` means all partitions.
     pub fn set_throttled_partitions(&mut self, [leader, follower]: [Option<ThrottledPartitions>; 2]) {
-        (self.throttle.leader.list, self.throttle.follower.list) = (leader, follower);
+        self.throttle.leader.list = leader;
+        self.throttle.follower.list = follower;
     }
 
     /// Updates the throttle's clock and topic ids for a new input.

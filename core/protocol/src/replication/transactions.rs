@@ -243,7 +243,8 @@ impl ReplicaManager {
             let batch = ProduceBatch { partition, records: Vec::from([record]) };
             let appended = self.append_to_leader(now, image, &batch, Acks::All, out);
             if let Err(error) = appended {
-                let (producer_id, epoch) = (producer.producer_id, producer.epoch);
+                let producer_id = producer.producer_id;
+                let epoch = producer.epoch;
                 out.note(Note::TransactionMarkerRefused { partition, producer_id, epoch, error });
             }
             waiting.push((

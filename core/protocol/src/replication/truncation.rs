@@ -132,13 +132,15 @@ impl Partition {
         features: &Features,
         out: &mut Out,
     ) {
-        let (from, hw) = (replica.leo(), self.hw);
+        let from = replica.leo();
+        let hw = self.hw;
         // Before KAFKA-10706, truncating at the log end did nothing, not even to the epoch cache.
         if to >= from && !features.truncation_cleans_epoch_cache {
             return;
         }
         if replica.truncate_to(to) {
-            let (to, leader_epoch) = (replica.leo(), self.leader_epoch);
+            let to = replica.leo();
+            let leader_epoch = self.leader_epoch;
             out.note(Note::LogTruncated { partition: id, from, to, leader_epoch, hw });
         }
         self.hw = hw.min(replica.leo());

@@ -21,7 +21,8 @@ const COORDINATOR_VALUE_BYTES: u32 = 24;
 impl LogConfig {
     /// Why a leader whose clock reads `now` rejects this record, if it does.
     pub fn rejects(&self, record: &Record, now: Time) -> Option<ErrorCode> {
-        let (now, timestamp) = (Timestamp::of(now), record.timestamp);
+        let now = Timestamp::of(now);
+        let timestamp = record.timestamp;
         let is_checked = self.timestamp_type == TimestampType::CreateTime && !timestamp.is_none();
         if record.is_control() {
             None
@@ -71,5 +72,6 @@ pub(super) fn validate(
 pub(super) fn complete(record: &mut Record, has_sizes: bool, now: Time) {
     let key = record.key.as_bytes().len() as u32;
     let size = if record.is_control() { MARKER_BYTES } else { record_bytes(key, COORDINATOR_VALUE_BYTES) };
-    (record.size, record.timestamp) = (has_sizes.then_some(size), Timestamp::of(now));
+    record.size = has_sizes.then_some(size);
+    record.timestamp = Timestamp::of(now);
 }

@@ -113,7 +113,8 @@ impl Machine<'_> {
     }
 
     fn binary(&mut self, operator: Operator, expression: &Expression) -> Evaluated {
-        let (first, second) = (&expression.operands[0], &expression.operands[1]);
+        let first = &expression.operands[0];
+        let second = &expression.operands[1];
         let left = self.value(first)?;
         let keeps_left = match operator {
             Operator::Default => left != Value::Null,
@@ -123,7 +124,8 @@ impl Machine<'_> {
                 return Ok(((left == self.value(second)?) == (operator == Operator::Equal)).into());
             }
             _ => {
-                let (left, right) = (self.as_number(&left, first)?, self.number(second)?);
+                let left = self.as_number(&left, first)?;
+                let right = self.number(second)?;
                 let number = match operator {
                     Operator::Less => return Ok((left < right).into()),
                     Operator::AtMost => return Ok((left <= right).into()),
@@ -222,7 +224,8 @@ impl Machine<'_> {
 
     /// The methods that call a function on each item, until the result is known.
     fn visit(&mut self, method: Method, items: &[Value], lambda: &Expression) -> Evaluated {
-        let (mut kept, mut found) = (Vec::new(), None);
+        let mut kept = Vec::new();
+        let mut found = None;
         for step in 0..items.len() {
             let index = if method == Method::FindLast { items.len() - 1 - step } else { step };
             let result = self.apply(lambda, &items[index], &position(Some(index)))?;
@@ -249,7 +252,8 @@ impl Machine<'_> {
         let mut sorted = items.to_vec();
         for next in 1..sorted.len() {
             for at in (1..=next).rev() {
-                let (left, right) = (&sorted[at - 1], &sorted[at]);
+                let left = &sorted[at - 1];
+                let right = &sorted[at];
                 self.spend(1, expression)?;
                 let is_greater = match expression.operands.get(1) {
                     Some(lambda) => {

@@ -14,7 +14,8 @@ const STATEMENTS: &str = "if else return let const var for while function { } ; 
 /// The byte ranges of the tokens. A semicolon at the end is ignored.
 pub(super) fn tokens(source: &str) -> Result<Vec<Range<usize>>, RuleError> {
     let code = source.trim_end().trim_end_matches(';');
-    let (mut tokens, mut at) = (Vec::new(), 0);
+    let mut tokens = Vec::new();
+    let mut at = 0;
     while let Some(first) = code[at..].chars().next() {
         let rest = &code[at..];
         let run = |test: fn(char) -> bool| rest.find(|letter| !test(letter)).unwrap_or(rest.len());

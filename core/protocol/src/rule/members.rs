@@ -89,7 +89,8 @@ impl Parser<'_> {
         loop {
             is_optional |= self.peek() == "?.";
             let has_dot = self.eat(".") || self.eat("?.");
-            let (start, of) = (target.span.start, target.of);
+            let start = target.span.start;
+            let of = target.of;
             let (method, mut operands, result) = if self.eat("[") {
                 let Type::List(item) = of else { return Err(self.error(ErrorKind::NotList, &target.span)) };
                 let index = self.number_argument()?;
@@ -107,7 +108,8 @@ impl Parser<'_> {
 
     /// Parses the name after a dot, and its arguments.
     fn member(&mut self, of: Type) -> Parsed<(Method, Vec<Expression>, Type)> {
-        let (name, span) = (self.peek(), self.span());
+        let name = self.peek();
+        let span = self.span();
         if name.is_empty() {
             return Err(self.error(ErrorKind::Unfinished, &span));
         }
@@ -144,7 +146,8 @@ impl Parser<'_> {
         item: Scalar,
         name: &Range<usize>,
     ) -> Parsed<(Vec<Expression>, Type)> {
-        let (one, list) = (Type::One(item), Type::List(item));
+        let one = Type::One(item);
+        let list = Type::List(item);
         let mut arguments = Vec::new();
         let result = match method {
             Method::Reverse => list,
@@ -222,7 +225,8 @@ impl Parser<'_> {
 
     /// Parses `x => body` or `(x, y) => body`.
     fn lambda(&mut self, types: [Type; 2]) -> Parsed {
-        let (first, outer) = (self.span(), self.scope.len());
+        let first = self.span();
+        let outer = self.scope.len();
         let has_brackets = self.eat("(");
         for of in types {
             if !lexer::is_name(self.peek()) {

@@ -266,7 +266,8 @@ impl<'a> Parser<'a> {
         while let Some((operator, precedence)) = operator(self.peek()).filter(|found| found.1 >= lowest) {
             self.at += 1;
             let right = self.binary(precedence + 1)?;
-            let (start, both) = (left.span.start, [left.of, right.of]);
+            let start = left.span.start;
+            let both = [left.of, right.of];
             if operator != Operator::Default {
                 self.single(&left).and(self.single(&right))?;
             }
@@ -286,7 +287,8 @@ impl<'a> Parser<'a> {
     }
 
     fn unary(&mut self) -> Parsed {
-        let (start, is_not) = (self.span().start, self.peek() == "!");
+        let start = self.span().start;
+        let is_not = self.peek() == "!";
         if !self.eat("!") && !self.eat("-") {
             let primary = self.primary()?;
             return self.members(primary);
@@ -301,7 +303,8 @@ impl<'a> Parser<'a> {
     }
 
     fn primary(&mut self) -> Parsed {
-        let (token, span) = (self.peek(), self.span());
+        let token = self.peek();
+        let span = self.span();
         if token.is_empty() {
             return Err(self.error(ErrorKind::Unfinished, &span));
         }
@@ -343,7 +346,8 @@ impl<'a> Parser<'a> {
     }
 
     fn list(&mut self, start: usize) -> Parsed {
-        let (mut items, mut of) = (Vec::new(), NULL);
+        let mut items = Vec::new();
+        let mut of = NULL;
         while !self.eat("]") {
             let is_spread = self.eat("...");
             let item = self.expression()?;
@@ -367,7 +371,8 @@ impl<'a> Parser<'a> {
 
     /// Parses a call such as `min(a, b)`. `others` are the other names that would be valid here.
     fn function(&mut self, start: usize, others: &[&str]) -> Parsed {
-        let (name, span) = (self.peek(), self.span());
+        let name = self.peek();
+        let span = self.span();
         let Some(&(_, function)) = FUNCTIONS.iter().find(|(known, _)| *known == name) else {
             let error = self.error(ErrorKind::UnknownName, &span);
             return Err(error.offering(others).offering(&FUNCTIONS.map(|(name, _)| name)));

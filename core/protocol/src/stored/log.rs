@@ -218,7 +218,9 @@ impl<R: Clone> Log<R> {
     pub fn reset_to(&mut self, start: Offset) {
         self.truncate_to(self.start);
         self.chunks.clear();
-        (self.start, self.end, self.flushed) = (start, start, start);
+        self.start = start;
+        self.end = start;
+        self.flushed = start;
     }
 
     /// Drops the entries before `start`, which must be within the log. Returns whether the log start offset moved.
@@ -249,7 +251,8 @@ impl<R: Clone> Log<R> {
     /// Reads the entries that hold the first `max` offsets of `from .. until`.
     pub fn read(&self, from: Offset, until: Offset, max: u64) -> Vec<Entry<R>> {
         let until = until.min(self.end).min(from.plus(max));
-        let (mut entries, mut at) = (Vec::new(), from.max(self.start));
+        let mut entries = Vec::new();
+        let mut at = from.max(self.start);
         while at < until {
             let chunk = &self.chunks[self.chunk_of(at)];
             let end = chunk.entries.len().min(chunk.index_of(Offset(until.0 - 1)) + 1);
@@ -276,7 +279,8 @@ impl<R: Clone> Log<R> {
         from: Offset,
         until: Offset,
     ) -> impl Iterator<Item = (Range<Offset>, &Entry<R>)> + '_ {
-        let (mut next, until) = (from.max(self.start), until.min(self.end));
+        let mut next = from.max(self.start);
+        let until = until.min(self.end);
         let mut chunks = if next < until { &self.chunks[self.chunk_of(next)..] } else { &[] }.iter();
         let mut place = chunks.next().map(|chunk| (chunk, chunk.index_of(next)));
         core::iter::from_fn(move || {
@@ -295,17 +299,20 @@ impl<R: Clone> Log<R> {
 impl<R: Clone + PartialEq> Log<R> {
     /// The first offset in `from .. to` at which this log has an entry that differs from `other`.
     pub fn parts_at(&self, other: &Log<R>, from: Offset, to: Offset) -> Option<Offset> {
-        let (mut at, to) = (from.max(self.start).max(other.start), to.min(self.end));
+        let mut at = from.max(self.start).max(other.start);
+        let to = to.min(self.end);
         while at < to {
             if at >= other.end {
                 return Some(at);
             }
-            let (mine, theirs) = (&self.chunks[self.chunk_of(at)], &other.chunks[other.chunk_of(at)]);
+            let mine = &self.chunks[self.chunk_of(at)];
+            let theirs = &other.chunks[other.chunk_of(at)];
             if Arc::ptr_eq(mine, theirs) {
                 at = mine.offset_of(mine.entries.len());
                 continue;
             }
-            let (mut index, mut their_index) = (mine.index_of(at), theirs.index_of(at));
+            let mut index = mine.index_of(at);
+            let mut their_index = theirs.index_of(at);
             if mine.offset_of(index) != theirs.offset_of(their_index) {
                 return Some(at);
             }
@@ -313,7 +320,8 @@ impl<R: Clone + PartialEq> Log<R> {
                 && let (Some(entry), Some(their_entry)) =
                     (mine.entries.get(index), theirs.entries.get(their_index))
             {
-                (index, their_index) = (index + 1, their_index + 1);
+                index += 1;
+                their_index += 1;
                 let end = mine.offset_of(index);
                 if end != theirs.offset_of(their_index) || entry != their_entry {
                     return Some(at);
@@ -356,7 +364,8 @@ mod tests {
 
     #[test]
     fn equal_full_chunks_are_shared_and_a_later_truncation_changes_only_one_log() {
-        let (mut mine, theirs) = (log(200), log(200));
+        let mut mine = log(200);
+        let theirs = log(200);
         mine.share_full_chunks_with(&theirs);
         let shared: Vec<bool> =
             mine.chunks.iter().zip(&theirs.chunks).map(|(a, b)| Arc::ptr_eq(a, b)).collect();
@@ -455,7 +464,8 @@ mod tests {
                 theirs.append(Entry { epoch: LeaderEpoch(body / 100), body });
             }
             theirs.drop_before(theirs.end().min(Offset(rng.below(70).into())));
-            let (from, to) = (Offset(rng.below(100).into()), Offset(rng.below(250).into()));
+            let from = Offset(rng.below(100).into());
+            let to = Offset(rng.below(250).into());
             let mut offsets = (from.max(theirs.start()).0..to.min(mine.end()).0).map(Offset);
             assert_eq!(mine.parts_at(&theirs, from, to), offsets.find(|&at| mine.get(at) != theirs.get(at)));
         }
@@ -463,7 +473,8 @@ mod tests {
 
     #[test]
     fn logs_match_if_they_agree_where_they_overlap() {
-        let (mine, mut theirs) = (log(200), log(200));
+        let mine = log(200);
+        let mut theirs = log(200);
         theirs.drop_before(Offset(130));
         assert!(mine.is_same(&theirs) && theirs.is_same(&mine));
         assert!(!mine.is_same(&log(199)));

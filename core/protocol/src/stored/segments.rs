@@ -142,7 +142,8 @@ impl Segments {
 
     /// How many records the segment at `index` has.
     pub fn size(&self, index: usize, end: Offset) -> u64 {
-        let (base, to) = (self.list[index].base, self.end_of(index, end));
+        let base = self.list[index].base;
+        let to = self.end_of(index, end);
         to.saturating_sub(base) - self.gaps.count(base, to)
     }
 
@@ -155,7 +156,8 @@ impl Segments {
         now: Time,
         params: RollParams,
     ) -> Option<Rolled> {
-        let (size, active) = (self.size(self.list.len() - 1, end), self.list.last()?.contents);
+        let size = self.size(self.list.len() - 1, end);
+        let active = self.list.last()?.contents;
         let full = params.most > 0 && active.bytes + bytes > u64::from(params.most);
         let timestamp = timestamp.or(Timestamp::of(now));
         let old = timestamp.since(active.first.or(timestamp)) > params.longest;
@@ -244,7 +246,8 @@ impl Segments {
         if let Some(active) = self.list.last_mut()
             && active.base >= end
         {
-            (active.base, active.first_timestamp) = (end, None);
+            active.base = end;
+            active.first_timestamp = None;
         }
         self.gaps.truncate_to(end);
         self.horizons.retain(|&(at, _)| at < end);
@@ -284,7 +287,8 @@ mod tests {
 
     /// A log with batches of these sizes, appended a second apart.
     fn log(batches: &[u64], params: RollParams) -> (Segments, Offset) {
-        let (mut segments, mut end) = (Segments::of(Offset(0), Offset(0), Time::ZERO), Offset(0));
+        let mut segments = Segments::of(Offset(0), Offset(0), Time::ZERO);
+        let mut end = Offset(0);
         for (second, &count) in (1..).zip(batches) {
             let now = Time::ZERO + Span::secs(second);
             segments.roll_for(end, (count, Timestamp::NONE), now, params);

@@ -64,8 +64,10 @@ impl Log<Record> {
     pub fn series(&self, from: Offset, until: Offset) -> impl Iterator<Item = (Offset, Entry<Record>)> + '_ {
         let from = from.max(self.start());
         self.ranges(from, until).map(move |(offsets, entry)| {
-            let (first, end) = (offsets.start.max(from), offsets.end.min(until));
-            let (skipped, count) = (first.saturating_sub(offsets.start), end.saturating_sub(first));
+            let first = offsets.start.max(from);
+            let end = offsets.end.min(until);
+            let skipped = first.saturating_sub(offsets.start);
+            let count = end.saturating_sub(first);
             (first, Entry { epoch: entry.epoch, body: entry.body.slice(skipped as u32, count as u32) })
         })
     }
@@ -124,7 +126,8 @@ mod tests {
     #[test]
     fn a_log_of_series_behaves_like_a_log_of_their_records() {
         let mut rng = Rng::new(7);
-        let (mut wide, mut plain) = (Log::<Record>::new(), Log::<Record>::new());
+        let mut wide = Log::<Record>::new();
+        let mut plain = Log::<Record>::new();
         for round in 0..600 {
             let within =
                 wide.start().plus(u64::from(rng.below(wide.end().saturating_sub(wide.start()) as u32)));
@@ -147,7 +150,8 @@ mod tests {
 
     #[test]
     fn logs_diverge_at_the_first_different_record_within_a_series() {
-        let (mut mine, mut theirs) = (Log::new(), Log::new());
+        let mut mine = Log::new();
+        let mut theirs = Log::new();
         mine.append_series(entry(0, 100));
         theirs.append_series(entry(0, 40));
         assert_eq!(mine.diverges_at(&theirs, Offset(0), Offset(100)), Some(Offset(40)));

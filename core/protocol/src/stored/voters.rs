@@ -152,7 +152,8 @@ impl VoterSet {
     fn push(&mut self, voter: Voter) {
         let place = self.len() as usize;
         self.ids.push(voter.key.id);
-        (self.directories[place], self.addresses[place]) = (voter.key.directory, voter.address);
+        self.directories[place] = voter.key.directory;
+        self.addresses[place] = voter.address;
     }
 }
 

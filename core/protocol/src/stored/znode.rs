@@ -139,7 +139,8 @@ impl Path {
             let Some((topic, rest)) = rest.split_once("/partitions/") else {
                 return rest.parse().ok().map(|topic| Path::Topic(TopicId(topic)));
             };
-            let (topic, partition) = (topic.parse().ok()?, rest.strip_suffix("/state")?.parse().ok()?);
+            let topic = topic.parse().ok()?;
+            let partition = rest.strip_suffix("/state")?.parse().ok()?;
             return Some(Path::PartitionState(TopicPartition { topic: TopicId(topic), partition }));
         }
         if let Some(topic) = after("/admin/delete_topics/") {

@@ -219,7 +219,8 @@ impl TransactionCoordinator {
             shard.loading = Some(now + LOAD_TIME);
             return;
         }
-        (shard.loading, shard.loaded) = (None, now);
+        shard.loading = None;
+        shard.loaded = now;
         if let Some(replica) = host.replicas.disk.replicas.get(&id) {
             shard.transactions = record::read(&replica.log)
                 .into_iter()
@@ -227,7 +228,8 @@ impl TransactionCoordinator {
                 .collect();
         }
         shard.transactions.values_mut().for_each(Transaction::decide);
-        let (epoch, transactions) = (shard.epoch, shard.transactions.len() as u32);
+        let epoch = shard.epoch;
+        let transactions = shard.transactions.len() as u32;
         out.note(Note::TransactionCoordinatorLoaded { partition: id, epoch, transactions });
     }
 
@@ -352,7 +354,9 @@ impl TransactionCoordinator {
                 }
                 report_transition(name, &next, then, out);
                 then.answer(ErrorCode::None, Some(&next), out);
-                (transaction.metadata, transaction.not_before, transaction.updated) = (next, Time::ZERO, now);
+                transaction.metadata = next;
+                transaction.not_before = Time::ZERO;
+                transaction.updated = now;
                 transaction.decide();
                 true
             });
@@ -367,7 +371,8 @@ impl TransactionCoordinator {
 
 /// Emits the note for a newly committed state.
 fn report_transition(id: Text, next: &TransactionMetadata, then: OnCommit, out: &mut Out) {
-    let (producer_id, epoch) = (next.producer.producer_id, next.producer.epoch);
+    let producer_id = next.producer.producer_id;
+    let epoch = next.producer.epoch;
     let partitions = next.partitions.len() as u32;
     match next.state {
         TransactionState::Empty => out.note(Note::TransactionalIdTaken { id, producer_id, epoch }),

@@ -66,7 +66,8 @@ impl TransactionCoordinator {
             .collect();
         let Some(transaction) = self.transaction(shard, id) else { return };
         let Some(commit) = transaction.metadata.state.decision() else { return };
-        let (producer, same_epoch) = (transaction.metadata.producer, transaction.metadata.same_epoch);
+        let producer = transaction.metadata.producer;
+        let same_epoch = transaction.metadata.same_epoch;
         let mut by_leader: ShortMap<NodeId, Vec<TopicPartition>> = ShortMap::new();
         let mut gone = Vec::new();
         for &partition in transaction.unmarked.iter().filter(|partition| !asked.contains(partition)) {

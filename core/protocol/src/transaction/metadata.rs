@@ -160,7 +160,8 @@ impl TransactionMetadata {
             Some(_) => return Err(ErrorCode::ProducerFenced),
         };
         let partitions = ShortSet::new();
-        let (state, started) = (TransactionState::Empty, None);
+        let state = TransactionState::Empty;
+        let started = None;
         Ok(Init::Next(TransactionMetadata {
             timeout,
             state,

@@ -87,7 +87,8 @@ fn writes(image: &Image, message: &Message) -> Option<Writes> {
         Message::ProduceRequest(request) => {
             let first = request.batches.first()?.records.first()?;
             let partitions = request.batches.iter().map(|batch| batch.partition).collect();
-            let (id, producer) = ((*request.transactional_id)?, first.stamp.producer());
+            let id = (*request.transactional_id)?;
+            let producer = first.stamp.producer();
             Some(Writes {
                 id,
                 producer,
@@ -165,7 +166,8 @@ impl TransactionCoordinator {
         };
         held.verification.renew(host.replicas);
         let partitions = held.verification.partitions().collect();
-        (held.asked, held.retry_at) = (Some((coordinator, correlation)), None);
+        held.asked = Some((coordinator, correlation));
+        held.retry_at = None;
         let verify_only = same_epoch || !host.replicas.settings().features.transaction_version_2;
         let request = AddPartitionsToTxnRequest { id, producer, verify_only, partitions };
         let message = TransactionMessage::AddPartitionsToTxnRequest(request);

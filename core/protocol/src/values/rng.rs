@@ -44,7 +44,8 @@ impl Rng {
 
     /// A random span within `range`, inclusive.
     pub fn within(&mut self, range: &RangeInclusive<Span>) -> Span {
-        let (low, high) = (range.start().0, range.end().0);
+        let low = range.start().0;
+        let high = range.end().0;
         if high <= low {
             return Span(low);
         }

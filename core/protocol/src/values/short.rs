@@ -391,7 +391,9 @@ mod tests {
 
     #[test]
     fn a_short_map_matches_a_btree_map_in_behaviour_and_digest() {
-        let (mut rng, mut short, mut tree) = (Rng::stream(7, 1), ShortMap::new(), BTreeMap::new());
+        let mut rng = Rng::stream(7, 1);
+        let mut short = ShortMap::new();
+        let mut tree = BTreeMap::new();
         for turn in 0..2000 {
             let key = rng.below(12);
             match rng.below(5) {
@@ -412,7 +414,9 @@ mod tests {
 
     #[test]
     fn a_short_set_matches_a_btree_set_in_behaviour_and_digest() {
-        let (mut rng, mut short, mut tree) = (Rng::stream(8, 1), ShortSet::new(), BTreeSet::new());
+        let mut rng = Rng::stream(8, 1);
+        let mut short = ShortSet::new();
+        let mut tree = BTreeSet::new();
         for _ in 0..2000 {
             let item = NodeId::broker(rng.below(12) as u16);
             if rng.below(2) == 0 {

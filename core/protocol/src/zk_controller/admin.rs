@@ -91,7 +91,8 @@ impl KafkaController {
                 self.create_topic(call, new, io);
             }
             Command::CreateTopicOn { name, replicas } => {
-                let (replication_factor, replicas) = (replicas.len() as u16, Some(replicas));
+                let replication_factor = replicas.len() as u16;
+                let replicas = Some(replicas);
                 let new =
                     NewTopic { name, partitions: 1, replication_factor, first_broker: None, replicas, id: 0 };
                 self.create_topic(call, new, io);
@@ -364,7 +365,8 @@ fn grown(
     if racks.is_partial(brokers.iter().copied()) {
         return Err(ErrorCode::UnknownServerError);
     }
-    let (old, first) = (read.partitions.len() as u16, read.partitions.first());
+    let old = read.partitions.len() as u16;
+    let first = read.partitions.first();
     let first = first.ok_or(ErrorCode::InvalidPartitions)?.replicas;
     if count <= old {
         return Err(ErrorCode::InvalidPartitions);

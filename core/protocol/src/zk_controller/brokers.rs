@@ -62,7 +62,8 @@ impl KafkaController {
             out.note(Note::BrokerBounced { broker, old, broker_epoch: epoch });
         }
         let ids = |brokers: &[(NodeId, LiveBroker)]| brokers.iter().map(|(id, _)| *id).collect::<Vec<_>>();
-        let (new_ids, bounced_ids) = (ids(&new), ids(&bounced));
+        let new_ids = ids(&new);
+        let bounced_ids = ids(&bounced);
         for &id in bounced_ids.iter().chain(&dead) {
             self.channels.remove_broker(id, out);
         }

@@ -64,7 +64,8 @@ impl KafkaController {
     pub(super) fn delete_replicas(&mut self, topic: TopicId, io: &mut Io<'_>) {
         let replicas = self.replicas_of(topic);
         for (_, partition) in self.context.partitions.iter_mut().filter(|(id, _)| id.topic == topic) {
-            (partition.status, partition.leadership) = (PartitionStatus::NonExistent, None);
+            partition.status = PartitionStatus::NonExistent;
+            partition.leadership = None;
         }
         let brokers = self.context.live_or_shutting_down();
         self.batch.add_deleted(brokers, replicas.iter().map(|&(id, _)| id));

@@ -34,7 +34,8 @@ pub fn assign_replicas_by_rack(
     out: &mut Out,
 ) -> Vec<NodeList> {
     let count = brokers.len() as u32;
-    let (start, shift) = (out.pick(count), out.pick(count));
+    let start = out.pick(count);
+    let shift = out.pick(count);
     spread(brokers, racks, 0..partitions, replication_factor, (start, shift))
 }
 

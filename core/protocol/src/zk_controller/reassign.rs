@@ -211,7 +211,8 @@ impl KafkaController {
             self.thread.push([Step::ResumeDeletions]);
         }
         let Some(partition) = self.context.partitions.get(&id) else { return };
-        let (replicas, isr) = (partition.assignment.replicas, partition.isr());
+        let replicas = partition.assignment.replicas;
+        let isr = partition.isr();
         out.note(Note::ReassignmentCompleted { partition: id, replicas, isr });
         let brokers = self.context.live_or_shutting_down();
         self.batch.add_update_metadata(&self.context, brokers, [id]);

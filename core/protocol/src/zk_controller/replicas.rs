@@ -174,17 +174,21 @@ impl KafkaController {
     }
 
     fn note_isr_shrunk(&self, read: &Read, state: &PartitionState, version: u32, out: &mut Out) {
-        let (partition, old, reason) = (read.partition, read.known.state, self.thread.reason);
+        let partition = read.partition;
+        let old = read.known.state;
+        let reason = self.thread.reason;
         if self.context.is_deleting(partition.topic) {
             return;
         }
         if old.isr != state.isr {
             let partition_epoch = PartitionEpoch(version);
-            let (old, new) = (old.isr, state.isr);
+            let old = old.isr;
+            let new = state.isr;
             out.note(Note::IsrChanged { partition, old, new, partition_epoch, reason });
         }
         if old.leader.is_some() && state.leader.is_none() {
-            let (leader_epoch, isr) = (state.leader_epoch, state.isr);
+            let leader_epoch = state.leader_epoch;
+            let isr = state.isr;
             out.note(Note::PartitionLeaderless { partition, leader_epoch, isr, reason });
         }
     }
@@ -194,7 +198,8 @@ impl KafkaController {
     pub(super) fn is_conflict(&self, read: &Read, error: ZooKeeperError, out: &mut Out) -> bool {
         let is_conflict = error == ZooKeeperError::BadVersion;
         if is_conflict {
-            let (partition, version) = (read.partition, read.known.version);
+            let partition = read.partition;
+            let version = read.known.version;
             out.note(Note::StateWriteRefused { partition, version });
         }
         is_conflict

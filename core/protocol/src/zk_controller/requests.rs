@@ -51,7 +51,9 @@ impl KafkaController {
             report_refusal(Procedure::ZkAlterPartition, request, ErrorCode::StaleBrokerEpoch);
             return self.fail_request(ErrorCode::StaleBrokerEpoch, io.out);
         }
-        let (mut asked, mut written, mut answers) = (Vec::new(), Vec::new(), Vec::new());
+        let mut asked = Vec::new();
+        let mut written = Vec::new();
+        let mut answers = Vec::new();
         for proposal in &request.partitions {
             let partition = proposal.partition;
             asked.push(partition);
@@ -88,7 +90,8 @@ impl KafkaController {
         };
         let Leadership { state, version } = known;
         let isr: NodeList = proposal.new_isr.iter().map(|&(id, _)| id).collect();
-        let (epoch, recovery) = (proposal.leader_epoch, proposal.leader_recovery_state);
+        let epoch = proposal.leader_epoch;
+        let recovery = proposal.leader_recovery_state;
         let ahead = proposal.partition_epoch > version || epoch > state.leader_epoch;
         if self.settings.features.not_controller_when_behind && !check!(EpochKnown, !ahead) {
             return PartitionDecision::Refuse(ErrorCode::NotController);
@@ -183,7 +186,8 @@ impl KafkaController {
         if self.context.shutting_down.insert(broker) {
             io.out.note(Note::ControlledShutdownBegan { broker });
         }
-        let (mut led, mut followed) = (Vec::new(), Vec::new());
+        let mut led = Vec::new();
+        let mut followed = Vec::new();
         for (&id, partition) in &self.context.partitions {
             let replicas = partition.assignment.replicas;
             if replicas.contains(broker) && replicas.len() > 1 && partition.leadership.is_some() {
@@ -309,7 +313,8 @@ impl KafkaController {
     ) {
         match answers.first().map(write_status) {
             Some(WriteStatus::Done(_)) => {
-                let (start, len) = (ProducerId(start), PRODUCER_ID_BLOCK_SIZE);
+                let start = ProducerId(start);
+                let len = PRODUCER_ID_BLOCK_SIZE;
                 out.note(Note::ProducerIdsAllocated { broker, start, len });
                 if let Some(Asker::ProducerIds(node, correlation)) = self.thread.asker.take() {
                     let response = AllocateProducerIdsResponse { error: ErrorCode::None, start, len };

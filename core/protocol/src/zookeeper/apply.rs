@@ -97,7 +97,8 @@ impl Database {
                 emit(Note::SessionCreated { client: *client, session: *session, timeout: *timeout });
             }
             (Outcome::Ended(session, Some(is)), Some(Proposal::CloseSession { expired, .. })) => {
-                let (client, session) = (is.client, *session);
+                let client = is.client;
+                let session = *session;
                 emit(if *expired {
                     Note::SessionExpired { client, session, timeout: is.timeout }
                 } else {

@@ -333,7 +333,9 @@ impl ZooKeeperClient {
             let lost = ZooKeeperMessage::SetWatches(self.watches.all(), self.last_zxid);
             stream.send(from, lost, out);
         }
-        (self.session, self.timeout, self.tried) = (Some(session), timeout, 1);
+        self.session = Some(session);
+        self.timeout = timeout;
+        self.tried = 1;
         self.connection = Connection::Connected { to: from, heard: now, said: now, stream };
         events.push(ClientEvent::Connected { session, is_new });
     }
@@ -373,7 +375,10 @@ impl ZooKeeperClient {
             shuffled.push(id);
             rest = rest.without(id);
         }
-        (self.members, self.next, self.tried, self.was_connected) = (shuffled, 0, 0, false);
+        self.members = shuffled;
+        self.next = 0;
+        self.tried = 0;
+        self.was_connected = false;
         self.timeout = self.settings.zookeeper_session_timeout;
         self.connect(now, out);
     }

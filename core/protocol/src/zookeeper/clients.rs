@@ -133,7 +133,8 @@ impl ZooKeeperServer {
             _ => return,
         };
         let Some(of) = self.clients.get(&client) else { return };
-        let (session, connection) = (of.session, of.stream.number());
+        let session = of.session;
+        let connection = of.stream.number();
         self.touch(now, session);
         self.work.push_back(Work::Client { client, connection, item, cost });
     }

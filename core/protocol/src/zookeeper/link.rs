@@ -53,7 +53,8 @@ impl ZooKeeperServer {
             ServerState::Following { leader, link, .. } if *leader == from && link.is_of(correlation) => {
                 match message {
                     ZooKeeperMessage::Closed => {
-                        let (epoch, leader) = (self.disk.epoch, *leader);
+                        let epoch = self.disk.epoch;
+                        let leader = *leader;
                         let link = Stream::new(link.number() + 1);
                         self.drop_clients(out);
                         self.state = ServerState::Following { epoch, leader, link, touched: ShortSet::new() };

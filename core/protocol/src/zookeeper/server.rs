@@ -281,7 +281,8 @@ impl ZooKeeperServer {
     }
 
     fn update_state(&mut self, now: Time, out: &mut Out) {
-        let (epoch, leader) = (self.disk.epoch, self.current_leader());
+        let epoch = self.disk.epoch;
+        let leader = self.current_leader();
         let unchanged = match &self.state {
             ServerState::Looking => leader.is_none(),
             ServerState::Following { epoch: of, leader: under, .. } => leader == Some(*under) && *of == epoch,

@@ -58,7 +58,8 @@ impl SessionTracker {
     pub fn touch(&mut self, now: Time, session: SessionId) -> bool {
         let Some(tracked) = self.sessions.get_mut(&session) else { return false };
         tracked.heard = now;
-        let (old, new) = (tracked.expires, bucket(now + tracked.timeout));
+        let old = tracked.expires;
+        let new = bucket(now + tracked.timeout);
         if old != new {
             tracked.expires = new;
             self.leave(old, session);

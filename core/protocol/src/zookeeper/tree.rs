@@ -140,7 +140,8 @@ impl Tree {
         changes: &mut Vec<Change>,
     ) -> WriteResult {
         let mut undo = Vec::new();
-        let (mut done, before) = (Vec::with_capacity(ops.len()), changes.len());
+        let mut done = Vec::with_capacity(ops.len());
+        let before = changes.len();
         for (index, op) in ops.iter().enumerate() {
             match self.apply_op(zxid, session, op, &mut undo, changes) {
                 Ok(result) => done.push(result),

@@ -141,7 +141,8 @@ impl Countdown {
         began: Time,
         settings: &Settings,
     ) -> Option<Countdown> {
-        let (at, now) = (part.node?, part.at.time);
+        let at = part.node?;
+        let now = part.at.time;
         let after = |timeout, node, elapsed: Span, limit| Countdown {
             timeout,
             node,

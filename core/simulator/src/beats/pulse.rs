@@ -86,7 +86,8 @@ impl Classifier {
 
     /// The routine message that this event delivered or blocked, if the subject's scene shows it.
     fn routine_pulse(&self, step: &Step) -> Option<Pulse> {
-        let (Delivered { from, api, request }, to) = (step.delivered?, step.node?);
+        let Delivered { from, api, request } = step.delivered?;
+        let to = step.node?;
         let cargo = match (step.notes.first(), Api::from_name(api)?, self.subject) {
             (Some(Note::MessageBlocked { .. }), ..) => Cargo::Blocked,
             (Some(Note::ConnectionRefused { .. } | Note::MessageDropped { .. }), ..) => return None,

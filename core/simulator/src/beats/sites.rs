@@ -13,7 +13,8 @@ fn link_change(view: &ClusterView, part: &Part) -> Option<([Text; 2], Option<u64
         Fact::Action(Action::Configure(Change::LinkLoss(link, parts))) => (link, None, parts),
         _ => return None,
     };
-    let (one, other) = (view.site_of(link.from)?.name, view.site_of(link.to)?.name);
+    let one = view.site_of(link.from)?.name;
+    let other = view.site_of(link.to)?.name;
     (one != other).then(|| ([one.min(other), one.max(other)], delay, loss))
 }
 
@@ -25,7 +26,9 @@ pub(super) fn continues(view: &ClusterView, beat: &Beat, next: &[Part]) -> bool 
 
 /// The value of [`Beat::sites`], given the cluster before and after the beat.
 pub(super) fn affected(beat: &Beat, before: &ClusterView, after: &[SiteView]) -> Vec<Text> {
-    let (mut names, mut links, mut hub) = (Vec::new(), 0, None);
+    let mut names = Vec::new();
+    let mut links = 0;
+    let mut hub = None;
     for (old, new) in before.sites.iter().zip(after) {
         let changed = old.cut_from.len().abs_diff(new.cut_from.len());
         let is_in_beat = |node| beat.main().any(|part| part.node == Some(node));

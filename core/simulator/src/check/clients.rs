@@ -285,7 +285,8 @@ impl ClientGhost {
 
     /// The consumer's position. Each incarnation starts at the beginning of the log.
     fn place(&mut self, slot: &Slot, partition: TopicPartition) -> &mut ConsumerPosition {
-        let (consumer, incarnation) = (slot.id, slot.incarnation);
+        let consumer = slot.id;
+        let incarnation = slot.incarnation;
         let new_notes =
             ConsumerPosition { consumer, partition, incarnation, next: Offset(0), refused_in: None };
         let found = self.positions.iter().position(|p| p.consumer == consumer && p.partition == partition);

@@ -62,7 +62,8 @@ impl GroupGhost {
                 }
                 Note::OffsetsReset { group, partition, offset } => {
                     let share = self.group_partitions.entry((group, partition)).or_default();
-                    (share.committed, share.read) = (None, share.read.max(offset));
+                    share.committed = None;
+                    share.read = share.read.max(offset);
                 }
                 _ => {}
             }
@@ -107,7 +108,8 @@ impl GroupGhost {
                 }
                 Note::ManualCommitRequested { group, partition, offset } => {
                     let share = self.group_partitions.entry((group, partition)).or_default();
-                    (share.manual, share.read) = (true, share.read.max(offset));
+                    share.manual = true;
+                    share.read = share.read.max(offset);
                 }
                 Note::PositionReset { partition, to, .. } | Note::RecordsConsumed { partition, to, .. } => {
                     let share = self.group_partitions.entry((membership.group, partition)).or_default();

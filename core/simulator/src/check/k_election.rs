@@ -47,7 +47,8 @@ impl Elections {
     }
 
     pub(super) fn check(&mut self, look: &QuorumStep<'_>, findings: &mut Findings) {
-        let (before, now) = (&look.before, &look.now);
+        let before = &look.before;
+        let now = &look.now;
         if before.election == now.election && before.role == now.role && look.notes.is_empty() {
             return;
         }

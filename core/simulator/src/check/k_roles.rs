@@ -34,7 +34,8 @@ pub(super) fn check(look: &QuorumStep<'_>, findings: &mut Findings) {
         if next == RoleKind::Prospective {
             findings.check(InvariantId::K14, next_epoch == epoch, look.subject());
         }
-        (role, epoch) = (next, next_epoch);
+        role = next;
+        epoch = next_epoch;
     }
     let reported = look.now.role == RoleKind::Down || role == look.now.role;
     // A removed leader continues to lead, without a vote, until its removal is committed.

@@ -72,7 +72,8 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     check_load(world, look, findings);
-    let (before, now) = (&look.before, &look.now);
+    let before = &look.before;
+    let now = &look.now;
     if before.start == now.start && before.snapshot == now.snapshot {
         return;
     }

@@ -26,7 +26,8 @@ pub(super) fn check(
     findings: &mut Findings,
 ) {
     let Some(segments) = look.replica.segments.as_deref() else { return };
-    let (before, now) = (&look.before, &look.now);
+    let before = &look.before;
+    let now = &look.now;
     if before.incarnation == now.incarnation && now.clean > before.clean {
         let bound = now.hw.min(segments.active_base()).max(look.replica.log.start());
         findings.check(InvariantId::L9, now.clean <= bound, subject.at(now.clean));

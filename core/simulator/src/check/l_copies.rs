@@ -15,7 +15,8 @@ use super::seen::replica::{ObservedRole, ReplicaStep};
 use super::table::InvariantId;
 
 pub(super) fn check(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {
-    let (before, now) = (&look.before, &look.now);
+    let before = &look.before;
+    let now = &look.now;
     if before.incarnation == now.incarnation && before.role != ObservedRole::Idle {
         let forward =
             now.leader_epoch >= before.leader_epoch && now.partition_epoch >= before.partition_epoch;

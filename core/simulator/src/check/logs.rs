@@ -55,7 +55,8 @@ impl LogGhost {
         subject: Subject,
         findings: &mut Findings,
     ) -> LogDelta {
-        let (start, kept) = (log.start(), self.start <= log.start() && log.start() <= self.end);
+        let start = log.start();
+        let kept = self.start <= log.start() && log.start() <= self.end;
         let cut = self.truncations != log.truncations() || !kept;
         if cut {
             self.runs.clear();
@@ -73,7 +74,9 @@ impl LogGhost {
                 last = Some(entry.epoch);
             }
         }
-        (self.start, self.end, self.truncations) = (log.start(), log.end(), log.truncations());
+        self.start = log.start();
+        self.end = log.end();
+        self.truncations = log.truncations();
         LogDelta { from, to: log.end(), cut }
     }
 

@@ -11,7 +11,8 @@ use super::table::InvariantId;
 
 /// Checks M1 for a log that has grown.
 pub(super) fn check_size(look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {
-    let (disk, dir) = (&look.broker.replicas.disk, look.replica.dir);
+    let disk = &look.broker.replicas.disk;
+    let dir = look.replica.dir;
     if let Some(size) = disk.dirs.get(usize::from(dir)).and_then(|dir| dir.size)
         && !findings.has_groups()
     {

@@ -83,9 +83,11 @@ impl PartitionGhost {
         change: &PartitionDelta,
         findings: &mut Findings,
     ) {
-        let (event, after) = (findings.event(), &change.after);
+        let event = findings.event();
+        let after = &change.after;
         let before = change.before;
-        (self.isr, self.elr) = (after.isr, after.elr);
+        self.isr = after.isr;
+        self.elr = after.elr;
         match self.isrs.binary_search_by_key(&after.leader_epoch, |&(epoch, _)| epoch) {
             Ok(at) => self.isrs[at].1 = after.isr,
             Err(at) => self.isrs.insert(at, (after.leader_epoch, after.isr)),
@@ -315,7 +317,8 @@ impl PartitionGhost {
         findings: &mut Findings,
     ) {
         let copy = self.copies.at(place);
-        let (end, dropped) = (copy.log.end, copy.dropped);
+        let end = copy.log.end;
+        let dropped = copy.dropped;
         *copy = ReplicaGhost { dropped, ..ReplicaGhost::default() };
         s_loss::check_range(self, world, broker, (Offset(0), end), findings);
     }

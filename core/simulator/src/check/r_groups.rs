@@ -21,7 +21,8 @@ use kraftscope_protocol::quorum::majority;
 /// Checks R1 and R7 for a replica that has changed.
 pub(super) fn check_member(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, findings: &mut Findings) {
     let subject = Subject::copy(ghost.id, look.id);
-    let (before, now) = (look.before.vote, look.now.vote);
+    let before = look.before.vote;
+    let now = look.now.vote;
     if before != now && ghost.void.is_none() {
         let once = before.epoch < now.epoch || (before.epoch == now.epoch && before.voted.is_none());
         findings.check(InvariantId::R7, once, subject);
@@ -45,7 +46,8 @@ pub(super) fn check_member(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, f
 /// Checks R6 after the leader's high watermark has advanced.
 pub(super) fn check_commit(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, findings: &mut Findings) {
     let Some(registration) = look.truth.image.partitions.get(&ghost.id) else { return };
-    let (from, hw) = (look.before.hw, look.now.hw);
+    let from = look.before.hw;
+    let hw = look.now.hw;
     let needed = majority(registration.replicas.len());
     ghost.promised = ghost.promised.min(needed);
     if ghost.void.is_some() {
@@ -84,7 +86,9 @@ pub(super) fn check_reads(
         let stale = answer.hw < committed && ghost.void.is_none();
         if stale && ghost.stale != Some((answer.reader, answer.hw)) {
             ghost.stale = Some((answer.reader, answer.hw));
-            let (partition, reader, hw) = (answer.partition, answer.reader, answer.hw);
+            let partition = answer.partition;
+            let reader = answer.reader;
+            let hw = answer.hw;
             findings.tell(Note::StaleRead { partition, reader, hw, committed });
         }
         if findings.confirms_reads() {

@@ -50,7 +50,8 @@ impl Partitions {
         if self.hosted.len() <= place {
             self.hosted.resize(place + 1, None);
         }
-        let (partitions, logs) = (step.broker.replicas.partitions(), &step.broker.replicas.disk.replicas);
+        let partitions = step.broker.replicas.partitions();
+        let logs = &step.broker.replicas.disk.replicas;
         let hosts_all = partitions.len() == logs.len();
         if let Some(mut hosted) =
             self.hosted[place].take().filter(|partitions| hosts_all && partitions.len() == logs.len())
@@ -77,7 +78,8 @@ impl Partitions {
         touched: Option<&[TopicPartition]>,
         findings: &mut Findings,
     ) -> bool {
-        let (partitions, logs) = (step.broker.replicas.partitions(), &step.broker.replicas.disk.replicas);
+        let partitions = step.broker.replicas.partitions();
+        let logs = &step.broker.replicas.disk.replicas;
         let Some(touched) = touched else {
             for (seen, ((&id, partition), (&log_id, replica))) in
                 hosted.iter_mut().zip(partitions.iter().zip(logs))
@@ -119,9 +121,11 @@ impl Partitions {
         if seen.is_current(slot, partition, replica) {
             return;
         }
-        let (before, now) = (seen.summary, summarize(slot, partition, replica));
+        let before = seen.summary;
+        let now = summarize(slot, partition, replica);
         *seen = HostedReplica::new(seen.id, now, replica);
-        let (ghost, place) = (self.ghost(seen.id), world.place(slot.id));
+        let ghost = self.ghost(seen.id);
+        let place = world.place(slot.id);
         ghost.copies.at(place).summary = now;
         let look = ReplicaStep { world, truth, id: slot.id, broker, partition, replica, notes, before, now };
         ghost.look_at(place, &look, findings);

@@ -83,7 +83,8 @@ fn note_stale_min_isr(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, findin
     let raised = look.world.genesis.effective_min_isr(&look.truth.image, ghost.id);
     let isr = look.now.isr.map_or(0, |isr| isr.committed().len());
     if isr < raised && look.world.genesis.effective_min_isr(&look.broker.image, ghost.id) < raised {
-        let (event, leader) = (findings.event(), look.id);
+        let event = findings.event();
+        let leader = look.id;
         ghost.void.get_or_insert(VoidReason::MinIsrUnheardOf { event, leader });
     }
 }
@@ -113,7 +114,8 @@ pub(super) fn check_own_prefix(
     if ghost.void.is_some() {
         return;
     }
-    let (from, to) = (ghost.copies.at(place).log.matches_up_to, look.now.hw.min(look.replica.leo()));
+    let from = ghost.copies.at(place).log.matches_up_to;
+    let to = look.now.hw.min(look.replica.leo());
     let parts = ghost.committed.diverges_at(&look.replica.log, from, to);
     let unheard_of = (to > ghost.committed.end()).then_some(ghost.committed.end());
     findings.compare(InvariantId::S3, parts.or(unheard_of), Subject::copy(ghost.id, look.id));
@@ -135,7 +137,8 @@ fn counted(world: &World, leader: (NodeId, &Partition), members: &NodeList) -> N
 /// Checks S7, S15 and S18.
 fn check_rule(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, subject: Subject, findings: &mut Findings) {
     let Some(leader) = look.partition.as_leader() else { return };
-    let (hw, settings) = (look.now.hw, &look.world.genesis.settings);
+    let hw = look.now.hw;
+    let settings = &look.world.genesis.settings;
     let others = counted(look.world, (look.id, look.partition), &leader.isr.maximal()).without(look.id);
     let any_epoch = !settings.features.hw_counts_current_epoch_only;
     let waited = others.iter().all(|id| {

@@ -198,7 +198,8 @@ mod tests {
     /// Whether P4 is violated when partition 0 moves to one replica and the ELR of partition 1 gains a member under a
     /// minimum of two. The second decision starts at `second`.
     fn p4_is_broken(second: Offset) -> bool {
-        let (all, one) = (NodeList::brokers(&[1, 2]), NodeList::brokers(&[1]));
+        let all = NodeList::brokers(&[1, 2]);
+        let one = NodeList::brokers(&[1]);
         let registration = PartitionRegistration::new(all, all);
         let created = |of| MetadataRecord::Partition { partition: partition(of), registration };
         let moves = PartitionChange { isr: Some(one), replicas: Some(one), ..PartitionChange::default() };
@@ -217,7 +218,8 @@ mod tests {
         let mut batches = Batches::default();
         decisions.iter().for_each(|&offset| batches.begins(EPOCH, offset));
         let settings = Settings { min_insync_replicas: 2, ..Settings::default() };
-        let (mut findings, mut notes) = (Findings::default(), Vec::new());
+        let mut findings = Findings::default();
+        let mut notes = Vec::new();
         Truth::default().replay(&log, &batches, &Genesis { settings, ..Genesis::default() }, &mut findings);
         findings.take(&mut notes);
         notes

@@ -93,7 +93,8 @@ impl EnsembleGhost {
         subject: Subject,
         findings: &mut Findings,
     ) {
-        let (tree, sessions) = (server.tree(), server.database().sessions());
+        let tree = server.tree();
+        let sessions = server.database().sessions();
         let before = core::mem::take(&mut self.ephemerals);
         for (session, path) in tree.ephemerals() {
             let czxid = tree.get(path).map(|node| node.stat.czxid);

@@ -52,7 +52,8 @@ impl Controllers {
         findings: &mut Findings,
     ) {
         let Some(slot) = world.slot(id) else { return };
-        let (place, subject) = (world.place(id), Subject::node(id));
+        let place = world.place(id);
+        let subject = Subject::node(id);
         if self.accepted_epochs.len() <= place {
             self.accepted_epochs.resize(place + 1, (Incarnation(0), 0));
         }

@@ -70,7 +70,10 @@ fn heartbeat(epoch: &str, mut said: &[&str]) -> Result<GuestHeartbeat, String> {
         "away" => MemberEpoch::LeaveStatic,
         epoch => MemberEpoch::At(words::number(epoch)?),
     };
-    let (rebalance_timeout, assignor, tells_topics, tells_owned) = (None, None, false, false);
+    let rebalance_timeout = None;
+    let assignor = None;
+    let tells_topics = false;
+    let tells_owned = false;
     let mut heartbeat = GuestHeartbeat { epoch, rebalance_timeout, assignor, tells_topics, tells_owned };
     while !said.is_empty() {
         said = match said {
@@ -235,7 +238,8 @@ pub(crate) fn show(request: &GuestRequest, names: &Names) -> String {
         }
         GuestRequest::JoinGroup { session_timeout, rebalance_timeout, strategies } => {
             let list: Vec<&str> = strategies.iter().flatten().map(|strategy| strategy.name()).collect();
-            let (session, rebalance) = (show_span(session_timeout), show_span(rebalance_timeout));
+            let session = show_span(session_timeout);
+            let rebalance = show_span(rebalance_timeout);
             format!("join {session} {rebalance} {}", list.join(","))
         }
         GuestRequest::Assign { member, partition } => {
@@ -268,7 +272,8 @@ fn id_and_epoch(word: &str) -> Result<ProducerIdAndEpoch, String> {
     }
     let wrong = || format!("'{word}': expected a producer id and epoch, such as 1000/0");
     let (id, epoch) = word.split_once('/').ok_or_else(wrong)?;
-    let (producer_id, epoch) = (ProducerId(words::number(id)?), ProducerEpoch(words::number(epoch)?));
+    let producer_id = ProducerId(words::number(id)?);
+    let epoch = ProducerEpoch(words::number(epoch)?);
     Ok(ProducerIdAndEpoch { producer_id, epoch })
 }
 

@@ -74,7 +74,8 @@ pub fn chain_of(event: StepId, note: u32, lookup: impl Fn(StepId) -> Option<Step
 
 fn walk(step: StepRef, note: Option<Note>, lookup: &impl Fn(StepId) -> Option<StepRef>) -> Vec<Link> {
     let mut links = alloc::vec![link(&step, note)];
-    let (mut step, mut note) = (step, note);
+    let mut step = step;
+    let mut note = note;
     for _ in 0..MAX_STEPS {
         if links.len() as u32 >= MAX_LINKS {
             break;
@@ -83,7 +84,8 @@ fn walk(step: StepRef, note: Option<Note>, lookup: &impl Fn(StepId) -> Option<St
             if earlier.event != step.event || note != Some(what) {
                 links.push(link(&earlier, Some(what)));
             }
-            (step, note) = (earlier, Some(what));
+            step = earlier;
+            note = Some(what);
             continue;
         }
         if let Some(asked) = note.and_then(|note| request(&note, &step, lookup)) {

@@ -43,7 +43,8 @@ fn waits(world: &World, consumer: &Consumer, partition: TopicPartition, at: Offs
     if ending.is_some_and(|(started, _)| started.is_some_and(|started| world.now.since(started) < MIN_WAIT)) {
         return None;
     }
-    let (known, until) = (ending.is_some(), ending.and_then(|(_, until)| until));
+    let known = ending.is_some();
+    let until = ending.and_then(|(_, until)| until);
     Some(Stuck::ReaderWaitsForTransaction {
         consumer: consumer.id,
         partition,

@@ -153,7 +153,8 @@ impl Chunk {
 
     /// Discards the events after `event` and the notes starting at `number`.
     pub(super) fn truncate(&mut self, event: StepId, number: u64) {
-        let (steps, notes) = (self.place(event.next()), self.notes_before(number));
+        let steps = self.place(event.next());
+        let notes = self.notes_before(number);
         self.steps.truncate(steps);
         self.notes.truncate(notes);
         if let Some(kept) = &mut self.kept {

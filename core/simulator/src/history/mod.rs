@@ -117,8 +117,11 @@ impl History {
     }
 
     fn of(live: Sim) -> History {
-        let (branch, others, unplayed) = (Branch::of(&live), Vec::new(), Vec::new());
-        let (scratch, requests) = (Step::default(), BTreeMap::new());
+        let branch = Branch::of(&live);
+        let others = Vec::new();
+        let unplayed = Vec::new();
+        let scratch = Step::default();
+        let requests = BTreeMap::new();
         History {
             live,
             branch,
@@ -446,7 +449,8 @@ impl History {
     /// Rewinds to just before event `from`, applies `later` at the given times, and runs to the previous end time.
     fn replay_from(&mut self, from: StepId, later: Vec<(Time, Action)>) -> Rewrite {
         let end = self.branch.info(true).end_time;
-        let (cursor, budget) = (self.now(), self.end().0 * 2 + NEAR_EVENTS);
+        let cursor = self.now();
+        let budget = self.end().0 * 2 + NEAR_EVENTS;
         self.seek(StepId(from.0 - 1));
         let kept = self.branch_off();
         self.moved = None;
@@ -477,7 +481,9 @@ impl History {
         let mut all: Vec<Branch> = core::mem::take(&mut self.others);
         all.insert((self.branch_index as usize).min(all.len()), self.branch.clone());
         self.branch = all.remove(number as usize);
-        (self.others, self.branch_index, self.moved) = (all, number, None);
+        self.others = all;
+        self.branch_index = number;
+        self.moved = None;
         self.live = self.branch.snapshots.nearest(self.end()).clone();
         self.seek(self.end());
         true

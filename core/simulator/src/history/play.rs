@@ -178,7 +178,9 @@ impl ScriptRunner {
                             && let Some(again) = with_supervisor(history)
                         {
                             *history = again;
-                            (self.next, self.began, self.drift) = (0, None, EventDrift::default());
+                            self.next = 0;
+                            self.began = None;
+                            self.drift = EventDrift::default();
                             continue;
                         }
                         history.unplayed.push(error(message));
@@ -191,7 +193,8 @@ impl ScriptRunner {
             if !done {
                 return Ok(false);
             }
-            (self.next, self.began) = (self.next + 1, None);
+            self.next += 1;
+            self.began = None;
         }
         Ok(true)
     }

@@ -130,7 +130,8 @@ mod tests {
     #[test]
     fn only_new_events_get_fewer_snapshots_at_the_size_limit() {
         let mut sim = Sim::new(Genesis::default()).expect("the default genesis is valid");
-        let (mut all, weight) = (Snapshots::of(&sim), sim.weight());
+        let mut all = Snapshots::of(&sim);
+        let weight = sim.weight();
         assert_eq!(all.spacing(weight, true, Distance::Far, MAX_TOTAL_BYTES), SPACING);
         sim.step();
         all.keep(&sim, MAX_TOTAL_BYTES - weight);

@@ -78,7 +78,9 @@ impl Leaders {
             fault: 0,
         });
         if epoch >= lead.epoch {
-            (lead.epoch, lead.leader, lead.group) = (epoch, Some(node), group);
+            lead.epoch = epoch;
+            lead.leader = Some(node);
+            lead.group = group;
         }
         self.weigh(partition);
     }

@@ -186,7 +186,8 @@ fn fetch(from: NodeId, to: NodeId, request: &FetchRequest, sessions: &mut Sessio
 }
 
 fn fetched(from: NodeId, to: NodeId, response: &FetchResponse, sessions: &mut Sessions) -> u64 {
-    let (mut listed, mut carried) = (0, 0);
+    let mut listed = 0;
+    let mut carried = 0;
     for found in &response.partitions {
         let now = (found.high_watermark, found.log_start_offset);
         let news = sessions.last_responses.insert((from, to, found.partition), now) != Some(now);
@@ -384,14 +385,19 @@ mod tests {
     /// Source: KIP-227: an unchanged partition is omitted from a session's requests and responses.
     #[test]
     fn a_fetch_lists_a_partition_only_when_it_has_changed() {
-        let (follower, leader) = (NodeId::broker(2), NodeId::broker(1));
+        let follower = NodeId::broker(2);
+        let leader = NodeId::broker(1);
         let mut sessions = Sessions::default();
         let mut ask = |offset| bytes(follower, leader, &asked(offset), &mut sessions);
-        let (first, again, moved) = (ask(3), ask(3), ask(4));
+        let first = ask(3);
+        let again = ask(3);
+        let moved = ask(4);
         assert_eq!((first - again, moved), (TOPIC + 34, first));
         let mut sessions = Sessions::default();
         let mut answer = |records| bytes(leader, follower, &answered(records), &mut sessions);
-        let (first, empty, full) = (answer(0), answer(0), answer(2));
+        let first = answer(0);
+        let empty = answer(0);
+        let full = answer(2);
         assert_eq!((first - empty, full - first), (TOPIC + 37, BATCH + 2 * (RECORD + VALUE)));
     }
 

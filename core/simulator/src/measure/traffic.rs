@@ -43,7 +43,8 @@ impl Traffic {
     /// Resets the counters but keeps the session state.
     pub(super) fn restart(&mut self) {
         self.apis.clear();
-        (self.background, self.records) = (Tally::default(), Tally::default());
+        self.background = Tally::default();
+        self.records = Tally::default();
     }
 
     /// Counts a sent message.

@@ -166,7 +166,8 @@ impl Metrics {
             let series = (0..METRICS.len()).map(|at| vec![(Time::ZERO, (!unknown(at)).then_some(0))]);
             *self = Metrics { series: series.collect(), ..Metrics::default() };
         }
-        let (from, end) = (self.seen, history.note_count().min(self.seen + NOTES_PER_CALL));
+        let from = self.seen;
+        let end = history.note_count().min(self.seen + NOTES_PER_CALL);
         let mut expected = from;
         for (number, log) in history.numbered_notes(from..end) {
             if number > expected {
@@ -253,14 +254,17 @@ impl Metrics {
             }
             Note::LeaderElected { partition, replicas, isr, choice, .. } => {
                 let part = self.part(history, partition);
-                (part.replicas, part.isr, part.led) = (replicas.len(), isr.len(), true);
+                part.replicas = replicas.len();
+                part.isr = isr.len();
+                part.led = true;
                 if matches!(choice, LeaderChoice::Unclean | LeaderChoice::LastKnown) {
                     self.count(UNCLEAN, log.time, 1);
                 }
             }
             Note::PartitionLeaderless { partition, isr, .. } => {
                 let part = self.part(history, partition);
-                (part.isr, part.led) = (isr.len(), false);
+                part.isr = isr.len();
+                part.led = false;
             }
             Note::IsrChanged { partition, new, partition_epoch, reason, .. } => {
                 let by_leader = reason == ChangeReason::AlterPartition;
@@ -294,7 +298,8 @@ impl Metrics {
             return;
         }
         let before = part.isr;
-        (part.epoch, part.isr) = (epoch, isr);
+        part.epoch = epoch;
+        part.isr = isr;
         if by_leader && isr != before {
             self.count(if isr < before { SHRINKS } else { EXPANDS }, time, 1);
         }
@@ -317,7 +322,8 @@ impl Metrics {
     }
 
     fn on_request_note(&mut self, history: &History, log: &NoteLog) {
-        let (time, node) = (log.time, log.node);
+        let time = log.time;
+        let node = log.node;
         match log.note {
             Note::RecordsAppended { partition, base, count, .. } => {
                 self.count(MESSAGES_IN, time, count);
@@ -402,7 +408,8 @@ impl Metrics {
 
     /// Changes the value for one second. It returns to `idle` in the next second.
     fn in_second(&mut self, metric: usize, time: Time, idle: Option<u32>, change: impl Fn(u32) -> u32) {
-        let (second, next) = (Time(time.0 / SECOND * SECOND), Time((time.0 / SECOND + 1) * SECOND));
+        let second = Time(time.0 / SECOND * SECOND);
+        let next = Time((time.0 / SECOND + 1) * SECOND);
         let series = &mut self.series[metric];
         match series.iter_mut().rev().nth(1) {
             Some(last) if last.0 == second => last.1 = Some(change(last.1.unwrap_or(0))),

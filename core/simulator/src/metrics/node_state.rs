@@ -60,7 +60,8 @@ impl NodeStates {
     /// Processes more notes and returns whether any node changed.
     pub fn extend(&mut self, history: &History) -> bool {
         let count = history.note_count();
-        let (from, before) = (self.seen.min(count), self.transitions.len());
+        let from = self.seen.min(count);
+        let before = self.transitions.len();
         self.seen = count.min(from + NOTES_PER_CALL);
         for log in history.notes(from..self.seen) {
             if let Some((node, turn)) = turn(log) {

@@ -171,7 +171,8 @@ impl Block<'_> {
 /// Strips a comment, which starts at an unquoted `#` at the beginning of a word. So does `＃`, unless the word can be a
 /// record key.
 fn uncomment_words(line: &str, takes_keys: bool) -> &str {
-    let (mut quoted, mut before) = (false, ' ');
+    let mut quoted = false;
+    let mut before = ' ';
     for (at, c) in line.char_indices() {
         match c {
             '"' => quoted = !quoted,

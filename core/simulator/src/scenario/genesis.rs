@@ -147,9 +147,13 @@ fn read(genesis: &mut Genesis, line: &str) -> Result<(), String> {
         ["seed", n] => genesis.seed = words::number(n)?,
         ["controllers", n] => genesis.controllers = words::number(n)?,
         ["controllers", n, "spare", spare] => {
-            (genesis.controllers, genesis.spare_controllers) = (words::number(n)?, words::number(spare)?);
+            genesis.controllers = words::number(n)?;
+            genesis.spare_controllers = words::number(spare)?;
         }
-        ["controllers", n, "combined"] => (genesis.controllers, genesis.combined) = (words::number(n)?, true),
+        ["controllers", n, "combined"] => {
+            genesis.controllers = words::number(n)?;
+            genesis.combined = true;
+        }
         ["voters", node, list] => {
             let controller = |number: &str| words::number(number).map(NodeId::controller);
             let voters: Result<Vec<NodeId>, String> = list.split(',').map(controller).collect();
@@ -213,12 +217,15 @@ pub fn read_brokers(genesis: &mut Genesis, words: &[&str]) -> Result<(), String>
 fn brokers(genesis: &mut Genesis, first: &str, spare: &str) -> Result<(), String> {
     if ![first, spare].iter().any(|text| text.contains(['-', ','])) {
         let count = |text: &str| if text.is_empty() { Ok(0) } else { words::number(text) };
-        let (first, spare): (u8, u8) = (count(first)?, count(spare)?);
-        (genesis.brokers, genesis.spare_brokers) = (first.saturating_add(spare), spare);
+        let first: u8 = count(first)?;
+        let spare: u8 = count(spare)?;
+        genesis.brokers = first.saturating_add(spare);
+        genesis.spare_brokers = spare;
         genesis.node_ids.clear();
         return Ok(());
     }
-    let (mut ids, spare) = (node_ids(first)?, node_ids(spare)?);
+    let mut ids = node_ids(first)?;
+    let spare = node_ids(spare)?;
     let count = |ids: &[u16]| u8::try_from(ids.len()).unwrap_or(u8::MAX);
     genesis.spare_brokers = count(&spare);
     ids.extend(spare);

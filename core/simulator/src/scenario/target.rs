@@ -93,8 +93,8 @@ impl core::error::Error for Inapplicable {}
 
 /// Checks that an action applies in this mode.
 fn meaning(action: &Action, mode: Mode) -> Result<(), Inapplicable> {
-    let (with_zookeeper, by_groups) =
-        (mode.metadata() == MetadataPlane::ZooKeeper, mode.replication() == ReplicationPlane::Raft);
+    let with_zookeeper = mode.metadata() == MetadataPlane::ZooKeeper;
+    let by_groups = mode.replication() == ReplicationPlane::Raft;
     for node in action.nodes() {
         match node.kind() {
             NodeKind::Controller if with_zookeeper => return Err(Inapplicable::NoControllers),
@@ -325,7 +325,8 @@ pub fn resolve(line: &str, sim: &Sim, names: &Names) -> Result<Vec<String>, Inap
             matching(end, sim, names)
                 .unwrap_or_else(|| Ok(vec![NodeId::parse(end).map_err(Inapplicable::NotNow)?]))
         });
-        let (from, to) = (from?, to?);
+        let from = from?;
+        let to = to?;
         let links = from.iter().flat_map(|&one| to.iter().map(move |&other| (one, other)));
         let links = links.filter(|&(one, other)| one != other && talks(one, other));
         let lines =
@@ -361,7 +362,8 @@ pub fn resolve(line: &str, sim: &Sim, names: &Names) -> Result<Vec<String>, Inap
 
 /// The nodes that a word selects, of which there must be some; `None` if the word is not a target.
 fn matching(word: &str, sim: &Sim, names: &Names) -> Option<Result<Vec<NodeId>, Inapplicable>> {
-    let (target, sites) = (Target::of(word)?, &sim.world().genesis.sites);
+    let target = Target::of(word)?;
+    let sites = &sim.world().genesis.sites;
     Some(nodes_of(target, sim, names).and_then(|nodes| match target {
         _ if !nodes.is_empty() => Ok(nodes),
         Target::Site(name) => Err(Inapplicable::NotNow(sites.unknown(name))),

@@ -45,8 +45,8 @@ impl AckedRecords {
             self.0.len() - 1
         });
         let ranges = &mut self.0[place].1;
-        let (from, to) =
-            (ranges.partition_point(|range| range.1 < first), ranges.partition_point(|range| range.0 <= end));
+        let from = ranges.partition_point(|range| range.1 < first);
+        let to = ranges.partition_point(|range| range.0 <= end);
         let joined =
             ranges[from..to].iter().fold((first, end), |all, range| (all.0.min(range.0), all.1.max(range.1)));
         if from == to {
@@ -65,7 +65,8 @@ impl AckedRecords {
     /// How many records of this series have been acknowledged.
     fn count_in(&self, series: &Record) -> u64 {
         let ranges = self.0.iter().filter(|(id, _)| *id == series.producer).flat_map(|(_, ranges)| ranges);
-        let (from, to) = (series.value, series.value.saturating_add(series.count));
+        let from = series.value;
+        let to = series.value.saturating_add(series.count);
         ranges.map(|&(first, end)| u64::from(end.min(to).saturating_sub(first.max(from)))).sum()
     }
 

@@ -106,7 +106,9 @@ impl Sim {
         let link = Link { from, to };
         let faults = self.net.state(link);
         let lost = self.will_be_lost(faults.loss, message) || waits.is_none();
-        let (waits, sent_at, cause) = (waits.unwrap_or_default(), self.world.now, step.event);
+        let waits = waits.unwrap_or_default();
+        let sent_at = self.world.now;
+        let cause = step.event;
         let packet = |message| InFlight {
             from,
             to,
@@ -177,7 +179,8 @@ impl Sim {
     fn last_arrival(&mut self, link: Link) -> &mut Time {
         let last = self.world.slots.len() - 1;
         let place = |id: NodeId| self.world.place(id).min(last);
-        let (from, to) = (place(link.from), place(link.to));
+        let from = place(link.from);
+        let to = place(link.to);
         if self.last_arrival.is_empty() {
             self.last_arrival.resize(last + 1, Vec::new());
         }

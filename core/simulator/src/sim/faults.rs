@@ -282,7 +282,8 @@ impl Sim {
         self.must_exist(link.to)?;
         if self.net.is_cut(link) != cut {
             self.net.change(link, |state| state.cut = cut);
-            let (from, to) = (link.from, link.to);
+            let from = link.from;
+            let to = link.to;
             step.notes.push(if cut { Note::LinkCut { from, to } } else { Note::LinkHealed { from, to } });
             self.release();
         }

@@ -40,7 +40,8 @@ impl Sim {
 
     pub(super) fn deliver(&mut self, id: PacketId, step: &mut Step) -> Result<(), NotEnabled> {
         let (_, packet) = self.queue.packet(id).ok_or(NotEnabled::NoSuchPacket)?;
-        let (from, to) = (packet.from, packet.to);
+        let from = packet.from;
+        let to = packet.to;
         step.cause = Some(packet.cause);
         step.node = Some(to);
         step.delivered = Some(Delivered::of(packet));
@@ -74,7 +75,8 @@ impl Sim {
     /// Handles a packet that is lost, stopped by a cut link or refused by its receiver.
     fn fail_delivery(&mut self, id: PacketId, step: &mut Step) {
         let Some((due, packet)) = self.queue.take(id) else { return };
-        let (from, to) = (packet.from, packet.to);
+        let from = packet.from;
+        let to = packet.to;
         if packet.lost {
             step.notes.push(Note::MessageDropped { from, to });
         } else if self.is_blocked(&packet) {

@@ -39,8 +39,9 @@ impl Sim {
     /// application's speed.
     pub(super) fn install_limits(&mut self, node: NodeId) {
         let limit = |limit| self.world.machines.configs.limit(node, limit);
-        let (dirs, size, record_time) =
-            (limit(Limit::LogDirs), limit(Limit::DiskSize), limit(Limit::RecordTime));
+        let dirs = limit(Limit::LogDirs);
+        let size = limit(Limit::DiskSize);
+        let record_time = limit(Limit::RecordTime);
         let throttled = self.world.machines.configs.throttled_partitions(node);
         let Some(slot) = self.world.slot_mut(node) else { return };
         slot.logs_mut().set_dirs(dirs.unwrap_or(1) as u8, size);

@@ -417,7 +417,9 @@ impl Sim {
         step.event = self.event.next();
         step.time = self.world.now;
         step.action = Some(action);
-        (step.node, step.cause, step.delivered) = (None, None, None);
+        step.node = None;
+        step.cause = None;
+        step.delivered = None;
         step.notes.clear();
         step.replies.clear();
         step.rule_calls.clear();

@@ -179,7 +179,8 @@ impl Sim {
     fn ask_for_topics(&mut self, controller: NodeId, epoch: LeaderEpoch) {
         let Some((_, _, image)) = self.world.controller_and_image() else { return };
         let missing = self.missing_topics(image);
-        let (count, at_once) = (missing.len(), self.topics_at_once());
+        let count = missing.len();
+        let at_once = self.topics_at_once();
         let wanted = missing.into_iter().take(at_once);
         self.pending.extend(wanted.map(|command| Action::Call(controller, command)));
         self.setup = Setup::CreatingTopics(controller, epoch, count as u16);

@@ -40,7 +40,8 @@ impl Sim {
         let ensemble = super::ensemble::ensemble(self);
         let sessions = sessions(self, ensemble.as_ref());
         let slots = |kind| world.of_kind(kind);
-        let (counts, racks) = (replica_counts(self, truth), world.genesis.broker_racks());
+        let counts = replica_counts(self, truth);
+        let racks = world.genesis.broker_racks();
         ClusterView {
             now: self.now(),
             event: self.event(),

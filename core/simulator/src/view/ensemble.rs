@@ -142,7 +142,8 @@ fn role(server: &ZooKeeperServer) -> (QuorumRole, NodeList) {
 /// The ensemble's state according to the most up-to-date server, or `None` without ZooKeeper.
 pub(super) fn ensemble(sim: &Sim) -> Option<EnsembleView> {
     let database = sim.world().zookeeper_database()?;
-    let (tree, sessions) = (database.tree(), database.sessions());
+    let tree = database.tree();
+    let sessions = database.sessions();
     let alone = [Path::Controller, Path::ControllerEpoch, Path::BrokerIds, Path::IsrChanges];
     let asked = [Path::Reassignment, Path::PreferredElection, Path::ProducerIdBlock];
     let mut paths: Vec<Path> =

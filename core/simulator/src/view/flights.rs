@@ -23,7 +23,8 @@ pub(super) fn all(sim: &Sim) -> Vec<FlightView> {
 }
 
 fn one(sim: &Sim, names: &Names, deliver_at: Time, id: PacketId, packet: &InFlight) -> FlightView {
-    let (from, to) = (packet.from, packet.to);
+    let from = packet.from;
+    let to = packet.to;
     let mut view = FlightView {
         id,
         from,
@@ -75,7 +76,8 @@ fn describe(view: &mut FlightView, message: &Message, names: &Names) {
             view.error = fetch.error;
             (view.routine, view.summary) = fetched(&fetch.data, |_| 1);
             if let Some(snapshot) = fetch.snapshot {
-                (view.routine, view.summary) = (false, format!("snapshot {}", snapshot.end));
+                view.routine = false;
+                view.summary = format!("snapshot {}", snapshot.end);
             }
         }
         Message::FetchSnapshotRequest(_) | Message::FetchSnapshotResponse(_) => of_snapshots(view, message),

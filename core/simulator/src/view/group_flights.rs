@@ -38,7 +38,10 @@ pub(super) fn of_group(view: &mut FlightView, message: &GroupMessage, names: &Na
             view.routine = true;
             view.summary = format!("{} generation {}", beat.group, beat.generation);
         }
-        GroupMessage::HeartbeatResponse(error) => (view.routine, view.error) = (true, *error),
+        GroupMessage::HeartbeatResponse(error) => {
+            view.routine = true;
+            view.error = *error;
+        }
         GroupMessage::LeaveGroupRequest(leave) => view.summary = format!("{} {}", leave.group, leave.member),
         GroupMessage::TxnOffsetCommitRequest(request) => {
             view.summary = offsets(&request.commit.offsets, names);

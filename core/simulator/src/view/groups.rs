@@ -128,7 +128,9 @@ fn of_group(
     match &group.members {
         Members::Nobody => {}
         Members::Classic(classic) => {
-            (view.protocol, view.state, view.epoch) = ("classic", classic.state.name(), classic.generation);
+            view.protocol = "classic";
+            view.state = classic.state.name();
+            view.epoch = classic.generation;
             if let State::PreparingRebalance(join) = &classic.state {
                 view.gathers_until = join.initial.map(|_| join.deadline);
             }
@@ -148,7 +150,9 @@ fn of_group(
             view.members = classic.members.iter().map(member).collect();
         }
         Members::Consumer(consumer) => {
-            (view.protocol, view.state, view.epoch) = ("consumer", consumer.state().name(), consumer.epoch);
+            view.protocol = "consumer";
+            view.state = consumer.state().name();
+            view.epoch = consumer.epoch;
             view.target_epoch = Some(consumer.target_epoch);
             let member =
                 |(&id, member): (&Text, &kraftscope_protocol::group::reconcile::Member)| GroupMemberView {

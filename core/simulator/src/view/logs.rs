@@ -95,7 +95,8 @@ fn show_segments(
     compacts: bool,
     of_groups: bool,
 ) {
-    let (list, log_end) = (segments.list(), replica.leo());
+    let list = segments.list();
+    let log_end = replica.leo();
     let segment = |(index, segment): (usize, &Segment)| SegmentView {
         base: segment.base,
         end: segments.end_of(index, log_end),
@@ -167,7 +168,8 @@ pub(super) fn replica<'a>(
         let record = replica.log.record(offset).unwrap_or(*entry).body;
         (Some(record), None, sim.promises().holds(record.producer, record.value))
     });
-    let (topic, has_cells) = (partition.topic, !view.cells.is_empty());
+    let topic = partition.topic;
+    let has_cells = !view.cells.is_empty();
     let committed =
         if has_cells { sim.checker().and_then(|checker| checker.committed(partition)) } else { None };
     for cell in &mut view.cells {

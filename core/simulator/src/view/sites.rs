@@ -57,7 +57,8 @@ fn are_cut(sim: &Sim, one: &SiteView, other: &SiteView) -> bool {
 }
 
 pub(super) fn all(sim: &Sim) -> Vec<SiteView> {
-    let (world, sites) = (sim.world(), &sim.world().genesis.sites);
+    let world = sim.world();
+    let sites = &sim.world().genesis.sites;
     let site = |name| {
         let slots = || world.slots.iter().filter(move |slot| world.genesis.site_name(slot.id) == Some(name));
         let mut servers = slots().filter(|slot| !slot.id.is_client() && slot.incarnation.0 > 0).peekable();

@@ -60,7 +60,8 @@ fn call(node: NodeId, command: Command, world: &World) -> Option<Action> {
 /// whole.
 pub fn together(mut actions: Vec<Action>, world: &World) -> Vec<Action> {
     for at in 0..actions.len() {
-        let (action, other) = (actions[at], |node| world.genesis.other_role(node));
+        let action = actions[at];
+        let other = |node| world.genesis.other_role(node);
         let both = match action {
             Action::Crash(node, loss) => other(node).map(|other| Action::Crash(other, loss)),
             Action::Start(node) => other(node).map(Action::Start),
@@ -126,7 +127,8 @@ mod tests {
     #[test]
     fn a_server_that_the_target_cluster_lacks_cannot_be_crashed() {
         let crash = |node| Action::Crash(node, Loss::Nothing);
-        let (zookeeper, kraft) = (world(Mode::ZooKeeper), world(Mode::KRaft));
+        let zookeeper = world(Mode::ZooKeeper);
+        let kraft = world(Mode::KRaft);
         assert_eq!(adapt(crash(NodeId::controller(1)), &zookeeper), None);
         assert_eq!(adapt(crash(NodeId::zookeeper(1)), &kraft), None);
         let broker = crash(NodeId::broker(1));

@@ -188,7 +188,8 @@ impl Genesis {
             MetadataPlane::KRaft => (servers, 0),
         };
         if mode.metadata() == MetadataPlane::ZooKeeper {
-            (self.spare_controllers, self.combined) = (0, false);
+            self.spare_controllers = 0;
+            self.combined = false;
             self.voter_lists.clear();
             self.settings = self.settings.up_to(Release::V3_9);
         }

@@ -39,7 +39,8 @@ impl World {
         let broker = self.process(coordinator(self, group)?)?.broker()?;
         let (id, found) =
             broker.groups.shards.iter().find_map(|(id, shard)| Some((id, shard.groups.get(&group)?)))?;
-        let (replica, hw) = (broker.replicas.disk.replicas.get(id)?, broker.replicas.partition(*id)?.hw);
+        let replica = broker.replicas.disk.replicas.get(id)?;
+        let hw = broker.replicas.partition(*id)?.hw;
         let last_commit = |at: TopicPartition, from: Offset, to: Offset| {
             let records = replica
                 .records(from, to)

@@ -55,13 +55,15 @@ impl Resource {
     fn accept(&mut self, now: Time, work: Span) -> Option<Span> {
         let wait = self.backlog(now);
         let work = work.min(Span(MAX_WAIT.0.saturating_sub(wait.0)));
-        (self.free_at, self.accepted) = (now + wait + work, self.accepted + work);
+        self.free_at = now + wait + work;
+        self.accepted = self.accepted + work;
         let last = (wait >= LONG_WAIT).then(|| self.last_long_wait.replace(now))?;
         last.is_none_or(|last| now.since(last) > REPORT_PAUSE).then_some(wait)
     }
 
     fn clear(&mut self, now: Time) {
-        (self.accepted, self.free_at) = (self.busy(now), now);
+        self.accepted = self.busy(now);
+        self.free_at = now;
     }
 }
 
@@ -203,7 +205,8 @@ impl Machines {
             (to, Limit::RequestTime, |load| &mut load.requests, is_request.then_some(1)),
         ];
         let work = needs.map(|(node, limit, select, amount)| {
-            let (amount, value) = (amount?, self.configs.limit(node, limit)?);
+            let amount = amount?;
+            let value = self.configs.limit(node, limit)?;
             let work = if limit == Limit::RequestTime { Span(value) } else { time_for(amount, value) };
             Some((node, limit, select, work))
         });

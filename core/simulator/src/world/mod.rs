@@ -163,7 +163,8 @@ impl World {
         };
         let zookeeper = genesis.mode.metadata() == MetadataPlane::ZooKeeper;
         let ensemble = zookeeper.then(Ensemble::default);
-        let (slots, clocks) = (ids.into_iter().map(slot).collect(), ShortMap::new());
+        let slots = ids.into_iter().map(slot).collect();
+        let clocks = ShortMap::new();
         let machines = Machines { configs: genesis.nodes.clone(), loads: ShortMap::new() };
         let remote = genesis.process_settings().has_tiered_storage().then(Box::default);
         World { now: Time::ZERO, genesis, slots, clocks, machines, remote, ensemble, places }

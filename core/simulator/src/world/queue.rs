@@ -172,7 +172,8 @@ impl Queue {
     /// Schedules an arrival, and returns the slot for its packet.
     fn reserve(&mut self, time: Time, id: PacketId, to: NodeId) -> usize {
         if self.arrivals.is_empty() && self.slots.len() > MAX_IDLE_SLOTS {
-            (self.slots, self.free) = (Vec::new(), Vec::new());
+            self.slots = Vec::new();
+            self.free = Vec::new();
         }
         let slot = self.free.pop().unwrap_or_else(|| {
             let parcel = Parcel::Disconnect;
@@ -228,7 +229,9 @@ impl Queue {
         let armed: Vec<Armed> = self.armed(node).to_vec();
         for armed in armed {
             let moved = |time| to(armed.armed_at, time);
-            let (due, earliest, latest) = (moved(armed.due), moved(armed.earliest), moved(armed.latest));
+            let due = moved(armed.due);
+            let earliest = moved(armed.earliest);
+            let latest = moved(armed.latest);
             self.arm(node, Armed { due, earliest, latest, ..armed });
         }
     }

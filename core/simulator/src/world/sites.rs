@@ -107,7 +107,8 @@ impl Sites {
     /// # Errors
     /// A site is unknown, both are the same, or the latency is out of range.
     pub fn set_distance(&mut self, one: &str, other: &str, latency: Span) -> Result<(), String> {
-        let (one, other) = (self.index(one)?, self.index(other)?);
+        let one = self.index(one)?;
+        let other = self.index(other)?;
         if one == other || latency == Span::ZERO || latency > MAX_DISTANCE {
             return Err(String::from("a distance needs two different sites and a latency from 1us to 10s"));
         }

@@ -139,7 +139,8 @@ impl Timers {
     fn set_first(&mut self, place: usize, first: Option<(Time, Timer)>) {
         let timers = &mut self.nodes[place];
         (timers.bound, timers.first) = first.map_or((NEVER, None), |(due, timer)| (due, Some(timer)));
-        let (entry, order) = ((timers.bound, timers.node), self.order.as_mut_slice());
+        let entry = (timers.bound, timers.node);
+        let order = self.order.as_mut_slice();
         let Some(mut at) = order.iter().position(|other| other.1 == entry.1) else { return };
         while at > 0 && entry < order[at - 1] {
             order[at] = order[at - 1];
@@ -212,7 +213,9 @@ mod tests {
 
     #[test]
     fn the_earliest_timer_is_the_one_that_a_full_search_finds() {
-        let (mut rng, mut timers, mut plain) = (Rng::new(3), Timers::default(), BTreeMap::new());
+        let mut rng = Rng::new(3);
+        let mut timers = Timers::default();
+        let mut plain = BTreeMap::new();
         for _ in 0..20_000 {
             let node = NodeId([0, 7, 101, 255, 256, 10_100][rng.below(6) as usize]);
             let timer = [Timer::Election, Timer::DelayedFetch(rng.below(3))][rng.below(2) as usize];

@@ -54,7 +54,8 @@ impl Genesis {
     fn validate_rule(&self) -> Result<(), GenesisError> {
         let Some(point) = self.settings.rule.map(|rule| rule.program().point()) else { return Ok(()) };
         if !self.has_point(point) {
-            let (name, mode) = (point.name(), self.mode);
+            let name = point.name();
+            let mode = self.mode;
             return Err(GenesisError(format!(
                 "rule {name} has no effect in mode {mode}; use mode kraft, or remove the rule"
             )));
@@ -163,8 +164,8 @@ impl Genesis {
     /// Source: `GroupRebalanceConfig`, `ConsumerConfig.checkUnsupportedConfigsPostProcess`; KIP-345 was added in 2.3.
     fn validate_member(&self, consumer: &ConsumerSpec) -> Result<(), GenesisError> {
         let refuse = |text: String| Err(GenesisError(text));
-        let (has_strategy, has_assignor) =
-            (!consumer.strategies.is_empty(), consumer.remote_assignor.is_some());
+        let has_strategy = !consumer.strategies.is_empty();
+        let has_assignor = consumer.remote_assignor.is_some();
         let Some(group) = consumer.group else {
             if consumer.instance.is_some() || has_strategy || has_assignor {
                 return refuse(String::from(

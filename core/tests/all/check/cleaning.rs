@@ -74,7 +74,8 @@ fn c15_detects_a_reader_that_misses_the_last_value_of_a_key() {
         with_segments(&mut harness, |segments| segments.remove(gap));
         let offset = gap.next();
         let entry = *harness.log(1).log.get(offset).expect("later records exist");
-        let (epoch, record) = (entry.epoch, entry.body);
+        let epoch = entry.epoch;
+        let record = entry.body;
         let Process::Consumer(consumer) = harness.process(CONSUMER) else { panic!("not a consumer") };
         consumer.last_step = vec![Consumed { partition: ORDERS, offset, epoch, record }];
         let reset = Note::PositionReset { partition: ORDERS, from: gap, to: gap };

@@ -14,7 +14,10 @@ const CONSUMER: NodeId = NodeId::consumer(1);
 const FIRST: u32 = 4_000_000;
 
 fn sent(attempt: u32) -> Note {
-    let (first, count, leader, acks) = (FIRST, 1, broker(1), Acks::All);
+    let first = FIRST;
+    let count = 1;
+    let leader = broker(1);
+    let acks = Acks::All;
     Note::BatchSent { partition: ORDERS, first, count, leader, attempt, acks }
 }
 
@@ -28,7 +31,8 @@ fn answer() -> Option<Delivered> {
 
 /// Delivers these records to the consumer.
 fn consume(harness: &mut Harness, records: Vec<Consumed>) -> Vec<&'static str> {
-    let (from, to) = (records[0].offset, records[records.len() - 1].offset.next());
+    let from = records[0].offset;
+    let to = records[records.len() - 1].offset.next();
     let Process::Consumer(consumer) = harness.process(CONSUMER) else { panic!("not a consumer") };
     consumer.last_step = records;
     harness.look(CONSUMER, vec![Note::RecordsConsumed { partition: ORDERS, from, to }])
@@ -84,7 +88,9 @@ fn c2_detects_a_read_of_a_record_that_was_never_written() {
     let offset = harness.append(1, FIRST);
     harness.copy(1).hw = offset.next();
     harness.look(broker(1), vec![]);
-    let (error, first, count) = (ErrorCode::NotEnoughReplicas, FIRST, 1);
+    let error = ErrorCode::NotEnoughReplicas;
+    let first = FIRST;
+    let count = 1;
     harness.look(NodeId::producer(7), vec![]);
     let producer = NodeId::producer(1);
     harness.look(producer, vec![sent(1), Note::ProduceFailed { partition: ORDERS, error, first, count }]);
@@ -108,7 +114,8 @@ fn c3_detects_a_different_record_at_a_known_offset() {
 #[test]
 fn c5_detects_a_consumer_that_skips_a_record() {
     let mut harness = Harness::new();
-    let (first, third) = (entry(&mut harness, Offset(0)), entry(&mut harness, Offset(2)));
+    let first = entry(&mut harness, Offset(0));
+    let third = entry(&mut harness, Offset(2));
     let reset = Note::PositionReset { partition: ORDERS, from: Offset(0), to: Offset(0) };
     harness.look(CONSUMER, vec![reset]);
     assert_eq!(consume(&mut harness, vec![first, third]), ["C5"]);
@@ -135,7 +142,8 @@ fn s14_detects_a_consumer_that_is_forced_to_rewind() {
 #[test]
 fn c5_detects_a_consumer_that_rewinds_silently() {
     let mut harness = Harness::new();
-    let (first, second) = (entry(&mut harness, Offset(0)), entry(&mut harness, Offset(1)));
+    let first = entry(&mut harness, Offset(0));
+    let second = entry(&mut harness, Offset(1));
     harness.look(CONSUMER, vec![Note::PositionReset { partition: ORDERS, from: Offset(0), to: Offset(0) }]);
     assert_eq!(consume(&mut harness, vec![first, second, first]), ["C5"]);
 }

@@ -24,7 +24,8 @@ fn state(harness: &Harness, rule: InvariantId) -> State {
 
 /// Registers a new incarnation of broker 3 without removing the old one from any replica set.
 fn register_again(harness: &mut Harness) -> Vec<&'static str> {
-    let (incarnation, broker_epoch) = (Incarnation(99), BrokerEpoch(harness.checker_end()));
+    let incarnation = Incarnation(99);
+    let broker_epoch = BrokerEpoch(harness.checker_end());
     harness.commit(MetadataRecord::RegisterBroker {
         broker: broker(3),
         incarnation,
@@ -56,7 +57,8 @@ fn s6_detects_a_leader_that_can_commit_without_an_eligible_replica() {
     assert_eq!(harness.change(alone()), NOTHING);
     let leader = harness.leader();
     for follower in &mut leader.followers {
-        (follower.leo, follower.last_caught_up) = (Some(Offset(0)), None);
+        follower.leo = Some(Offset(0));
+        follower.last_caught_up = None;
     }
     leader.isr = IsrState::Committed { isr: NodeList::brokers(&[1, 2]) };
     let broken = harness.look(broker(1), vec![]);
@@ -72,7 +74,8 @@ fn s8_detects_a_stopping_broker_that_is_elected_or_joins_the_isr() {
             PartitionChange { leader: Some(None), elr: Some(NodeList::brokers(&[1, 2, 3])), ..isr(&[]) };
         assert_eq!(harness.change(nobody), NOTHING);
         let broker_epoch = harness.broker(3).broker_epoch().expect("registered");
-        let (fenced, in_controlled_shutdown) = (None, true);
+        let fenced = None;
+        let in_controlled_shutdown = true;
         harness.commit(MetadataRecord::BrokerRegistrationChange {
             broker: broker(3),
             broker_epoch,
@@ -123,7 +126,8 @@ fn back_with_an_empty_log() -> Harness {
     assert_eq!(harness.change(isr(&[1, 2])), NOTHING);
     assert_eq!(register_again(&mut harness), NOTHING);
     let broker_epoch = BrokerEpoch(harness.checker_end() - 1);
-    let (fenced, in_controlled_shutdown) = (Some(false), false);
+    let fenced = Some(false);
+    let in_controlled_shutdown = false;
     let unfenced = MetadataRecord::BrokerRegistrationChange {
         broker: broker(3),
         broker_epoch,
@@ -306,7 +310,8 @@ fn p4_detects_an_elr_that_no_election_explains() {
 /// Source: `PartitionChangeBuilder.maybeUpdateRecordElr`, `maybeUpdateLastKnownLeader`.
 #[test]
 fn p4_keeps_the_last_known_leader_until_a_leader_is_elected() {
-    let (elr, last_known_elr) = (Some(NodeList::EMPTY), Some(NodeList::brokers(&[1])));
+    let elr = Some(NodeList::EMPTY);
+    let last_known_elr = Some(NodeList::brokers(&[1]));
     let waits = PartitionChange { elr, last_known_elr, ..isr(&[1]) };
     assert_eq!(leaderless(&[1]).change(waits), NOTHING);
     assert!(

@@ -182,7 +182,9 @@ impl Harness {
 
     /// Commits a metadata record through the real quorum and runs the checker on the leader.
     pub(crate) fn commit(&mut self, record: MetadataRecord) -> Vec<&'static str> {
-        let (active, now, mut out) = (self.active(), self.world.now, Out::default());
+        let active = self.active();
+        let now = self.world.now;
+        let mut out = Out::default();
         let follower = self.follower(0);
         let quorum = self.quorum(active);
         quorum.append(now, &[record], &mut out).expect("the node is the leader");
@@ -201,7 +203,9 @@ impl Harness {
 
     /// Fakes a fetch in which a follower claims to have the quorum leader's entire log.
     pub(crate) fn fake_fetch(&mut self, follower: NodeId) {
-        let (active, now, mut out) = (self.active(), self.world.now, Out::default());
+        let active = self.active();
+        let now = self.world.now;
+        let mut out = Out::default();
         let replica = self.quorum(follower).me();
         let quorum = self.quorum(active);
         let request = MetadataFetchRequest {

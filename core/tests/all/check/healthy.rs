@@ -164,7 +164,8 @@ fn an_idle_broker_touches_no_replica_and_a_write_touches_only_its_own() {
     let text = "brokers 3\ntopic orders partitions 12 replicas 3\nproducer\n----\nuntil ready\nrun 3s\n";
     let mut history = History::from_text(text).unwrap();
     let touched_in_two_seconds = |history: &History| {
-        let (mut sim, mut touched) = (history.sim().clone(), BTreeSet::new());
+        let mut sim = history.sim().clone();
+        let mut touched = BTreeSet::new();
         while sim.now().since(history.now()) < Span::secs(2) {
             let node = sim.step().unwrap().node.unwrap();
             if let Some(broker) = sim.world().process(node).and_then(|process| process.broker()) {

@@ -18,7 +18,8 @@ fn l1_detects_a_high_watermark_beyond_the_log_end() {
 #[test]
 fn l2_detects_a_decreasing_epoch() {
     let mut harness = Harness::new();
-    let (node, body) = (harness.follower(0), MetadataRecord::NoOp);
+    let node = harness.follower(0);
+    let body = MetadataRecord::NoOp;
     let disk = &mut harness.quorum(node).disk;
     disk.log.append(Entry { epoch: LeaderEpoch(0), body });
     disk.log.flush();

@@ -72,7 +72,8 @@ fn moving(unclean_elections: bool) -> Harness {
     };
     assert_eq!(harness.change(begin), Vec::<&str>::new());
     let broker_epoch = harness.broker(1).broker_epoch().expect("registered");
-    let (fenced, in_controlled_shutdown) = (Some(true), false);
+    let fenced = Some(true);
+    let in_controlled_shutdown = false;
     harness.commit(MetadataRecord::BrokerRegistrationChange {
         broker: broker(1),
         broker_epoch,
@@ -83,7 +84,8 @@ fn moving(unclean_elections: bool) -> Harness {
 }
 
 fn back(in_sync: &[u16], replicas: &[u16]) -> PartitionChange {
-    let (adding, removing) = (Some(NodeList::EMPTY), Some(NodeList::EMPTY));
+    let adding = Some(NodeList::EMPTY);
+    let removing = Some(NodeList::EMPTY);
     PartitionChange { replicas: Some(NodeList::brokers(replicas)), adding, removing, ..isr(in_sync) }
 }
 
@@ -117,7 +119,8 @@ fn p5_lets_the_last_member_of_a_leaderless_isr_stay_when_fenced() {
     let leaderless = PartitionChange { leader: Some(None), ..isr(&[1]) };
     assert_eq!(harness.change(leaderless), Vec::<&str>::new());
     let broker_epoch = harness.broker(1).broker_epoch().expect("registered");
-    let (fenced, in_controlled_shutdown) = (Some(true), false);
+    let fenced = Some(true);
+    let in_controlled_shutdown = false;
     harness.commit(MetadataRecord::BrokerRegistrationChange {
         broker: broker(1),
         broker_epoch,
@@ -154,7 +157,8 @@ fn p8_detects_a_leader_that_still_fetches() {
     let mut harness = Harness::new();
     let role = Role::Leader(harness.leader().clone());
     let copy = harness.copy(2);
-    (copy.role, copy.leader_epoch) = (role, LeaderEpoch(1));
+    copy.role = role;
+    copy.leader_epoch = LeaderEpoch(1);
     let broken = harness.look(broker(2), vec![]);
     assert!(broken.contains(&"P8"), "{broken:?}");
 }
@@ -173,7 +177,8 @@ fn p8_detects_a_follower_without_a_fetcher() {
 /// Source: KIP-631.
 #[test]
 fn p9_detects_a_new_incarnation_with_an_old_broker_epoch() {
-    let (incarnation, broker_epoch) = (Incarnation(9), BrokerEpoch(1));
+    let incarnation = Incarnation(9);
+    let broker_epoch = BrokerEpoch(1);
     let record = MetadataRecord::RegisterBroker {
         broker: broker(1),
         incarnation,
@@ -272,7 +277,9 @@ fn empty_leader(harness: &mut Harness) -> Vec<&'static str> {
     let role = Role::Leader(harness.leader().clone());
     harness.broker(2).replicas.disk.replicas.insert(ORDERS, Default::default());
     let copy = harness.copy(2);
-    (copy.role, copy.leader_epoch, copy.hw) = (role, LeaderEpoch(1), Offset(0));
+    copy.role = role;
+    copy.leader_epoch = LeaderEpoch(1);
+    copy.hw = Offset(0);
     harness.look(broker(2), vec![])
 }
 
@@ -292,7 +299,8 @@ fn s6_detects_a_leader_that_does_not_wait_for_an_isr_member() {
     let leader = harness.leader();
     leader.isr = IsrState::Committed { isr: NodeList::brokers(&[1, 2]) };
     for follower in leader.followers.iter_mut().filter(|follower| follower.id == broker(3)) {
-        (follower.leo, follower.last_caught_up) = (Some(Offset(0)), None);
+        follower.leo = Some(Offset(0));
+        follower.last_caught_up = None;
     }
     let broken = harness.look(broker(1), vec![]);
     assert!(broken.contains(&"S6"), "{broken:?}");
@@ -370,7 +378,8 @@ fn committed_an_epoch_later() -> Harness {
     harness.log(1).epochs.assign(LeaderEpoch(1), leo);
     harness.leader().epoch_start = leo;
     let copy = harness.copy(1);
-    (copy.leader_epoch, copy.hw) = (LeaderEpoch(1), leo);
+    copy.leader_epoch = LeaderEpoch(1);
+    copy.hw = leo;
     assert_eq!(harness.look(broker(1), vec![]), Vec::<&str>::new());
     let last = Offset(leo.0 - 1);
     harness.log(3).truncate_to(last);
@@ -466,7 +475,8 @@ fn p6_detects_a_partition_epoch_that_the_controller_never_wrote() {
 /// Source: ClusterControlManager: the broker epoch is the offset of the registration.
 #[test]
 fn p9_detects_a_broker_epoch_beyond_the_metadata_log() {
-    let (incarnation, broker_epoch) = (Incarnation(9), BrokerEpoch(1_000_000));
+    let incarnation = Incarnation(9);
+    let broker_epoch = BrokerEpoch(1_000_000);
     let record = MetadataRecord::RegisterBroker {
         broker: broker(1),
         incarnation,

@@ -18,7 +18,8 @@ fn edit(quorum: &mut Quorum, change: impl FnOnce(&mut Value)) {
 
 /// A follower that believes it is the leader.
 fn usurper(harness: &mut Harness) -> NodeId {
-    let (active, node) = (harness.active(), harness.follower(0));
+    let active = harness.active();
+    let node = harness.follower(0);
     *harness.quorum(node) = harness.quorum(active).clone();
     node
 }
@@ -36,7 +37,8 @@ fn k1_detects_two_leaders_in_one_epoch() {
 #[test]
 fn k2_detects_voters_that_recognize_different_leaders_for_one_epoch() {
     let mut harness = Harness::new();
-    let (node, other) = (harness.follower(0), harness.follower(1));
+    let node = harness.follower(0);
+    let other = harness.follower(1);
     harness.quorum(node).disk.election.leader = Some(other);
     assert_eq!(harness.look(node, vec![]), ["K2"]);
 }
@@ -45,9 +47,11 @@ fn k2_detects_voters_that_recognize_different_leaders_for_one_epoch() {
 #[test]
 fn k3_detects_two_votes_in_one_epoch() {
     let mut harness = Harness::new();
-    let (node, epoch) = (harness.follower(0), LeaderEpoch(99));
+    let node = harness.follower(0);
+    let epoch = LeaderEpoch(99);
     let vote = |candidate| Note::VoteGranted { candidate, epoch, pre_vote: false };
-    let (first, second) = (vote(harness.active()), vote(harness.follower(1)));
+    let first = vote(harness.active());
+    let second = vote(harness.follower(1));
     assert!(harness.look(node, vec![first]).is_empty());
     assert!(harness.look(node, vec![first]).is_empty());
     assert_eq!(harness.look(node, vec![second]), ["K3"]);
@@ -103,7 +107,9 @@ fn k6_detects_a_changed_committed_record() {
 #[test]
 fn k7_detects_a_commit_without_a_majority() {
     let mut harness = Harness::new();
-    let (active, follower, now) = (harness.active(), harness.follower(0), harness.world.now);
+    let active = harness.active();
+    let follower = harness.follower(0);
+    let now = harness.world.now;
     let mut out = Out::default();
     harness.quorum(active).append(now, &[MetadataRecord::NoOp], &mut out).expect("the node is the leader");
     harness.quorum(active).on_timer(now, Timer::AppendLinger, &mut out);
@@ -141,7 +147,8 @@ fn k9_detects_truncation_below_the_high_watermark() {
 #[test]
 fn k10_detects_a_voter_that_does_not_flush() {
     let mut harness = Harness::new();
-    let (active, node) = (harness.active(), harness.follower(0));
+    let active = harness.active();
+    let node = harness.follower(0);
     let epoch = harness.quorum(active).epoch();
     harness.quorum(node).disk.log.append(Entry { epoch, body: MetadataRecord::NoOp });
     assert_eq!(harness.look(node, vec![]), ["K10"]);
@@ -151,7 +158,8 @@ fn k10_detects_a_voter_that_does_not_flush() {
 fn write_voters(harness: &mut Harness, change: impl FnOnce(&VoterSet) -> VoterSet) -> Vec<&'static str> {
     let active = harness.active();
     let quorum = harness.quorum(active);
-    let (voters, epoch) = (change(quorum.voters()), quorum.epoch());
+    let voters = change(quorum.voters());
+    let epoch = quorum.epoch();
     quorum.disk.log.append(Entry { epoch, body: MetadataRecord::Voters { voters } });
     quorum.disk.log.flush();
     let voters = serde_json::to_value(voters).expect("the value serializes");
@@ -204,9 +212,11 @@ fn k12_detects_a_voter_set_that_differs_from_the_log() {
 #[test]
 fn k3_treats_the_same_id_on_another_disk_as_a_different_voter() {
     let mut harness = Harness::new();
-    let (node, epoch) = (harness.follower(0), LeaderEpoch(99));
+    let node = harness.follower(0);
+    let epoch = LeaderEpoch(99);
     let vote = |candidate| Note::VoteGranted { candidate, epoch, pre_vote: false };
-    let (first, second) = (vote(harness.active()), vote(harness.follower(1)));
+    let first = vote(harness.active());
+    let second = vote(harness.follower(1));
     assert!(harness.look(node, vec![first]).is_empty());
     harness.world.slot_mut(node).expect("the node exists").directory = DirectoryId(999);
     assert!(!harness.look(node, vec![second]).contains(&"K3"));
@@ -225,7 +235,8 @@ fn k7_detects_a_commit_that_relies_on_a_replaced_disk() {
 #[test]
 fn k13_detects_a_follower_that_leads_without_an_election() {
     let mut harness = Harness::new();
-    let (node, epoch) = (harness.follower(0), LeaderEpoch(99));
+    let node = harness.follower(0);
+    let epoch = LeaderEpoch(99);
     let granting = Default::default();
     let broken =
         harness.look(node, vec![Note::BecameQuorumLeader { epoch, epoch_start: Offset(0), granting }]);
@@ -244,7 +255,8 @@ fn k13_detects_a_role_change_without_a_note() {
 #[test]
 fn k14_detects_a_persisted_pre_vote() {
     let mut harness = Harness::new();
-    let (node, other) = (harness.follower(0), harness.follower(1));
+    let node = harness.follower(0);
+    let other = harness.follower(1);
     let candidate = harness.quorum(other).me();
     let epoch = harness.quorum(node).epoch();
     harness.quorum(node).disk.election.voted = Some(candidate);
@@ -256,7 +268,8 @@ fn k14_detects_a_persisted_pre_vote() {
 #[test]
 fn k14_detects_a_prospective_voter_that_raises_its_epoch() {
     let mut harness = Harness::new();
-    let (node, epoch) = (harness.follower(0), LeaderEpoch(99));
+    let node = harness.follower(0);
+    let epoch = LeaderEpoch(99);
     let broken = harness.look(node, vec![Note::BecameProspective { epoch }]);
     assert!(broken.contains(&"K14"), "{broken:?}");
 }
@@ -276,7 +289,8 @@ fn k15_detects_a_log_prefix_deleted_without_a_snapshot() {
 #[test]
 fn k15_detects_a_snapshot_that_differs_from_the_log() {
     let mut harness = Harness::new();
-    let (active, node) = (harness.active(), harness.follower(0));
+    let active = harness.active();
+    let node = harness.follower(0);
     let image = harness.controller(node).control.stable().image().clone();
     let end = harness.controller(node).control.stable().next();
     assert!(harness.quorum(node).create_snapshot(end, image.records(), &mut Out::default()).is_some());
@@ -305,7 +319,9 @@ fn k15_detects_a_snapshot_of_uncommitted_records() {
 #[test]
 fn k15_detects_an_active_controller_loading_a_snapshot() {
     let mut harness = Harness::new();
-    let (active, end, epoch) = (harness.active(), Offset(5), LeaderEpoch(1));
+    let active = harness.active();
+    let end = Offset(5);
+    let epoch = LeaderEpoch(1);
     assert_eq!(harness.look(active, vec![Note::SnapshotLoaded { end, epoch }]), ["K15"]);
     let active = Note::ControllerActivated { epoch, offset: end };
     let mut harness = Harness::new();
@@ -317,7 +333,8 @@ fn k15_detects_an_active_controller_loading_a_snapshot() {
 #[test]
 fn k16_detects_two_active_controllers_in_one_epoch() {
     let mut harness = Harness::new();
-    let (active, node) = (harness.active(), usurper(&mut harness));
+    let active = harness.active();
+    let node = usurper(&mut harness);
     harness.controller(node).control = harness.controller(active).control.clone();
     assert!(harness.look(node, vec![]).contains(&"K16"));
 }

@@ -45,7 +45,8 @@ fn o1_detects_the_upload_of_an_uncommitted_record() {
 #[test]
 fn o2_detects_the_deletion_of_a_segment_that_was_not_uploaded() {
     let mut harness = tiered();
-    let (start, end) = (harness.log(2).log.start(), harness.log(2).leo());
+    let start = harness.log(2).log.start();
+    let end = harness.log(2).leo();
     let deleted =
         |to| vec![Note::LocalSegmentsDeleted { partition: ORDERS, from: Offset(0), to, segments: 1 }];
     assert!(harness.look(broker(2), deleted(start)).is_empty());
@@ -56,7 +57,9 @@ fn o2_detects_the_deletion_of_a_segment_that_was_not_uploaded() {
 #[test]
 fn o3_detects_a_remote_read_from_another_epoch() {
     let mut harness = tiered();
-    let (consumer, from, to) = (NodeId::consumer(1), Offset(1), Offset(3));
+    let consumer = NodeId::consumer(1);
+    let from = Offset(1);
+    let to = Offset(3);
     let read = |epoch| vec![Note::RemoteSegmentRead { partition: ORDERS, consumer, from, to, epoch }];
     assert!(harness.look(broker(1), read(LeaderEpoch(0))).is_empty());
     assert_eq!(harness.look(broker(1), read(LeaderEpoch(1))), ["O3"]);

@@ -26,7 +26,8 @@ fn harness(records: u32) -> Harness {
 /// Delivers the record at `offset` to the consumer, which had already reached it.
 fn reads(harness: &mut Harness, from: Offset, offset: Offset) -> Vec<&'static str> {
     let entry = *harness.log(1).log.get(offset).expect("the offset is in the log");
-    let (epoch, record) = (entry.epoch, entry.body);
+    let epoch = entry.epoch;
+    let record = entry.body;
     let Process::Consumer(consumer) = harness.process(CONSUMER) else { panic!("not a consumer") };
     consumer.last_step = vec![Consumed { partition: ORDERS, offset, epoch, record }];
     let reset = Note::PositionReset { partition: ORDERS, from, to: from };
@@ -51,8 +52,10 @@ fn t1_detects_a_skipped_record_of_a_committed_transaction() {
 #[test]
 fn t2_detects_a_marker_for_an_undecided_transaction() {
     let mut harness = harness(1000);
-    let (producer_id, epoch) = (ProducerId(0), ProducerEpoch(0));
-    let (first, offset) = (Offset(0), Offset(1));
+    let producer_id = ProducerId(0);
+    let epoch = ProducerEpoch(0);
+    let first = Offset(0);
+    let offset = Offset(1);
     let end =
         Note::TransactionMarkerWritten { partition: ORDERS, producer_id, epoch, commit: true, first, offset };
     assert_eq!(harness.look(broker(1), vec![end]), ["T2"]);
@@ -75,7 +78,8 @@ fn t3_detects_a_replica_that_has_forgotten_an_open_transaction() {
 fn t4_detects_a_transaction_unknown_to_any_coordinator() {
     let mut harness = harness(1000);
     let opened = |producer_id| {
-        let (epoch, offset) = (ProducerEpoch(0), Offset(0));
+        let epoch = ProducerEpoch(0);
+        let offset = Offset(0);
         Note::TransactionOpened { partition: ORDERS, producer_id, epoch, offset }
     };
     assert!(harness.look(broker(1), vec![opened(ProducerId(0))]).is_empty());

@@ -229,7 +229,8 @@ fn accepting_a_proposal_that_its_leader_forgot_voids_the_guarantee() {
 /// reasons why others are void.
 fn commits_below(minimum: u32, then: &[PartitionChange]) -> (Vec<&'static str>, Vec<VoidReason>) {
     let mut harness = Harness::new();
-    let (topic, key) = (Some(ORDERS.topic), TopicConfig::MinInsyncReplicas);
+    let topic = Some(ORDERS.topic);
+    let key = TopicConfig::MinInsyncReplicas;
     assert!(harness.commit(MetadataRecord::Config { topic, key, value: minimum }).is_empty());
     let isr = NodeList::brokers(&[1, 2]);
     let elr = NodeList::brokers(if minimum > 2 { &[3] } else { &[] });
@@ -259,7 +260,8 @@ fn commits_below(minimum: u32, then: &[PartitionChange]) -> (Vec<&'static str>, 
 /// The partition loses its leader, and then `leader` is elected from the ELR.
 fn nobody_and_then(leader: u16, rest: &[u16]) -> [PartitionChange; 2] {
     let lists = |isr: &[u16], elr: &[u16]| (Some(NodeList::brokers(isr)), Some(NodeList::brokers(elr)));
-    let ((no_isr, all), (isr, elr)) = (lists(&[], &[1, 2, 3]), lists(&[leader], rest));
+    let (no_isr, all) = lists(&[], &[1, 2, 3]);
+    let (isr, elr) = lists(&[leader], rest);
     [
         PartitionChange { leader: Some(None), isr: no_isr, elr: all, ..Default::default() },
         PartitionChange { leader: Some(Some(broker(leader))), isr, elr, ..Default::default() },

@@ -208,7 +208,8 @@ impl<C: Client> Harness<C> {
     }
 
     fn answer_of(&self, waiting: &Waiting, message: Message) -> Input {
-        let (from, correlation) = (waiting.to, waiting.correlation);
+        let from = waiting.to;
+        let correlation = waiting.correlation;
         Input::Deliver(Envelope { from, to: NodeId::producer(1), correlation, message })
     }
 
@@ -391,7 +392,8 @@ fn summary(message: &Message) -> String {
         Message::OffsetForLeaderEpochRequest(request) => {
             let epoch = |epoch: Option<LeaderEpoch>| epoch.map_or(-1, |epoch| i64::from(epoch.0));
             let asked = request.partitions.iter().map(|asked| {
-                let (of, current) = (asked.leader_epoch, epoch(asked.current_leader_epoch));
+                let of = asked.leader_epoch;
+                let current = epoch(asked.current_leader_epoch);
                 format!(" orders-{} end of epoch {of}, current {current}", asked.partition.partition)
             });
             format!("OffsetForLeaderEpoch{}", asked.collect::<String>())

@@ -286,7 +286,8 @@ fn unsent_batches_expire_without_affecting_the_sequence() {
 
 /// Short timeouts: 1 s for requests and 1.5 s for delivery.
 fn short() -> Harness<Producer> {
-    let (request_timeout, delivery_timeout) = (Span::secs(1), Span::millis(1500));
+    let request_timeout = Span::secs(1);
+    let delivery_timeout = Span::millis(1500);
     harness_with(Settings { request_timeout, delivery_timeout, ..settings() })
 }
 

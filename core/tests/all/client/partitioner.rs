@@ -127,7 +127,8 @@ fn without_any_leader_all_partitions_are_equally_likely() {
 /// Source: KIP-794: the switch is deferred while the last batch can still grow, up to twice `batch.size`.
 #[test]
 fn a_deferred_switch_is_forced_at_twice_the_batch_size() {
-    let (metadata, settings) = (metadata(&[1, 2, 3]), Settings { batch_records: 4, ..Settings::default() });
+    let metadata = metadata(&[1, 2, 3]);
+    let settings = Settings { batch_records: 4, ..Settings::default() };
     let mut out = Out::new(3);
     let mut partitioner = BuiltInPartitioner { sticky: Some(1), ..BuiltInPartitioner::default() };
     let switched: Vec<_> =
@@ -139,7 +140,8 @@ fn a_deferred_switch_is_forced_at_twice_the_batch_size() {
 /// record.
 #[test]
 fn a_deferred_switch_happens_once_the_batch_is_drained() {
-    let (metadata, settings) = (metadata(&[1, 0, 0]), Settings { batch_records: 4, ..Settings::default() });
+    let metadata = metadata(&[1, 0, 0]);
+    let settings = Settings { batch_records: 4, ..Settings::default() };
     let mut accumulator = RecordAccumulator::default();
     append(&mut accumulator, &metadata, &settings, 3);
     accumulator.drain_up_to((NodeId::broker(1), u32::MAX), &metadata, &BTreeSet::new(), None, Time::ZERO);

@@ -123,7 +123,8 @@ fn a_leader_that_is_cut_off_is_replaced_and_resigns_by_itself() {
 fn the_majority_of_a_split_quorum_makes_progress_and_the_rest_catch_up_after_healing() {
     for seed in 0..12 {
         let mut cluster = running(seed, 5, seed % 4);
-        let (minority, majority) = ([1, 2].map(c), [3, 4, 5].map(c));
+        let minority = [1, 2].map(c);
+        let majority = [3, 4, 5].map(c);
         minority.iter().for_each(|&n| cut(&mut cluster, n, &majority));
         majority.iter().for_each(|&n| cut(&mut cluster, n, &minority));
         let target = highest(&cluster.sim, &everybody(&cluster.sim)) + 100;
@@ -273,7 +274,8 @@ fn an_idle_quorum_is_quiet() {
     cluster.run(Span::secs(10));
     let before = cluster.sim.handled();
     cluster.run(Span::secs(10));
-    let (handled, followers) = (cluster.sim.handled() - before, 4);
+    let handled = cluster.sim.handled() - before;
+    let followers = 4;
     assert!(handled <= 10 * (6 * followers + 2), "{handled} inputs in ten seconds");
 }
 

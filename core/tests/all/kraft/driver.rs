@@ -59,7 +59,8 @@ pub fn snapshot_id(end: u64, e: u32) -> SnapshotId {
 
 /// A flushed log built from runs of `(epoch, record count)`.
 pub fn disk(election: ElectionState, runs: &[(u32, u64)]) -> QuorumDisk {
-    let (mut log, mut epochs) = (Log::new(), LeaderEpochCache::default());
+    let mut log = Log::new();
+    let mut epochs = LeaderEpochCache::default();
     for &(run, count) in runs {
         epochs.assign(LeaderEpoch(run), log.end());
         for _ in 0..count {

@@ -203,8 +203,11 @@ fn a_broker_observer_finds_the_leader_and_appends_from_the_same_response_without
             epoch: epoch(5),
             body: kraftscope_core::record::MetadataRecord::NoOp,
         }]);
-        let (error, leader, high_watermark) = (ErrorCode::None, Some(c(1)), Some(Offset(1)));
-        let (epoch, snapshot) = (epoch(5), None);
+        let error = ErrorCode::None;
+        let leader = Some(c(1));
+        let high_watermark = Some(Offset(1));
+        let epoch = epoch(5);
+        let snapshot = None;
         let response = MetadataFetchResponse { error, leader, epoch, high_watermark, data, snapshot };
         let message = Message::MetadataFetchResponse(response);
         let correlation = kraftscope_core::id::Correlation(1);

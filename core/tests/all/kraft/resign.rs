@@ -84,7 +84,9 @@ fn the_first_successor_starts_an_election_immediately_and_the_others_in_turn() {
         (follower.remaining(Timer::QuorumFetch), follower.told().pop())
     };
     let chosen = |position, after| {
-        let (leader, epoch, backoff) = (c(3), epoch(5), ms(after));
+        let leader = c(3);
+        let epoch = epoch(5);
+        let backoff = ms(after);
         (Some(backoff), Some(Note::SuccessorChosen { leader, epoch, position, backoff }))
     };
     assert_eq!(backoff(&[1, 2]), chosen(0, 0));

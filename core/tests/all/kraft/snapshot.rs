@@ -40,7 +40,8 @@ fn a_snapshot_id_is_its_end_offset_and_the_epoch_of_its_last_record() {
     assert_eq!(leader.snapshot(3, false), Some((3, 2)));
     assert_eq!(ids(leader.q.snapshots()), [(3, 2), (4, 4)]);
     let frozen = leader.q.snapshots().latest().expect("a snapshot exists");
-    let (header, footer) = (MetadataRecord::SnapshotHeader, MetadataRecord::SnapshotFooter);
+    let header = MetadataRecord::SnapshotHeader;
+    let footer = MetadataRecord::SnapshotFooter;
     assert_eq!(frozen.records, [header, MetadataRecord::NoOp, MetadataRecord::NoOp, footer]);
     let created = |end: u64, e, records| Note::SnapshotCreated { end: Offset(end), epoch: epoch(e), records };
     assert_eq!(leader.told(), [created(4, 4, 4), created(3, 2, 2)]);
@@ -218,7 +219,8 @@ fn a_replica_with_only_a_snapshot_votes_with_the_snapshots_epoch() {
 /// Source: `UnifiedLog`: when a log is opened, its high watermark is its start offset.
 #[test]
 fn a_starting_replica_treats_its_log_start_as_committed() {
-    let (me, voters) = (super::driver::key(1), super::driver::keys(3));
+    let me = super::driver::key(1);
+    let voters = super::driver::keys(3);
     let quorum = Quorum::new(me, voters, Arc::new(settings(Release::V4_2)), disk_from(5, &[(2, 3), (4, 3)]));
     assert_eq!((quorum.committed(), quorum.high_watermark()), (Offset(5), None));
 }

@@ -63,7 +63,9 @@ fn a_follower_fetches_the_snapshot_and_resets_its_log_to_it() {
     assert_eq!((follower.hw(), follower.q.committed()), (Some(9), Offset(9)));
     assert!(follower.q.disk.epochs.is_empty());
     assert_eq!(follower.q.snapshots().latest_id(), Some(super::driver::snapshot_id(9, 4)));
-    let (leader, from, end) = (c(2), Offset(3), Offset(9));
+    let leader = c(2);
+    let from = Offset(3);
+    let end = Offset(9);
     let done = Note::SnapshotDownloaded { leader, from, end, epoch: epoch(4), records: 3 };
     assert_eq!(follower.told(), [done]);
     let fetch = follower.asked_to_fetch(2);

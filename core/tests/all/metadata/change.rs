@@ -67,7 +67,9 @@ fn election(builder: Builder, election: Election) -> Builder {
 fn reassign(builder: Builder, to: Reassignment) -> Builder {
     let Reassignment { removing, adding, replicas } = to;
     set(builder, |change| {
-        (change.target_replicas, change.target_removing, change.target_adding) = (replicas, removing, adding);
+        change.target_replicas = replicas;
+        change.target_removing = removing;
+        change.target_adding = adding;
     })
 }
 

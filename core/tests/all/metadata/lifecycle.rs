@@ -29,7 +29,8 @@ struct Broker {
 impl Broker {
     fn with(settings: Settings) -> Broker {
         let lifecycle = Lifecycle::new(b(1), Incarnation(5), Some(BrokerEpoch(3)), Arc::new(settings));
-        let (now, out) = (Time::ZERO, Out::new(1));
+        let now = Time::ZERO;
+        let out = Out::new(1);
         Broker { now, lifecycle, out, controller: None, applied: None, last: Correlation(0) }
     }
 
@@ -115,7 +116,9 @@ impl Broker {
     }
 
     fn refuse_heartbeat(&mut self, error: ErrorCode) {
-        let (is_caught_up, is_fenced, should_shut_down) = (false, true, false);
+        let is_caught_up = false;
+        let is_fenced = true;
+        let should_shut_down = false;
         let response = BrokerHeartbeatResponse { error, is_caught_up, is_fenced, should_shut_down };
         self.answer(C1, Message::BrokerHeartbeatResponse(response));
     }

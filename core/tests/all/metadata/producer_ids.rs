@@ -52,7 +52,8 @@ fn a_stale_broker_epoch_gets_no_block() {
 /// Source: ProducerIdControlManagerTest.testMaxValue.
 #[test]
 fn no_block_is_allocated_when_the_ids_are_exhausted() {
-    let (broker_epoch, next_producer_id) = (epoch(1), ProducerId(u32::MAX - 1000));
+    let broker_epoch = epoch(1);
+    let next_producer_id = ProducerId(u32::MAX - 1000);
     let last = MetadataRecord::ProducerIds { broker: b(1), broker_epoch, next_producer_id };
     let mut harness = Harness::new(&[broker(1, false), last]);
     assert_eq!(allocate(&mut harness, request(1)).error, ErrorCode::UnknownServerError);
@@ -99,7 +100,8 @@ impl ManagerHarness {
     fn answer(&mut self, response: AllocateProducerIdsResponse) {
         let requests = self.sent(ME);
         assert_eq!(requests.len(), 1);
-        let (correlation, message) = (requests[0].0, Message::AllocateProducerIdsResponse(response));
+        let correlation = requests[0].0;
+        let message = Message::AllocateProducerIdsResponse(response);
         let envelope = Envelope { from: ME, to: b(1), correlation, message };
         self.ids.on_message(self.now, &envelope, &mut self.out);
     }

@@ -50,7 +50,9 @@ pub fn ms(n: u64) -> Span {
 
 /// The registration record of the first incarnation of broker `n`.
 pub fn broker(n: u16, fenced: bool) -> MetadataRecord {
-    let (broker, incarnation, broker_epoch) = (b(n), Incarnation(u32::from(n)), epoch(n));
+    let broker = b(n);
+    let incarnation = Incarnation(u32::from(n));
+    let broker_epoch = epoch(n);
     MetadataRecord::RegisterBroker {
         broker,
         incarnation,

@@ -131,7 +131,8 @@ fn the_last_topic_id_is_not_reused() {
 fn a_setting_needs_a_topic_and_a_value_within_bounds() {
     let mut harness = Harness::new(&[broker(1, false), topic("foo")]);
     let set = |topic, key, value| Command::ConfigureTopic { topic: TopicId(topic), key, value };
-    let (min_isr, unclean) = (TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable);
+    let min_isr = TopicConfig::MinInsyncReplicas;
+    let unclean = TopicConfig::UncleanLeaderElectionEnable;
     assert_eq!(harness.call(set(1, min_isr, 2)), refused(ErrorCode::UnknownTopicOrPartition));
     assert_eq!(harness.call(set(0, min_isr, 0)), refused(ErrorCode::InvalidConfig));
     assert_eq!(harness.call(set(0, unclean, 2)), refused(ErrorCode::InvalidConfig));
@@ -146,7 +147,8 @@ fn a_setting_needs_a_topic_and_a_value_within_bounds() {
 fn an_unchanged_topic_setting_is_not_written_again() {
     let mut harness = Harness::new(&[broker(1, false), topic("foo")]);
     let set = |key, value| Command::ConfigureTopic { topic: TopicId(0), key, value };
-    let (min_isr, unclean) = (TopicConfig::MinInsyncReplicas, TopicConfig::UncleanLeaderElectionEnable);
+    let min_isr = TopicConfig::MinInsyncReplicas;
+    let unclean = TopicConfig::UncleanLeaderElectionEnable;
     assert_eq!(harness.call(set(unclean, 0)), Outcome::Done);
     assert_eq!(harness.written(), "config 0 UncleanLeaderElectionEnable 0\n");
     assert_eq!(harness.call(set(min_isr, 2)), Outcome::Done);

@@ -103,7 +103,8 @@ impl Run {
             if self.rng.below(10) > 0 || !self.lossy {
                 let response = AlterPartitionResponse { error: ErrorCode::None, partitions };
                 let message = Message::AlterPartitionResponse(response);
-                let (to, correlation) = (envelope.from, envelope.correlation);
+                let to = envelope.from;
+                let correlation = envelope.correlation;
                 self.harness.deliver(Envelope { from: CONTROLLER, to, correlation, message });
             }
         }
@@ -176,7 +177,8 @@ impl Run {
             let leader = Some(Some(broker));
             self.harness.decide(PartitionChange { leader, ..PartitionChange::default() });
         } else if alive && self.chaos == Chaos::Unclean {
-            let (leader, isr) = (Some(Some(broker)), Some(NodeList::of(&[broker])));
+            let leader = Some(Some(broker));
+            let isr = Some(NodeList::of(&[broker]));
             self.harness.decide(PartitionChange { leader, isr, ..PartitionChange::default() });
         }
     }
@@ -194,7 +196,8 @@ impl Run {
 
     /// L1 to L3.
     fn check_log(&self, broker: NodeId) {
-        let (epochs, lines) = (self.harness.log(broker), self.harness.cache(broker));
+        let epochs = self.harness.log(broker);
+        let lines = self.harness.cache(broker);
         assert!(epochs.windows(2).all(|pair| pair[0].0 <= pair[1].0), "{broker}: {epochs:?}");
         let mut expected: Vec<(u32, u64)> = Vec::new();
         for (offset, (epoch, _)) in (0..).zip(&epochs) {
@@ -214,7 +217,8 @@ impl Run {
     /// them.
     fn check_committed(&mut self, broker: NodeId) {
         let state = self.harness.partition(broker);
-        let (hw, leads) = (state.hw.0 as usize, state.is_leader());
+        let hw = state.hw.0 as usize;
+        let leads = state.is_leader();
         let newest = state.leader_epoch == self.harness.image.partitions[&TP].leader_epoch;
         let log = self.harness.log(broker);
         if !leads {

@@ -62,7 +62,8 @@ fn the_last_record_of_each_key_stays_at_its_offset() {
     harness.advance(Span::secs(3));
     assert_eq!(left(&harness, B1), "1b 2a 3c 4a", "the active segment is not even read");
     assert_eq!(left(&harness, B2), left(&harness, B1));
-    let (from, to) = (Offset(0), Offset(4));
+    let from = Offset(0);
+    let to = Offset(4);
     harness.assert_note(B1, Note::LogCleaned { partition: TP, from, to, removed: 1, tombstones: 0 });
     assert_eq!((harness.leo(B1), clean(&harness, B1)), (5, 4));
 }

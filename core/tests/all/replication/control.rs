@@ -55,14 +55,16 @@ impl Harness {
         let info = PartitionInfo { partition: TP, state, partition_epoch, assignment, is_new: false };
         let request =
             LeaderAndIsrRequest { stamp: stamp(controller_epoch), full: false, partitions: vec![info] };
-        let (now, ctx) = (Time::ZERO, Ctx::default());
+        let now = Time::ZERO;
+        let ctx = Ctx::default();
         self.replicas.become_leader_or_follower(now, &self.image, ctx, &request, &mut self.out).0
     }
 
     fn stop_replica(&mut self, epoch: Option<u32>, deletes: bool) -> ControlMessage {
         let partitions = vec![(TP, epoch.map(LeaderEpoch), deletes)];
         let request = StopReplicaRequest { stamp: stamp(1), partitions };
-        let (now, ctx) = (Time::ZERO, Ctx::default());
+        let now = Time::ZERO;
+        let ctx = Ctx::default();
         self.replicas.stop_replicas(now, &self.image, ctx, &request, &mut self.out).0
     }
 

@@ -118,7 +118,8 @@ fn a_follower_fetches_from_its_log_end_with_its_latest_epoch() {
     assert_eq!(partition.current_leader_epoch, Some(LeaderEpoch(7)));
     assert_eq!(partition.fetch_offset, Offset(5));
     assert_eq!(partition.last_fetched_epoch, Some(LeaderEpoch(3)));
-    let (epoch, leader) = (LeaderEpoch(7), Some(B1));
+    let epoch = LeaderEpoch(7);
+    let leader = Some(B1);
     harness.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader, leo: Offset(5) });
 }
 
@@ -355,7 +356,8 @@ fn a_follower_beyond_the_leaders_log_end_truncates_to_it() {
     answer_offset(&mut harness, correlation, ErrorCode::None, 5, OffsetSpec::Latest);
     assert_eq!((harness.leo(B2), harness.hw(B2)), (5, 5));
     assert_eq!(asked(&mut harness).map(|(_, offset, epoch)| (offset, epoch)), Some((5, Some(0))));
-    let (start, end) = (Offset(0), Offset(5));
+    let start = Offset(0);
+    let end = Offset(5);
     harness
         .assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
 }
@@ -376,7 +378,8 @@ fn a_follower_below_the_leaders_log_start_resets_its_log_to_it() {
     assert_eq!((offset, epoch), (70, None));
     answer(&mut harness, correlation, fetched(ErrorCode::None, 71, entries(&[1, 1])));
     assert_eq!((harness.leo(B2), harness.hw(B2)), (72, 71));
-    let (start, end) = (Offset(70), Offset(90));
+    let start = Offset(70);
+    let end = Offset(90);
     harness
         .assert_note(B2, Note::FetchOffsetOutOfRange { partition: TP, fetch_offset: Offset(8), start, end });
 }
@@ -464,6 +467,7 @@ fn without_a_leader_nothing_is_fetched() {
     harness.elect(None, &[1]);
     assert_eq!(state(&harness), FetchState::Idle);
     assert!(harness.brokers[&B2].fetchers().is_empty());
-    let (epoch, leo) = (LeaderEpoch(2), Offset(8));
+    let epoch = LeaderEpoch(2);
+    let leo = Offset(8);
     harness.assert_note(B2, Note::BecameFollower { partition: TP, epoch, leader: None, leo });
 }

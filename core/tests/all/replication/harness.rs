@@ -183,7 +183,8 @@ impl Harness {
 
     /// Replays the controller's metadata on this broker.
     pub(super) fn publish_to(&mut self, broker: NodeId) {
-        let (old, new) = (&self.images[&broker].partitions, &self.image.partitions);
+        let old = &self.images[&broker].partitions;
+        let new = &self.image.partitions;
         let ids: BTreeSet<TopicPartition> = old.keys().chain(new.keys()).copied().collect();
         let changed: Vec<TopicPartition> = ids.into_iter().filter(|id| old.get(id) != new.get(id)).collect();
         self.images.insert(broker, self.image.clone());
@@ -306,7 +307,8 @@ impl Harness {
     }
 
     fn post(&mut self, envelope: Envelope) {
-        let (from, to) = (envelope.from, envelope.to);
+        let from = envelope.from;
+        let to = envelope.to;
         if self.brokers.contains_key(&to) {
             self.in_flight.push_back(envelope);
         } else if self.dead.contains_key(&to) {

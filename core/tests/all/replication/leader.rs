@@ -41,7 +41,8 @@ fn a_new_leader_starts_from_its_own_high_watermark_with_unknown_follower_log_end
     assert_eq!(harness.leader(B1).epoch_start, Offset(4));
     assert_eq!(harness.follower(B1, B2).leo, None);
     assert_eq!(harness.follower(B1, B2).last_caught_up, Some(harness.now));
-    let (epoch, epoch_start) = (LeaderEpoch(8), Offset(4));
+    let epoch = LeaderEpoch(8);
+    let epoch_start = Offset(4);
     harness.assert_note(B1, Note::BecameLeader { partition: TP, epoch, epoch_start, hw: Offset(3) });
 }
 

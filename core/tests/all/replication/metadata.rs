@@ -220,7 +220,8 @@ fn clients_see_only_live_brokers_and_leaders() {
     let Message::MetadataResponse(metadata) = message else { panic!("{message:?}") };
     assert_eq!(metadata.brokers, list(&[2, 3, 4]).into());
     assert_eq!(metadata.topics, [(TP.topic, Text::new("t").unwrap())]);
-    let (leader_epoch, leader) = (Some(LeaderEpoch(0)), Some(B2));
+    let leader_epoch = Some(LeaderEpoch(0));
+    let leader = Some(B2);
     let first = PartitionMetadata { partition: TP, leader: None, leader_epoch };
     let second = PartitionMetadata { partition: TP1, leader, leader_epoch };
     assert_eq!(metadata.partitions, [first, second]);

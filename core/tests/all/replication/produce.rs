@@ -203,7 +203,8 @@ fn produce_in_epoch(harness: &mut Harness, epoch: u16, sequence: u32) -> ErrorCo
     let ProduceBatch { partition, records } = harness.batch(TP, 1);
     let stamp = BatchHeader::of(producer, Sequence(sequence), 0);
     let records = records.into_iter().map(|record| Record { stamp, ..record }).collect();
-    let (acks, timeout) = (Acks::One, Span::millis(30_000));
+    let acks = Acks::One;
+    let timeout = Span::millis(30_000);
     let request = ProduceRequest {
         acks,
         timeout,
@@ -221,7 +222,8 @@ fn a_stale_producer_epoch_is_rejected() {
     let mut harness = Harness::new(&[1, 2], &[1]);
     assert_eq!(produce_in_epoch(&mut harness, 1, 0), NONE);
     assert_eq!(produce_in_epoch(&mut harness, 0, 1), ErrorCode::InvalidProducerEpoch);
-    let (epoch, known) = (ProducerEpoch(0), ProducerEpoch(1));
+    let epoch = ProducerEpoch(0);
+    let known = ProducerEpoch(1);
     let refused = Note::ProducerEpochRefused { partition: TP, producer_id: ProducerId(7), epoch, known };
     harness.assert_note(B1, refused);
     assert_eq!(harness.leo(B1), 1);

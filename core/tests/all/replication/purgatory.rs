@@ -63,7 +63,8 @@ fn a_leader_that_steps_down_wakes_parked_fetches() {
 #[test]
 fn removing_a_replica_wakes_parked_fetches() {
     let mut harness = parked();
-    let (replicas, isr) = (Some(NodeList::brokers(&[2])), Some(NodeList::brokers(&[2])));
+    let replicas = Some(NodeList::brokers(&[2]));
+    let isr = Some(NodeList::brokers(&[2]));
     harness.change(PartitionChange { replicas, isr, leader: Some(Some(B2)), ..PartitionChange::default() });
     assert_eq!(harness.answers(), [Answer::Error(ErrorCode::NotLeaderOrFollower)]);
     assert!(harness.brokers[&B1].disk.replicas.is_empty());

@@ -158,7 +158,8 @@ fn epoch_and_log_end_offsets_are_returned_after_a_confirmation_round() {
     let asked =
         OffsetForLeaderPartition { partition: TP, current_leader_epoch: None, leader_epoch: LeaderEpoch(9) };
     let epoch_ends = OffsetForLeaderEpochRequest { fetcher: Fetcher::Consumer, partitions: vec![asked] };
-    let (fetcher, offset) = (Fetcher::Consumer, OffsetSpec::Latest);
+    let fetcher = Fetcher::Consumer;
+    let offset = OffsetSpec::Latest;
     let latest = ListOffsetsRequest { fetcher, partition: TP, current_leader_epoch: None, offset };
     harness.send(CONSUMER, B1, Message::OffsetForLeaderEpochRequest(epoch_ends));
     harness.send(CONSUMER, B1, Message::ListOffsetsRequest(latest));

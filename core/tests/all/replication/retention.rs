@@ -84,7 +84,8 @@ fn a_segment_is_deleted_when_its_latest_record_expires() {
     assert_eq!(harness.start_of(B1), 0, "record 0 is 14 s old, but the other record in its segment is newer");
     harness.advance(Span::secs(3));
     let retention = Span::secs(10);
-    let (from, to) = (Offset(0), Offset(3));
+    let from = Offset(0);
+    let to = Offset(3);
     harness.assert_note(B1, Note::SegmentsExpired { partition: TP, from, to, segments: 2, retention });
     assert_eq!((harness.start_of(B1), harness.start_of(B2)), (3, 3));
 }
@@ -110,7 +111,8 @@ fn the_oldest_segments_are_deleted_while_the_rest_reach_the_size_limit() {
     assert_eq!(harness.start_of(B1), 0, "deleting the first segment would leave only 2 records");
     produce(&mut harness, &[1]);
     harness.advance(Span::secs(2));
-    let (from, to) = (Offset(0), Offset(2));
+    let from = Offset(0);
+    let to = Offset(2);
     harness.assert_note(B1, Note::SegmentsOverSize { partition: TP, from, to, segments: 1, retention: 3 });
     assert_eq!((harness.start_of(B1), harness.start_of(B2)), (2, 2));
 }

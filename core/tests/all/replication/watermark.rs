@@ -219,7 +219,8 @@ fn consumers_cannot_list_the_log_end_while_the_high_watermark_is_below_the_epoch
             other => panic!("{other:?}"),
         }
     };
-    let (none, latest) = (ErrorCode::None, OffsetSpec::Latest);
+    let none = ErrorCode::None;
+    let latest = OffsetSpec::Latest;
     assert_eq!(ask(&mut harness, Fetcher::Consumer, latest), (ErrorCode::OffsetNotAvailable, 0));
     assert_eq!(ask(&mut harness, Fetcher::Consumer, OffsetSpec::Earliest), (none, 0));
     assert_eq!(ask(&mut harness, Fetcher::Replica(B2, None), latest), (none, 6));

@@ -104,7 +104,8 @@ fn below_min_insync_replicas_acks_all_is_rejected_and_nothing_is_appended() {
 fn below_min_insync_replicas_acks_1_is_acknowledged_but_not_visible() {
     let mut history = cluster("1");
     play(&mut history, &["crash broker-2", "crash broker-3", "until isr events-0 = 1", "run 1s"]);
-    let (acked, consumed) = (count(&history, Count::Acked), count(&history, Count::Consumed));
+    let acked = count(&history, Count::Acked);
+    let consumed = count(&history, Count::Consumed);
     play(&mut history, &["run 5s", &format!("expect consumed = {consumed}")]);
     assert!(count(&history, Count::Acked) >= acked + 20);
     play(&mut history, &["start broker-2", &format!("until consumed > {}", consumed + 25)]);

@@ -44,7 +44,8 @@ fn the_same_genesis_and_script_give_the_same_digest() {
 fn seeking_back_and_forth_leads_to_the_same_state() {
     let mut history = opened();
     history.seek(StepId(3000));
-    let (time, digest) = (history.now(), history.digest());
+    let time = history.now();
+    let digest = history.digest();
     for event in [2999, 10, 0, 1500, 2500] {
         history.seek(StepId(event));
         assert_eq!(history.event(), StepId(event));

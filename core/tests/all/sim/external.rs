@@ -87,7 +87,8 @@ fn an_invalid_request_is_rejected_with_the_reason() {
 
 #[test]
 fn no_token_at_any_position_of_a_request_causes_a_panic() {
-    let (mut history, long) = (History::from_text(CLUSTER).unwrap(), "x".repeat(249));
+    let mut history = History::from_text(CLUSTER).unwrap();
+    let long = "x".repeat(249);
     for request in REQUESTS.lines() {
         let words: Vec<&str> = request.split(' ').collect();
         for (index, other) in
@@ -115,7 +116,9 @@ fn the_records_of_an_external_client_are_counted_checked_and_replayed() {
     };
     assert_eq!((client.name.as_str(), client.next_value), ("shop", 4));
     assert_eq!(Count::Broken.of(history.sim()), Some(0));
-    let (text, end, digest) = (history.to_text(), history.now(), history.digest());
+    let text = history.to_text();
+    let end = history.now();
+    let digest = history.digest();
     assert_eq!(History::from_text(&text).unwrap().digest(), digest);
 
     // The run owns its requests, so they outlast any number of others.

@@ -17,7 +17,8 @@ fn run(cluster: &str, script: &str) -> History {
 
 /// The seconds that `timed` takes after `before`.
 fn seconds(cluster: &str, before: &str, timed: &str) -> f64 {
-    let (start, end) = (run(cluster, before).now(), run(cluster, &format!("{before}\n{timed}")).now());
+    let start = run(cluster, before).now();
+    let end = run(cluster, &format!("{before}\n{timed}")).now();
     end.since(start).0 as f64 / 1e6
 }
 

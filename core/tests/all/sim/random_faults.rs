@@ -50,7 +50,8 @@ fn isrs_apart(sim: &Sim) -> Option<String> {
 
 /// Tests a cluster whose shape and faults depend on the seed. `plane` selects the metadata mode.
 fn leaders_and_isrs(plane: &str, release: &str, seed: u64, restart: Option<Span>) {
-    let (servers, brokers) = ([3, 3, 3, 5, 1][(seed % 5) as usize], [3, 3, 4][(seed % 3) as usize]);
+    let servers = [3, 3, 3, 5, 1][(seed % 5) as usize];
+    let brokers = [3, 3, 4][(seed % 3) as usize];
     let latency = ["datacenter", "zones", "rack", "regions"][(seed % 4) as usize];
     let unclean = seed % 4 == 3;
     let racks = match seed % 3 {

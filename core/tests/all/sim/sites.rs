@@ -89,7 +89,8 @@ fn a_segment_is_readable_only_after_its_upload() {
         ----\nuntil ready\nuntil note";
     for (note, is_readable) in [("SegmentUploadStarted", false), ("SegmentUploaded", true)] {
         let history = History::from_text(&format!("{text} {note}\n")).unwrap();
-        let (partition, world) = (history.sim().view(0).partitions[0].partition, history.sim().world());
+        let partition = history.sim().view(0).partitions[0].partition;
+        let world = history.sim().world();
         assert_eq!(world.remote.as_ref().unwrap().segments(partition)[0].is_readable(), is_readable);
     }
 }

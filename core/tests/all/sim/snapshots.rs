@@ -36,7 +36,8 @@ fn quorum(sim: &Sim, node: NodeId) -> &Quorum {
 }
 
 fn servers() -> [NodeId; 6] {
-    let (b, c) = (NodeId::broker, NodeId::controller);
+    let b = NodeId::broker;
+    let c = NodeId::controller;
     [b(1), b(2), b(3), c(1), c(2), c(3)]
 }
 
@@ -89,7 +90,8 @@ fn a_long_run_needs_no_more_memory_than_a_short_one() {
     quiet.producers.clear();
     quiet.consumers.clear();
     let mut sim = Sim::new(quiet).expect("a valid genesis");
-    let (mut step, mut longest) = (Step::default(), 0);
+    let mut step = Step::default();
+    let mut longest = 0;
     for minute in 1..=20 {
         while sim.now() < Time(minute * 60_000_000) && sim.step_into(&mut step) {}
         for node in servers() {

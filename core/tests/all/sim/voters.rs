@@ -95,7 +95,8 @@ fn a_run_with_voter_changes_is_replayed_from_its_text() {
 fn a_leader_whose_own_removal_was_not_replicated_blocks_the_quorum_as_in_kafka() {
     let mut history = played("controllers 2 spare 1\nbrokers 0\nseed 3\n----\n");
     let leader = leader(&mut history);
-    let (leader, other) = (NodeId::controller(leader), NodeId::controller(3 - leader));
+    let other = NodeId::controller(3 - leader);
+    let leader = NodeId::controller(leader);
     let unheard = [format!("cut {leader} {other}"), format!("remove-voter {leader}"), "run 1s".into()];
     let back = [format!("crash {leader}"), format!("heal {leader} {other}"), format!("start {leader}")];
     unheard.iter().chain(&back).for_each(|line| play(&mut history, &[line]));
@@ -178,7 +179,8 @@ fn apart(sim: &Sim) -> Option<String> {
 
 /// Runs a minute of random actions.
 fn storm(seed: u64, leaders_leave: bool) -> Watched {
-    let (mut cluster, mut rng) = (cluster(seed), Rng::new(seed));
+    let mut cluster = cluster(seed);
+    let mut rng = Rng::new(seed);
     let pauses = Span::millis(100)..=Span::millis(1600);
     cluster.run_with(Span::secs(60), pauses, &mut rng, |sim, rng| deed(sim, rng, leaders_leave));
     cluster

@@ -213,7 +213,8 @@ fn an_operation_in_a_multi_sees_the_earlier_operations() {
     assert_eq!((done[1].1.version, done[4].1.czxid), (1, Zxid(9)));
     assert_eq!(harness.stat(broker(1)).ephemeral_owner, S2);
     use EventType::{NodeCreated, NodeDataChanged, NodeDeleted};
-    let (epoch, one) = (Path::ControllerEpoch, broker(1));
+    let epoch = Path::ControllerEpoch;
+    let one = broker(1);
     let expected = [(epoch, NodeCreated), (epoch, NodeDataChanged), (one, NodeDeleted), (one, NodeCreated)];
     assert_eq!(harness.events(), expected);
 }

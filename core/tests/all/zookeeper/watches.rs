@@ -108,7 +108,8 @@ fn tree() -> Tree {
 
 /// Re-registers one watch. Returns the event that fires immediately, if any, and whether the watch remains set.
 fn set_again(path: Path, kind: WatchKind, seen: u64) -> (Option<EventType>, bool) {
-    let (mut manager, mut fired) = (WatchManager::default(), Vec::new());
+    let mut manager = WatchManager::default();
+    let mut fired = Vec::new();
     manager.set_again(B1, vec![(path, kind)], Zxid(seen), &tree(), &mut fired);
     (fired.pop().map(|(_, _, event)| event), manager.iter().next().is_some())
 }

@@ -109,8 +109,10 @@ impl Consumer {
         out: &mut Out,
     ) {
         self.work.left = true;
-        let (group, member) = (membership.group, membership.member);
-        let (instance, interval) = (self.spec.instance, settings.max_poll_interval);
+        let group = membership.group;
+        let member = membership.member;
+        let instance = self.spec.instance;
+        let interval = settings.max_poll_interval;
         out.note(match instance {
             Some(instance) => Note::StaticPollTimedOut { group, instance, interval },
             None => Note::PollTimedOut { group, interval },

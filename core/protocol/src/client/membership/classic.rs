@@ -92,8 +92,8 @@ impl Consumer {
         if !membership.has_committed && self.commit_before_revoking(membership, settings, now, out) {
             return;
         }
-        let (strategies, is_cooperative) =
-            (self.strategies(settings).to_vec(), self.is_cooperative(settings));
+        let strategies = self.strategies(settings).to_vec();
+        let is_cooperative = self.is_cooperative(settings);
         if !is_cooperative {
             self.revoke(membership, |_| true, out);
         }
@@ -242,7 +242,8 @@ impl Consumer {
         if self.spec.instance.is_some() {
             return self.leave_done(membership, out);
         }
-        let (group, member) = (membership.group, membership.member);
+        let group = membership.group;
+        let member = membership.member;
         let request = LeaveGroupRequest { group, member, instance: None };
         let message = GroupMessage::LeaveGroupRequest(request);
         self.ask_group(membership, (GroupRequest::Leave, message), settings.request_timeout, now, out);

@@ -16,7 +16,8 @@ impl Consumer {
             Some(membership) if membership.phase != Phase::Unjoined || !membership.owned.is_empty() => {
                 let begins = !membership.leaving;
                 if begins {
-                    (membership.leaving, membership.has_committed) = (true, false);
+                    membership.leaving = true;
+                    membership.has_committed = false;
                 }
                 begins
             }

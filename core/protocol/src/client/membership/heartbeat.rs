@@ -81,7 +81,8 @@ impl Consumer {
             assignor: if all { self.spec.remote_assignor } else { None },
             owned: (all || membership.sends_owned_partitions).then(|| membership.owned.clone()),
         };
-        (membership.sends_all_fields, membership.sends_owned_partitions) = (false, false);
+        membership.sends_all_fields = false;
+        membership.sends_owned_partitions = false;
         membership.heartbeat_at = now + settings.group_consumer_heartbeat_interval;
         let leaves = !matches!(epoch, MemberEpoch::At(_));
         let question = if leaves { GroupRequest::Leave } else { GroupRequest::Heartbeat };

@@ -165,7 +165,8 @@ impl Producer {
                 out.reply(call, Outcome::Done);
             }
             (TransactionCommand::Commit, Phase::InTransaction) => {
-                (transaction.phase, transaction.caller) = (Phase::Committing, Some(call));
+                transaction.phase = Phase::Committing;
+                transaction.caller = Some(call);
             }
             (TransactionCommand::Abort, Phase::InTransaction | Phase::AbortableError) => {
                 transaction.caller = Some(call);
@@ -186,7 +187,8 @@ impl Producer {
 
     fn begin(&mut self, out: &mut Out) {
         if let Some(transaction) = self.transaction.as_mut() {
-            (transaction.phase, transaction.records) = (Phase::InTransaction, 0);
+            transaction.phase = Phase::InTransaction;
+            transaction.records = 0;
             out.note(Note::TransactionBegan { id: transaction.spec.id });
         }
     }
@@ -239,7 +241,8 @@ impl Producer {
         if !matches!(transaction.phase, Phase::InTransaction | Phase::Committing) {
             return;
         }
-        (transaction.phase, transaction.needs_epoch) = (Phase::AbortableError, !version_2);
+        transaction.phase = Phase::AbortableError;
+        transaction.needs_epoch = !version_2;
         out.note(Note::TransactionFailed { id: transaction.spec.id, error });
         transaction.answer(Outcome::Refused(error), out);
         if transaction.is_automatic() {
@@ -333,7 +336,8 @@ impl Producer {
         let settings = Arc::clone(&self.settings);
         let producer = self.transactions.as_ref().map(|numbers| numbers.producer).unwrap_or_default();
         let Some(transaction) = self.transaction.as_mut() else { return };
-        let (id, mut to) = (transaction.spec.id, transaction.coordinator);
+        let id = transaction.spec.id;
+        let mut to = transaction.coordinator;
         if matches!(question, TxnRequest::Group(_)) {
             to = self.processor.as_ref().and_then(|processor| processor.group_coordinator());
             if to.is_none() {
@@ -348,7 +352,8 @@ impl Producer {
         if !self.network.ready(to, &settings, now, out) {
             if self.network.backs_off(to, now) {
                 self.network.metadata.request_update();
-                (transaction.coordinator, transaction.not_before) = (None, now + settings.retry_backoff);
+                transaction.coordinator = None;
+                transaction.not_before = now + settings.retry_backoff;
             }
             return;
         }
@@ -402,7 +407,8 @@ impl Producer {
         if let Some(transaction) = self.transaction.as_mut()
             && transaction.asked.take_if(|(asked, _)| *asked == correlation).is_some()
         {
-            (transaction.coordinator, transaction.not_before) = (None, now + backoff);
+            transaction.coordinator = None;
+            transaction.not_before = now + backoff;
         }
     }
 

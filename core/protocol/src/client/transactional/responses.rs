@@ -30,7 +30,8 @@ impl Producer {
         match message {
             TransactionMessage::FindCoordinatorResponse(found) => transaction.coordinator = found.coordinator,
             TransactionMessage::InitProducerIdResponse(InitProducerIdResponse { producer, .. }) => {
-                (transaction.phase, transaction.needs_epoch) = (Phase::Ready, false);
+                transaction.phase = Phase::Ready;
+                transaction.needs_epoch = false;
                 transaction.answer(Outcome::Done, out);
                 self.take_producer(producer);
                 self.resume_workload(now);
@@ -86,7 +87,8 @@ impl Producer {
         let Some(transaction) = self.transaction.as_mut() else { return };
         match error {
             ErrorCode::NotCoordinator | ErrorCode::CoordinatorNotAvailable => {
-                (transaction.coordinator, transaction.not_before) = (None, now + backoff);
+                transaction.coordinator = None;
+                transaction.not_before = now + backoff;
             }
             ErrorCode::ConcurrentTransactions if adds => {
                 transaction.not_before = now + ADD_PARTITIONS_BACKOFF.min(backoff);
@@ -145,7 +147,8 @@ impl Producer {
         out: &mut Out,
     ) {
         let Some(transaction) = self.transaction.as_mut() else { return };
-        let (id, commit) = (transaction.spec.id, transaction.phase == Phase::Committing);
+        let id = transaction.spec.id;
+        let commit = transaction.phase == Phase::Committing;
         transaction.partitions.clear();
         transaction.unanswered.clear();
         out.note(Note::TransactionEnded { id, commit });

@@ -84,7 +84,8 @@ mod tests {
 
     #[test]
     fn a_vote_is_on_the_timeline_but_is_not_notable() {
-        let (candidate, epoch) = (NodeId::controller(1), LeaderEpoch(1));
+        let candidate = NodeId::controller(1);
+        let epoch = LeaderEpoch(1);
         let row = Note::VoteGranted { candidate, epoch, pre_vote: false }.row();
         assert_eq!((row.lane, row.notable), (Some(Lane::Elections), false));
     }
@@ -92,7 +93,8 @@ mod tests {
     /// Source: a replica in a Raft group becomes leader only through its group's votes.
     #[test]
     fn a_raft_group_election_cites_a_different_source() {
-        let (partition, epoch) = (TopicPartition::default(), LeaderEpoch(1));
+        let partition = TopicPartition::default();
+        let epoch = LeaderEpoch(1);
         let led = Note::BecameLeader { partition, epoch, epoch_start: Offset(0), hw: Offset(0) };
         assert_eq!(led.row().source(Mode::KRaft), "Partition.makeLeader");
         assert_eq!(led.row().source(Mode::KafkaRaft), "Raft paper, section 5.2");

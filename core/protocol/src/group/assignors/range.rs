@@ -5,7 +5,8 @@ use super::{Assignment, Member, Topics, empty, give, sorted};
 /// If a topic's partitions do not divide evenly, the first members get one extra partition each
 /// (`RangeAssignor.assignPartitions`).
 pub fn range(members: &[Member], topics: &Topics) -> Assignment {
-    let (mut assignment, order) = (empty(members), sorted(members));
+    let mut assignment = empty(members);
+    let order = sorted(members);
     for (&topic, &count) in topics {
         let takers = order.iter().filter(|member| member.subscribes(topic));
         let number = takers.clone().count() as u16;

@@ -58,7 +58,8 @@ fn constrained(members: &[Member], topics: &Topics, owned: Assignment) -> Assign
         return empty(members);
     }
     let all = all_partitions(members, topics);
-    let (min, extra) = (all.len() / members.len(), all.len() % members.len());
+    let min = all.len() / members.len();
+    let extra = all.len() % members.len();
     let max = min + usize::from(extra > 0);
     let mut at_max = 0;
     let mut assignment = owned;

@@ -8,7 +8,8 @@ use alloc::vec::Vec;
 pub fn uniform(members: &[Member], topics: &Topics) -> Assignment {
     let all = all_partitions(members, topics);
     let number = members.len().max(1);
-    let (quota, mut extra) = (all.len() / number, all.len() % number);
+    let quota = all.len() / number;
+    let mut extra = all.len() % number;
     let mut assignment: Assignment = Vec::new();
     let mut revoked: Vec<NamedPartition> = Vec::new();
     let mut quotas: Vec<usize> = Vec::new();
@@ -27,7 +28,8 @@ pub fn uniform(members: &[Member], topics: &Topics) -> Assignment {
         if extra == 0 {
             break;
         }
-        (*mine, extra) = (quota + 1, extra - 1);
+        *mine = quota + 1;
+        extra -= 1;
     }
     let owned = |partition: &NamedPartition| members.iter().any(|member| member.owned.contains(partition));
     let mut left: Vec<NamedPartition> =

@@ -30,7 +30,8 @@ impl ClassicGroup {
                 member.finish_sync(now, ErrorCode::RebalanceInProgress, out);
             }
         }
-        (self.sync_deadline, self.storing) = (None, false);
+        self.sync_deadline = None;
+        self.storing = false;
         self.members.values_mut().for_each(|member| member.pending_sync = false);
         let timeout = self.rebalance_timeout();
         if self.state == State::Empty {
@@ -60,7 +61,9 @@ impl ClassicGroup {
         }
         self.generation += 1;
         if self.members.is_empty() {
-            (self.state, self.protocol, self.leader) = (State::Empty, None, None);
+            self.state = State::Empty;
+            self.protocol = None;
+            self.leader = None;
             return;
         }
         self.protocol = self.select_protocol();

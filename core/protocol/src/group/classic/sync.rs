@@ -163,7 +163,8 @@ impl ClassicGroup {
 impl Member {
     /// Completes the member's JoinGroup and returns the waiting requester. The member must then fetch its assignment.
     pub(super) fn finish_join(&mut self, now: Time) -> Option<Requester> {
-        (self.is_new, self.pending_sync) = (false, true);
+        self.is_new = false;
+        self.pending_sync = true;
         self.touch(now);
         match self.awaiting.take() {
             Some(Awaiting::Join(asker)) => Some(asker),

@@ -19,7 +19,8 @@ pub(super) enum Cause {
 
 /// Emits notes for members that joined or left and for rebalance progress.
 pub(super) fn note_changes(group: Text, before: &Group, after: &Group, cause: Cause, out: &mut Out) {
-    let (old, new) = (ids(&before.members), ids(&after.members));
+    let old = ids(&before.members);
+    let new = ids(&after.members);
     let replaces = |one: Option<Text>, others: &[(Text, Option<Text>)]| {
         one.filter(|&instance| others.iter().any(|&(_, other)| other == Some(instance)))
     };

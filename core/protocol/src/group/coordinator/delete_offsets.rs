@@ -47,7 +47,8 @@ impl GroupCoordinator {
         request: &OffsetDeleteRequest,
         out: &mut Out,
     ) -> Result<(Vec<TopicPartition>, Option<Offset>), ErrorCode> {
-        let (name, me) = (request.group, self.me);
+        let name = request.group;
+        let me = self.me;
         let group = self.shards.get_mut(&id).and_then(|shard| shard.groups.get_mut(&name));
         let group = group.ok_or(ErrorCode::GroupIdNotFound)?;
         let (subscribed, mut deleted): (Vec<_>, Vec<_>) =

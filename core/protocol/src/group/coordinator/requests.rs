@@ -381,7 +381,8 @@ mod tests {
 
     /// `__consumer_offsets` as seen by a broker that knows only the first partition.
     fn first_partition_only() -> Image {
-        let (topic, broker) = (TopicId(0), NodeId::broker(1));
+        let topic = TopicId(0);
+        let broker = NodeId::broker(1);
         let named = TopicImage::named(Text::new(OFFSETS_TOPIC).expect("a name"));
         let registered = BrokerRegistration {
             incarnation: Incarnation(0),

@@ -50,7 +50,8 @@ impl GroupCoordinator {
         out: &mut Out,
     ) -> Result<crate::id::Offset, ErrorCode> {
         let TxnOffsetCommitRequest { commit, producer, .. } = request;
-        let (name, me) = (commit.group, self.me);
+        let name = commit.group;
+        let me = self.me;
         let Some(shard) = self.shards.get_mut(&id) else { return Err(ErrorCode::NotCoordinator) };
         match shard.groups.get(&name) {
             // Before KIP-447, a producer did not say on behalf of which member it commits.

@@ -65,7 +65,8 @@ impl Broker {
     pub(super) fn apply_control_request(&mut self, now: Time, envelope: Envelope, out: &mut Out) {
         let Plane::ZooKeeper(plane) = &mut self.plane else { return };
         let Message::Control(message) = &envelope.message else { return };
-        let (to, correlation) = (envelope.from, envelope.correlation);
+        let to = envelope.from;
+        let correlation = envelope.correlation;
         let mut changed = Vec::new();
         let response = match &**message {
             ControlMessage::LeaderAndIsrRequest(request) => {
@@ -78,7 +79,8 @@ impl Broker {
                         return plane.read_configs(now, topics, before, out);
                     }
                     let ctx = self.ctx();
-                    let (replicas, image) = (&mut self.replicas, &self.image);
+                    let replicas = &mut self.replicas;
+                    let image = &self.image;
                     let (response, which) = replicas.become_leader_or_follower(now, image, ctx, request, out);
                     changed = which;
                     response
@@ -121,7 +123,8 @@ impl Broker {
             return ErrorCode::StaleControllerEpoch;
         }
         cache::update(Arc::make_mut(&mut self.image), request);
-        let (partitions, brokers) = (request.partitions.len() as u32, request.live_brokers.len() as u32);
+        let partitions = request.partitions.len() as u32;
+        let brokers = request.live_brokers.len() as u32;
         out.note(Note::MetadataCacheUpdated { controller, partitions, brokers });
         let Plane::ZooKeeper(plane) = &mut self.plane else { return ErrorCode::None };
         if plane.known_controller.replace(controller) != Some(controller) {

@@ -154,7 +154,8 @@ mod tests {
     /// Whether changes are published at `now`, given the times of the last change and the last publication, in seconds.
     fn is_due(now: u64, last_change: u64, last_published: u64) -> bool {
         let at = |seconds: u64| Time(seconds * 1_000_000);
-        let (last_change, last_published) = (at(last_change), at(last_published));
+        let last_change = at(last_change);
+        let last_published = at(last_published);
         IsrChanges { last_change, last_published, ..IsrChanges::default() }.is_due(at(now))
     }
 

@@ -179,7 +179,8 @@ impl ReplicaManager {
             }
             RaftEvent::Truncated { from, to, .. } => {
                 let Some(partition) = self.partitions.get_mut(&id) else { return false };
-                let (leader_epoch, hw) = (partition.leader_epoch, partition.hw);
+                let leader_epoch = partition.leader_epoch;
+                let hw = partition.hw;
                 partition.hw = hw.min(to);
                 out.note(Note::LogTruncated { partition: id, from, to, leader_epoch, hw });
                 false
@@ -238,7 +239,8 @@ impl ReplicaManager {
     ) -> Option<(Offset, Offset)> {
         let count = Record::count_of(&records);
         let replica = self.disk.replicas.get(&id)?;
-        let (base, epoch) = (replica.leo(), replica.vote.epoch);
+        let base = replica.leo();
+        let epoch = replica.vote.epoch;
         out.note(Note::RecordsAppended { partition: id, base, count, epoch });
         let base = self.with_group(now, image, id, None, out, |group, disk, out| {
             group.append(disk, now, records, out)

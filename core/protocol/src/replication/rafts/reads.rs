@@ -221,7 +221,8 @@ impl ReplicaManager {
         question: &ReadRequest,
         out: &mut Out,
     ) -> (ShortMap<TopicPartition, u32>, Vec<TopicPartition>) {
-        let (mut waits, mut refused) = (ShortMap::new(), Vec::new());
+        let mut waits = ShortMap::new();
+        let mut refused = Vec::new();
         for partition in question.partitions() {
             let group = self.rafts.as_ref().and_then(|rafts| rafts.groups.get(&partition));
             let Some(group) = group.filter(|group| group.is_leader() && !group.is_in_doubt(now)) else {
@@ -242,7 +243,8 @@ impl ReplicaManager {
     fn unknown_here(&self, request: &FetchRequest, out: &mut Out) -> ShortMap<TopicPartition, u32> {
         let mut waits = ShortMap::new();
         for asked in &request.partitions {
-            let (partition, offset) = (asked.partition, asked.fetch_offset);
+            let partition = asked.partition;
+            let offset = asked.fetch_offset;
             let group = self.rafts.as_ref().and_then(|rafts| rafts.groups.get(&partition));
             let Some(group) = group.filter(|group| group.is_leader() && group.high_watermark() <= offset)
             else {
@@ -286,7 +288,8 @@ impl ReplicaManager {
                 continue;
             }
             read.waits.remove(&id);
-            let (reader, waited) = (read.from, now.since(read.asked));
+            let reader = read.from;
+            let waited = now.since(read.asked);
             let done = read.waits.is_empty();
             if leads {
                 out.note(Note::ReadConfirmed { partition: id, reader, waited });
@@ -350,7 +353,8 @@ impl ReplicaManager {
     /// Times out a read. Unconfirmed partitions are rejected, and missing follower responses count as unknown.
     pub(super) fn expire_read(&mut self, now: Time, image: &Image, key: u32, out: &mut Out) {
         let Some(read) = self.take_read(key) else { return };
-        let (reader, waited) = (read.from, now.since(read.asked));
+        let reader = read.from;
+        let waited = now.since(read.asked);
         let unconfirmed = read.waits.iter().filter(|(_, owed)| **owed == 0).map(|(&partition, _)| partition);
         let mut unconfirmed: Vec<TopicPartition> = unconfirmed.collect();
         for &partition in &unconfirmed {
@@ -380,7 +384,8 @@ impl ReplicaManager {
             ReadRequest::Offset(request) => {
                 let mut response = self.list_offsets(image, *request);
                 if unconfirmed.contains(&request.partition) {
-                    (response.error, response.offset) = (ErrorCode::NotLeaderOrFollower, Offset(0));
+                    response.error = ErrorCode::NotLeaderOrFollower;
+                    response.offset = Offset(0);
                 }
                 Message::ListOffsetsResponse(response)
             }
@@ -391,8 +396,9 @@ impl ReplicaManager {
                     .iter_mut()
                     .filter(|partition| unconfirmed.contains(&partition.partition))
                 {
-                    (answer.error, answer.leader_epoch, answer.end_offset) =
-                        (ErrorCode::NotLeaderOrFollower, None, None);
+                    answer.error = ErrorCode::NotLeaderOrFollower;
+                    answer.leader_epoch = None;
+                    answer.end_offset = None;
                 }
                 Message::OffsetForLeaderEpochResponse(response)
             }
@@ -414,7 +420,8 @@ impl ReplicaManager {
         for answer in &mut partitions {
             let id = answer.partition;
             if unconfirmed.contains(&id) {
-                (answer.error, answer.data) = (ErrorCode::NotLeaderOrFollower, Fetched::Records(Vec::new()));
+                answer.error = ErrorCode::NotLeaderOrFollower;
+                answer.data = Fetched::Records(Vec::new());
             }
             if let Some(&(from, entry)) = read.found.get(&id) {
                 add_found(answer, request, from, entry, out);
@@ -454,7 +461,9 @@ fn add_found(
     if matches!(&answer.data, Fetched::Records(records) if !records.is_empty()) {
         return;
     }
-    let (partition, offset, hw) = (answer.partition, asked.fetch_offset, answer.high_watermark);
+    let partition = answer.partition;
+    let offset = asked.fetch_offset;
+    let hw = answer.high_watermark;
     if hw <= offset {
         out.note(Note::UncommittedReturned { partition, offset, hw, from });
     }

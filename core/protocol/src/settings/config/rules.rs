@@ -224,12 +224,13 @@ impl Settings {
         if self.group_protocol == GroupProtocol::Consumer && self.release.is_before(Release::V4_0) {
             warnings.push(Warning::ConsumerProtocolTooNew);
         }
-        let (session, heartbeat) =
-            (self.group_consumer_session_timeout, self.group_consumer_heartbeat_interval);
+        let session = self.group_consumer_session_timeout;
+        let heartbeat = self.group_consumer_heartbeat_interval;
         if !CONSUMER_SESSIONS.contains(&session) || !CONSUMER_HEARTBEATS.contains(&heartbeat) {
             warnings.push(Warning::ConsumerGroupTimes { session, heartbeat });
         }
-        let (heartbeat, session) = (self.heartbeat_interval, self.session_timeout);
+        let heartbeat = self.heartbeat_interval;
+        let session = self.session_timeout;
         if heartbeat >= session {
             warnings.push(Warning::ConsumerHeartbeatNotBelowSession { heartbeat, session });
         }
@@ -250,7 +251,8 @@ impl Settings {
     }
 
     fn warn_of_sessions(&self, warnings: &mut Vec<Warning>) {
-        let (heartbeat, session) = (self.broker_heartbeat_interval, self.broker_session_timeout);
+        let heartbeat = self.broker_heartbeat_interval;
+        let session = self.broker_session_timeout;
         if heartbeat >= session {
             warnings.push(Warning::HeartbeatNotBelowSession { heartbeat, session });
         } else if heartbeat * 2 > session {
@@ -276,11 +278,13 @@ impl Settings {
             warnings.push(Warning::NoRetries);
         }
         if self.retry_backoff > self.retry_backoff_max {
-            let (backoff, max) = (self.retry_backoff, self.retry_backoff_max);
+            let backoff = self.retry_backoff;
+            let max = self.retry_backoff_max;
             warnings.push(Warning::StaticRetryBackoff { backoff, max });
         }
         if self.fetch_max_wait >= self.request_timeout {
-            let (wait, timeout) = (self.fetch_max_wait, self.request_timeout);
+            let wait = self.fetch_max_wait;
+            let timeout = self.request_timeout;
             warnings.push(Warning::FetchWaitNotBelowRequestTimeout { wait, timeout });
         }
     }

@@ -131,7 +131,8 @@ impl NodeId {
             "u" | "consumer" => NodeKind::Consumer,
             _ => return Err(wrong()),
         };
-        let (range, number): (Range, u32) = (kind.range(), digits.parse().map_err(|_| wrong())?);
+        let range: Range = kind.range();
+        let number: u32 = digits.parse().map_err(|_| wrong())?;
         let first = if kind == NodeKind::Broker { 0 } else { 1 };
         match u16::try_from(number) {
             Ok(number) if (first..=range.max).contains(&number) => Ok(range.id(number)),

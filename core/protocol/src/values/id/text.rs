@@ -116,7 +116,8 @@ impl Ord for Text {
         if self.length != INTERNED || other.length != INTERNED {
             return (self.length, self.bytes).cmp(&(other.length, other.bytes));
         }
-        let (this, that) = (self.as_bytes(), other.as_bytes());
+        let this = self.as_bytes();
+        let that = other.as_bytes();
         (this.len(), this).cmp(&(that.len(), that))
     }
 }
@@ -190,7 +191,8 @@ mod tests {
             Text::new(&format!("a-name-that-is-longer-than-its-room-{end}"))
                 .expect("the text is within the length limit")
         };
-        let (later, sooner) = (text("b"), text("a"));
+        let later = text("b");
+        let sooner = text("a");
         assert_eq!(later, text("b"));
         assert!(sooner < later && digest(sooner) != digest(later) && digest(later) == digest(text("b")));
         assert!(Text::new("short") < Some(sooner));

@@ -116,7 +116,8 @@ impl Trace {
             {
                 let request = self.sent_now();
                 if request.is_some() || self.first == Some(first) {
-                    (self.first, self.request) = (Some(first), request);
+                    self.first = Some(first);
+                    self.request = request;
                     self.add_moment(Picture::Sent, node, note, None, false);
                 }
             }
@@ -221,7 +222,8 @@ impl Trace {
     }
 
     fn carrier(&self) -> Option<Carrier> {
-        let (packet, from) = (self.arrived()?, self.replay.step().delivered?.from);
+        let packet = self.arrived()?;
+        let from = self.replay.step().delivered?.from;
         let left =
             self.replay.step().cause.filter(|cause| self.replay.event().0 - cause.0 < MAX_EVENT_TIMES as u64);
         Some(Carrier {

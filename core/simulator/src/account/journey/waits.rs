@@ -58,7 +58,8 @@ pub(super) fn of(trace: &Trace) -> Vec<Wait> {
 
 /// Finds what the high watermark is waiting for.
 fn held_up(trace: &Trace, leader: Option<NodeId>, wait: &mut impl FnMut(Picture, &'static str, &[NodeId])) {
-    let (world, of) = (trace.replay.sim().world(), trace.journey().track.partition);
+    let world = trace.replay.sim().world();
+    let of = trace.journey().track.partition;
     let Some(leader) = leader else {
         return wait(Picture::Committed, "leaderless", &[]);
     };

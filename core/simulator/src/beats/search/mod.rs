@@ -104,7 +104,9 @@ impl Search {
     pub fn new(sim: Sim, time: Time, subject: Subject, stretch: Stretch) -> Search {
         let from = Position { event: sim.event(), time: time.max(sim.now()) };
         let view = outline(&sim, subject);
-        let (parts, pulses, sites) = (Vec::new(), Vec::new(), Vec::new());
+        let parts = Vec::new();
+        let pulses = Vec::new();
+        let sites = Vec::new();
         let beat = Beat { subject, kind: Kind::Idle, from, to: from, parts, countdown: None, pulses, sites };
         let running = countdowns(&sim, &view, subject);
         let workload_is_routine = folds(&view, &running, stretch);

@@ -63,7 +63,8 @@ impl ReplicaStep<'_> {
 
     /// Whether the replica led this epoch when last observed and still does.
     pub(crate) fn still_leads(&self) -> bool {
-        let (before, now) = (&self.before, &self.now);
+        let before = &self.before;
+        let now = &self.now;
         let leads = before.role == ObservedRole::Leader && now.role == ObservedRole::Leader;
         leads && before.incarnation == now.incarnation && before.leader_epoch == now.leader_epoch
     }

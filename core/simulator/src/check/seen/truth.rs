@@ -37,7 +37,8 @@ impl PartitionDelta {
     /// The out-of-sync replica that becomes the only ISR member when a reassignment is reverted. This is the first
     /// original replica, if no original replica is in the ISR (`PartitionReassignmentRevert`).
     pub(crate) fn unclean_revert(&self) -> Option<NodeId> {
-        let (before, after) = (self.before?, &self.after);
+        let before = self.before?;
+        let after = &self.after;
         let reverts = Reassignment::of(&before).is_in_progress() && !Reassignment::of(after).is_in_progress();
         if !reverts {
             return None;

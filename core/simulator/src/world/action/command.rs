@@ -205,7 +205,8 @@ pub(super) fn command(line: &str, names: &Names) -> Result<Command, String> {
         ["add-voter", node, disk @ ..] => voter(node, disk).map(Command::AddVoter),
         ["remove-voter", node] => Ok(Command::RemoveVoter(NodeId::parse(node)?)),
         ["reassign", partition, list] => {
-            let (partition, target) = (names.partition(partition)?, Some(brokers(list)?));
+            let partition = names.partition(partition)?;
+            let target = Some(brokers(list)?);
             Ok(Command::Reassign { partition, target })
         }
         ["cancel-reassignment", partition] => {

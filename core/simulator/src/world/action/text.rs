@@ -172,7 +172,8 @@ fn links(parts: &[&str]) -> Result<Vec<Link>, String> {
     match parts {
         [from, "->", to] => Ok(vec![Link { from: NodeId::parse(from)?, to: NodeId::parse(to)? }]),
         [a, b] => {
-            let (a, b) = (NodeId::parse(a)?, NodeId::parse(b)?);
+            let a = NodeId::parse(a)?;
+            let b = NodeId::parse(b)?;
             Ok(vec![Link { from: a, to: b }, Link { from: b, to: a }])
         }
         _ => Err(String::from("expected a link, such as 'broker-1 broker-2' or 'broker-1 -> broker-2'")),

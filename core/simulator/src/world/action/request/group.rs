@@ -80,7 +80,8 @@ fn parse_join(head: &mut Reader<'_>, entries: &mut Entries<'_>) -> Result<JoinGr
         instance: head.option("instance")?,
         requires_known_member: !head.flag("before-v4"),
         protocols: entries.read(|entry| {
-            let (strategy, topics) = (entry.value("strategy")?, entry.value("topic list")?);
+            let strategy = entry.value("strategy")?;
+            let topics = entry.value("topic list")?;
             let owned = entry.option("owned")?.unwrap_or_default();
             Ok((
                 strategy,
@@ -99,7 +100,8 @@ fn parse_commit(head: &mut Reader<'_>, entries: &mut Entries<'_>) -> Result<Offs
         ..OffsetCommitRequest::default()
     };
     commit.offsets = entries.read(|entry| {
-        let (partition, offset) = (entry.value("partition")?, entry.value("offset")?);
+        let partition = entry.value("partition")?;
+        let offset = entry.value("offset")?;
         commit.epochs.extend(entry.option("epoch")?.map(|epoch| (partition, epoch)));
         commit.metadata.extend(entry.option("metadata")?.map(|id| (partition, id)));
         Ok((partition, offset))

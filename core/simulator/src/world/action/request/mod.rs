@@ -28,7 +28,8 @@ use kraftscope_protocol::wire::{
 pub(super) fn parse(client: NodeId, words: &[&str], names: &Names) -> Result<RequestHandle, String> {
     let parts: Vec<&[&str]> = words.split(|word| *word == ";").collect();
     let (head, parts) = parts.split_first().ok_or("the request is missing")?;
-    let (mut head, mut entries) = (Reader::new(head, names), Entries { parts, names });
+    let mut head = Reader::new(head, names);
+    let mut entries = Entries { parts, names };
     let api = head.word("request")?;
     let invalid = |error| format!("request '{api}': {error}");
     let message = parse_message(client, api, &mut head, &mut entries).map_err(invalid)?;
@@ -52,7 +53,8 @@ fn parse_message(
         "produce" => Message::ProduceRequest(produce::parse(client, head, entries)?),
         "fetch" => {
             let partitions = entries.read(|entry| {
-                let (partition, offset) = (entry.value("partition")?, entry.value("offset")?);
+                let partition = entry.value("partition")?;
+                let offset = entry.value("offset")?;
                 let position = FetchPartition::of_consumer(partition, offset, entry.value("limit")?);
                 Ok(FetchPartition { current_leader_epoch: entry.option("epoch")?, ..position })
             })?;

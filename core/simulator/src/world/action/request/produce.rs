@@ -41,7 +41,9 @@ pub(super) fn parse(
     head: &mut Reader<'_>,
     entries: &mut Entries<'_>,
 ) -> Result<ProduceRequest, String> {
-    let (acks, timeout, id) = (head.value("acks")?, head.value("timeout")?, head.option("transactional.id")?);
+    let acks = head.value("acks")?;
+    let timeout = head.value("timeout")?;
+    let id = head.option("transactional.id")?;
     let names = entries.names;
     let mut batches: Vec<ProduceBatch> = Vec::new();
     // The first record of the current batch, without a key, size or timestamp.
@@ -57,7 +59,8 @@ pub(super) fn parse(
         let batch =
             batches.last_mut().ok_or("records must follow a batch, as in '; orders-0 17 ; 3 key-1'")?;
         let previous = batch.records.last().copied().unwrap_or(Record { count: 0, ..first });
-        let (begin, count) = (u32::from(previous.stamp.index) + previous.count, u32::parse(word, names)?);
+        let begin = u32::from(previous.stamp.index) + previous.count;
+        let count = u32::parse(word, names)?;
         if count == 0 || count > (MAX_BATCH_RECORDS - begin).min(MAX_REQUEST_RECORDS - total) {
             return Err(format!(
                 "a batch has 1 to {MAX_BATCH_RECORDS} records, and a request at most {MAX_REQUEST_RECORDS}"
