@@ -278,8 +278,9 @@ fn two_views_never_give_different_values_for_one_fact() {
         check("the outages", Span(blocked) + NOTICEABLE >= longest);
         // A Raft group without a majority counts as leaderless. Its leader still acknowledges writes with `acks=1`, so
         // only the reads have to stop.
-        let is_exempt = sim.view(0).mode.replication() != ReplicationPlane::Isr
-            && sim.view(0).producers.iter().all(|producer| producer.acks == Acks::One);
+        let view = sim.view(0);
+        let is_exempt = view.mode.replication() != ReplicationPlane::Isr
+            && view.producers.iter().all(|producer| producer.acks == Acks::One);
         let stopped = if is_exempt { time_without_reads(&history) } else { Span(blocked) };
         check("the time without a leader", stopped >= measured.leaderless_total);
         let wait = account.waits().iter().max_by_key(|wait| wait.span()).expect("a write");
