@@ -63,6 +63,7 @@ pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use scenes::Backdrop;
 pub use scenes::group::lag::lag_history;
 pub use scenes::journey::thumbnail;
+pub use state::annotated::AnnotatedStage;
 pub use state::machine::Machine;
 #[doc(hidden)]
 pub use state::servers::is_shutting_down;

@@ -4,7 +4,8 @@
 
 use crate::keyframes::Footage;
 use crate::{
-    Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history, motion_millis, svg,
+    AnnotatedStage, Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history,
+    motion_millis, svg,
 };
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
@@ -137,14 +138,19 @@ impl Clip {
             subject: self.subject,
             room: size,
             hidden: &self.hidden,
-            viewer: Viewer { lag: &self.lag, record_label: self.record_label, ..Viewer::default() },
+            viewer: Viewer { lag: &self.lag, ..Viewer::default() },
         }
+    }
+
+    /// That stage with the marks of the clip's lesson.
+    pub fn annotate<'a>(&self, stage: &Stage<'a>) -> AnnotatedStage<'a> {
+        AnnotatedStage::of(stage).with_record_label(self.record_label)
     }
 
     /// The cluster at a position, without the marks of a beat. `cursor` is a copy of the run, which this moves.
     pub fn still(&self, cursor: &mut History, stage: &Stage<'_>, at: Position) -> Picture {
         cursor.seek(at.event);
-        stage.still(&self.snapshot(cursor), at.time)
+        self.annotate(stage).still(&self.snapshot(cursor), at.time)
     }
 
     /// All frames of a beat, [`FRAME_MILLIS`] apart.
@@ -159,7 +165,7 @@ impl Clip {
     pub fn footage(&self) -> Vec<Footage> {
         let mut cursor = self.history.clone();
         let footage = |step| Footage::of_step(&mut cursor, step, |cursor| self.snapshot(cursor));
-        self.steps.iter().map(footage).collect()
+        self.steps.iter().map(footage).map(|footage| footage.with_record_label(self.record_label)).collect()
     }
 
     /// The last frame of each beat.
@@ -185,6 +191,7 @@ impl Clip {
         beat: &Beat,
         progress: impl Iterator<Item = f64>,
     ) -> Vec<Picture> {
+        let stage = &self.annotate(stage);
         let snapshot = |cursor: &History| self.snapshot(cursor);
         match self.steps.iter().find(|step| step.beat == *beat) {
             Some(step) if !beat.is_lapse() => {

@@ -17,7 +17,7 @@ use crate::place::Place;
 use crate::script::{Callout, Phase, Schedule, Script, Token};
 use crate::slots::{self, Label};
 use crate::timing::time_at;
-use crate::{Snapshot, Stage, countdown, hearsay};
+use crate::{AnnotatedStage, Snapshot, countdown, hearsay};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -58,7 +58,7 @@ pub struct Take {
     landmarks: Landmarks,
 }
 
-impl Stage<'_> {
+impl AnnotatedStage<'_> {
     /// Prepares a beat in which something happens.
     pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
         let beat = &*after.witnessed(beat);
@@ -137,16 +137,7 @@ impl Stage<'_> {
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
-    pub fn sample(
-        &self,
-        history: &mut History,
-        beat: &Beat,
-        progress: impl Iterator<Item = f64>,
-    ) -> Vec<Picture> {
-        self.sample_with(history, beat, progress, |history| Snapshot::of(history.sim(), self.subject))
-    }
-
-    /// The same, where `snapshot` decides how the cluster at the cursor is seen.
+    /// `snapshot` decides how the cluster at the cursor is seen.
     pub(crate) fn sample_with(
         &self,
         history: &mut History,

@@ -1,6 +1,6 @@
 //! A picture under construction, with the places that messages travel between.
 
-use crate::Stage;
+use crate::AnnotatedStage;
 use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::insight::Insight;
@@ -36,7 +36,7 @@ const BARE_BELOW: f64 = 420.0;
 /// What a scene draws.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scene<'a, 'v> {
-    pub(crate) stage: &'a Stage<'a>,
+    pub(crate) stage: &'a AnnotatedStage<'a>,
     pub(crate) view: &'v ClusterView,
     pub(crate) machines: &'v [Machine],
     /// The point of view, unless the scene shows everything.
@@ -157,7 +157,7 @@ pub(crate) struct Cell {
 }
 
 /// A picture and its geography, on the stage that it is drawn for.
-pub(crate) type Canvas<'a> = Sheet<&'a Stage<'a>>;
+pub(crate) type Canvas<'a> = Sheet<&'a AnnotatedStage<'a>>;
 
 /// A picture and its geography. Without a stage, it can be kept between frames.
 #[derive(Clone, Debug)]

@@ -188,7 +188,7 @@ pub(crate) fn cached_leader(scene: &Scene<'_, '_>, producer: NodeId) -> Option<N
         let mut leaders = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader);
         crowned(row) != Some(cached) && leaders.any(|copy| copy.broker == cached && copy.health == Health::Up)
     };
-    let is_withheld = scene.stage.viewer.guesses.iter().any(|guess| guess.offers(cached))
+    let is_withheld = scene.stage.guesses.iter().any(|guess| guess.offers(cached))
         && scene.stage.subject.partitions(scene.view).any(is_zombie);
     (!is_withheld).then_some(cached)
 }

@@ -15,7 +15,7 @@ const KEY: &str = "guess ";
 const BADGE_EMS: f64 = 0.72;
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
-    let guesses = canvas.stage.viewer.guesses;
+    let guesses = canvas.stage.guesses;
     let all: Vec<Vec<Rect>> = guesses.iter().map(|guess| areas(canvas, guess)).collect();
     // Offering only the options that fit a small stage would steer the choice.
     if is_open(canvas) && all.iter().any(Vec::is_empty) {
@@ -45,7 +45,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
 }
 
 fn is_open(canvas: &Canvas<'_>) -> bool {
-    canvas.stage.viewer.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
+    canvas.stage.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
 }
 
 /// Where an option's spots are drawn. Neighbours share one area.

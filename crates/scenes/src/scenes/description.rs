@@ -9,7 +9,7 @@ use crate::parts::meaning;
 use crate::picture::{Hit, Item, Layer, Target};
 use crate::place::Place;
 use crate::script::{self, Phase, Script};
-use crate::{Snapshot, Stage, countdown, handles, lapse, motion};
+use crate::{AnnotatedStage, Snapshot, Stage, countdown, handles, lapse, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
 use kraftscope_core::time::Time;
@@ -32,8 +32,8 @@ pub struct Section {
     pub lines: Vec<String>,
 }
 
-impl Stage<'_> {
-    /// Describes [`Stage::still`], or a wait that has reached `time`.
+impl AnnotatedStage<'_> {
+    /// Describes [`Self::still`], or a wait that has reached `time`.
     pub fn describe(&self, wait: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Vec<Section> {
         let stage = self.with_ample_room();
         let wait = wait.map(|beat| snapshot.witnessed(beat));
@@ -48,7 +48,7 @@ impl Stage<'_> {
         Outline::of(&canvas).sections()
     }
 
-    /// Describes the last frame of [`Stage::take`].
+    /// Describes the last frame of [`Self::take`].
     pub fn describe_beat(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Vec<Section> {
         let stage = self.with_ample_room();
         let beat = &*after.witnessed(beat);
@@ -71,7 +71,8 @@ impl Stage<'_> {
     }
 
     fn with_ample_room(&self) -> Self {
-        Stage { room: (self.room.0.max(MIN_ROOM.0), self.room.1.max(MIN_ROOM.1)), ..*self }
+        let room = (self.room.0.max(MIN_ROOM.0), self.room.1.max(MIN_ROOM.1));
+        AnnotatedStage { plain: Stage { room, ..self.plain }, ..*self }
     }
 }
 

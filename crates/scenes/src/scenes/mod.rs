@@ -9,6 +9,7 @@ pub(crate) mod journey;
 pub(crate) mod log;
 pub(crate) mod metadata;
 pub(crate) mod partition;
+mod plain;
 pub(crate) mod quorum;
 pub mod sequence;
 pub(crate) mod zookeeper;
@@ -17,8 +18,8 @@ use crate::canvas::{self, Canvas, Cues, Sheet};
 use crate::lapse::{draw_clock, draw_traffic};
 use crate::script::Script;
 use crate::{
-    Landmarks, Picture, Snapshot, Stage, clients, countdown, handles, hearsay, links, parts, stranded,
-    time_at,
+    AnnotatedStage, Landmarks, Picture, Snapshot, clients, countdown, handles, hearsay, links, parts,
+    stranded, time_at,
 };
 use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::time::Time;
@@ -30,7 +31,7 @@ use kraftscope_core::view::ClusterView;
 #[derive(Clone, Debug)]
 pub struct Backdrop(Sheet<()>);
 
-impl Stage<'_> {
+impl AnnotatedStage<'_> {
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
         let mut canvas = self.lay_out_at_rest(None, snapshot, time);
@@ -42,7 +43,7 @@ impl Stage<'_> {
         canvas.picture
     }
 
-    /// What can be asked about in [`Stage::still`], or in a frame of [`Stage::lapse`].
+    /// What can be asked about in [`Self::still`], or in a frame of [`Self::lapse`].
     pub fn landmarks(&self, lapse: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Landmarks {
         let lapse = lapse.map(|beat| snapshot.witnessed(beat));
         Landmarks::of(&self.lay_out_at_rest(lapse.as_deref(), snapshot, time))
@@ -68,7 +69,7 @@ impl Stage<'_> {
         Backdrop(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)).with_stage(()))
     }
 
-    /// Like [`Stage::lapse`], with the layout of another frame of the same beat, cluster and stage.
+    /// Like [`Self::lapse`], with the layout of another frame of the same beat, cluster and stage.
     #[doc(hidden)]
     pub fn lapse_over(&self, backdrop: Backdrop, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
         draw_lapse(backdrop.0.with_stage(self), &now.witnessed(beat), now, progress)

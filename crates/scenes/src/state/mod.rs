@@ -1,5 +1,6 @@
 //! What a scene knows: its stage, and the cluster at one event. Nothing here draws.
 
+pub(crate) mod annotated;
 pub mod belief;
 pub mod choice;
 pub(crate) mod committed;

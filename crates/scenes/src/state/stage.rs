@@ -1,6 +1,5 @@
 //! Which scene is drawn, and for whom.
 
-use crate::guess::Guess;
 use crate::layout::Viewport;
 use crate::picture::Hit;
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject};
@@ -8,7 +7,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Rule;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::{RecordLabel, Sign};
+use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 use kraftscope_words::{capital, t};
@@ -47,10 +46,6 @@ pub struct Viewer<'a> {
     pub lag: &'a [(Time, u64)],
     /// Whether the scene is one of several that are compared.
     pub is_pane: bool,
-    /// The number that a lesson shows on each record.
-    pub record_label: Option<RecordLabel>,
-    /// The options of a lesson's question that are marked.
-    pub guesses: &'a [Guess],
 }
 
 impl Viewer<'_> {

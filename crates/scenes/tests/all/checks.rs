@@ -9,7 +9,9 @@ use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Take, Viewer, lag_history, time_at};
+use kraftscope_scenes::{
+    AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Take, Viewer, lag_history, time_at,
+};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -108,10 +110,10 @@ impl Findings {
                         lag: &lag,
                         is_pane: screen.is_pane(),
                         details: self.is_sandbox,
-                        record_label: self.record_label,
                         ..Viewer::default()
                     },
                 };
+                let stage = AnnotatedStage::of(&stage).with_record_label(self.record_label);
                 self.frames += SAMPLES.len();
                 for (rule, verdict) in verdicts(&stage, screen, &beat, &snapshots) {
                     self.check(rule, || format!("{place}, {} {}", screen.lang.tag(), screen.name), verdict);
@@ -123,7 +125,7 @@ impl Findings {
 
 /// Each rule with its result for one beat on one screen.
 fn verdicts(
-    stage: &Stage<'_>,
+    stage: &AnnotatedStage<'_>,
     screen: Screen,
     beat: &Beat,
     snapshots: &[Snapshot],

@@ -9,7 +9,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
 use kraftscope_tutorials::{Chapter, Lesson, Spot};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -19,13 +19,14 @@ const PHONE: (f64, f64) = (390.0, 456.0);
 const PRODUCER: NodeId = NodeId::producer(1);
 
 fn still(history: &History, size: (f64, f64)) -> Picture {
-    still_for(history, size, Viewer::default())
+    still_for(history, size, Viewer::default(), &[])
 }
 
-fn still_for(history: &History, size: (f64, f64), viewer: Viewer<'_>) -> Picture {
+fn still_for(history: &History, size: (f64, f64), viewer: Viewer<'_>, guesses: &[Guess]) -> Picture {
     let subject = Subject::Partition(TopicPartition::default());
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    Stage { viewer, ..Stage::new(words, subject, size) }
+    AnnotatedStage::of(&Stage { viewer, ..Stage::new(words, subject, size) })
+        .with_guesses(guesses)
         .still(&Snapshot::of(history.sim(), subject), history.now())
 }
 
@@ -65,7 +66,7 @@ fn the_usual_lesson_scrolls_only_on_the_lowest_stages() {
     let history = cluster(Mode::KRaft, 1, SMALL);
     for screen in stages::SCREENS.iter() {
         let picture =
-            still_for(&history, screen.size, Viewer { is_pane: screen.is_pane(), ..Viewer::default() });
+            still_for(&history, screen.size, Viewer { is_pane: screen.is_pane(), ..Viewer::default() }, &[]);
         let is_low = screen.size.1 / picture.scale < if screen.is_pane() { 275.0 } else { 300.0 };
         assert!(is_low || picture.height * picture.scale < screen.size.1 + 1.0, "{}", screen.name);
     }
@@ -164,7 +165,7 @@ fn no_wire_points_at_a_zombie_while_a_question_offers_it() {
     let history = after_card("09-zombie-leader", 3);
     for (status, is_shown) in [(GuessStatus::Open, false), (GuessStatus::Chosen, true)] {
         let guesses = [Guess { option: 0, spots: vec![Spot::Node(NodeId::broker(1))], status }];
-        let picture = still_for(&history, LAPTOP, Viewer { guesses: &guesses, ..Viewer::default() });
+        let picture = still_for(&history, LAPTOP, Viewer::default(), &guesses);
         assert_eq!(picture.items.iter().any(|item| item.key.starts_with("link producer")), is_shown);
         assert_eq!(texts_of(&picture, Some(PRODUCER)).contains(&"thinks broker 1 leads"), is_shown);
     }

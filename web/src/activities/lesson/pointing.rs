@@ -46,7 +46,7 @@ mod tests {
     use crate::activities::lesson::pacing_tests::{open, state};
     use crate::i18n::Lang;
     use kraftscope_scenes::geometry::Point;
-    use kraftscope_scenes::{NARROW_BELOW, Stage, Viewer};
+    use kraftscope_scenes::{AnnotatedStage, NARROW_BELOW, Stage};
     use kraftscope_tutorials::{CHAPTERS, Chapter, TRACKS};
     use std::collections::BTreeSet;
 
@@ -62,10 +62,9 @@ mod tests {
     /// The options that a click on their badge chooses.
     fn clickable(model: &Model, size: (f64, f64)) -> BTreeSet<usize> {
         let picture = model.words(|words| {
-            let viewer = Viewer { guesses: &guesses(model), ..Viewer::default() };
-            let stage =
-                Stage { hidden: &model.hidden(), viewer, ..Stage::new(*words, model.subject(), size) };
-            stage.still(&model.session.snapshot(model.subject()), model.session.now())
+            let stage = Stage { hidden: &model.hidden(), ..Stage::new(*words, model.subject(), size) };
+            let snapshot = model.session.snapshot(model.subject());
+            AnnotatedStage::of(&stage).with_guesses(&guesses(model)).still(&snapshot, model.session.now())
         });
         let badges = picture.guesses().map(|(_, [_, badge])| badge.middle());
         badges

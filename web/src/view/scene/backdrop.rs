@@ -2,7 +2,7 @@
 
 use crate::platform::frame::Layout;
 use kraftscope_core::beats::Beat;
-use kraftscope_scenes::{Backdrop, Picture, Snapshot, Stage};
+use kraftscope_scenes::{AnnotatedStage, Backdrop, Picture, Snapshot};
 use std::rc::Rc;
 
 /// The latest layout, with the beat that it belongs to.
@@ -21,7 +21,7 @@ impl KeptBackdrop {
     /// A frame of a wait. The last one is exact, because it stays on the screen.
     pub(super) fn lapse(
         &mut self,
-        stage: &Stage<'_>,
+        stage: &AnnotatedStage<'_>,
         beat: &Rc<Beat>,
         now: &Snapshot,
         progress: f64,
@@ -51,6 +51,7 @@ mod tests {
     use crate::i18n::words::Words;
     use kraftscope_core::beats::{Progress, Search, Stretch, Subject};
     use kraftscope_core::history::History;
+    use kraftscope_scenes::Stage;
 
     #[test]
     fn a_kept_layout_lets_the_clock_run_but_is_not_used_for_the_last_frame() {
@@ -61,7 +62,7 @@ mod tests {
         assert!(beat.is_lapse());
         let beat: Rc<Beat> = beat.into();
         let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-        let stage = Stage::new(words, Subject::Cluster, (1366.0, 520.0));
+        let stage = AnnotatedStage::of(&Stage::new(words, Subject::Cluster, (1366.0, 520.0)));
         let now = Snapshot::of(history.sim(), stage.subject);
         let exact = |progress| stage.lapse(&beat, &now, progress);
         let mut kept = KeptBackdrop::default();

@@ -2,9 +2,10 @@
 
 use super::{Motion, SAMPLE_MILLIS};
 use crate::clip::Items;
-use crate::{Snapshot, Stage, Take, motion_millis, time_at};
+use crate::{AnnotatedStage, Snapshot, Stage, Take, motion_millis, time_at};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
+use kraftscope_tutorials::RecordLabel;
 use kraftscope_tutorials::storyboard::BeatStep;
 
 /// A beat that has been simulated, and can be drawn in any size and language.
@@ -16,6 +17,8 @@ pub struct Footage {
     snapshots: Vec<Snapshot>,
     /// The cluster at the start of a folded step, whose snapshots belong to its last beat.
     origin: Option<Snapshot>,
+    /// The number that the keyframes show on each record.
+    record_label: Option<RecordLabel>,
 }
 
 impl Footage {
@@ -42,7 +45,7 @@ impl Footage {
         if !beat.is_lapse() {
             snapshots.push(snapshot(history));
         }
-        Footage { beat, snapshots, origin: None }
+        Footage { beat, snapshots, origin: None, record_label: None }
     }
 
     /// The same for a step of a storyboard, which may be several folded beats.
@@ -62,8 +65,13 @@ impl Footage {
         footage
     }
 
+    /// Shows this number on each record of the keyframes.
+    pub(crate) fn with_record_label(self, record_label: Option<RecordLabel>) -> Footage {
+        Footage { record_label, ..self }
+    }
+
     /// The animation of a beat in which something happens.
-    pub(crate) fn take(&self, stage: &Stage<'_>) -> Take {
+    pub(crate) fn take(&self, stage: &AnnotatedStage<'_>) -> Take {
         match &self.origin {
             Some(origin) => stage.take_folded(&self.beat, origin, &self.snapshots[0], self.end()),
             None => stage.take(&self.beat, &self.snapshots[0], self.end()),
@@ -77,6 +85,7 @@ impl Footage {
 
     /// The beat's keyframes on this stage. Their markup is added to `items`.
     pub fn motion(&self, stage: &Stage<'_>, items: &mut Items) -> Motion {
+        let stage = &AnnotatedStage::of(stage).with_record_label(self.record_label);
         let beat = &self.beat;
         if beat.is_lapse() {
             let frames = samples(beat).zip(&self.snapshots);

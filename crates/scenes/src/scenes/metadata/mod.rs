@@ -53,7 +53,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     } else {
         scene.stage.words.topics
     };
-    let stage = Stage { words: Words { topics: names, ..scene.stage.words }, ..*scene.stage };
+    let stage = Stage { words: Words { topics: names, ..scene.stage.words }, ..scene.stage.plain };
     let context = Context { scene, stage, metadata, outcome, focus: Focus::of(scene, outcome) };
     let (mut canvas, plan) = Plan::new(scene);
 

@@ -117,7 +117,5 @@ fn shows_election(scene: &Scene<'_, '_>) -> bool {
 
 /// Whether epochs are named above the records. A drawing's records and labelled records name their own.
 fn names_epochs(scene: &Scene<'_, '_>) -> bool {
-    scene.shows(Sign::Epochs)
-        && !scene.is_drawn()
-        && scene.stage.viewer.record_label != Some(RecordLabel::Epoch)
+    scene.shows(Sign::Epochs) && !scene.is_drawn() && scene.stage.record_label != Some(RecordLabel::Epoch)
 }

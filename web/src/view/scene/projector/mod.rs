@@ -20,7 +20,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{Hit, Landmarks, Picture, Snapshot, Stage, Take, Viewer};
+use kraftscope_scenes::{AnnotatedStage, Hit, Landmarks, Picture, Snapshot, Stage, Take, Viewer};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -160,7 +160,13 @@ impl Projector {
         self.shown = Some(inputs);
     }
 
-    fn compose(&mut self, props: &SceneProps, stage: &Stage<'_>, inputs: &Inputs, tick: &Tick) -> Picture {
+    fn compose(
+        &mut self,
+        props: &SceneProps,
+        stage: &AnnotatedStage<'_>,
+        inputs: &Inputs,
+        tick: &Tick,
+    ) -> Picture {
         let reduced_motion = tick.reduced_motion;
         if inputs.shot.as_ref().is_none_or(|shot| shot.ends.is_some()) {
             self.backdrop.clear();
@@ -212,7 +218,7 @@ impl Projector {
 }
 
 impl SceneProps {
-    fn stage(&self, viewport: (f64, f64), inputs: &Inputs) -> Stage<'_> {
+    fn stage(&self, viewport: (f64, f64), inputs: &Inputs) -> AnnotatedStage<'_> {
         let words = Words { lang: self.lang, mode: inputs.now.view.mode, topics: &self.names };
         let viewer = Viewer {
             selected: self.selected.map(Selection::hit).or(self.causes.first().copied()),
@@ -223,10 +229,9 @@ impl SceneProps {
             applications: &self.applications,
             lag: &self.lag,
             is_pane: self.is_pane,
-            record_label: self.record_label,
-            guesses: &self.guesses,
         };
-        Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer }
+        let stage = Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer };
+        AnnotatedStage::of(&stage).with_record_label(self.record_label).with_guesses(&self.guesses)
     }
 }
 
