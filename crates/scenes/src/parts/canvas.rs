@@ -125,7 +125,7 @@ impl<'v> Scene<'_, 'v> {
         self.view.consumers.iter().filter(move |consumer| self.shows(Sign::Readers) || !is_idle(consumer))
     }
 
-    /// At most `limit` of these, in their order. Those in the cast are kept first.
+    /// At most `limit` of these, in their order. Those in the cast are kept first, and then the selected one.
     pub(crate) fn pick<T>(
         &self,
         all: impl Iterator<Item = T>,
@@ -133,8 +133,13 @@ impl<'v> Scene<'_, 'v> {
         limit: usize,
     ) -> Vec<T> {
         let mut all: Vec<T> = all.collect();
+        let is_in_cast = |item: &T| self.script.cast.contains(&id(item));
+        let is_selected = |item: &T| self.stage.viewer.selected == Some(Hit::Node(id(item)));
         while all.len() > limit {
-            let spare = all.iter().rposition(|item| !self.script.cast.contains(&id(item)));
+            let spare = all
+                .iter()
+                .rposition(|item| !is_in_cast(item) && !is_selected(item))
+                .or_else(|| all.iter().rposition(|item| !is_in_cast(item)));
             all.remove(spare.unwrap_or(all.len() - 1));
         }
         all

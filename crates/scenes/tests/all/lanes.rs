@@ -305,3 +305,18 @@ fn seven_replicas_fit_a_small_projector() {
         cluster(Mode::KRaft, 1, "brokers 7; topic orders partitions 1 replicas 7; producer topics orders");
     assert!(still(&history, (853.0, 530.0)).height <= 530.0);
 }
+
+#[test]
+fn a_selected_client_is_drawn_although_others_are_left_out() {
+    let producers = "producer topics orders\n".repeat(6);
+    let text = format!("brokers 3\ntopic orders replicas 3\n{producers}----\nuntil ready");
+    let history = History::from_text(&text).expect("a run");
+    let last = Hit::Node(NodeId::producer(6));
+    for size in [LAPTOP, PHONE] {
+        let is_drawn = |selected| {
+            let picture = still_for(&history, size, Viewer { selected, ..Viewer::default() }, &[]);
+            picture.targets.iter().any(|target| target.hit == last)
+        };
+        assert_eq!([None, Some(last)].map(is_drawn), [false, true], "{size:?}");
+    }
+}
