@@ -3,6 +3,7 @@
 use kraftscope_core::history::ScriptTiming;
 use kraftscope_tutorials::{Challenge, Language, Level, read_challenges};
 use std::path::Path;
+use test_support::parallel;
 
 fn read(file: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
@@ -16,22 +17,15 @@ fn words(language: Language) -> Vec<Challenge> {
 
 #[test]
 fn every_solution_solves_its_challenge_and_none_is_shorter_than_par() {
-    let review = |name: String| {
-        let text = read(&Challenge::file(&name));
+    let review = |name: &String| {
+        let text = read(&Challenge::file(name));
         assert!(text.lines().any(|line| line == "timing exact"), "{name} needs the line 'timing exact'");
         let level = Level::read(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(level.timing(), ScriptTiming::Exact, "{name} fails with exact times");
         level.review().into_iter().map(|line| format!("{name}: {line}")).collect::<Vec<_>>()
     };
     let names: Vec<String> = words(Language::English).into_iter().map(|challenge| challenge.name).collect();
-    let (first, second) = names.split_at(names.len() / 2);
-    let found = std::thread::scope(|scope| {
-        let other = scope.spawn(|| second.iter().cloned().flat_map(review).collect::<Vec<_>>());
-        let mut found: Vec<String> = first.iter().cloned().flat_map(review).collect();
-        found.extend(other.join().expect("no thread panicked"));
-        found
-    });
-    assert_eq!(found, Vec::<String>::new());
+    assert_eq!(parallel::map(&names, review).concat(), Vec::<String>::new());
 }
 
 #[test]

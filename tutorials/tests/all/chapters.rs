@@ -3,6 +3,7 @@
 use kraftscope_tutorials::{
     CHAPTERS, CLAIMS, Chapter, Goal, Language, Lesson, Scene, Step, Term, course, glossary,
 };
+use test_support::parallel;
 
 fn lesson(chapter: &Chapter, language: Language) -> Lesson {
     chapter.lesson(language).unwrap_or_else(|error| panic!("{} {language:?}: {error}", chapter.name))
@@ -57,14 +58,10 @@ fn every_chapter_passes_review_in_every_language() {
             .map(|line| format!("{} {}: {line}", chapter.name, language.tag()))
             .collect::<Vec<_>>()
     };
-    let found: Vec<String> = std::thread::scope(|scope| {
-        let begin = |chapter| {
-            scope.spawn(move || Language::WRITTEN.map(|language| review(chapter, language)).concat())
-        };
-        let reading: Vec<_> = CHAPTERS.iter().map(begin).collect();
-        reading.into_iter().flat_map(|read| read.join().expect("no thread panicked")).collect()
+    let found = parallel::map(CHAPTERS, |chapter| {
+        Language::WRITTEN.map(|language| review(chapter, language)).concat()
     });
-    assert_eq!(found, Vec::<String>::new());
+    assert_eq!(found.concat(), Vec::<String>::new());
 }
 
 /// The executable blocks are the same in every language, so English is enough.

@@ -17,7 +17,7 @@ use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Language, Lesson};
 use std::hash::Hasher;
-use std::sync::Mutex;
+use test_support::parallel;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/pinned.txt");
 /// The prefix of a run's header line.
@@ -112,24 +112,6 @@ fn lesson(chapter: &Chapter) -> String {
     all + &shown(&format!("lesson {}, at the end", chapter.name), &history)
 }
 
-/// Executes the runs on two threads, preserving their order.
-fn play(all: &[Pinned<'_>]) -> String {
-    let next = Mutex::new(0..all.len());
-    let played = Mutex::new(vec![String::new(); all.len()]);
-    let work = || {
-        loop {
-            let Some(number) = next.lock().expect("the lock is not poisoned").next() else { return };
-            let text = all[number].play();
-            played.lock().expect("the lock is not poisoned")[number] = text;
-        }
-    };
-    std::thread::scope(|scope| {
-        scope.spawn(work);
-        work();
-    });
-    played.into_inner().expect("the lock is not poisoned").concat()
-}
-
 #[test]
 fn every_run_matches_its_pinned_result() {
     let pinned = std::fs::read_to_string(FILE).expect("pinned.txt is readable");
@@ -140,7 +122,7 @@ fn every_run_matches_its_pinned_result() {
     let all: Vec<Pinned<'_>> =
         CHAPTERS.iter().map(Pinned::Lesson).chain(CLAIMS.iter().map(Pinned::Claim)).collect();
     let all: Vec<Pinned<'_>> = all.into_iter().chain(openings).chain(kept).collect();
-    let played = play(&all);
+    let played = parallel::map(&all, |run| run.play()).concat();
     if std::env::var_os("UPDATE_EXPECT").is_some() {
         std::fs::write(FILE, &played).expect("the file can be written");
         return;

@@ -4,11 +4,11 @@
 //! share links from the single file point there. The build fails if a first visit loads more than
 //! [`MAX_FIRST_LOAD_BYTES`]. For `cargo xtask package`, see [`package`].
 mod package;
-mod parallel;
 mod preview;
 mod verify;
 
 use anyhow::{Context, Result, ensure};
+use launch::parallel;
 use page_server::Site;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -70,9 +70,10 @@ fn run() -> Result<()> {
 /// Writes the page's files. Returns their sizes, without the files that only the articles use.
 fn write_site<'a>(dist: &Path, site: &'a Site) -> Result<Vec<(&'a str, [usize; 3])>> {
     let files: Vec<_> = site.iter().collect();
-    let mut weights = parallel::map(&files, |&(name, file)| {
+    let weights = parallel::map(&files, |&(name, file)| {
         Ok((name, write(dist, name, &file.bytes).with_context(|| name.to_string())?))
-    })?;
+    });
+    let mut weights = weights.into_iter().collect::<Result<Vec<_>>>()?;
     weights.retain(|(name, _)| !name.starts_with(ARTICLES));
     Ok(weights)
 }
@@ -81,12 +82,13 @@ fn write_site<'a>(dist: &Path, site: &'a Site) -> Result<Vec<(&'a str, [usize; 3
 fn write_articles(generator: &Generator, dist: &Path, address: Option<&str>) -> Result<()> {
     let files = generator.all(address)?;
     let painter = preview::Painter::new()?;
-    parallel::map(&Vec::from_iter(&files), |&(name, text)| match name.strip_suffix(".svg") {
+    let written = parallel::map(&Vec::from_iter(&files), |&(name, text)| match name.strip_suffix(".svg") {
         Some(stem) => {
             shell::write(&dist.join(format!("{stem}.png")), painter.png(text).context(name.clone())?)
         }
         None => write(dist, name, text.as_bytes()).map(drop),
-    })?;
+    });
+    written.into_iter().collect::<Result<()>>()?;
     println!("{ARTICLES}: {} pages", files.keys().filter(|name| name.ends_with(".html")).count());
     Ok(())
 }

@@ -5,6 +5,7 @@
 //! and the runner repeats the line in its summary.
 pub mod apt;
 pub mod browsers;
+pub mod parallel;
 mod prerequisites;
 mod programs;
 mod sampling;

@@ -2,4 +2,6 @@
 pub mod runs;
 pub mod sentences;
 
-pub use launch::{Prerequisite, find_program, fixed_sample, is_ci, python_in, sample, sample_unless_ci};
+pub use launch::{
+    Prerequisite, find_program, fixed_sample, is_ci, parallel, python_in, sample, sample_unless_ci,
+};

@@ -283,7 +283,8 @@ const REGRESSIONS: [u64; 3] = [25, 56, 112];
 #[test]
 fn stored_work_survives_any_order_of_events() {
     let seeds: BTreeSet<u64> = test_support::sample(0..300, 3).into_iter().chain(REGRESSIONS).collect();
-    let failed: Vec<_> =
-        seeds.into_iter().filter(|seed| std::panic::catch_unwind(|| Sequence::run(*seed)).is_err()).collect();
+    let failure = |&seed: &u64| std::panic::catch_unwind(|| Sequence::run(seed)).is_err().then_some(seed);
+    let failures = test_support::parallel::map(&Vec::from_iter(seeds), failure);
+    let failed = Vec::from_iter(failures.into_iter().flatten());
     assert!(failed.is_empty(), "seeds {failed:?} failed");
 }

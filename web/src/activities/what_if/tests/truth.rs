@@ -10,7 +10,8 @@ use kraftscope_core::note::{ChangeReason, Note};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
-use kraftscope_tutorials::{CHAPTERS, Lesson};
+use kraftscope_tutorials::{CHAPTERS, Chapter, Lesson};
+use test_support::parallel;
 
 /// Longer than every default timeout, and than the interval of unclean elections.
 const AFTERWARDS: Span = Span::secs(320);
@@ -105,12 +106,14 @@ impl Sweep {
         self.stopped_early += usize::from(!route.is_final);
         if route.is_final { check_afterwards(history) } else { Ok(()) }
     }
+}
 
-    fn report(&self) {
-        let Sweep { checked, stopped_early, failures } = self;
-        println!("{checked} what-ifs, {stopped_early} stopped early, {} failed", failures.len());
-        assert!(failures.is_empty() && checked - stopped_early >= 8, "{failures:#?}");
-    }
+fn report(sweeps: &[Sweep]) {
+    let checked: usize = sweeps.iter().map(|sweep| sweep.checked).sum();
+    let stopped_early: usize = sweeps.iter().map(|sweep| sweep.stopped_early).sum();
+    let failures = Vec::from_iter(sweeps.iter().flat_map(|sweep| &sweep.failures));
+    println!("{checked} what-ifs, {stopped_early} stopped early, {} failed", failures.len());
+    assert!(failures.is_empty() && checked - stopped_early >= 8, "{failures:#?}");
 }
 
 fn same<T: PartialEq + std::fmt::Debug>(what: &str, earlier: &T, later: &T) -> Result<(), String> {
@@ -183,23 +186,26 @@ fn sandbox(mode: Mode, has_group: bool, script: &str) -> Model {
     model
 }
 
+fn sweep_cards(chapter: &Chapter) -> Sweep {
+    let mut sweep = Sweep::default();
+    let mut model = lecture(chapter.name);
+    let mut cards = BTreeSet::new();
+    while stops::stop(&model) != Some(Stop::Summary) {
+        let card = model.activity.lesson().expect("a lesson").step + 1;
+        if cards.insert(card) {
+            let mut rng = Rng::stream(model.session.event().0, card as u64);
+            sweep.check_offers(&model, &format!("{}, card {card}", chapter.name), &mut rng);
+        }
+        press(&mut model);
+    }
+    println!("{}: {} what-ifs, {} failed", chapter.name, sweep.checked, sweep.failures.len());
+    sweep
+}
+
 /// A plan's cards are those of its lessons.
 #[test]
 fn the_what_ifs_of_every_card_are_true_to_their_end() {
-    let mut sweep = Sweep::default();
-    for chapter in test_support::sample(CHAPTERS, 2) {
-        let mut model = lecture(chapter.name);
-        let mut cards = BTreeSet::new();
-        while stops::stop(&model) != Some(Stop::Summary) {
-            let card = model.activity.lesson().expect("a lesson").step + 1;
-            if cards.insert(card) {
-                let mut rng = Rng::stream(model.session.event().0, card as u64);
-                sweep.check_offers(&model, &format!("{}, card {card}", chapter.name), &mut rng);
-            }
-            press(&mut model);
-        }
-    }
-    sweep.report();
+    report(&parallel::map(&test_support::sample(CHAPTERS, 2), |chapter| sweep_cards(chapter)));
 }
 
 #[test]
@@ -220,7 +226,7 @@ fn the_what_ifs_after_random_actions_are_true_to_their_end() {
         let model = sandbox(mode, has_group, &script);
         sweep.check_offers(&model, &format!("{mode:?}, group {has_group}, {script}"), &mut rng);
     }
-    sweep.report();
+    report(&[sweep]);
 }
 
 #[test]

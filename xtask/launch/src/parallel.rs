@@ -1,11 +1,10 @@
 //! Spreads work over the cores.
-use anyhow::Result;
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 /// Runs both functions at the same time.
-pub(crate) fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl FnOnce() -> B) -> (A, B) {
+pub fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl FnOnce() -> B) -> (A, B) {
     thread::scope(|scope| {
         let first = scope.spawn(first);
         let second = second();
@@ -13,8 +12,8 @@ pub(crate) fn join<A: Send, B>(first: impl FnOnce() -> A + Send, second: impl Fn
     })
 }
 
-/// The result of `work` for each item, in order, or the first error.
-pub(crate) fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> Result<R> + Sync) -> Result<Vec<R>> {
+/// The result of `work` for each item, in order.
+pub fn map<'a, T: Sync, R: Send>(items: &'a [T], work: impl Fn(&'a T) -> R + Sync) -> Vec<R> {
     let next = AtomicUsize::new(0);
     let take_turns = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
@@ -27,4 +26,21 @@ pub(crate) fn map<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> Result<R> 
     });
     results.sort_by_key(|(index, _)| *index);
     results.into_iter().map(|(_, result)| result).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_item_has_its_result_in_order() {
+        let items = Vec::from_iter(0..1000);
+        assert_eq!(map(&items, |item| item * 2), Vec::from_iter((0..2000).step_by(2)));
+    }
+
+    #[test]
+    #[should_panic(expected = "item 7 is wrong")]
+    fn a_failed_assertion_in_a_thread_fails_the_caller() {
+        map(&Vec::from_iter(0..10), |&item| assert!(item != 7, "item {item} is wrong"));
+    }
 }
