@@ -77,9 +77,14 @@ impl Model {
 pub(crate) fn plan(history: &History, scene: Subject) -> Result<(StepId, Vec<Action>), &'static str> {
     let mut replay = Replay::after(history, history.event());
     let mut events_left = MAX_REHEARSAL_EVENTS;
-    for _ in 0..MAX_REHEARSALS {
+    for rehearsal in 0..MAX_REHEARSALS {
         let sim = replay.sim();
-        let (actions, timeout) = actions(&sim.view(0), scene).ok_or("touch.split.too-few")?;
+        let (actions, timeout) = match actions(&sim.view(0), scene) {
+            Some(attempt) => attempt,
+            None if rehearsal == 0 => return Err("touch.split.too-few"),
+            // One of the rivals has won in the meantime.
+            None => break,
+        };
         if rehearse(sim.clone(), &actions, timeout + ELECTION_SPAN, &mut events_left)
             .is_some_and(|notes| is_split(&notes, scene))
         {
@@ -92,6 +97,20 @@ pub(crate) fn plan(history: &History, scene: Subject) -> Result<(StepId, Vec<Act
         while replay.sim().now() < next && replay.advance_or_simulate(history) {}
     }
     Err("touch.split.failed")
+}
+
+/// Whether the controllers' vote is likely to split. Unlike [`plan`], this simulates nothing.
+pub(crate) fn is_likely(view: &ClusterView) -> bool {
+    let running = || view.controllers.iter().filter(|it| it.voter && it.health == Health::Up);
+    // A leader that shuts down tells its successors in which order to stand.
+    let is_handing_over = view.timers.iter().any(|it| {
+        it.timer == Timer::ControlledShutdown && running().any(|controller| controller.id == it.node)
+    });
+    // A voter with a shorter log fails the pre-vote, and only a leader could let it catch up.
+    let longest = running().map(|it| it.log.end).max();
+    let can_tie = running().any(|it| it.role == QuorumRole::Leader)
+        || running().filter(|it| Some(it.log.end) == longest).count() >= 2;
+    can_tie && !is_handing_over && actions(view, Subject::Quorum).is_some()
 }
 
 fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {

@@ -2,8 +2,9 @@
 
 use super::Situation;
 use crate::activities::what_if::assumption::{Assumption, Change};
+use crate::model::split_vote;
 use kraftscope_core::beats::Position;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
@@ -111,9 +112,17 @@ impl Situation<'_> {
         let others = rivals.iter().filter(|node| Some(**node) != first);
         let mut assumptions: Vec<Assumption> =
             others.map(|&node| Assumption::new(name, &[node], Change::Timeout(node))).collect();
-        if rivals.len() >= self.majority().max(2) {
+        if rivals.len() >= self.majority().max(2) && self.can_split(at) {
             assumptions.push(Assumption::new("split-vote", &[], Change::SplitVote));
         }
         assumptions.into_iter().map(|assumption| Assumption { at, ..assumption }).collect()
+    }
+
+    /// Whether the vote is likely to split at this earlier position, or else at the cursor.
+    fn can_split(&self, at: Option<Position>) -> bool {
+        match at {
+            Some(at) => split_vote::is_likely(&Replay::after(self.history, at.event).sim().view(0)),
+            None => split_vote::is_likely(self.view),
+        }
     }
 }

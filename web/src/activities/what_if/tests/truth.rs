@@ -247,6 +247,17 @@ fn acks_all_keeps_the_record_that_the_users_acks_1_has_lost() {
 }
 
 #[test]
+fn a_split_vote_is_not_offered_with_unequal_logs_or_during_a_handover() {
+    let is_offered = |lesson, card| {
+        let model = lecture_at_card(lesson, card);
+        what_if_offers(&model).all.iter().any(|it| it.name == "split-vote")
+    };
+    assert!(is_offered("02-election", "1") && is_offered("02-election", "2"));
+    assert!(!is_offered("02-election", "8"), "controller 3 has a shorter log");
+    assert!(!is_offered("11-zookeeper-to-kraft", "8"), "controller 1 has shut down");
+}
+
+#[test]
 fn a_crashed_zookeeper_controller_has_a_successor_in_the_last_picture() {
     let mut model = lecture("10-zookeeper");
     let mut tried = 0;
