@@ -5,7 +5,7 @@ mod waits;
 use crate::host::Host;
 use crate::shell;
 use crate::stage::Bundles;
-use crate::webdriver::{Pointer, Session, file_url};
+use crate::webdriver::{Element, Pointer, Session, file_url};
 use anyhow::{Context, Result, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -358,8 +358,11 @@ impl Page {
     /// The visible text of the element with this `data-testid`.
     pub(crate) fn text_of(&self, id: &str) -> Result<String> {
         let css = test_id(id);
-        self.with_element(&css, |element| self.session.text(element))
-            .with_context(|| format!("reading `{css}`"))
+        let read = |element: &Element| {
+            self.wait_for_fade_in(&css)?;
+            self.session.text(element)
+        };
+        self.with_element(&css, read).with_context(|| format!("reading `{css}`"))
     }
 
     /// The number of elements that match the selector.

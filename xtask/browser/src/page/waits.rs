@@ -53,6 +53,20 @@ impl Page {
         self.run(body, &[]).map(drop)
     }
 
+    /// Waits until no part of the first matching element is still transparent at the start of an animation. WebDriver
+    /// leaves out the text of such a part.
+    pub(super) fn wait_for_fade_in(&self, css: &str) -> Result<()> {
+        self.wait_until(&format!(
+            "!document.getAnimations().some(({{ playState, timeline, effect: {{ target }} }}) => {{
+              const element = document.querySelector({});
+              const isRunning = playState === 'running' && timeline === document.timeline;
+              const affectsElement = element?.contains(target) || target.contains(element);
+              return isRunning && affectsElement && getComputedStyle(target).opacity === '0';
+            }})",
+            json!(css)
+        ))
+    }
+
     /// Runs `action` and waits until a JavaScript condition has held, however briefly. The page checks the condition
     /// after every change to the document, so it cannot pass between two polls.
     pub(crate) fn observe(&self, condition: &str, action: impl FnOnce() -> Result<()>) -> Result<()> {
