@@ -1,4 +1,4 @@
-//! The pictures of a stage without a lesson's marks. Each method is that of [`AnnotatedStage`].
+//! Draws a [`Stage`] without lesson marks, by delegating each method to [`AnnotatedStage`].
 
 use super::Backdrop;
 use super::description::Section;

@@ -5,7 +5,7 @@ use crate::guess::Guess;
 use kraftscope_tutorials::RecordLabel;
 use std::ops::Deref;
 
-/// A [`Stage`] and what a lesson's card marks on it. It draws the pictures; a plain stage draws as one without marks.
+/// A [`Stage`] with the marks of a lesson's card. All drawing is done by this type, and [`Stage`] delegates to it.
 #[derive(Clone, Copy, Debug)]
 pub struct AnnotatedStage<'a> {
     pub(crate) plain: Stage<'a>,
