@@ -125,8 +125,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         return names.split(',').try_for_each(|name| cards::shoot_challenge(&mut page, name, &folder));
     }
     if let Some(lesson) = lesson {
-        let size = SIZES.into_iter().find(|(width, height)| filter.contains(&format!("{width}x{height}")));
-        let (width, height) = size.unwrap_or(SIZES[0]);
+        let (width, height) = size_in(&filter)?;
         let language = if has(&filter, "zh") { "zh-CN" } else { "en" };
         return cards::shoot(&mut page, &lesson, (width, height, language), &folder);
     }
@@ -134,6 +133,17 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         Some(moment) => shoot_frames(&mut page, moment, frames, &folder),
         None => shoot_stills(&mut page, &filter, &folder),
     }
+}
+
+/// The size in a filter such as `390x844-zh`, or the first of [`SIZES`] if it has none.
+fn size_in(filter: &str) -> Result<(u32, u32)> {
+    let mut parts = filter.split(['-', ',']).map(str::trim);
+    let Some(size) = parts.find(|part| part.starts_with(|first: char| first.is_ascii_digit())) else {
+        return Ok(SIZES[0]);
+    };
+    size.split_once('x')
+        .and_then(|(width, height)| Some((width.parse().ok()?, height.parse().ok()?)))
+        .with_context(|| format!("`{size}` is not a size: give the width and the height, as in `390x844`"))
 }
 
 /// Takes a screenshot for each combination of moment, size, theme and language whose name contains every part of
@@ -196,4 +206,17 @@ fn has(name: &str, part: &str) -> bool {
 
 fn names() -> String {
     MOMENTS.map(|(name, _)| name).join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lesson_is_captured_at_any_size_and_a_malformed_size_is_an_error() {
+        assert_eq!(size_in("390x664-zh").unwrap(), (390, 664));
+        assert_eq!(size_in("zh, 1280x720").unwrap(), (1280, 720));
+        assert_eq!(size_in("zh").unwrap(), SIZES[0]);
+        assert!(size_in("390-zh").unwrap_err().to_string().contains("`390` is not a size"));
+    }
 }
