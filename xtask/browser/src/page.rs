@@ -65,6 +65,12 @@ impl View {
     }
 }
 
+/// Parses a viewport's width and height, as in `390x844`.
+pub(crate) fn parse_size(text: &str) -> Option<(u32, u32)> {
+    let (width, height) = text.split_once('x')?;
+    Some((width.parse().ok()?, height.parse().ok()?))
+}
+
 impl Page {
     pub(crate) fn new(session: Session, url: String, bundles: Arc<Bundles>) -> Self {
         Self {

@@ -2,7 +2,7 @@
 //!
 //! Each moment is reached through the scripting API, so the screenshots are the same on every machine.
 use crate::cards;
-use crate::page::{Page, View};
+use crate::page::{Page, View, parse_size};
 use crate::shell;
 use crate::stage::Stage;
 use anyhow::{Context, Result, ensure};
@@ -141,8 +141,7 @@ fn size_in(filter: &str) -> Result<(u32, u32)> {
     let Some(size) = parts.find(|part| part.starts_with(|first: char| first.is_ascii_digit())) else {
         return Ok(SIZES[0]);
     };
-    size.split_once('x')
-        .and_then(|(width, height)| Some((width.parse().ok()?, height.parse().ok()?)))
+    parse_size(size)
         .with_context(|| format!("`{size}` is not a size: give the width and the height, as in `390x844`"))
 }
 

@@ -1,4 +1,5 @@
 //! Parses the list of the manual's pictures. The comment at the top of `docs/pictures/list.txt` describes the steps.
+use crate::page::parse_size;
 use anyhow::{Context, Result, bail};
 
 /// A picture, and how to reach what it shows.
@@ -63,8 +64,8 @@ fn add_line<'a>(pictures: &mut Vec<Picture<'a>>, line: &'a str) -> Result<()> {
 fn parse_heading(line: &str) -> Option<Picture<'_>> {
     let (name, rest) = line.split_once(' ')?;
     let (size, link) = rest.split_once(' ')?;
-    let (width, height) = size.split_once('x')?;
-    Some(Picture { name, width: width.parse().ok()?, height: height.parse().ok()?, link, steps: Vec::new() })
+    let (width, height) = parse_size(size)?;
+    Some(Picture { name, width, height, link, steps: Vec::new() })
 }
 
 fn parse_step(line: &str) -> Result<Step<'_>> {
