@@ -4,7 +4,12 @@ import { test } from 'node:test';
 import { DATA, SCORE, STATUS } from './moodle.mjs';
 import { randomEvents, Student } from './student.mjs';
 
-const SEEDS = process.env.KRAFTSCOPE_FULL === 'true' ? 500 : 25;
+const IS_FULL = process.env.KRAFTSCOPE_FULL === 'true';
+const SEEDS = IS_FULL ? 500 : 25;
+/** Sequences with one device have fewer kinds of events. */
+const ONE_DEVICE_SEEDS = IS_FULL ? 100 : 25;
+
+const SYSTEMS = ['moodle', 'another system'];
 
 const SEQUENCES = {
   'unsent work survives a login': 'right, expire, right, exit, login',
@@ -18,44 +23,78 @@ const SEQUENCES = {
   'a page from memory does not commit': 'right, exit, otherBrowser, right, otherBrowser, backFromMemory, right',
   'a tab of the previous package stops': 'right 0, replacePackage, right 1, right 1, exit 1, right 0',
   'a frozen tab stops after purged caches': 'right 0, freeze 0, right 1, right 1, exit 1, purgeCaches, right 0',
-  'a waking page does not send its unsent work': 'open, networkFails, right, sleep, recover, lookAway, wait',
-  'an answer right after waking is not sent': 'right, sleep, right',
+  'the unsent work of a waking page overwrites nothing': 'open, networkFails, right, sleep, recover, lookAway, wait',
+  'an answer right after waking overwrites nothing': 'right, sleep, right',
   'an exit right after waking sends nothing': 'right, type, sleep, exit',
   'Moodle finds nothing to commit on its own after sleep': 'right, type, sleep, wait',
   'a reload of the frame does not hide a sleep': 'right, sleep, reloadFrame, right',
-  'a page that was hidden for long does not write': 'right, hide, right',
-  'an idle page does not write': 'right, idle, right',
-  'a page that was offline does not write': 'right, disconnect, right',
-  'a failed commit is not repeated': 'right, giveUp, wait, lookAway, right, exit',
+  'a page that was hidden for long overwrites nothing': 'right, hide, right',
+  'an idle page overwrites nothing': 'right, idle, right',
+  'a page that was offline overwrites nothing': 'right, disconnect, right',
+  'the repetition of a failed commit overwrites nothing': 'right, giveUp, wait, lookAway, right, exit',
   'a closed database is opened again': 'open, closeDatabase, serverFails, right, exit, login',
   'an aborted transaction is repeated': 'open, loseDatabase, serverFails, right, exit, login',
 };
 
 /** Runs a test with a new student, whose work must all arrive in the end. */
-function scenario(name, play) {
+function scenario(name, play, system = 'moodle') {
   test(name, async () => {
-    const student = new Student();
+    const student = new Student(system);
     await play(student);
     await student.finish();
   });
 }
 
-for (const [name, events] of Object.entries(SEQUENCES)) scenario(name, (student) => student.play(events));
-
-test('work and grade survive random sequences', async () => {
-  for (let seed = 0; seed < SEEDS; seed++) {
-    const events = randomEvents(seed, 40);
-    const student = new Student();
-    await assert.doesNotReject(
-      student.play(events).then(() => student.finish()),
-      `seed ${seed}: ${events}`,
-    );
+for (const system of SYSTEMS) {
+  for (const [name, events] of Object.entries(SEQUENCES)) {
+    scenario(`${name}, in ${system}`, (student) => student.play(events), system);
   }
-});
+}
 
-scenario('a login in another tab does not stop an open page', async (student) => {
-  await student.play('right, expire, right, login, wait');
-  assert.equal(student.browser.tabs[0].frame.banner, 'unsaved');
+/** Plays a sequence for each seed, and reports how many fail. */
+async function sweep(system, kinds, play) {
+  const seeds = kinds ? ONE_DEVICE_SEEDS : SEEDS;
+  const failures = [];
+  for (let seed = 0; seed < seeds; seed++) {
+    const events = randomEvents(seed, 40, kinds);
+    await play(new Student(system), events).catch((error) => failures.push(`seed ${seed}: ${events}\n${error.stack}`));
+  }
+  assert(failures.length === 0, `${failures.length} of ${seeds} sequences fail, first ${failures[0]}`);
+}
+
+/** What can happen to a student who has one device and a working connection, and stays logged in. */
+const ONE_DEVICE = [
+  ...['wrong', 'type', 'open', 'openSlowly', 'reloadFrame', 'back', 'backFromMemory', 'freeze', 'replacePackage'],
+  ...['nap', 'lookUp', 'read', 'listen', 'lookAway', 'wait', 'toggleVpn', 'closeDatabase', 'loseDatabase'],
+];
+
+/** Checks the grade after every event. The student never acts on a banner, and accepts any prompt on leaving. */
+async function isAlwaysGraded(student, events, afterAnswer = '') {
+  for (const event of events.split(', ')) {
+    await student.play(/^(right|openSlowly)/.test(event) ? event + afterAnswer : event);
+    student.assertGraded();
+  }
+}
+
+for (const system of SYSTEMS) {
+  test(`work and grade survive random sequences in ${system}`, () =>
+    sweep(system, undefined, (student, events) => student.play(events).then(() => student.finish())));
+
+  test(`with one device, ${system} has every point within two seconds, whatever the breaks and logins`, () =>
+    sweep(system, [...ONE_DEVICE, 'login', 'purgeCaches'], (student, events) =>
+      isAlwaysGraded(student, events, ', pause'),
+    ));
+}
+
+test('with one device and one login, Moodle has every point as soon as the page shows it', () =>
+  sweep('moodle', ONE_DEVICE, isAlwaysGraded));
+
+scenario('after a login in another tab, an open page delivers its work by itself', async (student) => {
+  await student.play('right, expire, right, wait');
+  const { frame } = student.browser.tabs[0];
+  assert.equal(frame.banner, 'unsaved');
+  await student.play('login, wait');
+  assert.deepEqual([frame.state, frame.banner, student.stored.score], ['saved', '', 2]);
 });
 
 scenario('work stays in a database that does not answer during one visit', async (student) => {
@@ -118,19 +157,112 @@ scenario('short breaks never interrupt saving', async (student) => {
   }
 });
 
-scenario('after a break, the page asks for a reload and makes no writing call', async (student) => {
-  await student.play('right, idle');
+scenario('a break costs Moodle one request, and only if work follows', async (student) => {
+  await student.play('right, read, lookUp, nap, lookAway');
   const { frame } = student.browser.tabs[0];
-  assert.equal(frame.banner, 'paused');
-  const calls = [];
-  for (const name of ['LMSSetValue', 'LMSCommit', 'LMSFinish']) frame.player.API[name] = () => calls.push(name);
-  await student.play('right, type, lookAway, wait, exit');
-  assert.deepEqual([frame.banner, calls], ['unsaved', []]);
+  assert.deepEqual([frame.state, frame.banner, student.moodle.requests], ['saved', '', 0]);
+  await student.play('right, type, right');
+  assert.deepEqual([frame.state, student.stored.score, student.moodle.requests], ['saved', 3, 1]);
+});
+
+scenario('text that is typed after a break arrives even if the student leaves at once', async (student) => {
+  await student.play('right, lookUp, type, exit');
+  assert.deepEqual(student.stored.answers, ['right0', 'wrong1']);
+});
+
+scenario('a browser that wrongly believes that it is offline completes the attempt', async (student) => {
+  await student.play('toggleVpn, right');
+  student.browser.tabs[0].frame.answer('last1');
+  const attempt = student.moodle.attempts.anna;
+  assert.deepEqual([attempt[SCORE], attempt[STATUS]], ['1', 'completed']);
+});
+
+for (const system of SYSTEMS) {
+  const inSystem = (name, play) => scenario(`${name}, in ${system}`, play, system);
+
+  inSystem("a waking page merges the phone's work, and never writes through its old player", async (student) => {
+    await student.play('right, idle');
+    const { frame } = student.browser.tabs[0];
+    const calls = [];
+    for (const name of ['LMSSetValue', 'LMSCommit', 'LMSFinish']) frame.player.API[name] = () => calls.push(name);
+    await student.play('right, pause');
+    assert.deepEqual([frame.state, frame.answers.size, student.stored.score], ['saved', 3, 3]);
+    await student.play('type, lookAway, wait, exit');
+    assert.deepEqual(calls, []);
+  });
+
+  inSystem('with one device, the visible player stays in use', async (student) => {
+    await student.play('right, read, right, pause');
+    const { frame } = student.browser.tabs[0];
+    assert.deepEqual([frame.player.API.LMSGetValue(SCORE), frame.hiddenFrames.size], [2, 0]);
+  });
+
+  inSystem('a hidden player that loads across a sleep is not trusted', async (student) => {
+    await student.play('right, idle, right');
+    await student.clock.advance(400);
+    await student.play('sleep, wait, right, pause');
+    assert.equal(student.stored.score, 5);
+  });
+
+  inSystem('after the closing date, the page keeps the work and sends it on request', async (student) => {
+    await student.play('right, read');
+    student.moodle.isClosed = true;
+    await student.play('right, wait');
+    const { frame } = student.browser.tabs[0];
+    assert.deepEqual([frame.banner, frame.answers.size, student.stored.score], ['unsaved', 2, 1]);
+    await student.play('read');
+    const { requests } = student.moodle;
+    await student.play('read');
+    assert.equal(student.moodle.requests, requests, 'the page keeps asking while the student is away');
+    frame.lms.send();
+    assert.equal(frame.banner, 'sending');
+    await student.play('wait');
+    assert.equal(frame.banner, 'unsaved');
+    student.moodle.isClosed = false;
+    frame.lms.send();
+    await student.play('pause');
+    assert.deepEqual([frame.state, frame.banner, student.stored.score], ['saved', '', 2]);
+  });
+
+  inSystem('work that exists only in memory arrives after an outage', async (student) => {
+    Object.assign(student.profile, { isLocalFull: true, databaseState: 'blocked' });
+    await student.play('right, networkFails, right, wait');
+    assert.equal(student.browser.tabs[0].frame.banner, 'file-only');
+    await student.play('recover, wait');
+    student.assertGraded();
+  });
+
+  inSystem('a hidden player of another student gets no work', async (student) => {
+    await student.play('open, read');
+    student.moodle.logIn(student.profile, 'ben');
+    await student.play('right, wait');
+    assert.deepEqual([student.browser.tabs[0].frame.banner, student.moodle.attempts.ben], ['unsaved', {}]);
+    await student.play('login');
+  });
+}
+
+test('an attempt that another device has completed is left alone, and the page says so', async () => {
+  const student = new Student();
+  await student.play('right, read');
+  const completed = { [STATUS]: 'completed', [SCORE]: '2', [DATA]: 'last8,right0,right9' };
+  student.moodle.attempts.anna = { ...completed };
+  await student.play('right, pause, right, wait');
+  assert.equal(student.browser.tabs[0].frame.banner, 'closed');
+  await student.play('exit');
+  assert.deepEqual(student.moodle.attempts.anna, completed);
+});
+
+test('a waking page leaves alone newer work that it cannot read', async () => {
+  const student = new Student();
+  await student.play('right, read');
+  student.moodle.attempts.anna[DATA] = 'right0,damaged';
+  await student.play('right, wait');
+  assert.deepEqual([student.browser.tabs[0].frame.banner, student.stored.score], ['stale', 1]);
 });
 
 scenario('only unsent work makes the browser ask before leaving', async (student) => {
   const prompts = [];
-  for (const event of ['right', 'type', 'idle', 'wrong']) {
+  for (const event of ['right', 'type', 'idle', 'wrong', 'pause']) {
     await student.play(event);
     student.browser.tabs[0].frame.dispatch('beforeunload', { preventDefault: () => prompts.push(event) });
   }

@@ -2,10 +2,22 @@
  * A package's frame, with the real `later/scorm/lms.js` and a stand-in for the app. Its work is a set of answers such as
  * `right3`, and each right answer earns 1%. `web/src/screens/saving_tests` covers how the app merges real work.
  */
+import assert from 'node:assert/strict';
 import { load } from './realm.mjs';
+import { HiddenFrame, requestsOf } from './requests.mjs';
+
+const MAX_START_MS = 30_000;
 
 export const answersIn = (text = '') => text.match(/(right|wrong|last)\d+/g) ?? [];
 export const pointsOf = (answers) => [...answers].filter((answer) => answer.startsWith('right')).length;
+
+class FrameElement {
+  constructor(src) {
+    this.src = src;
+  }
+
+  getBoundingClientRect = () => ({ bottom: 700 });
+}
 
 export class Frame {
   /** What the answer file would contain. */
@@ -13,6 +25,9 @@ export class Frame {
   banner = '';
   /** It gets no storage events, as if the browser had frozen it. */
   missesEvents = false;
+  hiddenFrames = new Set();
+  /** The browser allows no synchronous request while this is set. */
+  isClosing = false;
   #events = new EventTarget();
   #document = { hidden: false, documentElement: { dataset: {} } };
 
@@ -28,45 +43,78 @@ export class Frame {
     return this.state === 'outdated';
   }
 
+  /** Its own player, and those in its hidden frames. */
+  get players() {
+    return [this.player, ...[...this.hiddenFrames].flatMap((frame) => frame.player ?? [])];
+  }
+
   async start() {
+    const { profile } = this.player;
+    profile.frames.add(this);
+    await this.load();
+    const deadline = profile.clock.now + MAX_START_MS;
+    while (!this.state) {
+      assert(profile.clock.now < deadline, 'the package has not connected');
+      await profile.clock.advance(100);
+    }
+    await profile.clock.advance(100);
+  }
+
+  /** Runs the package's script. */
+  async load() {
     const { profile, moodle } = this.player;
     const { clock } = profile;
     const addEventListener = (...given) => this.#events.addEventListener(...given);
     const task = { getAttribute: () => JSON.stringify(['', `#task=${moodle.title}`]) };
-    profile.frames.add(this);
-    const lms = await load('later/scorm/lms.js', {
-      window: { parent: this.player },
-      document: Object.assign(this.#document, { addEventListener, querySelector: () => task }),
-      location: { pathname: moodle.path, reload: () => this.start() },
+    this.window = { parent: this.player, frameElement: new FrameElement(moodle.frameUrl) };
+    this.lms = await load('later/scorm/lms.js', {
+      window: this.window,
+      document: Object.assign(this.#document, {
+        addEventListener,
+        querySelector: () => task,
+        createElement: () => new HiddenFrame(this, (player) => new Frame(player).load()),
+        body: { append: (frame) => frame.navigate() },
+      }),
+      location: { pathname: moodle.path },
       history: { replaceState() {} },
-      navigator: { onLine: true },
+      navigator: {
+        get onLine() {
+          return profile.isOnLine;
+        },
+      },
+      parent: { innerHeight: 768 },
       performance: this.player.performance,
       Date: { now: () => clock.now },
-      setTimeout: (work, ms) => profile.setTimeout(() => profile.frames.has(this) && work(), ms),
+      setTimeout: (work, ms) => this.setTimeout(work, ms),
       clearTimeout: profile.clearTimeout,
       localStorage: profile.localStorage(this),
       indexedDB: profile.indexedDB(this),
+      XMLHttpRequest: requestsOf(this),
       addEventListener,
       TextEncoder,
+      URL,
       kraftscope: { ready: true },
       kraftscopeHost: { tell: (event, given) => this.#hear(event, given) },
     });
-    lms.start();
-    while (!this.state) await clock.advance(100);
-    await clock.advance(100);
+    this.lms.start();
+  }
+
+  setTimeout(work, ms) {
+    const { profile } = this.player;
+    return profile.setTimeout(() => profile.frames.has(this) && work(), ms);
   }
 
   #hear(event, given) {
     if (event === 'banner') [this.banner] = given;
     if (event !== 'student') return;
-    this.answers = new Set(answersIn(given.join(' ')));
-    this.#report(false);
+    this.answers = new Set([...this.answers, ...answersIn(given.join(' '))]);
+    this.#report(false, !given[2].includes('damaged'));
   }
 
-  #report(isTyping) {
+  #report(isTyping, isRestored = true) {
     const data = [...this.answers].sort().join();
     const progress = { points: pointsOf(this.answers), max: 100, done: Number(data.includes('last')), total: 1 };
-    const flags = { isStarted: data !== '', isComplete: progress.done === 1, isWhole: true, isRestored: true };
+    const flags = { isStarted: data !== '', isComplete: progress.done === 1, isWhole: true, isRestored };
     const detail = { ...progress, ...flags, data, isTyping };
     this.dispatch('kraftscope-course', { detail });
   }
@@ -85,15 +133,25 @@ export class Frame {
 
   setHidden(isHidden) {
     this.#document.hidden = isHidden;
-    this.player.usesBeacons = isHidden;
+    this.#useBeacons(isHidden);
     this.dispatch('visibilitychange');
   }
 
   close() {
-    this.player.usesBeacons = true;
+    this.isClosing = true;
+    this.#useBeacons(true);
     this.dispatch('pagehide');
-    this.player.usesBeacons = false;
+    this.#useBeacons(false);
+    this.isClosing = false;
     this.player.profile.frames.delete(this);
+  }
+
+  #useBeacons(usesBeacons) {
+    for (const player of this.players) player.usesBeacons = usesBeacons;
+  }
+
+  get isHidden() {
+    return this.#document.hidden;
   }
 
   /** Returns from the browser's in-memory cache. */

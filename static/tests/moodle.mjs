@@ -1,7 +1,7 @@
 /**
  * Moodle's server and its SCORM player, as far as they can lose work.
  *
- * Source: `mod/scorm/datamodels/scorm_12.js`, `request.js`, `datamodel.php` and `locallib.php`, and
+ * Source: `mod/scorm/datamodels/scorm_12.js`, `request.js`, `datamodel.php`, `player.php` and `locallib.php`, and
  * `lib/amd/src/storage_validation.js`. Left out: validation and previews, which the browser cases cover.
  */
 export const STATUS = 'cmi.core.lesson_status';
@@ -13,6 +13,12 @@ export class Moodle {
   attempts = { anna: {}, ben: {} };
   /** `server`, `network` or `null`. */
   outage = null;
+  /** The closing date has passed. That stops the player from loading, but not from committing. */
+  isClosed = false;
+  /** It poses as another course system, whose addresses and pages the package does not know. */
+  isDisguised = false;
+  /** How often a package has asked for the player. */
+  requests = 0;
   /** Replacing the package raises this. */
   revision = 1;
   /** The id of the activity's context. */
@@ -34,10 +40,41 @@ export class Moodle {
     return { login, attempt: { ...this.attempts[login.student] } };
   }
 
+  /** The address of the package's frame. */
+  get frameUrl() {
+    const path = this.isDisguised ? 'content/launch' : 'mod/scorm/loadSCO.php';
+    return `https://lms.example/${path}?a=3&scoid=6&currentorg=&mode=&attempt=1`;
+  }
+
+  /** The player's address after *Enter*, which in Moodle posts a form. */
+  get playerUrl() {
+    return `https://lms.example/${this.isDisguised ? 'play?item=6' : 'mod/scorm/player.php'}`;
+  }
+
+  /** The player's page if a GET request to this address leads to it, and otherwise `null`. */
+  get(profile, address) {
+    const { pathname, searchParams } = new URL(address);
+    const names = this.isDisguised ? ['item'] : ['a', 'scoid'];
+    const isPlayer = pathname === new URL(this.playerUrl).pathname && names.every((name) => searchParams.has(name));
+    this.requests += 1;
+    return isPlayer && profile.login && !this.outageOf(profile) && !this.isClosed ? this.render(profile) : null;
+  }
+
+  outageOf(profile) {
+    return profile.hasOwnConnection ? null : this.outage;
+  }
+
   /** Beacons that are sent together arrive in the worst order. */
   deliverBeacons() {
     for (const deliver of this.beacons.splice(0).reverse()) deliver();
   }
+}
+
+/** The markup of a page from `Moodle.get`. PHP escapes the slashes in JSON. */
+export function markupOf(html) {
+  if (!html) return '<h1>Log in, or come back later</h1>';
+  const values = { 6: { 'cmi.core.student_id': html.login.student, [DATA]: '', ...html.attempt } };
+  return `<script>M.scorm_api.init(Y, ${JSON.stringify(values).replaceAll('/', '\\/')}, {})</script>`;
 }
 
 /** The player's window. */
@@ -54,6 +91,7 @@ export class Player {
   /** `type` is that of the navigation, such as `back_forward`. */
   constructor(moodle, profile, html, type) {
     Object.assign(this, { moodle, profile, html });
+    this.location = { href: moodle.playerUrl };
     this.#sent = { ...html.attempt };
     const began = profile.clock.now;
     this.performance = {
@@ -98,11 +136,11 @@ export class Player {
   };
 
   #isAccepted() {
-    return !this.moodle.outage && this.profile.login === this.html.login;
+    return !this.moodle.outageOf(this.profile) && this.profile.login === this.html.login;
   }
 
   #isShown() {
-    return [...this.profile.frames].some((frame) => frame.player === this);
+    return [...this.profile.frames].some((frame) => frame.players.includes(this));
   }
 
   #commit() {
@@ -110,7 +148,9 @@ export class Player {
     this.#autoCommit = null;
     const changes = Object.entries(this.#values).filter(([name, value]) => value !== this.#sent[name]);
     this.#sent = { ...this.#values };
-    if (this.usesBeacons || this.moodle.outage === 'network') return this.navigator.sendBeacon('', changes);
+    if (this.usesBeacons || this.moodle.outageOf(this.profile) === 'network') {
+      return this.navigator.sendBeacon('', changes);
+    }
     if (this.#isAccepted()) this.#store(changes);
     return this.#isAccepted();
   }

@@ -9,6 +9,10 @@ export class Profile {
   /** The time until which the computer sleeps. */
   wakeTime = 0;
   isLocalFull = false;
+  /** What `navigator.onLine` says. It has no effect on requests. */
+  isOnLine = true;
+  /** Outages do not affect it. */
+  hasOwnConnection = false;
   /** The open packages. */
   frames = new Set();
   /** A new object for each login, and `null` once that has expired. */

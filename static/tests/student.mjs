@@ -5,7 +5,8 @@
  * - A tab that says "saved" has no answer that the server lacks.
  * - A page that was just opened has all of its browser's unconfirmed answers, even if it asks for a reload.
  *
- * She uses the phone while the browser sleeps, is hidden, idle or disconnected, and then continues in the same tabs.
+ * She uses the phone while the browser sleeps, is hidden, idle or disconnected, and then continues in the same tabs. The
+ * events `nap`, `lookUp`, `read` and `listen` are breaks without the phone.
  *
  * SCORM cannot protect two browsers that write without such a break. So Anna closes tabs with unsaved work before she
  * changes browsers, and gives no answer in a tab that stayed open meanwhile. Everything else can happen to such a tab.
@@ -28,6 +29,11 @@ export class Student {
   browsers = [0, 1].map(() => ({ profile: new Profile(this.clock), tabs: [{}, {}], given: [] }));
   #count = 0;
   #previous = { score: 0, answers: [] };
+
+  /** The course system is `moodle` or `another system`. */
+  constructor(system = 'moodle') {
+    this.moodle.isDisguised = system !== 'moodle';
+  }
 
   get browser() {
     return this.browsers[0];
@@ -53,6 +59,13 @@ export class Student {
     }
   }
 
+  /** Checks that the course system has every answer whose verdict this browser has shown, with its points. */
+  assertGraded() {
+    const right = this.browser.given.filter((answer) => answer.startsWith('right'));
+    assertHasAll('the page has shown more points; the server', this.stored.answers, right);
+    assert.equal(this.stored.score, pointsOf(this.stored.answers), 'the grade does not match the work');
+  }
+
   /** One more visit in each browser must deliver everything. */
   async finish() {
     await this.play('exit 0, exit 1, recover, open, exit, otherBrowser, exit 0, exit 1, open, exit');
@@ -70,8 +83,7 @@ export class Student {
     this.#previous = this.stored;
     for (const frame of this.profile.frames) {
       if (frame.state === 'saved') assertHasAll('the page says "saved", but the server', answers, frame.answers);
-      if (frame.state === 'unsaved') assert.match(frame.banner, /^(unsaved|file-only|paused)$/);
-      if (frame.banner === 'paused') assertHasAll('the page has only paused, but the server', answers, frame.answers);
+      if (frame.state === 'unsaved') assert.match(frame.banner, /^(unsaved|file-only|sending)$/);
     }
   }
 
@@ -99,18 +111,29 @@ export class Student {
   /** Gives an answer on the phone, which has its own connection. */
   async #usePhone() {
     const { moodle } = this;
-    const { outage } = moodle;
-    const phone = new Profile(this.clock);
+    const phone = Object.assign(new Profile(this.clock), { hasOwnConnection: true });
     moodle.deliverBeacons();
     moodle.logIn(phone, 'anna');
-    moodle.outage = null;
     const frame = new Frame(new Player(moodle, phone, moodle.render(phone), 'navigate'));
     await frame.start();
     frame.answer(`right${this.#count++}`);
     assert.equal(frame.state, 'saved');
     frame.close();
-    moodle.outage = outage;
     this.#check();
+  }
+
+  /** No event announces the sleep or its end. The next event comes before any overdue timer. */
+  async #sleep(meanwhile = () => {}) {
+    this.profile.wakeTime = this.clock.now + 65_350;
+    await this.clock.advance(65_000);
+    await meanwhile();
+  }
+
+  async #hide(meanwhile = () => {}) {
+    for (const frame of this.profile.frames) frame.setHidden(true);
+    await this.clock.advance(65_000);
+    await meanwhile();
+    for (const frame of this.profile.frames) frame.setHidden(false);
   }
 
   events = {
@@ -159,22 +182,29 @@ export class Student {
     },
     freeze: ({ frame }) => frame && Object.assign(frame, { missesEvents: true }),
     wait: () => this.clock.advance(20_000),
-    /** No event announces the sleep or its end. The next event comes before any overdue timer. */
-    sleep: async () => {
-      this.profile.wakeTime = this.clock.now + 65_350;
-      await this.clock.advance(65_000);
-      await this.#usePhone();
-    },
-    hide: async () => {
-      for (const frame of this.profile.frames) frame.setHidden(true);
-      await this.clock.advance(65_000);
-      await this.#usePhone();
-      for (const frame of this.profile.frames) frame.setHidden(false);
-    },
+    sleep: () => this.#sleep(() => this.#usePhone()),
+    hide: () => this.#hide(() => this.#usePhone()),
     idle: async () => {
-      await this.clock.advance(185_000);
+      await this.events.read();
       await this.#usePhone();
     },
+    nap: () => this.#sleep(),
+    lookUp: () => this.#hide(),
+    read: () => this.clock.advance(185_000),
+    /** A screen reader's browse mode sends no keys to the page. */
+    listen: async ({ frame }) => {
+      for (let line = 0; line < 19; line++) {
+        await this.clock.advance(10_000);
+        for (const type of ['focusin', 'scroll']) frame?.dispatch(type);
+      }
+    },
+    /** The browser believes that it is offline, as some do with a VPN, or notices that it is not. */
+    toggleVpn: () => {
+      this.profile.isOnLine = !this.profile.isOnLine;
+      for (const frame of this.profile.frames) frame.dispatch(this.profile.isOnLine ? 'online' : 'offline');
+    },
+    /** Long enough for a hidden player to load. */
+    pause: () => this.clock.advance(2000),
     disconnect: async () => {
       for (const frame of this.profile.frames) frame.dispatch('offline');
       await this.#usePhone();
@@ -228,12 +258,12 @@ export class Student {
 }
 
 /** A sequence that uses a random half of the kinds of events, so that rare combinations occur. */
-export function randomEvents(seed, count) {
+export function randomEvents(seed, count, kinds = Object.keys(new Student().events)) {
   let state = Math.imul(seed + 1, 0x9e3779b1);
   const random = (limit) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
     return Math.floor((state / 2 ** 32) * limit);
   };
-  const names = ['right', 'right', 'exit', 'recover', ...Object.keys(new Student().events).filter(() => random(2))];
+  const names = ['right', 'right', 'exit', 'recover', ...kinds.filter(() => random(2))];
   return Array.from({ length: count }, () => `${names[random(names.length)]} ${random(2)}`).join(', ');
 }

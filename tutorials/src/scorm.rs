@@ -1,8 +1,8 @@
 //! Packages homework for a course system as SCORM 1.2: a manifest and one page, which reports the score itself
 //! (`static/later/scorm/lms.js`).
 //!
-//! Unless it may be out of date (`static/later/scorm/gate.js`), the page commits each result immediately, and typed text
-//! after a pause of one second:
+//! The page commits each result immediately, and typed text after a pause of one second. After a break, it first reads
+//! the server's values again (`static/later/scorm/session.js`). It sets:
 //!
 //! - `cmi.core.score.raw`: The percentage of the points; `min` is 0 and `max` is 100. It never goes down within an
 //!   attempt.

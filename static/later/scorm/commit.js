@@ -6,8 +6,9 @@
  *
  * Source: Moodle's `mod/scorm/request.js`. Left out: course systems that report success and send the values later.
  *
- * The page shows "saved" only after a commit that succeeded without a beacon, while it was visible and online. Work
- * that a hidden tab has sent is sent again when the student returns or exits, if `gate.js` still allows it.
+ * The page shows "saved" only after a commit that succeeded without a beacon, while it was visible. `navigator.onLine`
+ * is not asked, because it can be false with a working VPN. Work that a hidden tab has sent is sent again when the
+ * student returns or exits.
  *
  * Moodle sends only the values that changed since its previous request, even if that request was lost. A retry
  * therefore commits twice: first slightly different values, such as a score of 50.001, and then the real ones.
@@ -40,7 +41,7 @@ export function commit(player, { allowsBeacon }) {
       const isAccepted = String(player.API.LMSCommit('')) === 'true';
       if (wantsBeacon) return 'unknown';
       if (!isAccepted) return 'refused';
-      return document.hidden || !navigator.onLine ? 'unknown' : 'stored';
+      return document.hidden ? 'unknown' : 'stored';
     } finally {
       owner.sendBeacon = sendBeacon;
     }

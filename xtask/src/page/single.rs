@@ -4,7 +4,8 @@
 //! files, so everything is inlined. The content security policy allows only this script, by its hash, and the blobs
 //! that it creates from the embedded modules.
 //!
-//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm/package.js`.
+//! A SCORM package is this file with a task in a `meta` element; see `static/later/scorm/package.js`. It may load the
+//! course system's player in a frame (`server.js`).
 use super::index::Link;
 use super::{Parts, Profile, root_of, script_hash, site, with_head};
 use crate::{articles, shell};
@@ -29,7 +30,8 @@ pub(crate) fn single_file(parts: &Parts) -> Result<String> {
     let [hash, mark] = [script.as_str(), MARK].map(script_hash);
     let policy = format!(
         "default-src 'none'; script-src 'sha256-{hash}' 'sha256-{mark}' 'wasm-unsafe-eval' blob:; style-src 'unsafe-inline'; \
-         img-src data: blob:; font-src data:; worker-src blob:; connect-src 'self'; object-src 'none'; base-uri 'none'; form-action 'none'"
+         img-src data: blob:; font-src data:; worker-src blob:; connect-src 'self'; frame-src 'self'; \
+         object-src 'none'; base-uri 'none'; form-action 'none'"
     );
     let mut style = Some(format!("<script>{MARK}</script>\n    <style>\n{}</style>", parts.css));
     let html = parts.index.replace(|link| {

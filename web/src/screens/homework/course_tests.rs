@@ -68,3 +68,15 @@ fn an_unsent_hand_in_counts_on_the_next_visit_unless_the_text_has_changed() {
     assert!(is_complete(&typed, &handed) && is_complete(&handed, ""));
     assert!(!is_complete(&typed, "") && !is_complete(&edited, &handed) && !is_complete(&handed, &edited));
 }
+
+#[test]
+fn work_from_another_device_is_merged_without_leaving_an_unfinished_challenge() {
+    let elsewhere = fill_in(&mut visit(WRITTEN, "", ""), FormMsg::Write(0, "Because".into())).suspend_data;
+    let mut page = visit(WRITTEN, "", "");
+    page.send(TaskMsg::Item("challenge 02-another-leader".into()));
+    page.send(ActMsg::Line("crash broker-1".into()));
+    page.send(HomeworkMsg::Connect(Student { suspend_data: elsewhere, ..Student::default() }));
+    assert_eq!(report(&page).progress.done, 1);
+    page.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
+    assert_eq!((report(&page).progress.done, report(&page).progress.points), (2, 5));
+}

@@ -49,7 +49,7 @@ pub enum HomeworkMsg {
     SaveAnswer,
     /// Ask whether to erase the work, or stop asking.
     Confirm(bool),
-    /// The page runs in a course system, which has this student.
+    /// The page runs in a course system, which has this student. A later message adds work from another device.
     Connect(Student),
     /// The key of the banner that explains why work is not graded, and the stored score. An empty key removes it.
     Banner(String, String),

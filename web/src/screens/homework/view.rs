@@ -1,7 +1,7 @@
 //! The student's list, the header's button that leads to it, and a course system's banner.
 
 use super::form::{FormMsg, hand_in};
-use super::{Homework, HomeworkMsg, has_written_questions, item_id};
+use super::{Homework, HomeworkMsg, Progress, has_written_questions, item_id};
 use crate::activities::challenge::task::TaskMsg;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
@@ -39,6 +39,7 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
         summary(homework, task, model, link),
         parent("div", "group", vec![parent("ol", "group", items.collect()), note(tr(lang, "homework.how"))]),
         (0..task.questions.len()).map(|number| question(homework, task, number, lang, link)).collect(),
+        grade(homework, progress, lang),
         widgets::form(
             "hand-in",
             "hand-in",
@@ -171,6 +172,32 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
     tagged("section", "predict", "task-question", parts.into_iter().collect())
 }
 
+/// Whether the course system has the grade of the finished homework. The style sheet shows the sentence that is true.
+fn grade(homework: &Homework, progress: Progress, lang: Lang) -> Html {
+    if homework.course.is_none() || progress.done < progress.total {
+        return Html::default();
+    }
+    let sentence =
+        |class, state: &str, words: String| tagged("p", class, &format!("grade-{state}"), words.into());
+    let saved = share(lang, "scorm.grade.saved", progress.points as usize, progress.max as usize);
+    let sentences = vec![
+        sentence("hw-saved", "saved", saved),
+        sentence("hw-saving", "saving", tr(lang, "scorm.grade.saving")),
+        sentence("hw-unsaved", "unsaved", tr(lang, "scorm.grade.unsaved")),
+    ];
+    html! {
+        <section class="hw-grade" data-testid="grade">
+            { text("h3", "caps", tr(lang, "scorm.grade")) }
+            { parent("div", "hw-in-course", sentences) }
+            { send_button("grade-send", "primary", lang) }
+        </section>
+    }
+}
+
+fn send_button(id: &str, look: &'static str, lang: Lang) -> Html {
+    button(id, look, tr(lang, "scorm.send"), Callback::from(|_| later::start("scorm/lms.send")))
+}
+
 /// The buttons that leave the homework and that, after a confirmation, erase it.
 fn footer(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let confirm = |id: &'static str, look, key, is_open| {
@@ -206,14 +233,15 @@ pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
 /// The explanation of why a course system does not grade this visit. It cannot be dismissed.
 pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
-    let may_have_unsent_work = homework.course.is_some() && !matches!(key.as_str(), "finished" | "paused");
-    let needs_reload = homework.is_outdated() || matches!(key.as_str(), "paused" | "unsaved" | "file-only");
+    let may_have_unsent_work = homework.course.is_some() && key != "finished";
+    let can_send = matches!(key.as_str(), "unsaved" | "file-only" | "sending");
     let reload = Callback::from(|_| later::start("scorm/lms.reload"));
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
-            if !needs_reload { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
+            if !can_send && !homework.is_outdated() { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
             { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
-            if needs_reload { { " " }{ button("lms-reload", "small primary", tr(lang, "newer.load"), reload) } }
+            if homework.is_outdated() { { " " }{ button("lms-reload", "small primary", tr(lang, "newer.load"), reload) } }
+            if can_send { { " " }{ send_button("lms-send", "small primary", lang) } }
             if may_have_unsent_work { { " " }{ button("lms-file", "small", tr(lang, "scorm.file"), link.on_click(HomeworkMsg::SaveAnswer)) } }
         </p>
     }

@@ -20,6 +20,10 @@ var stored = {};
 var accepts = Infinity;
 /** Requests end in a network error, although the browser believes that it is online. */
 var isCut = false;
+/** The closing date has passed, so the player no longer loads. */
+var isClosed = false;
+/** The student who entered last. */
+var visitor;
 /** The package's page is closing, so the browser forbids synchronous requests. */
 let isClosing = false;
 /** The beacons on their way, and the number of all beacons so far. */
@@ -65,6 +69,7 @@ function request(changes) {
 
 /** Opens the package with *Enter*, *Preview* or the browser's *Back*. A completed attempt can only be reviewed. */
 function launch(student, button = 'Enter') {
+  visitor = student;
   // In Moodle, each launch loads a new page.
   const loadTime = Date.now();
   performance.now = () => Date.now() - loadTime;
@@ -142,3 +147,6 @@ function isInView(id) {
 const find = (id) => page.document.querySelector(`[data-testid=${id}]`);
 const isShown = (id) => Boolean(find(id)?.checkVisibility({ visibilityProperty: true }));
 const enter = (id, value) => Object.assign(find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));
+
+// The package has loaded this page in a hidden frame, to read the attempt again.
+if (frameElement?.hidden && isConnected() && top.accepts > 0 && !top.isClosed) launch(parent.parent.visitor);

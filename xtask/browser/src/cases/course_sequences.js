@@ -2,7 +2,8 @@
 // server. After every event:
 //
 // - No recorded answer has disappeared, and the grade has not gone down.
-// - An answer whose verdict is shown is on the server or, during an outage, in the browser.
+// - An answer whose verdict is shown is on the server or, during an outage, in the browser. After an outage, it arrives
+//   without a reload.
 // - A tab that says "saved" has no answer that the server lacks.
 
 const ANNA = { student_id: '11', student_name: 'Schmidt, Anna' };
@@ -74,6 +75,7 @@ async function recordVerdict(tab, name, answer) {
   check(!given.has(name), `${name} was asked twice`);
   given.set(name, answer);
   const isOutage = isCut || accepts === 0;
+  if (!isOutage && tab.hasSeenOutage) await until(() => stateOf(tab) === 'saved');
   check(isOutage || stateOf(tab) === 'saved', 'a verdict appeared before its commit');
   await (isOutage ? checkHasAll(unsent(), 'during an outage, the browser') : checkSaved(tab));
 }
@@ -90,6 +92,7 @@ async function arrive(tab) {
 /** Loads the course system's page. It overtakes the closing beacon of the previous visit. */
 async function reload(tab) {
   if (isOpen(tab)) tab.closeFrame();
+  tab.hasSeenOutage = false;
   tab.launch(ANNA);
   check(await arrive(tab), 'a new visit is refused');
 }
@@ -148,12 +151,17 @@ const EVENTS = {
   freeze: (tab) => (tab.missesEvents = !tab.missesEvents),
   serverFails: () => (accepts = 0),
   networkFails: () => (isCut = true),
-  /** The student reloads the tabs that have stopped saving. */
+  /** The student does not wait for the next automatic try. */
   async recover() {
+    for (const tab of tabs) tab.hasSeenOutage ||= isCut || accepts === 0;
     accepts = Infinity;
     isCut = false;
     for (const tab of tabs.filter(isOpen)) {
-      if (stateOf(tab) === 'unsaved') await reload(tab);
+      await reaches(tab, () => {
+        one(tab, 'lms-send')?.click();
+        return stateOf(tab) === 'saved';
+      });
+      await checkSaved(tab);
     }
   },
   /** Ben uses this computer in between. */

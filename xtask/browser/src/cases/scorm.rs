@@ -15,7 +15,7 @@ pub(super) const CASES: &[Case] = &[
         run: warns,
     },
     Case {
-        name: "work that Moodle only claims to have is not called saved, and waits for a reload",
+        name: "work that Moodle only claims to have is not called saved, and arrives after the outage",
         run: doubts,
     },
     Case { name: "work in doubt arrives whole on the next visit, or can be handed in as a file", run: exits },
@@ -25,6 +25,11 @@ pub(super) const CASES: &[Case] = &[
     },
     Case { name: "a grade survives sequences of two tabs, reloads, outages and logins", run: survives },
     Case { name: "a page that wakes from sleep leaves newer work alone", run: wakes },
+    Case { name: "a break inside a challenge costs neither its progress nor its points", run: rests },
+    Case {
+        name: "the finished page says whether the course system has the grade, and sends it",
+        run: concludes,
+    },
     Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
@@ -119,7 +124,7 @@ fn solve_challenge(page: &Page) -> Result<()> {
     )?;
     page.wait_until("find('level').dataset.solved === 'true'")?;
     click(page, "to-homework")?;
-    shows(page, "homework-progress", "1 of 3 done")
+    shows(page, "homework-progress", "1 of ")
 }
 
 fn solve_rest(page: &Page) -> Result<()> {
@@ -253,7 +258,7 @@ fn warns(page: &mut Page) -> Result<()> {
     launch(page, &anna, "0 of 3 done")?;
     page.run("accepts = 0", &[])?;
     solve_challenge(page)?;
-    shows(page, "lms-banner", "may not be saved")?;
+    shows(page, "lms-banner", "has not reached the course system")?;
     reload(page, "1 of 3 done")?;
     let essay = "enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
     page.run(essay, &[])?;
@@ -295,19 +300,17 @@ fn doubts(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("beaconCount > 0 && !document.hidden && {IN_DOUBT}"))?;
     page.run("isCut = false", &[])?;
     page.switch_tabs()?;
-    page.wait_until(IN_DOUBT)?;
-    reload(page, "1 of 3 done")?;
-    page.wait_until(SAVED)?;
-    leave(page)?;
+    page.wait_long_until(SAVED)?;
+    page.run("leave()", &[])?;
 
     begin(page)?;
     page.without_network(|page| {
         solve_challenge(page)?;
         page.wait_until(IN_DOUBT)
     })?;
-    reload(page, "1 of 3 done")?;
-    page.wait_until(SAVED)?;
-    leave(page)?;
+    page.run("find('homework').click()", &[])?;
+    page.wait_long_until(SAVED)?;
+    page.run("leave()", &[])?;
 
     // No event announces this outage or its end, and the student reloads the frame during it.
     begin(page)?;
@@ -330,11 +333,42 @@ fn wakes(page: &mut Page) -> Result<()> {
     let _laptop = course(page, &files)?;
     begin(page)?;
     set_attempt(page, &newer)?;
-    page.run("sleep(); enter('task-words-field', 'Because')", &[])?;
-    shows(page, "lms-banner", "This browser keeps it")?;
-    ensure!(page.js("stored")? == newer, "the waking page has written");
+    page.run("calls.length = 0; sleep(); enter('task-words-field', 'Because')", &[])?;
+    shows(page, "homework-progress", "2 of 3 done")?;
+    page.wait_until(&format!("{SAVED} && stored['core.lesson_location'] === '2/3'"))?;
     reload(page, "2 of 3 done")?;
     page.wait_until(SAVED)
+}
+
+fn rests(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    begin(page)?;
+    click(page, "item-challenge-02-another-leader")?;
+    page.wait_long_until("find('level')")?;
+    page.run("page.kraftscope.act('crash broker-1'); sleep()", &[])?;
+    page.run("page.kraftscope.until('leader orders-0 = broker-2')", &[])?;
+    page.wait_long_until("stored[SCORE] === '50' && page.document.documentElement.dataset.lms === 'saved'")?;
+    let state = page.js("[find('level').dataset.solved, isShown('lms-banner'), page.length]")?;
+    ensure!(state == json!(["true", false, 0]), "after the break: {state}");
+    leave(page).map(drop)
+}
+
+fn concludes(page: &mut Page) -> Result<()> {
+    let task = "task 3\ntitle Replication & <ISR>\n? Which?\n- [x] This\n- [ ] That\nitem challenge 02-another-leader\n";
+    let Some(files) = package(page, task)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    launch(page, &student("11", "Schmidt, Anna"), "0 of 2 done")?;
+    solve_challenge(page)?;
+    page.run("isClosed = true; sleep(); find('answer-0').click()", &[])?;
+    let shown = "['grade-saved', 'grade-saving', 'grade-unsaved', 'grade-send', 'task-hand-in'].filter(isShown).join()";
+    page.wait_until(&format!("{shown} === 'grade-saving'"))?;
+    page.wait_long_until(&format!("{shown} === 'grade-unsaved,grade-send' && stored[SCORE] === '83.33'"))?;
+    // Another break stops the automatic tries.
+    page.run("sleep(); isClosed = false", &[])?;
+    click(page, "grade-send")?;
+    page.wait_long_until(&format!("{shown} === 'grade-saved' && stored[SCORE] === '100'"))?;
+    shows(page, "grade-saved", "The course system has your grade: 6 of 6 points")
 }
 
 fn exits(page: &mut Page) -> Result<()> {
