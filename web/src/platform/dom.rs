@@ -263,14 +263,32 @@ pub fn place(node: &NodeRef, x: f64, y: f64) {
     set_style(node, "top", &format!("{}px", fit(y, own.height(), high)));
 }
 
+/// Whether a pointer made this click, so that its position says what was meant.
+///
+/// A screen reader's click can claim to be a mouse's: Chromium gives it a `detail` of 1, and on an SVG shape the position
+/// (0, 0). So a position counts only if it is on the button that got the click.
+pub fn is_pointer_click(event: &yew::MouseEvent) -> bool {
+    let x = f64::from(event.client_x());
+    let y = f64::from(event.client_y());
+    let lacks_device =
+        event.dyn_ref::<web_sys::PointerEvent>().is_some_and(|it| it.pointer_type().is_empty());
+    let is_beside_button = button_area(event).is_some_and(|area| {
+        // Positions are rounded down.
+        !(area.left().floor()..=area.right()).contains(&x)
+            || !(area.top().floor()..=area.bottom()).contains(&y)
+    });
+    event.detail() > 0 && !lacks_device && (x, y) != (0.0, 0.0) && !is_beside_button
+}
+
+fn button_area(event: &Event) -> Option<web_sys::DomRect> {
+    let button =
+        event.target()?.unchecked_into::<web_sys::Element>().closest("button, [role=button]").ok()??;
+    Some(button.get_bounding_client_rect())
+}
+
 /// The point below the left edge of the button that was clicked.
 pub fn below_button(event: &yew::MouseEvent) -> (f64, f64) {
-    let button = event.target().and_then(|target| {
-        target.unchecked_into::<web_sys::Element>().closest("button, [role=button]").ok()?
-    });
-    button
-        .map(|button| button.get_bounding_client_rect())
-        .map_or((0.0, 0.0), |area| (area.left(), area.bottom() + 6.0))
+    button_area(event).map_or((0.0, 0.0), |area| (area.left(), area.bottom() + 6.0))
 }
 
 /// Sets the value of an input. Returns whether it was different.

@@ -36,6 +36,13 @@ pub fn decline(event: &Event) {
     }
 }
 
+/// Focuses the thing that was clicked without a pointer, so that the focus returns to it when its menu closes.
+pub fn accept(event: &Event) {
+    if let Some(thing) = target(event).filter(|target| target.matches(FOCUSABLE).unwrap_or(false)) {
+        dom::call(&thing, "focus", r#"{"preventScroll":true,"focusVisible":true}"#);
+    }
+}
+
 fn things(stage: &NodeRef) -> Vec<SvgElement> {
     let found = stage.cast::<Element>().and_then(|stage| stage.query_selector_all(FOCUSABLE).ok());
     let Some(found) = found else { return Vec::new() };

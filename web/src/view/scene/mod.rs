@@ -14,7 +14,7 @@ pub use props::SceneProps;
 pub use viewport::Fit;
 
 use crate::i18n::tr;
-use crate::platform::focus;
+use crate::platform::{dom, focus};
 use crate::run::select::{Ask, WindowPoint};
 use crate::widgets::memo::memo;
 use kraftscope_core::beats::Subject;
@@ -103,10 +103,17 @@ pub fn Scene(props: &SceneProps) -> Html {
         let on = props.on.clone();
         let guess_at = guess_finder(&projector, props);
         let on_guess = props.on_guess.clone().unwrap_or_default();
-        move |event: MouseEvent| match (guess_at(&event), query_at(&event)) {
-            (Some(option), _) if event.detail() > 0 => on_guess.emit(option),
-            (_, Some(query)) if event.detail() > 0 => on.emit(Ask::Why(query)),
-            _ => click(&event, (event.detail() > 0).then(|| spot(&event))),
+        move |event: MouseEvent| {
+            // A screen reader's click acts like Enter.
+            if !dom::is_pointer_click(&event) {
+                focus::accept(&event);
+                return click(&event, None);
+            }
+            match (guess_at(&event), query_at(&event)) {
+                (Some(option), _) => on_guess.emit(option),
+                (_, Some(query)) => on.emit(Ask::Why(query)),
+                _ => click(&event, Some(spot(&event))),
+            }
         }
     };
     let is_over_query = use_state_eq(|| false);
