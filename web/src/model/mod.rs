@@ -152,6 +152,8 @@ pub struct Model {
     pub notice: Option<Notice>,
     /// The remaining display time of the notice in milliseconds, if it fades.
     notice_ms_left: f64,
+    /// The notice was raised after the latest dialog had opened.
+    is_notice_after_dialog: bool,
     /// The welcome screen is shown.
     pub welcome: bool,
     /// The filter of the Events tab.
@@ -220,6 +222,7 @@ impl Model {
             is_link_copied: false,
             notice: None,
             notice_ms_left: 0.0,
+            is_notice_after_dialog: false,
             welcome: false,
             filter: Filter::default(),
             message: None,
@@ -367,7 +370,21 @@ impl Model {
         // Native tests draw no notices, so this is where they find a missing argument.
         debug_assert!(!t(self.lang, notice.key, &notice.args).is_empty());
         self.notice_ms_left = NOTICE_MS;
+        self.is_notice_after_dialog = true;
         self.notice = Some(notice);
+    }
+
+    /// The error that the open dialog shows, because it was raised there. The dialog hides the rest of the page from the
+    /// eye and from screen readers.
+    pub fn dialog_error(&self) -> Option<&Notice> {
+        let is_in_dialog =
+            self.is_notice_after_dialog && self.overlay.as_ref().is_some_and(Overlay::is_modal);
+        self.notice.as_ref().filter(|notice| notice.bad && is_in_dialog)
+    }
+
+    /// The notice, unless a dialog shows it.
+    pub fn page_notice(&self) -> Option<Notice> {
+        if self.dialog_error().is_some() { None } else { self.notice.clone() }
     }
 
     /// Updates the clock after a manual seek, and clears the selection if its target does not exist at the new

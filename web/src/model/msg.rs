@@ -163,6 +163,13 @@ pub enum Overlay {
     Menu(Selection, WindowPoint),
 }
 
+impl Overlay {
+    /// Whether it is a modal dialog, and not a menu.
+    pub const fn is_modal(&self) -> bool {
+        !matches!(self, Overlay::Popup(..) | Overlay::Card(_) | Overlay::Menu(..))
+    }
+}
+
 /// A menu of the shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Popup {

@@ -1,6 +1,6 @@
-//! How long notices stay.
+//! How long notices stay, and where they are shown.
 
-use super::{ActMsg, Model, Notice, PresentMsg, TimeMsg};
+use super::{ActMsg, Model, Notice, Overlay, PageMsg, PresentMsg, RunMsg, TimeMsg};
 
 fn outlasts_a_minute(notice: Notice) -> bool {
     let mut model = Model::sample();
@@ -28,4 +28,17 @@ fn the_next_step_of_a_presentation_clears_an_error() {
     model.notify(Notice::refusal("no such broker".into()));
     model.send(PresentMsg::Advance(TimeMsg::Forward));
     assert_eq!(model.refusal(), None);
+}
+
+#[test]
+fn a_dialog_shows_only_the_errors_that_were_raised_while_it_was_open() {
+    let places = |model: &Model| (model.dialog_error().is_some(), model.page_notice().is_some());
+    let mut model = Model::sample();
+    model.send(RunMsg::Foreign);
+    model.send(PageMsg::Open(Overlay::Share(None)));
+    assert_eq!(places(&model), (false, true));
+    model.send(RunMsg::Foreign);
+    assert_eq!(places(&model), (true, false));
+    model.send(PageMsg::Close);
+    assert_eq!(places(&model), (false, true));
 }

@@ -235,6 +235,7 @@ impl Model {
             return Vec::new();
         }
         self.overlay = Some(overlay);
+        self.is_notice_after_dialog = false;
         Vec::from_iter(focus)
     }
 

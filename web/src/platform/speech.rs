@@ -9,6 +9,8 @@ use web_sys::{Element, Node};
 
 /// The id of the live region.
 pub const REGION: &str = "aloud";
+/// The id of the live region that replaces it while a modal dialog is open.
+pub const DIALOG_REGION: &str = "dialog-aloud";
 /// A change of focus interrupts a screen reader, so an announcement waits this long for one.
 const DELAY_MS: u32 = 300;
 /// An announcement is removed after this time, or it would be read again at the end of the page.
@@ -17,10 +19,13 @@ const LIFETIME_MS: u32 = 8_000;
 /// Where the page narrates. An error is an alert of its own, and the caption already says what the user has done.
 const SOURCES: &str = ".narration-words, .moment, .strip-words, .cmp-result [data-testid=result-table] > p, \
     .drill-exercise:not(:has(.drill-feedback)) :is(.drill-head > p, .drill-ask), .drill-response, .round-side, \
-    .notice[data-bad=false]:not([data-key='notice.done']) > span, #lesson-main.primary[aria-disabled=false]";
+    .old-rule, .notice[data-bad=false]:not([data-key='notice.done']) > span, #lesson-main.primary[aria-disabled=false]";
+/// The alerts that an open dialog hides from a screen reader. Its live region repeats them.
+const COVERED_ALERTS: &str = ":is([role=alert], .notice[role=status]):not([aria-modal=true] *)";
 /// Controls, the heading that gets the focus, and reminders of what has been said.
 const SKIPPED: &str = "h2, details, .term-tip, .premise, .prediction, .strip-prediction, \
-    .why-button, .drill-actions, #drill-main, .skip-link, .busy, [data-testid=checking], [aria-hidden=true]";
+    .why-button, .drill-actions, #drill-main, .skip-link, .busy, [data-testid=checking], [aria-hidden=true], \
+    [data-testid=notice-dismiss]";
 const CAPTIONS: &str = "[data-testid=sentence], .key-caption, .strip-key";
 const REASONS: &str = "[data-testid=why-line], .key-why, .strip-moment > .strip-why, .routine, .stuck";
 const BLOCKS: &str = "h3, h4, p, li, div, button, .finish > *, .finish a";
@@ -33,7 +38,8 @@ thread_local! {
 /// The paragraphs that the page shows, each once.
 pub fn paragraphs() -> Vec<Paragraph> {
     let mut all = Vec::new();
-    for source in dom::all(SOURCES) {
+    let covered = dom::element(DIALOG_REGION).map(|_| dom::all(COVERED_ALERTS));
+    for source in dom::all(SOURCES).into_iter().chain(covered.into_iter().flatten()) {
         all.push(Paragraph { role: Role::Prose, text: String::new() });
         collect(&source, &mut all);
     }
@@ -89,7 +95,7 @@ pub fn announce(text: String) {
 
 fn speak() {
     let mut text = PENDING.take().join("\n");
-    let Some(region) = dom::element(REGION) else { return };
+    let Some(region) = dom::element(DIALOG_REGION).or_else(|| dom::element(REGION)) else { return };
     // The same text again would not count as a change.
     if region.text_content().as_ref() == Some(&text) {
         text.push('\u{a0}');

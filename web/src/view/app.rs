@@ -32,6 +32,7 @@ use crate::run::session::Session;
 use crate::screens::{self, Screens};
 use crate::store::Store;
 use crate::widgets::memo::memo;
+use crate::widgets::{DialogError, live_region};
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
 use kraftscope_core::sim::action::Action;
@@ -92,15 +93,17 @@ impl Component for App {
         if screens.homework.is_outdated() {
             return screens::homework::banner(&screens.homework, model.lang, send);
         }
+        let error =
+            DialogError(model.dialog_error().map(|error| notice_bar(model.lang, error.clone(), send)));
         html! {
             <>
                 { screens::homework::banner(&screens.homework, model.lang, send) }
                 { self.frame(model, screens) }
                 { screens::editor::view(&screens.editor, model.lang, send) }
-                { over(model, screens, send) }
+                <ContextProvider<DialogError> context={error}>{ over(model, screens, send) }</ContextProvider<DialogError>>
                 { screens::files::view(&screens.files, model.lang) }
                 { screens::alerts::view(&screens.alerts, model.lang, send) }
-                <p class="hidden-words" id={platform::speech::REGION} aria-live="polite" aria-atomic="true" data-testid="aloud" />
+                { live_region(platform::speech::REGION) }
             </>
         }
     }
@@ -206,7 +209,7 @@ impl App {
     fn messages(&self, model: &Model) -> Html {
         let busy = model.progress().map(|busy| progress(model.lang, &busy, &self.send));
         busy.into_iter()
-            .chain(model.notice.clone().map(|notice| notice_bar(model.lang, notice, &self.send)))
+            .chain(model.page_notice().map(|notice| notice_bar(model.lang, notice, &self.send)))
             .collect()
     }
 

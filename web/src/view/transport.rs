@@ -23,7 +23,7 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     let buttons = (lang, Controls { playing: model.player.playing, enabled }, send.clone());
     // A prompt needs the room, and its buttons must not move when the notice fades.
     let notice =
-        model.notice.clone().filter(|notice| narration.prompt.is_none() || notice.key != "notice.done");
+        model.page_notice().filter(|notice| narration.prompt.is_none() || notice.key != "notice.done");
     let moment_props = MomentProps {
         lang,
         narration,

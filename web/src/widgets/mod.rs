@@ -1,6 +1,7 @@
 //! Small pieces of markup that all screens use. An `id` here is both the element's id and its test id.
 
 pub mod choice;
+mod dialog;
 pub mod icon;
 pub mod memo;
 pub mod prose;
@@ -8,13 +9,16 @@ mod qr;
 mod reproduction;
 mod values;
 
+pub use dialog::{DialogError, DialogMessages, dialog, live_region};
 pub use qr::qr_code;
 pub use reproduction::reproduction;
 pub use values::values;
 
 use crate::i18n::{Lang, t, tr};
-use icon::icon;
 use yew::prelude::*;
+
+/// Mail and chat programs truncate links longer than this many characters.
+const LONG_LINK_CHARS: usize = 8000;
 
 /// A text with the placeholder `{n}`.
 pub fn count(lang: Lang, key: &str, n: impl ToString) -> String {
@@ -24,6 +28,11 @@ pub fn count(lang: Lang, key: &str, n: impl ToString) -> String {
 /// A text with the placeholders `{n}` and `{of}`.
 pub fn share(lang: Lang, key: &str, n: usize, of: usize) -> String {
     t(lang, key, &[("n", n.to_string()), ("of", of.to_string())])
+}
+
+/// The warning for a link with this many characters, if it needs one.
+pub fn long_link_warning(lang: Lang, length: usize) -> Option<String> {
+    (length > LONG_LINK_CHARS).then(|| count(lang, "share.long", length))
 }
 
 /// An element with a class and a test id, either of which may be empty.
@@ -190,23 +199,6 @@ pub fn grouped(number: u64) -> String {
 /// A part of a screen with a title.
 pub fn section(class: &'static str, title: String, children: Vec<Html>) -> Html {
     html! { <section {class}><h3>{ title }</h3>{ for children }</section> }
-}
-
-/// A dialog in the centre of the page.
-pub fn dialog(lang: Lang, id: &'static str, title: String, close: Callback<MouseEvent>, body: Html) -> Html {
-    html! {
-        <div class="veil" onclick={close.clone()}>
-            <section class="dialogue" role="dialog" aria-modal="true" aria-label={title.clone()} data-testid={id}
-                onclick={|event: MouseEvent| event.stop_propagation()}>
-                <div class="dialogue-head">
-                    <h2>{ title }</h2>
-                    <button class="button quiet icon" id="overlay-close" data-testid="overlay-close" aria-label={tr(lang, "close")}
-                        onclick={close}>{ icon("close") }</button>
-                </div>
-                { body }
-            </section>
-        </div>
-    }
 }
 
 /// The message that the worker is busy.

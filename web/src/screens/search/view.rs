@@ -30,6 +30,7 @@ pub fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
         <div class="veil" onclick={link.on_click(PageMsg::Close)}>
             <section class="palette ask" role="dialog" aria-modal="true" aria-label={tr(lang, "nav.search")} data-testid="palette-dialogue"
                 onclick={|event: MouseEvent| event.stop_propagation()}>
+                <crate::widgets::DialogMessages />
                 { contents(search, true, lang, link) }
             </section>
         </div>

@@ -3,14 +3,12 @@
 
 use super::dialogue;
 use crate::activities::challenge::task::TaskMsg;
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, tr};
 use crate::model::{LinkMsg, Msg, RunMsg};
 use crate::platform::files::is_local;
 use crate::view::props::Dispatcher;
+use crate::widgets::long_link_warning;
 use yew::prelude::*;
-
-/// Mail and chat programs truncate links longer than this many characters.
-const LONG_LINK_CHARS: usize = 8000;
 
 /// The export options and their values. The first value is the default.
 const CHOICES: &[(&str, &str, &[&str])] = &[
@@ -25,8 +23,7 @@ const CHOICES: &[(&str, &str, &[&str])] = &[
 /// The link to copy, or the reason why there is none.
 pub(crate) fn share(lang: Lang, link: Option<String>, is_copied: bool, send: &Dispatcher) -> Html {
     let is_run = link.as_ref().is_none_or(|link| link.contains("#run="));
-    let long = link.as_ref().map(String::len).filter(|letters| *letters > LONG_LINK_CHARS);
-    let long = long.map(|letters| t(lang, "share.long", &[("n", letters.to_string())]));
+    let long = link.as_ref().and_then(|link| long_link_warning(lang, link.len()));
     // Lessons, claims and challenges have their own link, in addition to the link to their run.
     let has_two_links = link.is_some() && send.store().model().place_to_share().is_some();
     let choice = has_two_links.then(|| {

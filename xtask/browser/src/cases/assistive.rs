@@ -1,11 +1,15 @@
 //! The WCAG criteria that axe-core cannot check: speech, focus, shortcuts, titles, definitions and zoom.
 use super::{Case, Page, View};
 use anyhow::{Result, ensure};
+use serde_json::json;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a log can be read without its picture", run: reads_a_log },
     Case { name: "a new card takes the focus and is read in order", run: reads_a_card },
     Case { name: "a drill's verdict and its next question are announced", run: reads_a_drill },
+    Case { name: "a screen reader's click opens what Enter opens", run: clicks_like_enter },
+    Case { name: "a screen reader's click answers a drill and draws on the whiteboard", run: clicks_buttons },
+    Case { name: "a modal dialog contains its errors and announcements", run: speaks_in_dialogs },
     Case { name: "English prose is marked on the Portuguese page", run: marks_english },
     Case { name: "the first screen is silent until the user acts", run: is_silent },
     Case { name: "letter shortcuts can be turned off", run: turns_off_letters },
@@ -45,6 +49,90 @@ fn reads_a_drill(page: &mut Page) -> Result<()> {
     page.observe(&is_said(".drill-feedback h4"), || page.click("drill-choice-yes"))?;
     page.observe(&is_said(".drill-exercise:not(:has(.drill-feedback)) .drill-ask h3"), || {
         page.click("drill-next")
+    })
+}
+
+/// What Chromium's accessibility interface sends to an SVG shape, as a function of the element.
+const READER_CLICK: &str = "((element) => element.dispatchEvent(new PointerEvent('click',
+    { bubbles: true, cancelable: true, detail: 1, clientX: 0, clientY: 0, pointerType: 'mouse' })))";
+/// The text of the open menu or message card.
+const OPENED: &str =
+    "(document.querySelector('.menu') ?? document.querySelector('[data-testid=message]'))?.textContent ?? ''";
+
+fn clicks_like_enter(page: &mut Page) -> Result<()> {
+    page.run("kraftscope.pause()", &[])?;
+    for scene in ["cluster", "partition orders-0", "quorum", "metadata", "log orders-0"] {
+        ensure!(page.run("return kraftscope.scene(arguments[0])", &[json!(scene)])?.is_null(), "no {scene}");
+        compares_click_with_enter(page)?;
+    }
+    // The options of this question are marked in the picture.
+    page.open("#lesson=03-leader-dies&card=successor")?;
+    compares_click_with_enter(page)
+}
+
+/// Activates every button of the picture in both ways.
+fn compares_click_with_enter(page: &Page) -> Result<()> {
+    page.wait_until("document.querySelector('.sc-target')")?;
+    page.wait_for_paint()?;
+    let opened = || -> Result<String> {
+        page.wait_for_paint()?;
+        let text = page.js_text(OPENED)?;
+        if !text.is_empty() {
+            page.press(&["Escape"])?;
+            page.wait_until(&format!("({OPENED}) === ''"))?;
+        }
+        Ok(text)
+    };
+    let mut menus = 0;
+    for index in 0..page.count(".sc-target")? {
+        let target = format!("document.querySelectorAll('.sc-target')[{index}]");
+        let name = page.js_text(&format!("{target}.ariaLabel"))?;
+        page.run(&format!("{READER_CLICK}({target})"), &[])?;
+        let by_click = opened()?;
+        page.wait_until(&format!("document.activeElement === {target}"))?;
+        page.press(&["Enter"])?;
+        let by_enter = opened()?;
+        ensure!(by_click == by_enter, "{name}: a click opens {by_click:?}, but Enter opens {by_enter:?}");
+        menus += usize::from(!by_click.is_empty());
+    }
+    ensure!(menus > 0, "nothing has a menu");
+    Ok(())
+}
+
+fn clicks_buttons(page: &mut Page) -> Result<()> {
+    let click = |page: &Page, css: &str| {
+        let element = format!("document.querySelector('{css}')");
+        page.wait_long_until(&element)?;
+        page.run(&format!("{READER_CLICK}({element})"), &[])
+    };
+    page.open("#drill=vote-1&seed=1")?;
+    click(page, "[data-testid=drill-choice-yes]")?;
+    page.wait_until("document.querySelector('.drill-feedback')")?;
+    page.open("#whiteboard")?;
+    page.wait_until("document.querySelector('.board-cell.is-next')")?;
+    let cell = page.js_text("document.querySelector('.board-cell.is-next').id")?;
+    click(page, &format!("#{cell}"))?;
+    page.wait_until(&format!("document.querySelector('#{cell}.is-record')"))?;
+    click(page, "[data-testid=board-broker-1]")?;
+    page.wait_until("document.querySelector('[data-testid=board-menu]')")
+}
+
+fn speaks_in_dialogs(page: &mut Page) -> Result<()> {
+    let said = "document.querySelector('[aria-modal=true] [aria-live]').textContent";
+    page.run("kraftscope.pause()", &[])?;
+    page.click("share")?;
+    page.drop_files(&[super::storage::file("photo.jpg", &[0xff, 0xd8, 0xff, 0xe0, 0, 16])?])?;
+    page.wait_long_until("document.querySelector('[aria-modal=true] [role=alert]')?.checkVisibility()")?;
+    ensure!(page.count("[data-testid=notice]")? == 1, "the error is also outside the dialog");
+    page.press(&["Escape"])?;
+    page.wait_until("document.querySelector('.app [role=alert][data-testid=notice]')")?;
+    // An alert of the page itself is repeated in the dialog.
+    page.observe(
+        &format!("document.querySelector('[aria-modal=true]') && {said}.includes('one text file')"),
+        || page.press(&["?"]),
+    )?;
+    page.observe(&format!("{said}.includes('roker 1')"), || {
+        page.run("kraftscope.act('crash broker-1')", &[]).map(drop)
     })
 }
 

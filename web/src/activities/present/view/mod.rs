@@ -75,7 +75,7 @@ pub fn lecture(
         challenge,
         claim: model.activity.get::<ClaimState>().cloned(),
         narration,
-        notice: model.notice.clone(),
+        notice: model.page_notice(),
         busy: model.progress(),
         what_if: what_if::view::projected(model),
         offers_what_ifs: model.offers_what_ifs(),
@@ -93,7 +93,7 @@ pub fn lecture(
 
 /// The presentation's buttons, black screen and speaker notes, for a slide or an incident, which have no strip.
 pub fn remote(model: &Model, send: &Dispatcher) -> Html {
-    let notice = if model.shows_slide() { model.notice.clone() } else { None };
+    let notice = if model.shows_slide() { model.page_notice() } else { None };
     html! {
         <aside class="strip-remote" aria-label={tr(model.lang, "present.strip")}>
             { for notice.map(|notice| notice_bar(model.lang, notice, send)) }
