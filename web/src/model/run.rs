@@ -130,7 +130,7 @@ impl Model {
 
     /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
     /// `known` such gaps.
-    pub(super) fn report_gap(&mut self, known: usize) {
+    pub(crate) fn report_gap(&mut self, known: usize) {
         let (key, args) = match self.session.history().gaps().into_iter().nth(known) {
             Some(Gap::Setting(key, release, first)) => (
                 "gap.setting",
@@ -141,7 +141,8 @@ impl Model {
                 return self.report_stand_in(Some(&stand_in));
             }
             Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
-            Some(Gap::OldCutLinks) => ("gap.old-cut-links", Vec::new()),
+            // The stage has a label for it.
+            Some(Gap::OldCutLinks) => return self.report_gap(known + 1),
             Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
             Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
             Some(Gap::LocalRetention) => ("gap.local-retention", Vec::new()),
@@ -195,11 +196,11 @@ impl Model {
         self.previous.is_some() || self.own_run.is_some()
     }
 
-    /// Keeps the user's own run available while a run from a link is shown.
+    /// Keeps the user's own run available while a run from a link is shown. A warning about that run stays.
     pub fn keep_own_run(&mut self, own: String) {
         self.restore_own_run(own);
-        let loaded = Notice::good("notice.loaded", Vec::new());
-        self.notify(loaded.with_way_back());
+        let notice = self.notice.take().unwrap_or_else(|| Notice::good("notice.loaded", Vec::new()));
+        self.notify(notice.with_way_back());
     }
 
     /// Warns that the browser cannot store anything, and offers to save the work to a file.
@@ -378,6 +379,14 @@ mod tests {
         assert_eq!(notice(&model), Some("gap.setting"));
         model.send(ActMsg::Line("crash broker-1".into()));
         assert_ne!(notice(&model), Some("gap.setting"));
+    }
+
+    #[test]
+    fn a_link_that_opens_over_the_users_run_keeps_its_warning() {
+        let text = "release 3.5\nlimit brokers log-dirs 2\n";
+        let mut model = Model::reading(text.into(), Lang::English, Theme::Auto).expect("a run");
+        model.keep_own_run(Model::sample().text());
+        assert_eq!(model.notice, Some(Notice::good("gap.log-dirs", Vec::new()).with_way_back()));
     }
 
     #[test]

@@ -1,17 +1,34 @@
-//! The label above a lesson's stage that keeps an old bug or kafkaraft from being taken for Kafka today.
+//! The labels above the stage that keep an old bug, kafkaraft or an old rule of the simulator from being taken for Kafka
+//! today.
 
-use crate::i18n::cluster_caveat;
+use crate::i18n::{cluster_caveat, tr};
 use crate::model::Model;
 use kraftscope_tutorials::compared;
 use yew::prelude::*;
 
-/// The stage, below the label if a card runs on an old release or in kafkaraft mode.
+/// The stage, below its labels.
 pub(super) fn framed(stage: Html, model: &Model) -> Html {
-    let Some(label) = label(model) else { return stage };
-    html! { <div class="old-release"><p data-testid="old-release">{ label }</p>{ stage }</div> }
+    let release = label(model);
+    let rule = old_rule(model);
+    if release.is_none() && rule.is_none() {
+        return stage;
+    }
+    html! {
+        <div class="old-release">
+            if let Some(release) = release { <p data-testid="old-release">{ release }</p> }
+            if let Some(rule) = rule { <p class="old-rule" data-testid="old-rule">{ rule }</p> }
+            { stage }
+        </div>
+    }
 }
 
-/// A comparison has a label only if it applies to both clusters.
+/// The warning about old cut links. It depends only on the run that is shown, so no way of opening that run can skip it.
+fn old_rule(model: &Model) -> Option<String> {
+    model.session.genesis().has_old_cut_links().then(|| tr(model.lang, "gap.old-cut-links"))
+}
+
+/// The label of a card that runs on an old release or in kafkaraft mode. A comparison has it only if it applies to both
+/// clusters.
 fn label(model: &Model) -> Option<String> {
     let (lesson, card) = model.profile().card?;
     let genesis = model.session.genesis();
@@ -24,6 +41,23 @@ fn label(model: &Model) -> Option<String> {
 mod tests {
     use super::*;
     use crate::activities::lesson::LessonMsg;
+    use crate::activities::open::OpenMsg;
+    use crate::model::RunMsg;
+
+    #[test]
+    fn an_old_run_that_cuts_a_link_is_labelled_for_as_long_as_it_is_shown() {
+        let old = "format 3\nbrokers 3\n----\nuntil ready\nisolate broker-1\nrun 1s\n";
+        let mut model = Model::after(OpenMsg::Text(old.into()));
+        assert!(old_rule(&model).is_some());
+        let stored = model.stored_text();
+        model.send(RunMsg::Reseed);
+        assert_eq!(old_rule(&model), None);
+        model.send(RunMsg::Swap);
+        assert!(old_rule(&model).is_some());
+        assert!(old_rule(&Model::reading(stored, model.lang, model.theme).expect("a stored run")).is_some());
+        model.send(OpenMsg::Text(old.replace("format 3", "format 4")));
+        assert_eq!(old_rule(&model), None);
+    }
 
     #[test]
     fn the_last_release_without_the_elr_by_default_is_old() {

@@ -17,6 +17,11 @@ use crate::screens::{Command, Context, Screens, assign, drill, homework, json, p
 use kraftscope_core::compare::Dimension;
 use std::collections::VecDeque;
 
+/// The key of the notice that all went well.
+const LOADED: &str = "backup.loaded";
+/// The key of the notice that takes the place of the usual warning about storage.
+pub(super) const NOT_STORED: &str = "backup.loaded.not-stored";
+
 /// The part of loading that takes several frames, because runs are replayed.
 #[derive(Debug)]
 pub(super) struct Restore {
@@ -47,9 +52,9 @@ impl Restore {
         let outcome = if has_newer {
             Notice::bad("backup.loaded.newer", Vec::new())
         } else if super::is_stored() {
-            Notice::good("backup.loaded", Vec::new())
+            Notice::good(LOADED, Vec::new())
         } else {
-            Notice::bad("backup.loaded.not-stored", Vec::new())
+            Notice::bad(NOT_STORED, Vec::new())
         };
         Restore { steps, outcome }
     }
@@ -69,6 +74,9 @@ impl Restore {
                 Some(Step::KeepRun(text)) => cx.model.restore_own_run(text),
                 None => {
                     cx.model.notify(self.outcome.clone());
+                    if self.outcome.key == LOADED && cx.model.place().is_none() {
+                        cx.model.report_gap(0);
+                    }
                     cx.run(Command::Render);
                     return true;
                 }

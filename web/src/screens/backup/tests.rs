@@ -75,6 +75,15 @@ fn restored(page: &mut TestPage) -> TestPage {
 }
 
 #[test]
+fn a_run_keeps_its_warning() {
+    let mut page = TestPage::open(&Place::Run("release 3.5\nlimit brokers log-dirs 2\n".into()).to_string());
+    let text = saved(&mut page);
+    let mut other = other_browser("sandbox");
+    drop_file(&mut other, &text);
+    assert_eq!(other.model.notice.map(|notice| notice.key), Some("gap.log-dirs"));
+}
+
+#[test]
 fn a_comparison_of_the_default_cluster_is_kept() {
     let mut page = TestPage::open("sandbox");
     page.send(ActMsg::Line("crash broker-2".into()));
