@@ -205,3 +205,8 @@ pub fn on_failed_download(failed: impl Fn() + 'static) {
 pub fn on_leave(leaving: impl Fn() + 'static) {
     dom::listen("pagehide", leaving);
 }
+
+/// Calls `changed` when the page is hidden, or shown again.
+pub fn on_visibility_change(changed: impl Fn() + 'static) {
+    dom::listen("visibilitychange", changed);
+}

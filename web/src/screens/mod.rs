@@ -142,6 +142,8 @@ pub enum Input {
     Frame(f64),
     /// Another tab has written to storage.
     Storage,
+    /// The page is hidden or unloading, and may never get another input. Its URL can no longer be changed.
+    Leave,
 }
 
 impl Screens {
@@ -165,6 +167,7 @@ impl Screens {
                 self.homework.reload();
                 self.drill.reload();
             }
+            Input::Leave => self.plan.leave(cx),
             Input::Frame(wall) => {
                 self.tools.tick(wall, cx);
                 self.plan.tick(cx);
@@ -290,6 +293,6 @@ impl Screens {
         self.overrides.sync(cx);
         practice::sync(cx);
         self.records.sync(cx);
-        backup::warn_if_unsaved(cx);
+        self.backup.warn_if_unsaved(cx);
     }
 }

@@ -336,6 +336,8 @@ impl Store {
         let store = Rc::clone(self);
         files::on_leave(move || store.save_on_leave());
         let store = Rc::clone(self);
+        files::on_visibility_change(move || store.save_on_hide());
+        let store = Rc::clone(self);
         storage::on_change(move || {
             store.feed(Input::Storage);
             store.redraw();

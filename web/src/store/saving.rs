@@ -6,6 +6,8 @@ use crate::model::Model;
 use crate::model::coursework::homework::Homework;
 use crate::platform::storage;
 use crate::platform::storage::run::{HOMEWORK, Outcome};
+use crate::screens::Input;
+use std::rc::Rc;
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
@@ -38,7 +40,8 @@ impl Store {
         self.router.keep(&text, self.model().view_name());
         let is_at_stake =
             |model: &Model| model.is_guided() || !model.session.shown_interventions().is_empty();
-        if outcome.is_refused && is_at_stake(&self.model()) && storage::take_first_warning() {
+        if outcome.is_refused && is_at_stake(&self.model()) && self.screens.borrow_mut().backup.take_warning()
+        {
             self.with(Model::warn_not_stored);
         }
     }
@@ -56,9 +59,20 @@ impl Store {
         (text, self.run_slot.borrow_mut().save(&texts))
     }
 
+    /// Saves what is still waiting when the page is hidden. It then gets no frames, and a browser may discard it
+    /// without unloading it.
+    pub(super) fn save_on_hide(self: &Rc<Self>) {
+        self.save_work();
+        if self.has_unsaved_changes.get() && self.keeps_run() {
+            self.save_state();
+            // The URL is still behind.
+            self.has_unsaved_changes.set(true);
+        }
+    }
+
     /// Saves any unsaved state when the page unloads.
-    pub(super) fn save_on_leave(&self) {
-        storage::flush();
+    pub(super) fn save_on_leave(self: &Rc<Self>) {
+        self.save_work();
         if !self.keeps_run() {
             return drop(self.speaker.take());
         }
@@ -67,5 +81,12 @@ impl Store {
         // The browser may restore this same page later.
         self.has_unsaved_changes.set(true);
         drop(self.speaker.take());
+    }
+
+    fn save_work(self: &Rc<Self>) {
+        if self.feed(Input::Leave) {
+            self.redraw();
+        }
+        storage::flush();
     }
 }

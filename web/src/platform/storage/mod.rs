@@ -15,18 +15,16 @@ mod work;
 pub use run::RunSlot;
 pub use work::{
     ReadError, Work, discard, discard_unreadable, flush, import, is_blocked, json_entry, read, read_error,
-    unsaved_names, update,
+    read_stored, unsaved_names, update,
 };
 
-use super::{dom, window};
+use super::dom;
 use area::Area;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The only shared values that [`save`] writes. The latest choice in any tab wins.
 const PREFERENCES: [&str; 6] = ["lang", "letter-keys", "theme", "depth", "dock", "hosted-address"];
-/// The window name that records that the user was warned about missing storage. It survives even without storage.
-const WARNED_NAME: &str = "kraftscope-told";
 /// The size of the value that tests whether the browser has room.
 const PROBE_BYTES: usize = 1000;
 
@@ -83,24 +81,17 @@ pub fn has_space() -> bool {
     if area::is_private() {
         return false;
     }
-    // Only one probe is made, because each makes the other tabs render.
-    let has_space = HAS_SPACE.get().unwrap_or_else(|| {
-        Area::Shared.set("probe", Some(&" ".repeat(PROBE_BYTES))) && Area::Shared.set("probe", None)
-    });
-    HAS_SPACE.set(Some(has_space));
+    if let Some(has_space) = HAS_SPACE.get() {
+        return has_space;
+    }
+    // A probe that succeeds is not repeated, because it makes the other tabs render.
+    let has_space =
+        Area::Shared.set("probe", Some(&" ".repeat(PROBE_BYTES))) && Area::Shared.set("probe", None);
+    HAS_SPACE.set(has_space.then_some(true));
     has_space
 }
 
 /// Calls `changed` when another tab writes to storage.
 pub fn on_change(changed: impl Fn() + 'static) {
     dom::listen("storage", changed);
-}
-
-/// Whether this tab still has to warn that storage is unavailable. Records that it has, so later calls return false.
-pub fn take_first_warning() -> bool {
-    window().is_some_and(|window| {
-        let is_first = window.name().is_ok_and(|name| name != WARNED_NAME);
-        let _ = window.set_name(WARNED_NAME);
-        is_first
-    })
 }

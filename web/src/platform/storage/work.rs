@@ -56,6 +56,11 @@ pub fn read<W: Work>(name: &str) -> W {
     parse(text(name).as_deref())
 }
 
+/// The work that a new tab would find.
+pub fn read_stored<W: Work>(name: &str) -> W {
+    if area::is_private() { W::default() } else { parse(Area::Shared.get(name).as_deref()) }
+}
+
 /// Changes the latest work, stores it before returning, and returns it.
 ///
 /// `change` may run again later on newer work, so it must not use storage or random numbers itself.

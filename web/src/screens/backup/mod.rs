@@ -48,6 +48,8 @@ pub enum BackupMsg {
 pub struct Backup {
     stage: Stage,
     restore: Option<Restore>,
+    /// The user has been told that work is not stored.
+    has_warned: bool,
 }
 
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -77,7 +79,7 @@ pub fn is_available(model: &Model) -> bool {
 
 /// Whether the browser has stored all work so far, and accepts more.
 pub(super) fn is_stored() -> bool {
-    storage::has_space() && unsaved_work().is_empty()
+    unsaved_work().is_empty() && storage::has_space()
 }
 
 fn unsaved_work() -> Vec<String> {
@@ -85,28 +87,37 @@ fn unsaved_work() -> Vec<String> {
     drafts.chain(storage::unsaved_names()).collect()
 }
 
-/// Warns, once in each tab, in the same update in which work could not be stored.
-pub(super) fn warn_if_unsaved(cx: &mut Context<'_>) {
-    // Drills have their own warning about results that cannot be read.
-    let needs_warning = |name: &String| name != drill::STORAGE_KEY || !storage::is_blocked(name);
-    let Some(name) = unsaved_work().into_iter().find(needs_warning) else { return };
-    if !storage::take_first_warning() {
-        return;
-    }
-    if storage::is_blocked(&name) {
-        cx.model.notify(Notice::bad("notice.newer-work", Vec::new()));
-    } else {
-        cx.model.warn_not_stored();
-    }
-    cx.run(Command::Render);
-}
-
 impl Backup {
+    /// Whether to warn that something could not be stored. One warning lasts until storing works again, or until a reload.
+    pub fn take_warning(&mut self) -> bool {
+        !std::mem::replace(&mut self.has_warned, true)
+    }
+
+    /// Warns in the same update in which work could not be stored.
+    pub(super) fn warn_if_unsaved(&mut self, cx: &mut Context<'_>) {
+        self.has_warned = self.has_warned && !is_stored();
+        // Drills have their own warning about results that cannot be read.
+        let needs_warning = |name: &String| name != drill::STORAGE_KEY || !storage::is_blocked(name);
+        let Some(name) = unsaved_work().into_iter().find(needs_warning) else { return };
+        if !self.take_warning() {
+            return;
+        }
+        if storage::is_blocked(&name) {
+            cx.model.notify(Notice::bad("notice.newer-work", Vec::new()));
+        } else {
+            cx.model.warn_not_stored();
+        }
+        cx.run(Command::Render);
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         if cx.model.overlay != Some(Overlay::Backup) {
             self.stage = Stage::Start;
         }
-        self.restore.take_if(|restore| restore.advance(cx));
+        if self.restore.take_if(|restore| restore.advance(cx)).is_some() {
+            self.has_warned |=
+                cx.model.notice.as_ref().is_some_and(|notice| notice.key == restore::NOT_STORED);
+        }
     }
 }
 

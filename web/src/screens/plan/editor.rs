@@ -3,9 +3,9 @@
 use super::class::Bookmark;
 use super::list::{failure, list};
 use super::{Entry, PlanEditorMsg, Plans, handout, link_to, outline, shelf, step};
-use crate::address::Place;
+use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
-use crate::model::Model;
+use crate::model::{Model, PageMsg};
 use crate::platform::files;
 use crate::screens::export::ExportMsg;
 use crate::screens::{Link, Screens, teach};
@@ -55,6 +55,7 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
     let steps = (0..plan.steps.len())
         .map(|index| step::view(open, plan, index, plan.steps[index].name == plans.new_step, lang, link));
     let parts = vec![
+        plans.later_version().map(|latest| outdated(latest, lang, link)).unwrap_or_default(),
         tagged("div", "lead", "", blocks(&plan.summary)),
         labelled(tr(lang, "plan.field.title"), title),
         parent("div", "row plan-topic", topic),
@@ -71,6 +72,27 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
         actions(plans, plan, lang, link),
     ];
     parent("div", "stack", parts)
+}
+
+/// The warning above an earlier version, with a way to the latest one.
+fn outdated(latest: String, lang: Lang, link: &Link) -> Html {
+    let open = link.on_click(PageMsg::Show(Page::Plan(latest)));
+    let parts = vec![
+        message("status", "", "plan-outdated", tr(lang, "plan.outdated")),
+        button("plan-latest", "small", tr(lang, "plan.latest"), open),
+    ];
+    parent("div", "row warning", parts)
+}
+
+/// What the lecturer should know before sharing or leaving the plan.
+pub(super) fn warning(plans: &Plans, lang: Lang) -> Option<String> {
+    if plans.is_unstored() {
+        Some(tr(lang, "plan.not-stored"))
+    } else if plans.is_too_long() {
+        Some(tr(lang, "plan.too-long"))
+    } else {
+        widgets::long_link_warning(lang, files::shared_link("").len() + plans.fragment_len)
+    }
 }
 
 /// The switches for the summary and the homework, and the homework's items.
@@ -129,12 +151,10 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
         .map(|bookmark| t(lang, "plan.continue", &[("title", plan.steps[bookmark.step].title.clone())]));
     let is_edited = plans.key.as_ref().is_some_and(|(address, _)| *address != plan.name);
     let discard = if shelf::is_own(&plan.name) { "plan.delete" } else { "plan.reset" };
-    let status = if plans.checking.is_some() {
-        tr(lang, "plan.topic.checking")
-    } else if plans.is_too_long {
-        tr(lang, "plan.too-long")
-    } else {
-        String::new()
+    let (look, status) = match warning(plans, lang) {
+        _ if plans.checking.is_some() => ("note", tr(lang, "plan.topic.checking")),
+        Some(warning) => ("warning", warning),
+        None => ("note", String::new()),
     };
     let buttons = vec![
         stopped
@@ -148,7 +168,7 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
             Entry::Title(true),
         ),
         present("plan-present", "", tr(lang, "plan.present"), Entry::Title(false)),
-        if plans.is_too_long {
+        if plans.is_too_long() {
             button("plan-save-instead", "", tr(lang, "plan.save"), link.on_click(PlanEditorMsg::Download))
         } else {
             button("plan-copy", "", tr(lang, "task.set.copy"), link.on_click(PlanEditorMsg::Copy(false)))
@@ -158,7 +178,7 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
         } else {
             Html::default()
         },
-        message("status", "note", "plan-status", status),
+        message("status", look, "plan-status", status),
     ];
     parent("div", "row page-actions", buttons)
 }

@@ -38,7 +38,13 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
     for (name, address) in shelf::plans() {
         let base = built_in.iter().find(|plan| name.starts_with(&plan.name)).map(|plan| plan.title.clone());
         let title = shelf::kept_title(&name).or(base).unwrap_or_else(|| tr(lang, "backup.kind.plan"));
-        add(&name, address, title, tr(lang, "plan.kept").into(), String::new());
+        let what = if shelf::is_stored(&name) {
+            tr(lang, "plan.kept").into()
+        } else {
+            text("p", "warning", tr(lang, "plan.not-stored"))
+        };
+        let note = if shelf::is_copy(&name) { tr(lang, "plan.is-copy") } else { String::new() };
+        add(&name, address, title, what, note);
     }
     for plan in built_in {
         let address = memory::address(&plan.name);

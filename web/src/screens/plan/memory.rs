@@ -14,6 +14,8 @@ use serde_json::Value;
 
 const KEY: &str = "plans";
 const FORMAT: u64 = 1;
+/// The field for text that was typed just before the page was left.
+const TYPED: &str = "typed";
 
 fn read() -> Result<Value, ReadError> {
     storage::json_entry(&storage::load(KEY).unwrap_or_default(), FORMAT)
@@ -38,6 +40,24 @@ pub(super) fn save_address(plan: &str, address: &str) {
 /// That address, or else the plan's name.
 pub(super) fn address(plan: &str) -> String {
     load()[&format!("plan {plan}")].as_str().unwrap_or(plan).to_owned()
+}
+
+/// Records that the URL still has the address `previous`, although the lecturer has typed up to `latest`.
+pub(super) fn save_typed(previous: &str, latest: &str) {
+    store(TYPED, object(vec![("previous", previous.into()), ("latest", latest.into())]));
+}
+
+/// The latest text, if the page was left at this address. Only the first plan that opens after a reload gets it.
+pub(super) fn take_typed(address: &str) -> Option<String> {
+    let typed = &load()[TYPED];
+    forget_typed();
+    (typed["previous"] == address).then(|| json::text(&typed["latest"]))
+}
+
+pub(super) fn forget_typed() {
+    if !load()[TYPED].is_null() {
+        store(TYPED, Value::Null);
+    }
 }
 
 /// The name and the address of each plan that this tab has edited, and of the lecturer's own.

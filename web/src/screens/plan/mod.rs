@@ -132,8 +132,10 @@ pub struct Plans {
     is_rehearsing: bool,
     /// The address lacks the latest keystrokes.
     has_unsaved_text: bool,
-    /// The address does not fit in a link.
-    is_too_long: bool,
+    /// The length of the address in a link.
+    fragment_len: usize,
+    /// The plan that is opening has a new id, because the browser has another version of it.
+    is_new_copy: bool,
     /// The name of the text step or the rehearsal that was just added, whose fields are open.
     new_step: String,
     /// The address with a new topic, while the worker checks it.
@@ -210,6 +212,10 @@ impl Plans {
         if cx.model.page.is_none() && matches!(self.all, Some(Err(_))) {
             self.list_lang = None;
         }
+        // Another screen's typing would cancel the delayed save.
+        if cx.model.overlay.is_some() || !matches!(cx.model.page, Some(Page::Plan(_))) {
+            self.save_typed_text(cx);
+        }
         if let Some(Page::Plan(address)) = &cx.model.page
             && self.key.as_ref().is_none_or(|(open, open_lang)| (open, *open_lang) != (address, lang))
         {
@@ -220,7 +226,8 @@ impl Plans {
                     address.clone_from(saved);
                 }
             }
-            self.is_too_long = !saving::fits_link(&address);
+            let address = self.resolve(address, cx);
+            self.fragment_len = saving::fragment_len(&address);
             self.new_step.clear();
             self.key = Some((address.clone(), lang));
             self.open = None;
@@ -311,6 +318,7 @@ impl Plans {
                 self.deferred = Some(PlanEditorMsg::Present(Entry::Title(false)));
                 cx.send(PageMsg::Show(Page::Plan(memory::address(FIRST_PLAN))));
             }
+            PlanEditorMsg::Save => Plans::update_url(cx),
             PlanEditorMsg::Rehearse => self.rehearse(cx),
             PlanEditorMsg::Picker(msg) => self.pick(msg, cx),
             PlanEditorMsg::Choose(choice) => self.choose(choice, cx),
@@ -464,9 +472,7 @@ impl Plans {
                 if let Some(edited) = self.opened() {
                     open.annotations.clone_from(&edited.annotations);
                 }
-                if let Some((address, _)) = &self.key {
-                    saving::adopt(&open, address);
-                }
+                self.adopt(&open, cx);
                 self.topic = open.plan.topic.clone().unwrap_or_else(|| TOPIC.to_owned());
                 self.topic_error = None;
                 if !open.plan.homework.is_empty() {

@@ -1,16 +1,18 @@
 //! Puts the open plan into the address and into storage, and hands it out as a link or a file.
 
+use super::shelf::Version;
 use super::{Plans, link_to, memory, outline, shelf};
 use crate::address::{MAX_FRAGMENT_LEN, Page, Place};
-use crate::model::{Notice, PageMsg};
+use crate::model::{Effect, Notice, PageMsg};
 use crate::screens::{Command, Context, assign};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::Edits;
 
 const FILE_NAME: &str = "kraftscope-plan.txt";
 
-pub(super) fn fits_link(address: &str) -> bool {
-    Page::Plan(address.to_owned()).to_string().len() <= MAX_FRAGMENT_LEN
+/// The length of a plan's link after its `#`.
+pub(super) fn fragment_len(address: &str) -> usize {
+    Page::Plan(address.to_owned()).to_string().len()
 }
 
 /// The text of an edited plan, in the lowest format that can hold it.
@@ -20,42 +22,115 @@ pub(super) fn text_of(open: &OpenPlan, edits: &Edits) -> String {
     edits.annotated_text(&annotations)
 }
 
-/// Keeps a plan that has come from a link or a file, unless the browser has a version of it.
-pub(super) fn adopt(open: &OpenPlan, address: &str) {
-    let name = shelf::name_of(open);
-    if shelf::is_own(&name) && !shelf::plans().contains_key(&name) {
-        shelf::store(name, address.to_owned());
+/// Says that a plan was saved as a copy, if that is true. Otherwise the page warns that its storage is full.
+fn report_copy(name: &str, key: &'static str, cx: &mut Context<'_>) {
+    if shelf::is_stored(name) {
+        cx.model.notify(Notice::good(key, Vec::new()));
     }
 }
 
 impl Plans {
+    /// Chooses the text that this address opens, and puts it in the address. That happens in the update that opens the
+    /// address, so both share a history entry.
+    pub(super) fn resolve(&mut self, address: String, cx: &mut Context<'_>) -> String {
+        let typed = if self.key.is_none() { memory::take_typed(&address) } else { None };
+        let text = typed.unwrap_or(address);
+        let (text, is_new_copy) = Self::with_free_id(&text).unwrap_or((text, false));
+        self.is_new_copy = is_new_copy;
+        cx.model.page = Some(Page::Plan(text.clone()));
+        text
+    }
+
+    /// The text with the id under which it replaces no other version, and whether that id is new. `None` if it has that id.
+    fn with_free_id(text: &str) -> Option<(String, bool)> {
+        let (edits, annotations) = Edits::read_annotated(text).ok()?;
+        match shelf::version_of(&shelf::name(&edits.plan, annotations.id), text)? {
+            Version::Known(id) if annotations.id == Some(id) => None,
+            Version::Known(id) => Some((shelf::with_id(text, Some(id))?, false)),
+            Version::Conflicting => Some((shelf::with_id(text, shelf::unused_id(&edits.plan))?, true)),
+        }
+    }
+
+    /// Keeps a plan that has come from a link or a file, once it has proved to be valid.
+    pub(super) fn adopt(&mut self, open: &OpenPlan, cx: &mut Context<'_>) {
+        let is_copy = std::mem::take(&mut self.is_new_copy);
+        let name = shelf::name_of(open);
+        let Some((address, _)) = &self.key else { return };
+        if !shelf::is_own(&name) || shelf::plans().contains_key(&name) {
+            return;
+        }
+        shelf::store(name.clone(), address.clone(), is_copy);
+        if is_copy {
+            report_copy(&name, "plan.copied", cx);
+        }
+    }
+
+    /// The stored version of the open plan, if that has been changed since the version that is shown.
+    pub(super) fn later_version(&self) -> Option<String> {
+        let (address, _) = self.key.as_ref()?;
+        shelf::other_version(&shelf::name_of(self.opened()?), address)
+    }
+
+    /// Whether the open plan is the lecturer's own, and the browser has not stored it.
+    pub(super) fn is_unstored(&self) -> bool {
+        self.opened().map(shelf::name_of).is_some_and(|name| shelf::is_own(&name) && !shelf::is_stored(&name))
+    }
+
+    /// Whether the address does not fit in a link.
+    pub(super) const fn is_too_long(&self) -> bool {
+        self.fragment_len > MAX_FRAGMENT_LEN
+    }
+
     pub(super) fn save_edits(&mut self, cx: &mut Context<'_>) {
+        self.store_edits(cx);
+        cx.run(Command::Effect(Effect::Save));
+    }
+
+    /// Saves everywhere but in the browser's URL.
+    fn store_edits(&mut self, cx: &mut Context<'_>) {
+        let is_outdated = self.later_version().is_some();
         let (Some(Ok(open)), Some((previous, _))) = (&mut self.open, &self.key) else { return };
         let edits = Edits::of(&open.plan);
-        let is_outdated = shelf::plans().get(&shelf::name_of(open)).is_some_and(|stored| stored != previous);
-        let is_own = edits.is_own() || open.annotations.has_text() || !fits_link(&edits.text());
+        let is_own =
+            edits.is_own() || open.annotations.has_text() || fragment_len(&edits.text()) > MAX_FRAGMENT_LEN;
         if is_outdated || (is_own && open.annotations.id.is_none()) {
             open.annotations.id = shelf::unused_id(&edits.plan);
         }
         let address = text_of(open, &edits);
         if open.annotations.id.is_some() {
-            shelf::store(shelf::name_of(open), address.clone());
+            shelf::store(shelf::name_of(open), address.clone(), is_outdated);
         } else {
             memory::save_address(&edits.plan, &address);
         }
         if cx.model.page == Some(Page::Plan(previous.clone())) {
-            cx.send(PageMsg::Show(Page::Plan(address.clone())));
+            cx.model.page = Some(Page::Plan(address.clone()));
         }
         if is_outdated {
-            cx.model.notify(Notice::good("plan.forked", Vec::new()));
+            report_copy(&shelf::name_of(open), "plan.forked", cx);
         }
         self.has_unsaved_text = false;
-        self.is_too_long = !fits_link(&address);
+        self.fragment_len = fragment_len(&address);
         self.key = Some((address, cx.model.lang));
         // The check was for the steps as they were.
         if self.checking.is_some() {
             self.check_topic(cx);
         }
+    }
+
+    /// Stores the latest keystrokes. A reload still has the previous address, so the tab records where that leads.
+    pub(in crate::screens) fn leave(&mut self, cx: &mut Context<'_>) {
+        if !self.has_unsaved_text {
+            return;
+        }
+        let previous = self.latest_address();
+        self.store_edits(cx);
+        memory::save_typed(&previous, &self.latest_address());
+    }
+
+    /// Ends a pause in typing. The page may have been left and shown again meanwhile.
+    pub(super) fn update_url(cx: &mut Context<'_>) {
+        memory::forget_typed();
+        cx.run(Command::Effect(Effect::Save));
     }
 
     pub(super) fn save_typed_text(&mut self, cx: &mut Context<'_>) {

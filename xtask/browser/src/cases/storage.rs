@@ -9,10 +9,13 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "two tabs keep separate runs and share lesson progress", run: has_two_tabs },
-    Case { name: "full storage is reported once", run: full_storage },
-    Case { name: "disabled storage is reported once", run: keeps_nothing },
+    Case { name: "full storage is reported once after each reload", run: full_storage },
+    Case { name: "disabled storage is reported once after each reload", run: keeps_nothing },
     Case { name: "a reload restores an open challenge and task", run: reloads_what_is_open },
     Case { name: "a reload restores a draft", run: reloads_drafts },
+    Case { name: "a reload keeps what was typed into a plan a moment ago", run: reloads_typing },
+    Case { name: "a hidden page stores its run without waiting for a frame", run: stores_when_hidden },
+    Case { name: "an old run that cuts a link is labelled, also above a stored run", run: labels_old_cuts },
     Case { name: "the back button returns from a link to the user's run", run: goes_back },
     Case { name: "a link that mail has altered opens, or is reported as truncated", run: mends_links },
     Case { name: "a file that is dropped or chosen opens in the right view", run: opens_files },
@@ -80,12 +83,11 @@ fn full_storage(page: &mut Page) -> Result<()> {
     page.click("notice-dismiss")?;
     page.run("kraftscope.act('crash broker-3')", &[])?;
     page.wait_until("sessionStorage.getItem('kraftscope.session') === kraftscope.text()")?;
+    ensure!(page.js(UNKEPT)? == false, "it is said again");
     let own = page.js_text(DIGEST)?;
     page.reload()?;
     is_kept(page, &own, "a reload")?;
-    page.run("kraftscope.act('start broker-3')", &[])?;
-    page.wait_until("sessionStorage.getItem('kraftscope.session') === kraftscope.text()")?;
-    ensure!(page.js(UNKEPT)? == false, "it is said again");
+    page.observe(UNKEPT, || page.run("kraftscope.act('start broker-3')", &[]).map(drop))?;
     page.run("Object.keys(localStorage).filter((key) => key.startsWith('other')).forEach((key) => localStorage.removeItem(key))", &[])?;
     page.run("kraftscope.act('crash broker-3')", &[])?;
     page.wait_until(KEPT)?;
@@ -101,8 +103,9 @@ fn keeps_nothing(page: &mut Page) -> Result<()> {
     page.wait_until("location.hash.startsWith('#run=')")?;
     page.reload()?;
     is_kept(page, &own, "a reload")?;
+    page.observe(UNKEPT, || page.run("kraftscope.act('crash broker-3')", &[]).map(drop))?;
     let before = page.js_text("location.hash")?;
-    page.run("kraftscope.act('crash broker-3')", &[])?;
+    page.run("kraftscope.act('start broker-3')", &[])?;
     page.wait_until(&format!("location.hash !== {}", json!(before)))?;
     ensure!(page.js(UNKEPT)? == false, "it is said again");
     page.run("kraftscope.lesson('01-partition')", &[])?;
@@ -161,6 +164,43 @@ fn reloads_drafts(page: &mut Page) -> Result<()> {
     page.reload()?;
     ensure!(!page.sees("editor-text")? && !page.sees("set-asked")?, "what was closed is open again");
     Ok(())
+}
+
+fn reloads_typing(page: &mut Page) -> Result<()> {
+    super::plans::open_plan(page, "blank")?;
+    for title in ["Week", "Week 3"] {
+        // One task types and reloads, so no timer can come between them.
+        let type_and_reload = "const field = document.querySelector('[data-testid=plan-title]');
+            field.value = arguments[0];
+            field.dispatchEvent(new InputEvent('input', { bubbles: true }));
+            window.isOld = true;
+            location.reload()";
+        page.run(type_and_reload, &[json!(title)])?;
+        page.wait_long_until("!window.isOld && document.querySelector('[data-testid=plan-title]')")?;
+        ensure!(value(page, "plan-title")? == title, "{title:?} is forgotten");
+        ensure!(!page.sees("plan-outdated")?, "{title:?} is called an earlier version");
+    }
+    let stored = "Object.keys(JSON.parse(localStorage.getItem('kraftscope.own-plans')).plans).length";
+    ensure!(page.js(stored)? == 1, "the plan was not stored exactly once");
+    Ok(())
+}
+
+fn stores_when_hidden(page: &mut Page) -> Result<()> {
+    let hide = "document.dispatchEvent(new Event('visibilitychange', { bubbles: true }))";
+    ensure!(page.run(&format!("{OWN}; {hide}; return {KEPT}"), &[])? == true, "the action is not stored");
+    Ok(())
+}
+
+fn labels_old_cuts(page: &mut Page) -> Result<()> {
+    page.run(OWN, &[])?;
+    page.wait_until(KEPT)?;
+    page.open(&format!(
+        "#{}",
+        packed(b"cut-links-keep-latest\nbrokers 3\n----\nuntil ready\nisolate broker-1\nrun 1s\n")
+    ))?;
+    ensure!(page.text_of("old-rule")?.contains("a cut link"), "the label is another one");
+    page.click("notice-back")?;
+    page.wait_until("!document.querySelector('[data-testid=old-rule]')")
 }
 
 fn goes_back(page: &mut Page) -> Result<()> {

@@ -1,6 +1,7 @@
 mod own_plans;
 mod rehearsals;
 mod timing;
+mod versions;
 
 use super::*;
 use crate::activities::consequence::ConsequenceState;

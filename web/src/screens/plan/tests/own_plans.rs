@@ -17,6 +17,11 @@ fn with_text(text: &str) -> TestPage {
     page
 }
 
+/// This many numbers, which compress badly.
+fn noise(count: u64) -> String {
+    (1..count).map(|number| (number.pow(4) % 9_999_999_967).to_string()).collect()
+}
+
 fn parts(page: &TestPage) -> Vec<Part> {
     let mut other = TestPage::open(&link(page));
     other.send(PlanEditorMsg::Present(Entry::Title(false)));
@@ -88,16 +93,28 @@ fn a_plan_outlasts_its_tab_and_an_older_link_never_replaces_it() {
 
 #[test]
 fn a_plan_that_is_too_long_for_a_link_is_kept_and_moves_as_a_file() {
-    let noise: String = (1..6000_u64).map(|number| (number.pow(4) % 9_999_999_967).to_string()).collect();
-    let mut page = with_text(&noise);
-    assert!(page.screens.plan.is_too_long);
+    let mut page = with_text(&noise(6000));
+    assert!(page.screens.plan.is_too_long());
     let kept = shelf::plans();
     page.send(PlanEditorMsg::Download);
     let file = File { name: "a.txt".into(), bytes: page.download().1.into() };
     storage::testing::clear();
     let mut other = TestPage::open("teach");
     other.send(FilesMsg::Read(Ok(vec![file])));
-    assert!(other.screens.plan.is_too_long && kept.len() == 1 && shelf::plans() == kept);
+    assert!(other.screens.plan.is_too_long() && kept.len() == 1 && shelf::plans() == kept);
+}
+
+#[test]
+fn a_long_link_gets_the_warning_of_a_runs_link() {
+    let warning = |page: &TestPage| editor::warning(&page.screens.plan, Lang::English);
+    let mut page = with_text("a");
+    assert_eq!(warning(&page), None);
+    page.send(PlanEditorMsg::Write(0, Field::Note, noise(2000)));
+    let length = link_to(&page.model.place().expect("an address")).len();
+    assert!((8000..30_000).contains(&length), "{length}");
+    let expected = Some(crate::widgets::count(Lang::English, "share.long", length));
+    assert_eq!(warning(&page), expected);
+    assert_eq!(warning(&TestPage::open(&link(&page))), expected);
 }
 
 #[test]
