@@ -31,11 +31,9 @@ impl FinalLog {
         self.start.plus(self.records.len() as u64)
     }
 
-    /// The offset after the last data record before `until`. Consumers never receive the control records that follow it.
-    pub(super) fn data_end(&self, until: Offset) -> Offset {
-        let before = self.records.iter().take(until.saturating_sub(self.start) as usize);
-        let control = before.rev().take_while(|record| record.producer == NodeId(0)).count();
-        Offset(until.0 - control as u64)
+    /// Whether a producer's record is at this offset. Consumers never receive control records.
+    pub(super) fn has_data_at(&self, offset: Offset) -> bool {
+        self.get(offset).is_some_and(|record| record.producer != NodeId(0))
     }
 
     /// The record at this offset.

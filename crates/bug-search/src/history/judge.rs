@@ -408,12 +408,14 @@ impl<'a> Judge<'a> {
                 acked_end = acked_end.max(self.end_of_operation(operation, &counts, log)?);
             }
         }
-        let acked_end = log.data_end(acked_end.min(log.hw));
+        let acked_end = acked_end.min(log.hw);
         for &(consumer, partition) in readers.iter().filter(|(_, partition)| *partition == end.id) {
             let next = self.place(consumer, partition).next;
-            // The consumer may have started at an earlier leader's log start offset.
-            let read_all = next >= acked_end || acked_end <= log.start.max(self.table(partition).deleted);
-            self.table(partition).holds(read_all, ClientInvariant::C14, consumer, next)?;
+            let table = self.table(partition);
+            // `next` only follows delivered records, whereas a consumer also moves past markers and removed offsets.
+            let is_readable = |offset| log.has_data_at(offset) && !table.is_gone(offset);
+            let read_all = !(next.0..acked_end.0).map(Offset).any(is_readable);
+            table.holds(read_all, ClientInvariant::C14, consumer, next)?;
         }
         Ok(())
     }

@@ -40,10 +40,14 @@ impl PartitionHistory {
         if holds { Ok(()) } else { Err(self.breaks(promise, client, offset)) }
     }
 
-    /// Whether every record in `from .. to` was deleted or removed by a cleaner.
+    /// Whether the record at this offset was deleted or removed by a cleaner.
+    pub(super) fn is_gone(&self, offset: Offset) -> bool {
+        offset < self.deleted || self.removed.contains(offset)
+    }
+
+    /// Whether every record in `from .. to` is gone.
     pub(super) fn is_empty(&self, from: Offset, to: Offset) -> bool {
-        let is_gone = |offset| offset < self.deleted || self.removed.contains(offset);
-        from < to && (from.0..to.0).map(Offset).all(is_gone)
+        from < to && (from.0..to.0).map(Offset).all(|offset| self.is_gone(offset))
     }
 
     /// Whether a record of `epoch` at `offset` can directly follow a record of epoch `last`.

@@ -6,9 +6,12 @@
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, StepId, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
+use kraftscope_core::process::Process;
+use kraftscope_core::sim::Sim;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_search::heal::Core;
 use kraftscope_search::history::{
-    BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, judge,
+    BatchKey, ClientInvariant, FinalLog, History, HistoryEvent, PartitionEnd, WrittenRecord, ends, judge,
 };
 use kraftscope_search::preset::Preset;
 use kraftscope_search::run::Run;
@@ -419,6 +422,47 @@ fn c14_does_not_expect_a_consumer_to_read_a_marker_below_the_high_watermark() {
     assert_eq!(judged(read(), 2), None);
     assert_eq!(judged(read(), 3), Some(ClientInvariant::C14));
     assert_eq!(judged(case(), 2), Some(ClientInvariant::C14));
+}
+
+/// Source: `LogCleaner` cleans up to the last stable offset, which can be far ahead of the high watermark's checkpoint.
+#[test]
+fn c14_does_not_expect_records_that_a_cleaner_removed() {
+    let removed = |from, to| {
+        let acked = Case::default().sent(ALICE, 0..3).committed(3).acked(ALICE, 0, 0);
+        let case = acked.push(HistoryEvent::Removed(ORDERS, Offset(from), Offset(to)));
+        let case = case.log(&[(ALICE, 0), (ALICE, 1), (ALICE, 2)]);
+        let log = FinalLog { start: case.start, records: case.log, hw: Offset(2) };
+        let end = PartitionEnd { id: ORDERS, void: None, log: Some(log) };
+        judge(&case.history, &[end], &[(READER, ORDERS)]).map(|broken| broken.promise)
+    };
+    assert_eq!(removed(0, 2), None);
+    assert_eq!(removed(0, 1), Some(ClientInvariant::C14));
+    assert_eq!(removed(1, 2), Some(ClientInvariant::C14));
+}
+
+/// A restarted leader has too few replicas to advance its checkpointed high watermark, and compaction has removed every
+/// record below it. Source: KIP-966.
+#[test]
+fn c14_holds_if_a_consumer_has_only_passed_compacted_offsets() {
+    let text = include_str!("../runs/compacted-up-to-the-watermark.txt");
+    let run = kraftscope_core::history::History::from_text(text).expect("a run");
+    let mut sim = Sim::new(run.genesis().clone()).expect("a cluster");
+    let mut history = History::default();
+    for event in (1..=run.event().0).map(StepId) {
+        let step = match run.interventions().iter().find(|done| done.event == event) {
+            Some(done) => sim.apply_at(done.time, done.action).expect("a possible action"),
+            None => sim.step().expect("an event"),
+        };
+        history.see(&sim, &step);
+    }
+    let Some(Process::Consumer(restarted)) = sim.world().process(OTHER) else { panic!("no consumer") };
+    let mut core = Core::whole(&sim);
+    core.members.retain(|id| *id != NodeId::broker(1));
+    let ends = ends(&sim, Some(&core));
+    let hw = ends[0].log.as_ref().expect("a final log").hw;
+    assert!(hw > Offset(0));
+    assert_eq!((restarted.consumed, restarted.positions[&ORDERS].offset), (0, Some(hw)));
+    assert_eq!(judge(&history, &ends, &[(OTHER, ORDERS)]), None);
 }
 
 /// Source: `replication_test.py`. This uses a real run with all of its client operations.
