@@ -361,7 +361,7 @@ impl Consumer {
                 }
             }
             if let Fetched::Records(entries) = fetched.data {
-                if self.is_paced() {
+                if self.is_paced() || self.is_closing() {
                     self.buffer((partition, offset), entries, &fetched.stable.aborted);
                 } else {
                     self.consume(partition, offset, (&entries, &fetched.stable.aborted), out);

@@ -127,8 +127,11 @@ impl Processor {
 }
 
 impl Producer {
-    /// Passes an input to the consumer.
+    /// Passes an input to the consumer, unless an earlier one has ended the process.
     pub(super) fn read(&mut self, now: Time, input: Input, out: &mut Out) {
+        if out.exits() {
+            return;
+        }
         let Some(processor) = self.processor.as_mut() else { return };
         let mut inner = Out { dice: mem::take(&mut out.dice), ..Out::default() };
         processor.consumer.on(now, input, &mut inner);

@@ -1,5 +1,6 @@
 //! Producers and consumers, tested one at a time against a mock cluster.
 
+mod close;
 mod consumer;
 mod faults;
 mod harness;

@@ -104,6 +104,9 @@ pub struct Membership {
     commit_at: Time,
     /// Whether the consumer is closing.
     leaving: bool,
+    /// When a closing consumer stops waiting for its coordinator.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    close_deadline: Option<Time>,
     /// Commits requested by the application, oldest first.
     manual: Vec<manual::ManualCommit>,
     leads: bool,
@@ -134,6 +137,7 @@ impl Membership {
             heartbeat_at: Time::ZERO,
             commit_at: Time::ZERO,
             leaving: false,
+            close_deadline: None,
             manual: Vec::new(),
             leads: false,
             is_assignment_stale: false,
@@ -165,6 +169,10 @@ impl Membership {
             self.has_committed |=
                 gone.filter(|(_, question)| matches!(question, GroupRequest::Commit(_))).count() > 0;
         }
+        if self.leaving {
+            // The final commit is retried at the next coordinator (`ConsumerCoordinator.commitOffsetsSync`).
+            self.has_committed = false;
+        }
         self.sends_all_fields = true;
         if self.phase != Phase::Stable {
             self.phase = Phase::Unjoined;
@@ -177,7 +185,8 @@ impl Membership {
         let heartbeat = (self.phase == Phase::Stable).then_some(self.heartbeat_at);
         let commit = (settings.enable_auto_commit && !self.owned.is_empty()).then_some(self.commit_at);
         let manual = self.manual.first().map(|commit| commit.deadline);
-        [Some(self.retry_at), heartbeat, commit, manual].into_iter().flatten().filter(|&at| at > now).min()
+        let deadlines = [Some(self.retry_at), heartbeat, commit, manual, self.close_deadline];
+        deadlines.into_iter().flatten().filter(|&at| at > now).min()
     }
 }
 
@@ -210,7 +219,8 @@ impl Consumer {
     pub(super) fn poll_group(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let Some(mut membership) = self.membership.take() else { return };
         membership.expire_manual_commits(now, out);
-        if self.group_is_ready(&mut membership, settings, now, out) {
+        let has_exited = membership.leaving && self.maybe_abandon_group(&mut membership, settings, now, out);
+        if !has_exited && self.group_is_ready(&mut membership, settings, now, out) {
             match settings.group_protocol {
                 GroupProtocol::Classic => self.poll_classic(&mut membership, settings, now, out),
                 GroupProtocol::Consumer => self.poll_consumer(&mut membership, settings, now, out),
