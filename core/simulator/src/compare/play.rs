@@ -195,7 +195,7 @@ impl Player {
         let controller = self.sim.world().active_controller().unwrap_or(NodeId::controller(1));
         for concrete in texts {
             for action in actions::parse(&concrete, &names, controller)? {
-                while self.sim.must_wait_for_client(action) && self.forward()? {}
+                while self.sim.must_wait(action) && self.forward()? {}
                 let done = target::here(action, self.sim.world()).and_then(|action| {
                     let event = self.sim.event();
                     let mut step = core::mem::take(&mut self.step);

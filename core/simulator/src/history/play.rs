@@ -427,7 +427,7 @@ fn wait(history: &mut History, condition: &Condition, text: &str, left: &mut u64
 fn act(history: &mut History, text: &str) -> Result<(), String> {
     let has_controller = history.sim().world().active_controller().is_some();
     for action in read(history, text)? {
-        while history.sim().must_wait_for_client(action) && history.step().is_some() {}
+        while must_wait(history, action) && history.step().is_some() {}
         let now = history.now();
         history.act(now, action).map_err(|refusal| {
             let reason = reason(history, action, refusal, has_controller);
@@ -435,6 +435,16 @@ fn act(history: &mut History, text: &str) -> Result<(), String> {
         })?;
     }
     Ok(())
+}
+
+/// Whether more events have to happen before this action. With an older timing, a shutdown does not wait.
+fn must_wait(history: &History, action: Action) -> bool {
+    match history.script_timing {
+        ScriptTiming::Exact => history.sim().must_wait(action),
+        ScriptTiming::LastEvent | ScriptTiming::ExactWithOldCuts | ScriptTiming::LastEventWithOldCuts => {
+            history.sim().must_wait_for_client(action)
+        }
+    }
 }
 
 /// A placeholder for the controller while there is none.

@@ -9,7 +9,8 @@ use crate::world::step::Step;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeKind, TopicId, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
-use kraftscope_protocol::node::Command;
+use kraftscope_protocol::metadata::lifecycle::BrokerState;
+use kraftscope_protocol::node::{Command, Timer};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::TopicConfig;
 use serde::Serialize;
@@ -70,6 +71,24 @@ impl Sim {
     /// Like [`Sim::is_set_up`], but the topics are also committed, so no election can undo them.
     pub fn is_set_up_for_good(&self) -> bool {
         self.setup == Setup::Done
+    }
+
+    /// Whether a user's action has to wait for a node that the cluster already counts as ready.
+    #[doc(hidden)]
+    pub fn must_wait(&self, action: Action) -> bool {
+        self.must_wait_for_client(action)
+            || matches!(action, Action::Call(node, Command::ShutDown) if self.is_unaware_of_unfencing(node))
+    }
+
+    /// Whether the controller has unfenced this broker, which is still waiting for the heartbeat response that says so.
+    /// Until then it would skip the controlled shutdown (`BrokerLifecycleManager.BeginControlledShutdownEvent`). If
+    /// the response never comes, the heartbeat's timeout ends the wait.
+    fn is_unaware_of_unfencing(&self, node: NodeId) -> bool {
+        let lifecycle = self.world.process(node).and_then(|process| process.broker()?.lifecycle());
+        lifecycle.is_some_and(|lifecycle| lifecycle.state() == BrokerState::Recovery)
+            && self.running(node).is_ok()
+            && self.queue.armed(node).iter().any(|armed| armed.timer == Timer::HeartbeatRequest)
+            && self.world.truth().is_some_and(|image| image.is_active(node))
     }
 
     /// Whether the action calls a client that setup is about to start. The cluster is `ready` a few events before its

@@ -4,6 +4,7 @@ mod acks;
 mod cut_links;
 mod default_cluster;
 mod deferred_checks;
+mod early_shutdown;
 mod external;
 mod faults;
 mod limits;

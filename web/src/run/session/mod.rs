@@ -357,8 +357,9 @@ impl Session {
         let mut done = ActOutcome { kept: None };
         let mut count = 0;
         let before = self.event();
-        for action in together(actions.to_vec(), self.history.sim().world()) {
-            while count == 0 && self.history.sim().must_wait_for_client(action) && self.roll() {}
+        let actions = together(actions.to_vec(), self.history.sim().world());
+        while actions.iter().any(|&action| self.history.sim().must_wait(action)) && self.roll() {}
+        for action in actions {
             let latest = self.next_due().unwrap_or(at);
             let at = at.max(self.now()).min(latest.max(self.now()));
             match self.history.act(at, action) {
