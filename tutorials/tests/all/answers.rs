@@ -1,7 +1,7 @@
 //! Grades answers that an earlier release recorded. They solve every challenge and lesson, and stop at the very event
 //! that reaches each goal. Never record them again: a correction of the simulator must not cost a student points.
 
-use kraftscope_core::history::ScriptTiming;
+use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_tutorials::task::{Answer, Grader, Item, ItemMark, Submission, Task, Verdict, Work};
 use kraftscope_tutorials::{Beginning, Lesson, Level};
 
@@ -75,6 +75,40 @@ fn an_attempt_is_graded_on_the_start_that_it_was_recorded_on() {
             assert_eq!(mark.moments, 0, "everybody can act at the very start, so that is no sign of copying");
         }
     }
+}
+
+/// Recorded with kraftscope 0.1.2. The write arrives 120 s after the cut, when Linux would have given up its connection.
+#[test]
+fn an_answer_that_relies_on_a_late_write_keeps_its_points() {
+    let task =
+        Task::read("task 3\nitem challenge 23-failed-and-written\nitem lesson 04-isr\n").expect("a task");
+    let mut work = Work::new(task.items[0].clone());
+    work.play(
+        "format 4\n@6s+1 cut producer-1 -> broker-1\n@6s+2 cut broker-1 -> producer-1\n\
+         @6s+3 call producer-1 send orders - 1\n@126s+3 heal all\nseek 126000996us+1",
+    );
+    let answer = Answer::of_work(&task, "", Vec::new(), vec![work]).text();
+    assert_eq!(grade(task, answer)[0].verdict, Verdict::Solved);
+}
+
+/// Up to kraftscope 0.1.2, this setup stopped the broker without a controlled shutdown, so it remained the leader.
+#[test]
+fn an_answer_keeps_its_start_if_the_setup_shuts_down_a_broker_directly_after_ready() {
+    let cluster = "topic orders replicas 3 first-broker 1\nproducer topics orders\n----\n";
+    let task = format!(
+        "task 1\nlevel 1\ntiming exact\ngoal leader orders-0 = broker-1\ngoal down broker-3\npar 1\n\
+         {cluster}until ready\nshutdown broker-1\n"
+    );
+    let task = Task::read(&task).expect("a task");
+    let start = format!("{cluster}@1370299us+2 call broker-1 shutdown\n");
+    let mut history = History::from_text(&start).expect("a run");
+    let begins = Beginning::of(&history);
+    let lines = ["run 1s", "crash broker-3"];
+    Lesson::play(&mut history, &lines.map(String::from)).expect("the lines run");
+    let text = Answer::of(&task, "", Vec::new(), &begins, &history).text();
+    let submission = Submission { from: String::new(), who: String::new(), text: Ok(text) };
+    let mark = Grader::new(task).expect("a challenge").grade(&submission);
+    assert_eq!((mark.verdict, mark.run), (Verdict::Solved, history.to_text()));
 }
 
 /// Up to kraftscope 0.1.1, the cut lost one of the two records.

@@ -7,7 +7,9 @@
 //! Source: RFC 9293, sections 3.8.1 (retransmission) and 3.5.2 (reset).
 //!
 //! Left out: the retransmission timer, so held messages arrive as soon as the link heals; flow control, so a sender
-//! gives up a full connection at once, where Kafka would first block for `request.timeout.ms`.
+//! gives up a full connection at once, where Kafka would first block for `request.timeout.ms`; acknowledgements, so a
+//! cut in one direction does not stall the other; `tcp_orphan_retries`, so what a closed connection still delivers
+//! depends on why it was closed, and not on how long ago. Recorded answers in run format 4 rely on these rules.
 
 use super::{Held, Sim};
 use crate::world::net::Link;
