@@ -37,15 +37,20 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     progress::begin("simulating the cluster");
     let advisor = Advisor::new(&text)?;
     let found = assessments(&advisor)?;
-    if found.is_empty() {
+    let outage = advisor.existing_outage();
+    // Without an outage, the brokers are still starting.
+    if found.is_empty() && outage.is_nothing() {
         return Err(
             "no broker is running at the end of the scenario: add 'until ready', or start a broker".into()
         );
     }
-    let outage = advisor.existing_outage();
     let no_impact = if outage.is_nothing() { "no impact" } else { "no further impact" };
     if !outage.is_nothing() {
-        outln!("The cluster already has an outage: {}\n", effects(&outage).join("; "));
+        outln!("The cluster already has an outage: {}", effects(&outage).join("; "));
+        advisor.remedies().iter().for_each(|remedy| outln!("{remedy}"));
+        if !found.is_empty() {
+            outln!("");
+        }
     }
     for assessment in &found {
         report_broker(assessment, no_impact);
@@ -65,12 +70,15 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
 }
 
 fn report_broker(assessment: &Assessment, no_impact: &str) {
-    let Assessment { certain, possible, has_unknown_partitions, .. } = assessment;
+    let Assessment { certain, possible, has_unknown_partitions, has_unreproduced_fault, .. } = assessment;
     let summary = |certain: &Impact, possible: &Impact| {
         let mut parts = effects(certain);
         parts.extend(effects(possible).iter().map(|effect| format!("possibly {effect}")));
         if *has_unknown_partitions {
             parts.push("unknown impact on partitions that are not simulated".into());
+        }
+        if *has_unreproduced_fault {
+            parts.push("unknown impact, because a reported fault is not simulated".into());
         }
         if parts.is_empty() { no_impact.into() } else { parts.join("; ") }
     };

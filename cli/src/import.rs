@@ -81,6 +81,7 @@ pub(crate) fn cluster(paths: &[PathBuf], sites: &SiteOptions) -> Result<String, 
     let caveats = [
         "assumed_sites",
         "assumed_readers",
+        "chart_version",
         "inferred_min_isr",
         "elr_off",
         "other_leader",

@@ -96,3 +96,29 @@ fn no_restart_is_called_safe_because_of_an_assumed_placement() {
         "{sites}"
     );
 }
+
+#[test]
+fn a_fault_that_the_import_does_not_reproduce_is_part_of_the_advice_on_its_scenario() {
+    let output = "LeaderId: 1\nHighWatermark: 70\nMaxFollowerLag: 71\nMaxFollowerLagTimeMs: -1\nCurrentVoters: [1,2,3]\n\
+        Topic: carts TopicId: a PartitionCount: 1 ReplicationFactor: 2 Configs:\n\
+        Topic: carts Partition: 0 Leader: 1 Replicas: 1,2 Isr: 1,2\n";
+    let output = file("advise-voter.txt", output);
+    let (advice, ..) = call(&format!("advise {output}"));
+    assert!(advice.ends_with("may cause an outage: 1, 2, 3\n"), "{advice}");
+    assert!(advice.contains("describe --replication"), "{advice}");
+    assert!(!advice.contains("Safe") && !advice.contains("no impact"), "{advice}");
+    let saved = file("advise-voter-saved.txt", &call(&format!("import {output}")).0);
+    assert_eq!(call(&format!("advise {saved}")).0, advice);
+}
+
+#[test]
+fn with_every_broker_down_the_advice_names_the_one_to_start() {
+    let output =
+        file("advise-offline.txt", "Topic: carts Partition: 0 Leader: none Replicas: 1,2 Isr: Elr: 2\n");
+    let expected = "The cluster already has an outage: no reads or writes on carts-0\nStart broker 2: ";
+    let (advice, ..) = call(&format!("advise {output}"));
+    assert!(advice.starts_with(expected), "{advice}");
+    assert!(advice.ends_with("Unavailable now: broker-1, broker-2.\n"), "{advice}");
+    let unstarted = file("advise-unstarted.txt", "brokers 2\ntopic carts replicas 2\n");
+    assert!(call(&format!("advise {unstarted}")).1.contains("add 'until ready'"));
+}

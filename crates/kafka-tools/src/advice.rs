@@ -8,7 +8,7 @@
 mod sites;
 mod uncertainty;
 
-use crate::remark::Remark;
+use crate::remark::{self, Remark};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
@@ -21,7 +21,7 @@ use kraftscope_core::world::World;
 use kraftscope_core::world::adapt::together;
 use kraftscope_core::world::step::Step;
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use uncertainty::Uncertainty;
 
 #[doc(hidden)]
@@ -58,6 +58,8 @@ pub struct Assessment {
     pub possible: Outlook,
     /// Whether the cluster may have other partitions, about which nothing is known.
     pub has_unknown_partitions: bool,
+    /// Whether the input reports a fault that the simulation does not have, so that anything else may stop too.
+    pub has_unreproduced_fault: bool,
 }
 
 impl Assessment {
@@ -66,6 +68,7 @@ impl Assessment {
         self.certain.restart.is_nothing()
             && self.possible.restart.is_nothing()
             && !self.has_unknown_partitions
+            && !self.has_unreproduced_fault
     }
 }
 
@@ -184,6 +187,21 @@ impl Advisor {
         }
     }
 
+    /// Which brokers to start, for the offline partitions whose ISR and ELR have only stopped brokers.
+    pub fn remedies(&self) -> Vec<Remark> {
+        let mut waiting: BTreeMap<&[u16], Vec<&str>> = BTreeMap::new();
+        for partition in self.control.values() {
+            if !partition.awaited.is_empty() && self.uncertainty.is_exact(&partition.name) {
+                waiting.entry(&partition.awaited).or_default().push(&partition.name);
+            }
+        }
+        let remedy = |(brokers, partitions): (&[u16], Vec<&str>)| match brokers {
+            [broker] => remark::start_broker(broker, remark::shorten(&partitions)),
+            _ => remark::start_brokers(crate::read::list(brokers), remark::shorten(&partitions)),
+        };
+        waiting.into_iter().map(remedy).collect()
+    }
+
     /// The outlook for each of [`Advisor::brokers`].
     ///
     /// # Errors
@@ -192,17 +210,19 @@ impl Advisor {
         self.brokers().into_iter().map(|broker| self.outlook(broker)).collect()
     }
 
-    /// The worst case of [`Advisor::assess`]: all that is certain or possible. `*` stands for unknown partitions.
+    /// The worst case of [`Advisor::assess`]: all that is certain or possible. `*` stands for an unknown impact.
     ///
     /// # Errors
     /// If the broker is not running.
     pub fn outlook(&self, broker: NodeId) -> Result<Outlook, String> {
-        let Assessment { certain, possible, has_unknown_partitions } = self.assess(broker)?;
+        let Assessment { certain, possible, has_unknown_partitions, has_unreproduced_fault } =
+            self.assess(broker)?;
+        let is_unknown = has_unknown_partitions || has_unreproduced_fault;
         let worst = |mut impact: Impact, possible: Impact| {
             impact.leaders.extend(possible.leaders);
             impact.writes.extend(possible.writes);
             impact.controller |= possible.controller;
-            impact.add("*", has_unknown_partitions.then_some(Service::None));
+            impact.add("*", is_unknown.then_some(Service::None));
             impact
         };
         Ok(Outlook {
@@ -225,6 +245,7 @@ impl Advisor {
             certain: Outlook { broker, restart, death },
             possible: Outlook { broker, restart: possible_restart, death: possible_death },
             has_unknown_partitions: self.uncertainty.has_unknown_partitions(),
+            has_unreproduced_fault: self.uncertainty.has_unreproduced_fault(),
         })
     }
 
@@ -280,6 +301,8 @@ struct Partition {
     /// The elected leader, if it is running and knows that it is the leader.
     leader: Option<NodeId>,
     service: Service,
+    /// The brokers in its ISR and ELR, if it is offline and all of them are down.
+    awaited: Vec<u16>,
 }
 
 /// The level of service that a partition offers clients, from worst to best.
@@ -309,7 +332,14 @@ fn partition(world: &World, view: &PartitionView) -> Partition {
         Some(_) => Service::Full,
     };
     let name = format!("{}-{}", view.topic, view.partition.partition);
-    Partition { name, leader: leader.map(|leader| leader.broker), service }
+    let awaited = if has_isr && leader.is_none() { awaited_brokers(world, view) } else { Vec::new() };
+    Partition { name, leader: leader.map(|leader| leader.broker), service, awaited }
+}
+
+fn awaited_brokers(world: &World, view: &PartitionView) -> Vec<u16> {
+    let electable: BTreeSet<NodeId> = view.isr.iter().chain(view.elr.iter()).collect();
+    let are_down = electable.iter().all(|broker| world.health(*broker) == Health::Down);
+    if are_down { electable.into_iter().map(NodeId::number).collect() } else { Vec::new() }
 }
 
 /// Whether a dead member of the ISR blocks `acks=all` for good. Before 2.3 a new controller leaves its predecessor in

@@ -1,7 +1,7 @@
 //! Fills the gaps in a cluster description and fits it to the simulator's limits. Every assumption and truncation is
 //! reported in a remark.
 
-use crate::assumption::Assumption;
+use crate::assumption::{Assumption, Fault};
 use crate::known::{Clues, ClusterDescription, MAX_NODE_ID, Partition, Topic, nearest_release, version};
 use crate::lag::{Lag, MAX_LAG_RECORDS};
 use crate::read::list;
@@ -52,6 +52,8 @@ pub(crate) struct Draft {
     pub(crate) is_cut: bool,
     /// The assumptions that are known before the scenario runs.
     pub(crate) assumptions: Vec<Assumption>,
+    /// The faults in the input that no sequence of events will reproduce.
+    pub(crate) faults: Vec<Fault>,
     pub(crate) remarks: Vec<Remark>,
 }
 
@@ -84,6 +86,7 @@ impl Draft {
         draft.complete_settings();
         draft.complete_tiering();
         draft.check_min_isr();
+        draft.add_faults(known, &clues.symptoms);
         draft.report(known);
         draft
     }
@@ -427,10 +430,6 @@ impl Draft {
     }
 
     fn report(&mut self, known: &ClusterDescription) {
-        let is_down = |voter: &u16| known.quorum.silent.contains(voter) || self.dead.contains(voter);
-        if known.quorum.has_lagging_voter && !self.voters.iter().any(is_down) {
-            self.remarks.push(remark::lagging_voter());
-        }
         let left = &known.left;
         self.remarks.extend(left.secrets.iter().map(remark::secrets));
         self.remarks.extend(left.sizes.iter().map(remark::sizes));

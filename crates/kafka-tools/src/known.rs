@@ -121,6 +121,17 @@ impl Partition {
         self.leader.or(self.isr.iter().chain(self.elr.iter().flatten()).next().copied())
     }
 
+    /// The replicas outside the ISR.
+    pub(crate) fn out_of_sync(&self) -> impl Iterator<Item = u16> {
+        self.replicas.iter().copied().filter(|broker| !self.isr.contains(broker))
+    }
+
+    /// Whether this description has a fault that the other lacks.
+    pub(crate) fn is_worse_than(&self, other: &Partition) -> bool {
+        (self.leader.is_none() && other.leader.is_some())
+            || self.out_of_sync().any(|broker| other.isr.contains(&broker))
+    }
+
     /// Whether the broker is known to be in the ELR.
     pub(crate) fn is_eligible(&self, broker: u16) -> bool {
         self.elr.as_ref().is_some_and(|elr| elr.contains(&broker))
@@ -156,6 +167,26 @@ pub(crate) struct Clues {
     pub(crate) elr: Option<bool>,
     /// The size of each topic's largest ISR in the output of `--under-min-isr-partitions`.
     pub(crate) isr_below_min: BTreeMap<String, usize>,
+    pub(crate) symptoms: Symptoms,
+}
+
+/// Signs of a fault that are too vague to simulate it.
+#[derive(Debug, Default)]
+pub(crate) struct Symptoms {
+    /// Nodes that are fenced, or that a server could not reach at some time.
+    pub(crate) troubled: BTreeSet<u16>,
+    /// Nodes that have not been caught up with the metadata log for a long time.
+    pub(crate) behind: BTreeSet<u16>,
+    /// Whether [`ClusterDescription::reached`] has every running broker.
+    pub(crate) lists_running_brokers: bool,
+    /// Whether the quorum's status names no leader.
+    pub(crate) is_leaderless: bool,
+    /// Whether the status of a Kubernetes resource says that servers are not ready.
+    pub(crate) has_unready_servers: bool,
+    /// The partitions that had a fault before the import corrected them, or took a later description.
+    pub(crate) repaired_partitions: BTreeSet<String>,
+    /// The number of the first line that is an error message about the cluster.
+    pub(crate) first_error: Option<usize>,
 }
 
 /// What the input says about the servers that helps to place them in sites.

@@ -94,6 +94,9 @@ remarks! {
     Wrong split_topic_default(key, brokers, controllers);
     Wrong unknown_server(name, servers);
     Wrong server_twice(server);
+    Wrong foreign_fields(names);
+    Wrong start_broker(broker, partitions);
+    Wrong start_brokers(brokers, partitions);
 
     Differs other_leader(partition, wanted, got);
     Differs other_isr(partition, wanted, got);
@@ -101,6 +104,11 @@ remarks! {
     Differs other_epoch(wanted, got);
     Differs other_controller(wanted, got);
     Differs lagging_voter();
+    Differs leaderless_quorum();
+    Differs faulty_nodes(names);
+    Differs faulty_partitions(names);
+    Differs unready_servers();
+    Differs reported_error(line);
     Differs other_cluster(other, chosen);
     Differs mixed_modes(names);
     Differs mixed_releases(releases);
@@ -164,6 +172,9 @@ remarks! {
     Assumed offsets(most);
     Assumed assumed_subscriptions(names);
     Assumed unnamed_group();
+    Assumed unnamed_topics(names);
+    Assumed matched_files(names);
+    Assumed chart_version(versions, release);
     Assumed client_config(file);
     Assumed assumed_readers(keys);
     Assumed described_twice(names);

@@ -49,6 +49,8 @@ pub struct Advice {
     pub unavailable: Vec<String>,
     /// The outage that persists without another fault.
     pub outage: Impact,
+    /// Which brokers to start to end that outage.
+    pub remedies: Vec<String>,
     /// Only for a cluster with sites.
     pub sites: Option<SiteAdvice>,
 }
@@ -61,6 +63,7 @@ pub struct BrokerAdvice {
     /// What else can happen in a cluster that the input allows.
     pub possible: [Impact; 2],
     pub has_unknown_partitions: bool,
+    pub has_unreproduced_fault: bool,
     pub is_restart_safe: bool,
 }
 

@@ -144,7 +144,7 @@ pub enum Reply {
     Codes(Vec<Option<QrCode>>),
     Classified(files::Contents),
     Imported(files::Imported),
-    Advice(files::Advice),
+    Advice(Box<files::Advice>),
     Described(Box<files::ToolOutput>),
     File(#[serde(with = "serde_bytes")] Vec<u8>),
     /// Progress, or the search's result.

@@ -56,6 +56,7 @@ pub(crate) fn advise(run: &str, lang: Lang) -> Result<Advice, String> {
             broker: broker.number(),
             is_restart_safe: found.is_restart_safe(),
             has_unknown_partitions: found.has_unknown_partitions,
+            has_unreproduced_fault: found.has_unreproduced_fault,
             certain: [found.certain.restart, found.certain.death].map(impact),
             possible: [found.possible.restart, found.possible.death].map(impact),
         });
@@ -66,6 +67,7 @@ pub(crate) fn advise(run: &str, lang: Lang) -> Result<Advice, String> {
         caveats: advisor.caveats().iter().map(|caveat| caveat.say(lang.tag())).collect(),
         unavailable: advisor.unavailable(),
         outage: impact(advisor.existing_outage()),
+        remedies: advisor.remedies().iter().map(|remedy| remedy.say(lang.tag())).collect(),
         sites,
     })
 }

@@ -105,7 +105,7 @@ impl Worker {
             Request::Classify(files) => Reply::Classified(import::classify(&files)),
             Request::Import(files, lang) => Reply::Imported(import::import(&files, false, lang)?),
             Request::ImportSites(files, lang) => Reply::Imported(import::import(&files, true, lang)?),
-            Request::Advise(run, lang) => Reply::Advice(import::advise(&run, lang)?),
+            Request::Advise(run, lang) => Reply::Advice(Box::new(import::advise(&run, lang)?)),
             Request::Describe { run, event, tool } => {
                 Reply::Described(Box::new(self.runs.describe(&run, event, tool)?))
             }

@@ -7,7 +7,7 @@
 //! A replica is taken to be in sync unless its broker is down, or lags in some other partition.
 
 use super::{Impact, Service};
-use crate::assumption::Assumption;
+use crate::assumption::{Assumption, Fault};
 use crate::remark::{self, Remark};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::ReplicationPlane;
@@ -63,7 +63,10 @@ impl Uncertainty {
     }
 
     pub(super) fn caveats(&self) -> Vec<Remark> {
-        let mut caveats: Vec<Remark> = self.assumptions.iter().map(Assumption::caveat).collect();
+        // A partition with an unreproduced fault has a stronger caveat.
+        let is_superseded = |it: &&Assumption| matches!(it, Assumption::Isr { partition, .. } if self.has_fault_in(partition));
+        let mut caveats: Vec<Remark> =
+            self.assumptions.iter().filter(|it| !is_superseded(it)).map(Assumption::caveat).collect();
         // Both ask for the same output, and the sample topic is not in it.
         if self.assumptions.contains(&Assumption::NoTopics) {
             caveats.retain(|caveat| caveat.key != "unknown_placement");
@@ -74,6 +77,20 @@ impl Uncertainty {
     /// Whether the cluster may have partitions about which nothing is known.
     pub(super) fn has_unknown_partitions(&self) -> bool {
         self.assumptions.iter().any(|it| matches!(it, Assumption::NoTopics | Assumption::Truncated))
+    }
+
+    /// Whether the input reports a fault that the simulation does not have.
+    pub(super) fn has_unreproduced_fault(&self) -> bool {
+        self.assumptions.iter().any(|it| matches!(it, Assumption::Unreproduced(_)))
+    }
+
+    /// Whether the simulated replicas of a partition, and their state, are those of the input.
+    pub(super) fn is_exact(&self, partition: &str) -> bool {
+        !self.assumed.contains_key(partition) && !self.has_fault_in(partition)
+    }
+
+    fn has_fault_in(&self, partition: &str) -> bool {
+        self.assumptions.contains(&Assumption::Unreproduced(Fault::Partition(partition.into())))
     }
 
     /// Whether a simulated partition has the same service in every placement.
@@ -143,7 +160,8 @@ impl Uncertainty {
             | Assumption::Truncated
             | Assumption::DedicatedControllers
             | Assumption::MinIsr(_)
-            | Assumption::Site(_) => {}
+            | Assumption::Site(_)
+            | Assumption::Unreproduced(_) => {}
         }
         self.assumptions.push(assumption);
     }

@@ -16,6 +16,7 @@ impl Draft {
     /// The assumptions of the scenario that ends in this view.
     pub(crate) fn all_assumptions(&self, quorum: &Quorum, view: &ClusterView) -> Vec<Assumption> {
         let mut all = self.assumptions.clone();
+        all.extend(self.unreproduced_faults(view).into_iter().map(Assumption::Unreproduced));
         all.extend(self.placements(view));
         all.extend(self.internal_topics());
         all.extend(self.voter_roles(quorum));
@@ -130,7 +131,7 @@ impl Draft {
         found
     }
 
-    fn default_min_isr(&self) -> u32 {
+    pub(super) fn default_min_isr(&self) -> u32 {
         self.number("min.insync.replicas").unwrap_or(1)
     }
 

@@ -7,9 +7,11 @@
 //! ```
 
 mod collect;
+mod faults;
 
 use crate::read::list;
 use crate::remark::{self, Remark};
+pub(crate) use faults::Fault;
 use kraftscope_core::scenario::IMPORT_COMMENT;
 use kraftscope_core::world::genesis::Genesis;
 use std::fmt;
@@ -37,6 +39,8 @@ pub(crate) enum Assumption {
     MinIsr(String),
     /// The input does not give this server's site.
     Site(String),
+    /// The input reports this fault, but the simulation does not have it.
+    Unreproduced(Fault),
 }
 
 impl Assumption {
@@ -63,6 +67,7 @@ impl Assumption {
             Assumption::DedicatedControllers => remark::unknown_voters(),
             Assumption::MinIsr(topic) => remark::assumed_min_isr(topic),
             Assumption::Site(server) => remark::assumed_sites(server),
+            Assumption::Unreproduced(fault) => fault.remark(),
         }
     }
 
@@ -96,6 +101,7 @@ impl Assumption {
             ["assumed", "dedicated", "controllers"] => Assumption::DedicatedControllers,
             ["assumed", "min-isr", "of", topic] => Assumption::MinIsr(topic.into()),
             ["assumed", "site", "of", server] => Assumption::Site(server.into()),
+            ["unreproduced", ref fault @ ..] => Assumption::Unreproduced(Fault::parse(fault)?),
             _ => return None,
         })
     }
@@ -129,6 +135,7 @@ impl fmt::Display for Assumption {
             Assumption::DedicatedControllers => f.write_str("assumed dedicated controllers"),
             Assumption::MinIsr(topic) => write!(f, "assumed min-isr of {topic}"),
             Assumption::Site(server) => write!(f, "assumed site of {server}"),
+            Assumption::Unreproduced(fault) => write!(f, "unreproduced {fault}"),
         }
     }
 }

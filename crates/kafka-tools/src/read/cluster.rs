@@ -3,7 +3,7 @@
 
 use super::server::{Config, SHAPE, Server, ZooKeeper, host, overlay};
 use super::settings::{self, is_placeholder};
-use super::{Input, installation, merge};
+use super::{Input, installation, merge, mounts};
 use crate::known::{Clues, ClusterDescription, Origins};
 use crate::remark;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,9 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const FIRST_GENERATED_ID: u16 = 1001;
 
 pub(super) fn assemble(input: Input) -> (ClusterDescription, Clues) {
-    let Input {
-        mut known, mut clues, mut servers, zookeepers, mut shared, dynamic, declared, targets, ..
-    } = input;
+    let Input { mut known, mut clues, servers, zookeepers, mut shared, dynamic, declared, targets, .. } =
+        input;
+    let mut servers = mounts::match_files(servers, &mut known);
     if let [only] = zookeepers.as_slice() {
         servers.iter_mut().for_each(|server| through_the_host(server, only));
     }

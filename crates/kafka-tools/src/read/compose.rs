@@ -7,7 +7,7 @@ use super::yaml::{self, items, plain, take, take_text};
 use super::{Input, properties, variables};
 use crate::remark;
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The services of the files that `extends` refers to, by path; `None` if a file is missing or has none.
@@ -90,12 +90,13 @@ pub(super) fn finish(input: &mut Input) {
     }
     let variables =
         input.attachment(".env").map(|text| variables::parse(&text, &input.budget)).unwrap_or_default();
+    let ambiguous = ambiguous_names(&services);
     let mut base_files = BaseFiles::new();
     let mut containers = Vec::new();
     for name in services.keys() {
         let mut missing = Vec::new();
         let service = extended(name, &services, &mut base_files, &mut missing, input);
-        let container = container(name, service, missing, &variables, input);
+        let container = container(name, service, missing, &variables, &ambiguous, input);
         if !container.is_within(&input.budget) {
             return;
         }
@@ -107,6 +108,14 @@ pub(super) fn finish(input: &mut Input) {
         let names: Vec<&str> = services.keys().map(String::as_str).collect();
         input.known.remarks.push(remark::no_server(remark::shorten(&names)));
     }
+}
+
+/// The names of the properties files that are mounted from more than one folder.
+fn ambiguous_names(services: &Map<String, Value>) -> BTreeSet<String> {
+    let volumes = services.values().flat_map(|service| items(service.get("volumes").cloned()));
+    let paths: BTreeSet<String> = volumes.filter_map(|volume| server_properties(&volume, "")).collect();
+    let mut seen = BTreeSet::new();
+    paths.iter().map(|path| base_name(path)).filter(|name| !seen.insert(*name)).map(str::to_owned).collect()
 }
 
 /// The service with everything that it inherits.
@@ -148,6 +157,7 @@ fn container(
     mut service: Value,
     mut missing: Vec<String>,
     variables: &Config,
+    ambiguous: &BTreeSet<String>,
     input: &mut Input,
 ) -> Container {
     let fill = |text: &str| variables::fill(text, variables);
@@ -180,10 +190,13 @@ fn container(
         .iter()
         .filter_map(|item| server_properties(item, &command))
         .collect();
+    let mut missing_properties = Vec::new();
     for source in &sources {
-        match input.attachment(source) {
+        // A file called `server.properties` cannot stand for those of several folders.
+        let is_provided = !ambiguous.contains(base_name(source)) || input.files.has_path(source);
+        match is_provided.then(|| input.attachment(source)).flatten() {
             Some(text) => mounted.extend(properties::parse(&text)),
-            None => missing.push(source.clone()),
+            None => missing_properties.push(source.clone()),
         }
     }
     // Other servers have a `server.properties` too.
@@ -203,8 +216,10 @@ fn container(
         command,
         replicas: replicas.and_then(|count| count.parse().ok()).unwrap_or(1),
         is_isolated: take(&mut service, "network_mode").is_none(),
+        is_unready: false,
         mounted,
         mounts_properties,
+        missing_properties,
         missing,
         unread: yaml::remaining("", &service),
     }

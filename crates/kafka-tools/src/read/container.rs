@@ -99,11 +99,15 @@ pub(super) struct Container {
     pub(super) replicas: usize,
     /// Whether the container has its own `localhost`.
     pub(super) is_isolated: bool,
+    /// Whether Kubernetes reports that some of its pods are not ready.
+    pub(super) is_unready: bool,
     /// Settings from a mounted properties file.
     pub(super) mounted: Config,
     /// Whether the container mounts a Kafka server's properties, even if that file was not provided.
     pub(super) mounts_properties: bool,
-    /// Configuration files that are referenced but were not provided.
+    /// The mounted properties files that were not provided under their names.
+    pub(super) missing_properties: Vec<String>,
+    /// Other configuration files that are referenced but were not provided.
     pub(super) missing: Vec<String>,
     /// The fields that were not read.
     pub(super) unread: Vec<String>,
@@ -170,6 +174,8 @@ pub(super) fn read_all(containers: Vec<Container>, input: &mut Input) {
         if input.budget.is_exhausted() {
             return;
         }
+        input.clues.symptoms.has_unready_servers |=
+            container.is_unready && matches!(role, Role::Server | Role::ZooKeeper);
         match role {
             _ if container.replicas == 0 => input.known.remarks.push(remark::no_replicas(&container.name)),
             Role::Server => container.add_server(input),
@@ -326,7 +332,8 @@ impl Container {
         let has_controller_listener = config.get("listeners").is_some_and(|all| all.contains("CONTROLLER"));
         let defaults_to_kraft = self.image.contains("apache/kafka")
             || (image::is_bitnami(&self.image) && has_controller_listener);
-        let is_plain = self.missing.is_empty() && self.command.is_empty();
+        let is_plain =
+            self.missing.is_empty() && self.missing_properties.is_empty() && self.command.is_empty();
         let is_standalone =
             !has_mode && ((defaults_to_kraft && is_plain) || self.image.contains("confluent-local"));
         if is_standalone {
@@ -336,7 +343,10 @@ impl Container {
         }
         let is_kraft =
             ["process.roles", "controller.quorum.voters"].iter().any(|key| config.contains_key(*key));
-        let release = image::server_release(&self.image, is_kraft, &mut known.remarks);
+        // The mode may be in the missing properties.
+        let may_be_kraft = !has_mode && !self.missing_properties.is_empty();
+        let release = image::server_release(&self.image, is_kraft, &mut known.remarks)
+            .or_else(|| image::server_release(&self.image, is_kraft || may_be_kraft, &mut known.remarks));
         if self.replicas > 1 {
             // Replicas cannot share an id.
             config.retain(|key, _| key != "node.id" && key != "broker.id");
@@ -352,6 +362,7 @@ impl Container {
                 is_deployed: true,
                 is_isolated: self.is_isolated,
                 uses_zookeeper,
+                missing_properties: self.missing_properties.clone(),
                 is_incomplete: !self.missing.is_empty(),
             });
             if !fits {

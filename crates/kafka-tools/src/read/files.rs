@@ -13,6 +13,12 @@ struct File {
     is_read: bool,
 }
 
+impl File {
+    fn is_at(&self, path: &str) -> bool {
+        self.name.replace('\\', "/").ends_with(path.trim_start_matches(['.', '/']))
+    }
+}
+
 /// The last component of a path.
 pub(super) fn base_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
@@ -38,6 +44,11 @@ impl Files {
         self.0.iter().any(|file| base_name(&file.name) == base_name(path))
     }
 
+    /// Whether a file with this name and these directories was provided.
+    pub(super) fn has_path(&self, path: &str) -> bool {
+        self.0.iter().any(|file| file.is_at(path))
+    }
+
     /// The next unread file.
     pub(super) fn next(&mut self, attachments: bool) -> Option<(String, String)> {
         let file = self.0.iter_mut().find(|file| !file.is_read && (attachments || !file.is_attachment))?;
@@ -47,15 +58,13 @@ impl Files {
 
     /// The text of the file that `path` refers to. If several files share the name, the directories must match too.
     pub(super) fn attachment(&mut self, path: &str) -> Option<String> {
-        let path = path.trim_start_matches(['.', '/']);
         let base = base_name(path);
         let has_name = |file: &File| {
             file.is_attachment
                 && base_name(&file.name).trim_start_matches('.') == base.trim_start_matches('.')
         };
         let is_unique = self.0.iter().filter(|file| has_name(file)).count() == 1;
-        let is_meant =
-            |file: &&mut File| has_name(file) && (is_unique || file.name.replace('\\', "/").ends_with(path));
+        let is_meant = |file: &&mut File| has_name(file) && (is_unique || file.is_at(path));
         let file = self.0.iter_mut().find(is_meant)?;
         file.is_read = true;
         Some(file.text.clone())

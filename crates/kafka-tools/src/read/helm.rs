@@ -1,11 +1,12 @@
 //! Helm values for Bitnami's Kafka chart, Confluent's `cp-kafka` and the old `incubator/kafka`, alone or as a subchart.
 //!
-//! Values do not name their chart, so it is inferred from the fields and reported. Node counts that are not set take the
+//! Values do not name their chart, so it is inferred from the fields and reported (`chart`). Node counts that are not set take the
 //! chart's defaults.
 
+use super::chart::{Chart, SETTING_FIELDS, SINGLE_SETTINGS, has};
 use super::container;
-use super::server::{Config, Server, UNRESOLVED_RACK};
-use super::settings::is_broker_only;
+use super::server::{Config, SHAPE, Server, UNRESOLVED_RACK};
+use super::settings::{self, is_broker_only};
 use super::yaml::{self, items, plain, take, take_pairs, take_text};
 use super::{Input, image, kubernetes, properties, shell};
 use crate::remark;
@@ -64,29 +65,6 @@ const FOREIGN: [&str; 8] = [
     "/broker/replicas",
     "/nodePools",
 ];
-
-/// Fields that Bitnami's chart has had since version 24.
-const SINCE_24: [&str; 7] = [
-    "/controller",
-    "/broker",
-    "/listeners/client",
-    "/extraConfig",
-    "/extraConfigYaml",
-    "/overrideConfiguration",
-    "/sasl",
-];
-
-fn has(values: &Value, pointer: &str) -> bool {
-    values.pointer(pointer).is_some()
-}
-
-/// Since version 24, values with ZooKeeper have no nodes unless they set a count for `broker` or `controller`.
-fn is_since_24(values: &Value) -> bool {
-    let is_empty = values.pointer("/kraft/enabled").map(plain).as_deref() == Some("false")
-        && !has(values, "/broker/replicaCount")
-        && !has(values, "/controller/replicaCount");
-    SINCE_24.iter().any(|pointer| has(values, pointer)) && !is_empty
-}
 
 /// Converts `numPartitions`, as used by Bitnami's chart before version 24, to `num.partitions`. Two fields are not named
 /// after their settings.
@@ -172,13 +150,16 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
         input.known.remarks.push(remark::disabled_chart(format!("{field}.enabled").trim_start_matches('.')));
         return true;
     }
+    let chart = Chart::of(&field, &values);
+    let tag = kubernetes::text(&values, if chart.is_bitnami() { "/image/tag" } else { "/imageTag" });
     let image = match image_of(&values) {
-        image if !image.is_empty() => image,
-        _ if field == "cp-kafka" || has(&values, "/imageTag") => {
-            format!("cp-kafka:{}", kubernetes::text(&values, "/imageTag"))
-        }
-        _ => format!("bitnami/kafka:{}", kubernetes::text(&values, "/image/tag")),
+        image if image.is_empty() => format!("{}:{tag}", chart.image()),
+        image => image,
     };
+    let remarks = &mut input.known.remarks;
+    remarks
+        .extend(chart.contradicted_versions(&values).map(|versions| remark::chart_version(versions, &tag)));
+    remarks.extend(take_foreign(chart, &mut values).iter().map(remark::foreign_fields));
     for path in ["image", "imageTag"] {
         take(&mut values, path);
     }
@@ -190,28 +171,62 @@ pub(super) fn read(is_named_kafka: bool, mut document: Value, input: &mut Input)
         values["zookeeper"]["replicaCount"] = count;
     }
     let base = Server { cluster: Some("helm".into()), is_deployed: true, ..Server::default() };
-    let mut chart = Chart { values, image, base, input };
-    chart.base.config = chart.settings("");
-    chart.racks();
-    if has(&chart.values, "/brokers") || has(&chart.values, "/replicas") || field == "cp-kafka" {
-        let zookeepers = take_text(&mut document, "cp-zookeeper/servers");
-        chart.confluent(zookeepers);
-    } else if is_since_24(&chart.values) {
-        chart.bitnami();
-    } else {
-        chart.old_bitnami();
+    let mut reader = Reader { chart, values, image, base, input };
+    reader.racks();
+    match chart {
+        Chart::Bitnami23 => reader.old_bitnami(),
+        Chart::Bitnami24 | Chart::Bitnami32 => reader.bitnami(),
+        Chart::Confluent => reader.confluent(take_text(&mut document, "cp-zookeeper/servers")),
+        Chart::Incubator => reader.incubator(),
     }
-    chart.topics();
+    reader.topics();
     let mut rest = yaml::remaining("", &document);
     for part in ["controller", "broker", "zookeeper"] {
-        rest.extend(yaml::remaining(&format!("{part}."), &take(&mut chart.values, part).unwrap_or_default()));
+        rest.extend(yaml::remaining(
+            &format!("{part}."),
+            &take(&mut reader.values, part).unwrap_or_default(),
+        ));
     }
-    rest.extend(yaml::remaining("", &chart.values));
+    rest.extend(yaml::remaining("", &reader.values));
     input.known.remarks.extend(rest.iter().map(remark::fields));
     true
 }
 
-struct Chart<'a> {
+/// Removes the fields with settings that this chart does not read, and returns the names of those that are not empty.
+fn take_foreign(chart: Chart, values: &mut Value) -> Vec<String> {
+    let is_foreign = |field: &str| match SETTING_FIELDS.contains(&field) {
+        true => !chart.reads(field),
+        false if SINGLE_SETTINGS.contains(&field) => {
+            chart != Chart::Bitnami23 && !(chart.is_bitnami() && field == "interBrokerProtocolVersion")
+        }
+        false => {
+            let key = dotted(field);
+            key != field && !SHAPE.contains(&key.as_str()) && settings::matters(&key)
+        }
+    };
+    let mut names = Vec::new();
+    for (pointer, prefix) in [("", ""), ("/controller", "controller."), ("/broker", "broker.")] {
+        let Some(fields) = values.pointer_mut(pointer).and_then(Value::as_object_mut) else { continue };
+        let (foreign, own) = std::mem::take(fields).into_iter().partition(|(field, _)| is_foreign(field));
+        *fields = own;
+        names.extend(yaml::remaining(prefix, &Value::Object(foreign)));
+    }
+    names
+}
+
+/// The settings in Bitnami's fields for all nodes, or for one kind.
+struct Sources {
+    /// Whether `existingConfigmap` is set.
+    has_own_map: bool,
+    config: Config,
+    extra: Config,
+    extra_yaml: Config,
+    overrides: Config,
+    environment: Config,
+}
+
+struct Reader<'a> {
+    chart: Chart,
     /// The fields that have not been read yet.
     values: Value,
     image: String,
@@ -220,7 +235,7 @@ struct Chart<'a> {
     input: &'a mut Input,
 }
 
-impl Chart<'_> {
+impl Reader<'_> {
     fn number(&mut self, path: &str, default: usize) -> usize {
         let number = take_text(&mut self.values, path).map(|text| text.parse::<usize>());
         if number.as_ref().is_some_and(Result::is_err) {
@@ -233,40 +248,69 @@ impl Chart<'_> {
         take_text(&mut self.values, path)?.parse().ok()
     }
 
-    /// The Kafka settings at the top level, or below `controller/` or `broker/`.
-    fn settings(&mut self, prefix: &str) -> Config {
-        let mut config = Config::new();
-        for field in
-            ["config", "extraConfig", "extraConfigYaml", "overrideConfiguration", "configurationOverrides"]
-        {
-            let path = format!("{prefix}{field}");
-            config.extend(take_pairs(&mut self.values, &path));
-            config.extend(properties::parse(&take_text(&mut self.values, &path).unwrap_or_default()));
-        }
-        if let Some(map) = take_text(&mut self.values, &format!("{prefix}existingConfigmap")) {
-            self.input.known.remarks.push(remark::missing_files(format!("ConfigMap {map}")));
-            self.base.is_incomplete = true;
-        }
-        let mut spec = json!({ "env": take(&mut self.values, &format!("{prefix}extraEnvVars")) });
-        let mut environment = kubernetes::environment(
-            &mut spec,
-            &kubernetes::ConfigMaps::new(),
-            &self.input.budget,
-            &mut Vec::new(),
-        );
-        environment.extend(
-            ["customEnv", "envOverrides"].iter().flat_map(|field| take_pairs(&mut self.values, field)),
-        );
-        let (from_environment, others) = container::settings("", environment);
+    /// The settings in a mapping or in the text of a properties file.
+    fn properties(&mut self, path: &str) -> Config {
+        let mut config = Config::from_iter(take_pairs(&mut self.values, path));
+        config.extend(properties::parse(&take_text(&mut self.values, path).unwrap_or_default()));
+        config
+    }
+
+    /// The settings among these environment variables.
+    fn variables(&mut self, environment: Config) -> Config {
+        let (config, others) = container::settings(self.chart.image(), environment);
         self.input.known.remarks.extend(others.iter().map(remark::variables));
-        config.extend(from_environment);
+        config
+    }
+
+    /// Bitnami's fields at the top level, or below `controller/` or `broker/`.
+    fn sources(&mut self, prefix: &str) -> Sources {
+        let existing = take_text(&mut self.values, &format!("{prefix}existingConfigmap"));
+        self.input
+            .known
+            .remarks
+            .extend(existing.iter().map(|map| remark::missing_files(format!("ConfigMap {map}"))));
+        self.base.is_incomplete |= existing.is_some();
+        let mut spec = json!({ "env": take(&mut self.values, &format!("{prefix}extraEnvVars")) });
+        let maps = kubernetes::ConfigMaps::new();
+        let environment = kubernetes::environment(&mut spec, &maps, &self.input.budget, &mut Vec::new());
+        Sources {
+            has_own_map: existing.is_some(),
+            config: self.properties(&format!("{prefix}config")),
+            extra: self.properties(&format!("{prefix}extraConfig")),
+            extra_yaml: self.properties(&format!("{prefix}extraConfigYaml")),
+            overrides: self.properties(&format!("{prefix}overrideConfiguration")),
+            environment: self.variables(environment),
+        }
+    }
+
+    /// The settings of one kind of node in Bitnami's chart since version 24.
+    fn node_settings(&mut self, common: &Sources, prefix: &str) -> Config {
+        let own = self.sources(prefix);
+        let mut config = Config::new();
+        // An existing ConfigMap replaces the whole file, and `config` replaces the generated part with its extras.
+        if !common.has_own_map && !own.has_own_map {
+            config = if own.config.is_empty() { common.config.clone() } else { own.config };
+            if config.is_empty() {
+                let extras = [&common.extra, &own.extra, &common.extra_yaml, &own.extra_yaml];
+                config.extend(extras.into_iter().flat_map(Config::clone));
+            }
+            config.extend(common.overrides.clone().into_iter().chain(own.overrides));
+        }
+        // The common variables come last in the container.
+        config.extend(own.environment.into_iter().chain(common.environment.clone()));
         config
     }
 
     /// Bitnami's chart can look up each broker's zone when it starts.
     fn racks(&mut self) {
-        let is_assigned = take_text(&mut self.values, "brokerRackAssignment").is_some();
-        if is_assigned || self.flag("brokerRackAwareness/enabled") == Some(true) {
+        let is_assigned = match self.chart {
+            Chart::Bitnami23 | Chart::Bitnami24 => {
+                take_text(&mut self.values, "brokerRackAssignment").is_some()
+            }
+            Chart::Bitnami32 => self.flag("brokerRackAwareness/enabled") == Some(true),
+            Chart::Confluent | Chart::Incubator => false,
+        };
+        if is_assigned {
             self.base.config.entry("broker.rack".into()).or_insert(UNRESOLVED_RACK.into());
         }
     }
@@ -289,12 +333,12 @@ impl Chart<'_> {
         }
     }
 
-    fn zookeepers(&mut self, is_enabled: bool, default: usize) {
-        let external = ["externalZookeeper/servers", "cp-zookeeper/url"]
-            .iter()
-            .find_map(|path| take_text(&mut self.values, path));
+    /// `external` is the field with the address of an ensemble that the chart does not deploy.
+    fn zookeepers(&mut self, is_enabled: bool, external: &str, default: usize) {
+        let external = take_text(&mut self.values, external);
         let count = match external {
             Some(servers) if !is_enabled => servers.split(',').count(),
+            _ if is_enabled && self.chart == Chart::Confluent => self.number("cp-zookeeper/servers", default),
             _ if is_enabled => self.number("zookeeper/replicaCount", default),
             _ => 0,
         };
@@ -312,31 +356,35 @@ impl Chart<'_> {
         );
         let brokers = (self.number("broker/minId", 100), self.number("broker/replicaCount", 0));
         let is_dedicated = self.flag("controller/controllerOnly") == Some(true);
-        let of_controllers = self.settings("controller/");
-        let of_brokers = self.settings("broker/");
+        let common = self.sources("");
+        let of_controllers = self.node_settings(&common, "controller/");
+        let of_brokers = self.node_settings(&common, "broker/");
         self.add(controllers, if is_dedicated { "controller" } else { "broker,controller" }, &of_controllers);
         self.add(brokers, if is_kraft { "broker" } else { "" }, &of_brokers);
         if !is_kraft {
-            self.zookeepers(has_zookeeper, 1);
+            self.zookeepers(has_zookeeper, "externalZookeeper/servers", 1);
         } else if has_zookeeper {
             self.input.known.remarks.push(remark::unused_zookeepers("zookeeper"));
         }
     }
 
     fn old_bitnami(&mut self) {
-        let fields: Vec<String> =
-            self.values.as_object().into_iter().flatten().map(|(field, _)| field.clone()).collect();
-        for field in
-            fields.iter().filter(|field| dotted(field).contains('.') && is_broker_only(&dotted(field)))
-        {
-            // A leading underscore keeps Helm from printing a large number as a float.
-            if let Some(value) =
-                take(&mut self.values, field).as_ref().map(plain).filter(|value| !value.is_empty())
-            {
-                self.base.config.entry(dotted(field)).or_insert(value.trim_start_matches('_').to_owned());
+        let sources = self.sources("");
+        // A properties file replaces all variables, including those that the chart makes of its fields.
+        if sources.config.is_empty() && !sources.has_own_map {
+            for field in SINGLE_SETTINGS {
+                // A leading underscore keeps Helm from printing a large number as a float.
+                let value = take_text(&mut self.values, field);
+                self.base
+                    .config
+                    .extend(value.map(|value| (dotted(field), value.trim_start_matches('_').to_owned())));
             }
+            self.base.config.extend(sources.environment);
+        } else if !sources.has_own_map {
+            self.base.config.extend(sources.config);
         }
-        let nodes = (self.number("minBrokerId", 0), self.number("replicaCount", 1));
+        let first = self.number("minBrokerId", 0);
+        let nodes = (self.number("minId", first), self.number("replicaCount", 1));
         let has_zookeeper = self.flag("zookeeper/enabled");
         let has_external = !kubernetes::text(&self.values, "/externalZookeeper/servers").is_empty();
         if self.flag("kraft/enabled").unwrap_or(has_zookeeper == Some(false) && !has_external) {
@@ -347,24 +395,35 @@ impl Chart<'_> {
         } else {
             self.input.known.remarks.push(remark::chart("bitnami/kafka < 24 (ZooKeeper)"));
             self.add(nodes, "", &Config::new());
-            self.zookeepers(has_zookeeper != Some(false), 1);
+            self.zookeepers(has_zookeeper != Some(false), "externalZookeeper/servers", 1);
         }
     }
 
+    /// `zookeepers` is the size of the ensemble in the umbrella chart.
     fn confluent(&mut self, zookeepers: Option<String>) {
-        let is_incubator = has(&self.values, "/replicas");
-        self.input.known.remarks.push(remark::chart(if is_incubator {
-            "incubator/kafka"
-        } else {
-            "confluentinc/cp-kafka"
-        }));
-        let count = self.number(if is_incubator { "replicas" } else { "brokers" }, 3);
-        self.add((0, count), "", &Config::new());
-        let is_enabled =
-            ["zookeeper/enabled", "cp-zookeeper/enabled"].iter().find_map(|path| self.flag(path));
-        let default =
-            self.number("cp-zookeeper/servers", zookeepers.and_then(|count| count.parse().ok()).unwrap_or(3));
-        self.zookeepers(is_enabled != Some(false), default);
+        self.input.known.remarks.push(remark::chart("confluentinc/cp-kafka"));
+        let environment = Config::from_iter(take_pairs(&mut self.values, "customEnv"));
+        self.add_brokers("brokers", environment);
+        let is_enabled = self.flag("cp-zookeeper/enabled") != Some(false);
+        let default = zookeepers.and_then(|count| count.parse().ok()).unwrap_or(3);
+        self.zookeepers(is_enabled, "cp-zookeeper/url", default);
+    }
+
+    fn incubator(&mut self) {
+        self.input.known.remarks.push(remark::chart("incubator/kafka"));
+        let variable = |(name, value): (String, String)| (name.replace('.', "_").to_ascii_uppercase(), value);
+        let environment = take_pairs(&mut self.values, "envOverrides").into_iter().map(variable).collect();
+        self.add_brokers("replicas", environment);
+        let is_enabled = self.flag("zookeeper/enabled") != Some(false);
+        self.zookeepers(is_enabled, "zookeeper/url", 3);
+    }
+
+    /// Adds the brokers of a chart with `configurationOverrides`. `count` is the field with their number.
+    fn add_brokers(&mut self, count: &str, environment: Config) {
+        let mut config = Config::from_iter(take_pairs(&mut self.values, "configurationOverrides"));
+        config.extend(self.variables(environment));
+        let count = self.number(count, 3);
+        self.add((0, count), "", &config);
     }
 
     fn topics(&mut self) {
@@ -381,7 +440,7 @@ impl Chart<'_> {
             let factor =
                 take_text(&mut topic, "replicationFactor").or(defaults[1].clone()).unwrap_or("1".into());
             let mut config = take_pairs(&mut topic, "config");
-            config.extend(super::settings::pairs(&take_text(&mut topic, "config").unwrap_or_default()));
+            config.extend(settings::pairs(&take_text(&mut topic, "config").unwrap_or_default()));
             shell::declare(&name, (Some(&partitions), Some(&factor)), config, self.input);
             self.input.known.remarks.extend(yaml::remaining("topics.", &topic).iter().map(remark::fields));
         }

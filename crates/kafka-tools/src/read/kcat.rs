@@ -1,7 +1,7 @@
 //! `kcat -L`: the brokers that are up, and each partition's leader, replicas and ISR.
 
 use super::topics;
-use crate::known::{ClusterDescription, Partition};
+use crate::known::{ClusterDescription, Partition, Symptoms};
 use crate::remark;
 
 /// The topic whose partitions follow.
@@ -11,7 +11,12 @@ pub(super) struct Kcat {
 }
 
 impl Kcat {
-    pub(super) fn line(&mut self, line: &str, known: &mut ClusterDescription) -> bool {
+    pub(super) fn line(
+        &mut self,
+        line: &str,
+        symptoms: &mut Symptoms,
+        known: &mut ClusterDescription,
+    ) -> bool {
         let words: Vec<&str> = line.split_whitespace().collect();
         // Tools that run a command on many hosts prefix each line with the host name.
         let has_host = words.first().is_some_and(|word| word.ends_with(':'));
@@ -23,6 +28,7 @@ impl Kcat {
                 known.brokers.insert(id);
                 known.reached.insert(id);
                 known.lists_all_brokers = true;
+                symptoms.lists_running_brokers = true;
                 // In KRaft mode this marks a random broker.
                 if line.contains("(controller)") {
                     known.remarks.push(remark::columns("(controller)"));
@@ -35,14 +41,14 @@ impl Kcat {
                 known.topics.entry(name.clone()).or_default().count = Some(count);
                 self.topic = Some(name);
             }
-            ["partition", ..] => return self.partition(line, known).is_some(),
+            ["partition", ..] => return self.partition(line, symptoms, known).is_some(),
             _ => return false,
         }
         true
     }
 
     /// `partition 0, leader 2, replicas: 2,3,1, isrs: 2,3, Broker: Replica not available`
-    fn partition(&self, line: &str, known: &mut ClusterDescription) -> Option<()> {
+    fn partition(&self, line: &str, symptoms: &mut Symptoms, known: &mut ClusterDescription) -> Option<()> {
         let (number, rest) = line.split_once("partition ")?.1.split_once(", leader ")?;
         let (leader, rest) = rest.split_once(", replicas:")?;
         let (replicas, isr) = rest.split_once(", isrs:")?;
@@ -55,7 +61,10 @@ impl Kcat {
         if partition.replicas.is_empty() {
             return None;
         }
-        topics::check(self.topic.as_ref()?, number.parse().ok()?, partition, known);
+        let topic = self.topic.as_ref()?;
+        let number = number.parse().ok()?;
+        symptoms.note_partition(topic, number, &partition, known);
+        topics::check(topic, number, partition, known);
         Some(())
     }
 }

@@ -4,7 +4,7 @@ use super::container::{self, Container};
 use super::limits::Budget;
 use super::server::Config;
 use super::yaml::{self, items, plain, take, take_text};
-use super::{Input, properties, strimzi};
+use super::{Input, properties, strimzi, symptoms};
 use crate::remark;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -95,6 +95,7 @@ fn config_map(name: &str, maps: &ConfigMaps, budget: &Budget) -> Option<Config> 
 
 fn workload(mut resource: Value, maps: &ConfigMaps, budget: &Budget) -> Vec<Container> {
     let name = text(&resource, "/metadata/name");
+    let is_unready = symptoms::is_unready(&resource);
     let replicas =
         take_text(&mut resource, "spec/replicas").and_then(|count| count.parse().ok()).unwrap_or(1);
     let mut hosts = vec![name.clone()];
@@ -139,8 +140,10 @@ fn workload(mut resource: Value, maps: &ConfigMaps, budget: &Budget) -> Vec<Cont
             command,
             replicas,
             is_isolated: true,
+            is_unready,
             mounts_properties: false,
             mounted: if is_main { mounted.clone() } else { Config::new() },
+            missing_properties: Vec::new(),
             missing,
             unread: [
                 yaml::remaining("", &spec),

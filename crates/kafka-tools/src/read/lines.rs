@@ -5,11 +5,11 @@ use super::groups::Groups;
 use super::kcat::Kcat;
 use super::limits::MAX_LINE_BYTES;
 use super::moves::Plans;
-use super::quorum::{self, NodeList, Replication};
+use super::quorum::{NodeList, Replication, Status};
 use super::settings::excerpt;
 use super::topics::{self, Topics};
 use super::{Input, installation, properties, racks, shell};
-use crate::known::{ClusterDescription, is_name_char};
+use crate::known::{ClusterDescription, MAX_NODE_ID, Symptoms, is_name_char};
 use crate::remark;
 
 /// The maximum number of pieces that a wrapped line is joined from.
@@ -17,6 +17,7 @@ const MAX_WRAPS: usize = 50;
 
 pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
     let mut groups = Groups::default();
+    let mut status = Status::default();
     let mut replication = Replication::default();
     let mut kcat = Kcat::default();
     let mut plans = Plans::default();
@@ -75,21 +76,22 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         let is_read = plans.line(number, line, known)
             || is_path
             || sections.heading(line)
-            || log.line(number, line, known)
+            || log.line(number, line, &mut input.clues.symptoms, known)
             || topics.line(number, line, &mut input.clues, known)
-            || kcat.line(line, known)
-            || racks::line(line, known)
-            || quorum::line(line, &mut input.clues, known)
-            || replication.line(line, known)
+            || kcat.line(line, &mut input.clues.symptoms, known)
+            || racks::line(line, &mut input.clues.symptoms, known)
+            || status.line(line, &mut input.clues, known)
+            || replication.line(line, &mut input.clues.symptoms, known)
             || groups.line(line, known)
             || sections.line(line)
             || is_decoration(line);
         if !is_read {
+            input.clues.symptoms.note_skipped(number, line);
             unread(number, line, known);
         }
     }
     groups.end(&mut input.known);
-    replication.end(&mut input.known);
+    replication.end(&mut input.clues.symptoms, &mut input.known);
     plans.end(&mut input.known);
     sections.end(input);
     log.end(place, &mut input.known);
@@ -158,7 +160,13 @@ struct Log {
 
 impl Log {
     /// Reads which nodes could not be reached, and why a tool failed. A negative node id is a bootstrap address.
-    fn line(&mut self, number: usize, line: &str, known: &mut ClusterDescription) -> bool {
+    fn line(
+        &mut self,
+        number: usize,
+        line: &str,
+        symptoms: &mut Symptoms,
+        known: &mut ClusterDescription,
+    ) -> bool {
         let line = line.trim_start();
         let failures = [
             "Error while executing",
@@ -169,15 +177,15 @@ impl Log {
             "% ERROR",
         ];
         if failures.iter().any(|start| line.starts_with(start)) && !line.contains("Consumer group '") {
+            symptoms.note_error(number, line);
             known.remarks.push(remark::tool_failed(number, excerpt(line, 160)));
             return true;
         }
-        let has_level = ["WARN", "ERROR", "INFO", "DEBUG", "TRACE", "FATAL"]
-            .iter()
-            .any(|level| line.split([' ', '[', ']']).take(8).any(|word| word == *level));
+        let levels = ["WARN", "ERROR", "INFO", "DEBUG", "TRACE", "FATAL"];
+        let level = line.split([' ', '[', ']']).take(8).find(|word| levels.contains(word));
         let is_trace = ["at ", "Caused by:"].iter().any(|start| line.starts_with(start))
             || (line.starts_with("org.apache.kafka.") && line.contains("Exception"));
-        let is_log = has_level && line.starts_with(|c: char| c == '[' || c.is_ascii_digit());
+        let is_log = level.is_some() && line.starts_with(|c: char| c == '[' || c.is_ascii_digit());
         let unreached = if line.contains("could not be established") {
             line.split_once("Connection to node ")
         } else {
@@ -187,15 +195,22 @@ impl Log {
             return false;
         }
         self.lines += 1;
+        match level {
+            Some("ERROR" | "FATAL") => symptoms.note_error(number, line),
+            // A frame of a stack trace only names a class.
+            _ if line.starts_with("at ") => {}
+            Some("WARN") | None => symptoms.note_skipped(number, line),
+            Some(_) => {}
+        }
         known.has_client |= line.contains("[Producer clientId") || line.contains("[Consumer clientId");
         let servers =
             ["(kafka.", "[Controller", "[RaftManager", "[Broker", "[ReplicaFetcher", "[QuorumController"];
         let is_from_server = servers.iter().any(|mark| line.contains(mark));
         self.is_from_server |= is_from_server && !line.contains("(kafka.admin.");
-        // A server's log covers a long period, so a failed connection says nothing about the current state.
-        if !is_from_server && let Some((_, after)) = unreached {
-            let node = after.split(' ').next().and_then(|node| known.node(node));
-            known.unreached.extend(node);
+        if let Some((_, after)) = unreached {
+            // A server's log covers a long period, so the node may be running again.
+            let node = connected_node(after, known);
+            if is_from_server { &mut symptoms.troubled } else { &mut known.unreached }.extend(node);
         }
         true
     }
@@ -207,4 +222,12 @@ impl Log {
             known.remarks.push(remark::log_lines(self.lines, place));
         }
     }
+}
+
+/// The node whose connection id starts this text. A consumer's connection to its coordinator has the id
+/// `Integer.MAX_VALUE - node` (`AbstractCoordinator`).
+fn connected_node(text: &str, known: &mut ClusterDescription) -> Option<u16> {
+    let id: u32 = text.split(' ').next()?.parse().ok()?;
+    let coordinator = (i32::MAX as u32).checked_sub(id).filter(|node| *node <= MAX_NODE_ID.into());
+    known.node(&coordinator.unwrap_or(id).to_string())
 }

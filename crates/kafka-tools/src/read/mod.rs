@@ -33,6 +33,7 @@
 //! - A release that the simulator does not have: The simulated release that covers it, or else the previous one (3.8
 //!   runs as 3.7).
 
+mod chart;
 mod cluster;
 mod compose;
 mod configs;
@@ -49,6 +50,7 @@ mod ledger;
 mod limits;
 mod lines;
 mod merge;
+mod mounts;
 mod moves;
 mod properties;
 mod quorum;
@@ -58,6 +60,7 @@ mod server;
 mod settings;
 mod shell;
 mod strimzi;
+mod symptoms;
 mod topics;
 mod unsupported;
 mod variables;

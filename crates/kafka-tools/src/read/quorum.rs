@@ -1,61 +1,91 @@
 //! `kafka-metadata-quorum describe` with `--status` or `--replication`, and `kafka-features describe`.
 
-use crate::known::{Clues, ClusterDescription};
+use crate::known::{Clues, ClusterDescription, Symptoms};
 use crate::remark;
 use std::collections::BTreeSet;
 
 /// A node that has not fetched for this many milliseconds is considered down, since healthy nodes fetch twice a second.
 const MAX_FETCH_AGE_MS: u64 = 5_000;
 
-/// Reads a line of `--status` or of `kafka-features`; returns whether it was one.
-pub(super) fn line(line: &str, clues: &mut Clues, known: &mut ClusterDescription) -> bool {
-    let Some((label, value)) = line.trim().split_once(':') else { return false };
-    let value = value.trim();
-    match label {
-        "LeaderId" => known.quorum.leader = known.node(value),
-        "LeaderEpoch" => known.quorum.epoch = value.parse().ok(),
-        "CurrentVoters" => {
-            let voters: BTreeSet<u16> = ids(value, known).into_iter().collect();
-            // A line that was cut off lists only some of them.
-            if value.ends_with(']') && !voters.is_empty() && !known.quorum.voters.is_subset(&voters) {
-                known.remarks.push(remark::two_voter_lists());
-                known.quorum.voters.clear();
+/// The figures of `--status` that show a lagging voter. Source: `MetadataQuorumCommand.handleDescribeStatus`.
+#[derive(Debug, Default)]
+pub(super) struct Status {
+    high_watermark: Option<u64>,
+    /// How many records the last voter is behind the leader.
+    lag: Option<u64>,
+}
+
+impl Status {
+    /// Reads a line of `--status` or of `kafka-features`; returns whether it was one.
+    pub(super) fn line(&mut self, line: &str, clues: &mut Clues, known: &mut ClusterDescription) -> bool {
+        let Some((label, value)) = line.trim().split_once(':') else { return false };
+        let value = value.trim();
+        match label {
+            "LeaderId" => {
+                known.quorum.leader = known.node(value);
+                clues.symptoms.is_leaderless = value == "-1";
             }
-            known.quorum.voters.extend(voters);
-        }
-        // Every broker that is not a voter is an observer.
-        "CurrentObservers" | "Observers" => {
-            let observers = ids(value, known);
-            known.lists_all_brokers |= !observers.is_empty();
-            known.brokers.extend(observers);
-        }
-        "MaxFollowerLagTimeMs"
-            if value == "-1" || value.parse::<u64>().is_ok_and(|lag| lag > MAX_FETCH_AGE_MS) =>
-        {
-            known.quorum.has_lagging_voter = true;
-        }
-        "ClusterId" | "HighWatermark" | "MaxFollowerLag" | "MaxFollowerLagTimeMs" => {
-            known.quorum.has_lagging_voter &= label != "MaxFollowerLagTimeMs";
-            known.remarks.push(remark::columns(label));
-        }
-        "Feature" => {
-            let Some((_, level)) = value.split_once("FinalizedVersionLevel:") else { return false };
-            match value.split_whitespace().next().unwrap_or_default() {
-                "metadata.version" => {
-                    known.release =
-                        level.trim().split('-').next().filter(|part| part.contains('.')).map(str::to_owned);
-                    known.has_broker_settings = true;
+            "LeaderEpoch" => known.quorum.epoch = value.parse().ok(),
+            "CurrentVoters" => {
+                let voters: BTreeSet<u16> = ids(value, known).into_iter().collect();
+                // A line that was cut off lists only some of them.
+                if value.ends_with(']') && !voters.is_empty() && !known.quorum.voters.is_subset(&voters) {
+                    known.remarks.push(remark::two_voter_lists());
+                    known.quorum.voters.clear();
                 }
-                "eligible.leader.replicas.version" => {
-                    let level = level.split_whitespace().next().and_then(|level| level.parse::<u16>().ok());
-                    clues.elr = level.map(|level| level > 0);
-                }
-                feature => known.remarks.push(remark::features(feature)),
+                known.quorum.voters.extend(voters);
             }
+            // Every broker that is not a voter is an observer.
+            "CurrentObservers" | "Observers" => {
+                let observers = ids(value, known);
+                known.lists_all_brokers |= !observers.is_empty();
+                known.brokers.extend(observers);
+            }
+            "ClusterId" => known.remarks.push(remark::columns(label)),
+            "HighWatermark" => self.high_watermark = value.parse().ok(),
+            "MaxFollowerLag" => {
+                self.lag = value.parse().ok();
+                known.quorum.has_lagging_voter = self.has_empty_voter();
+            }
+            "MaxFollowerLagTimeMs" => {
+                known.quorum.has_lagging_voter = std::mem::take(self).has_lagging_voter(value);
+            }
+            "Feature" => {
+                let Some((_, level)) = value.split_once("FinalizedVersionLevel:") else { return false };
+                match value.split_whitespace().next().unwrap_or_default() {
+                    "metadata.version" => {
+                        known.release = level
+                            .trim()
+                            .split('-')
+                            .next()
+                            .filter(|part| part.contains('.'))
+                            .map(str::to_owned);
+                        known.has_broker_settings = true;
+                    }
+                    "eligible.leader.replicas.version" => {
+                        let level =
+                            level.split_whitespace().next().and_then(|level| level.parse::<u16>().ok());
+                        clues.elr = level.map(|level| level > 0);
+                    }
+                    feature => known.remarks.push(remark::features(feature)),
+                }
+            }
+            _ => return false,
         }
-        _ => return false,
+        true
     }
-    true
+
+    /// A voter that has never fetched from this leader has the log end offset -1.
+    fn has_empty_voter(&self) -> bool {
+        self.lag.zip(self.high_watermark).is_some_and(|(lag, high_watermark)| lag > high_watermark)
+    }
+
+    /// A time of -1 is unknown, which is harmless if no voter lacks a record.
+    fn has_lagging_voter(&self, lag_time: &str) -> bool {
+        self.has_empty_voter()
+            || (lag_time == "-1" && self.lag != Some(0))
+            || lag_time.parse::<u64>().is_ok_and(|millis| millis > MAX_FETCH_AGE_MS)
+    }
 }
 
 /// `[{"id": 1, …}, …]`, or `[1,2,3]` before Kafka 3.9.
@@ -125,14 +155,24 @@ impl NodeList {
 /// The tables of `--replication` in one text.
 #[derive(Debug, Default)]
 pub(super) struct Replication {
-    /// The index of the last-fetch column, once a header has been read.
+    /// The index of the last-fetch column, once a header has been read. The lag precedes it.
     column: Option<usize>,
-    /// Each node with its last fetch.
-    rows: Vec<(u16, Fetched)>,
+    rows: Vec<Row>,
+    /// The nodes whose rows have both timestamps.
+    timed: BTreeSet<u16>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Row {
+    node: u16,
+    is_voter: bool,
+    fetched: Time,
+    /// When it last had every record; `None` if it has them now, or the text does not say.
+    caught_up: Option<Time>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Fetched {
+enum Time {
     Never,
     /// Milliseconds ago, as `--human-readable` prints them.
     Ago(u64),
@@ -140,47 +180,83 @@ enum Fetched {
     At(u64),
 }
 
+impl Time {
+    /// The time that these words start with, and the words after it.
+    fn read<'a>(words: &'a [&'a str]) -> (Option<Time>, &'a [&'a str]) {
+        match words {
+            ["-1", rest @ ..] => (Some(Time::Never), rest),
+            [millis, "ms", "ago", rest @ ..] => (millis.parse().ok().map(Time::Ago), rest),
+            [millis, rest @ ..] => (millis.parse().ok().map(Time::At), rest),
+            [] => (None, words),
+        }
+    }
+
+    fn is_stale(self, newest: Option<Time>) -> bool {
+        match (self, newest) {
+            (Time::At(at), Some(Time::At(newest))) => newest.saturating_sub(at) > MAX_FETCH_AGE_MS,
+            (Time::Ago(ago), _) => ago > MAX_FETCH_AGE_MS,
+            _ => true,
+        }
+    }
+}
+
 impl Replication {
-    pub(super) fn line(&mut self, line: &str, known: &mut ClusterDescription) -> bool {
+    pub(super) fn line(
+        &mut self,
+        line: &str,
+        symptoms: &mut Symptoms,
+        known: &mut ClusterDescription,
+    ) -> bool {
         let words: Vec<&str> = line.split_whitespace().collect();
         if words.first() == Some(&"NodeId") && words.contains(&"LogEndOffset") {
-            std::mem::take(self).end(known);
+            std::mem::take(self).end(symptoms, known);
             self.column = words.iter().position(|word| *word == "LastFetchTimestamp");
-            let unused =
-                words.iter().filter(|word| !["NodeId", "LastFetchTimestamp", "Status"].contains(word));
-            known.remarks.extend(unused.map(remark::columns));
+            let used = ["NodeId", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"];
+            known.remarks.extend(words.iter().filter(|word| !used.contains(word)).map(remark::columns));
             return true;
         }
         let status = words.last().filter(|status| ["Leader", "Follower", "Observer"].contains(status));
         let (Some(column), Some(&status)) = (self.column, status) else { return false };
         let Some(node) = known.node(words[0]) else { return false };
-        let fetched = match words.get(column).and_then(|time| time.parse().ok()) {
-            Some(ago) if words.contains(&"ago") => Fetched::Ago(ago),
-            Some(at) => Fetched::At(at),
-            None if words.get(column) == Some(&"-1") => Fetched::Never,
-            // The timestamp was removed from the pasted text.
-            None => Fetched::Ago(0),
-        };
-        if status == "Observer" { &mut known.brokers } else { &mut known.quorum.voters }.insert(node);
-        known.lists_all_brokers |= status == "Observer";
+        let is_voter = status != "Observer";
+        if is_voter { &mut known.quorum.voters } else { &mut known.brokers }.insert(node);
+        known.lists_all_brokers |= !is_voter;
+        let (fetched, rest) = Time::read(words.get(column..).unwrap_or_default());
+        let (caught_up, _) = Time::read(rest);
+        self.timed.extend(fetched.and(caught_up).map(|_| node));
+        // A row for every voter says more than an earlier status.
+        if known.quorum.has_lagging_voter && known.quorum.voters.is_subset(&self.timed) {
+            known.quorum.has_lagging_voter = false;
+        }
+        // The timestamp may have been removed from the pasted text.
+        let mut fetched = fetched.unwrap_or(Time::Ago(0));
         if status == "Leader" {
             known.quorum.leader = Some(node);
+            fetched = fetched.max(Time::Ago(0));
         }
-        self.rows.push((node, if status == "Leader" { fetched.max(Fetched::Ago(0)) } else { fetched }));
+        let caught_up = if words.get(column - 1) == Some(&"0") { None } else { caught_up };
+        self.rows.push(Row { node, is_voter, fetched, caught_up });
         true
     }
 
-    /// A node with a replaced disk has two rows; it is down only if both are silent.
-    pub(super) fn end(self, known: &mut ClusterDescription) {
-        let newest = self.rows.iter().map(|(_, fetched)| *fetched).max();
-        let is_silent = |fetched: Fetched| match (fetched, newest) {
-            (Fetched::At(at), Some(Fetched::At(newest))) => newest.saturating_sub(at) > MAX_FETCH_AGE_MS,
-            (Fetched::Ago(ago), _) => ago > MAX_FETCH_AGE_MS,
-            _ => true,
-        };
-        known.quorum.silent.extend(self.rows.iter().map(|(node, _)| node));
-        for (node, _) in self.rows.iter().filter(|(_, fetched)| !is_silent(*fetched)) {
-            known.quorum.silent.remove(node);
+    /// A node with a replaced disk has two rows. It is down only if both are silent, but it cannot vote if its row as a
+    /// voter is.
+    pub(super) fn end(self, symptoms: &mut Symptoms, known: &mut ClusterDescription) {
+        let newest = self.rows.iter().map(|row| row.fetched).max();
+        let is_silent = |row: &Row| row.fetched.is_stale(newest);
+        let is_behind = |row: &Row| is_silent(row) || row.caught_up.is_some_and(|time| time.is_stale(newest));
+        known.quorum.silent.extend(self.rows.iter().map(|row| row.node));
+        symptoms.behind.extend(self.rows.iter().map(|row| row.node));
+        for row in &self.rows {
+            if !is_silent(row) {
+                known.quorum.silent.remove(&row.node);
+            }
+            if !is_behind(row) {
+                symptoms.behind.remove(&row.node);
+            }
         }
+        symptoms
+            .behind
+            .extend(self.rows.iter().filter(|row| row.is_voter && is_behind(row)).map(|row| row.node));
     }
 }

@@ -1,18 +1,18 @@
 //! The brokers' racks in the output of `kafka-broker-api-versions`. Source: `Node.toString`.
 
-use crate::known::ClusterDescription;
+use crate::known::{ClusterDescription, Symptoms};
 use crate::remark;
 
 /// Reads `host:9092 (id: 1 rack: east isFenced: false) -> (`, and skips the versions that follow it.
-pub(super) fn line(line: &str, known: &mut ClusterDescription) -> bool {
+pub(super) fn line(line: &str, symptoms: &mut Symptoms, known: &mut ClusterDescription) -> bool {
     if line.contains("): ") && (line.contains(" [usable: ") || line.contains("): UNSUPPORTED")) {
         known.remarks.push(remark::columns("ApiVersions"));
         return true;
     }
-    broker(line, known).is_some()
+    broker(line, symptoms, known).is_some()
 }
 
-fn broker(line: &str, known: &mut ClusterDescription) -> Option<()> {
+fn broker(line: &str, symptoms: &mut Symptoms, known: &mut ClusterDescription) -> Option<()> {
     let (node, answer) = line.split_once(") -> ")?;
     let (id, rest) = node.split_once(" (id: ")?.1.split_once(" rack: ")?;
     let rack = rest.split(" isFenced: ").next()?;
@@ -22,6 +22,9 @@ fn broker(line: &str, known: &mut ClusterDescription) -> Option<()> {
         known.unreached.insert(id);
     } else {
         known.reached.insert(id);
+    }
+    if rest.contains(" isFenced: true") {
+        symptoms.troubled.insert(id);
     }
     if rack != "null" {
         known.racks.insert(id, rack.to_owned());

@@ -55,7 +55,9 @@ pub(super) struct Server {
     pub(super) is_isolated: bool,
     /// Whether the server uses ZooKeeper even though no address is given.
     pub(super) uses_zookeeper: bool,
-    /// Whether some of its configuration is in a file that was not provided.
+    /// The properties files that it mounts, but that were not provided under their names.
+    pub(super) missing_properties: Vec<String>,
+    /// Whether some of its configuration is in another kind of file that was not provided.
     pub(super) is_incomplete: bool,
 }
 
@@ -93,7 +95,7 @@ impl Server {
 
     /// Whether the server certainly uses the default of this setting.
     pub(super) fn is_known_to_lack(&self, key: &str) -> bool {
-        !self.is_incomplete && self.raw(key).is_none()
+        !self.is_incomplete && self.missing_properties.is_empty() && self.raw(key).is_none()
     }
 
     pub(super) fn has_unresolved_rack(&self) -> bool {
@@ -155,6 +157,15 @@ impl Server {
         };
         let may_vote = self.roles().is_empty() && !self.is_zookeeper_mode();
         self.voters().into_iter().find(|(_, address)| may_vote && is_own(address)).map(|(id, _)| id)
+    }
+
+    /// The hosts of its listeners, and of its entry among the voters.
+    pub(super) fn own_hosts(&self) -> Vec<&str> {
+        let listeners =
+            ["advertised.listeners", "listeners", "advertised.host.name"].map(|key| self.list(key));
+        let listeners = listeners.concat().into_iter().filter_map(|listener| listener.rsplit("://").next());
+        let as_voter = self.voters().into_iter().filter(|(id, _)| Some(*id) == self.id());
+        listeners.chain(as_voter.map(|(_, address)| address)).map(host).collect()
     }
 
     /// Addresses in `controller.quorum.bootstrap.servers`.

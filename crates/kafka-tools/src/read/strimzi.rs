@@ -6,7 +6,7 @@ use super::kubernetes::text;
 use super::limits::MAX_SERVERS;
 use super::server::{Config, Server, UNRESOLVED_RACK};
 use super::yaml::{self, items, plain, take, take_pairs, take_text};
-use super::{Input, image, shell};
+use super::{Input, image, shell, symptoms};
 use crate::remark;
 use crate::tiering::SYSTEM_ENABLE;
 use serde_json::Value;
@@ -52,6 +52,7 @@ pub(super) fn read(mut resources: Vec<Value>, input: &mut Input) {
             };
             input.known.remarks.push(remark::other_cluster(other, &cluster));
         } else if kind == "Kafka" {
+            input.clues.symptoms.has_unready_servers |= symptoms::is_unready(&resource);
             kafka = resource;
         } else if kind == "KafkaNodePool" {
             pools.push(resource);

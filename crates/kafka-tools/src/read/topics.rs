@@ -4,7 +4,8 @@
 
 use super::lines::unread;
 use super::settings::{self, excerpt};
-use crate::known::{Clues, ClusterDescription, Partition};
+use super::shell;
+use crate::known::{Clues, ClusterDescription, Partition, is_name_char};
 use crate::remark;
 
 /// The labels and values of one topic or partition. A reader removes the columns that it uses.
@@ -60,7 +61,7 @@ pub(super) fn start(line: &str) -> Option<usize> {
 
 /// Whether `next` is the rest of a line that a terminal or a mail program has wrapped.
 pub(super) fn continues(line: &str, next: &str) -> bool {
-    if !line.contains("Topic:") {
+    if !line.contains("Topic:") && !line.starts_with("Partition:") {
         return false;
     }
     let labels = [
@@ -92,8 +93,10 @@ pub(super) fn continues(line: &str, next: &str) -> bool {
 /// The context that earlier lines give to a row.
 #[derive(Debug, Default)]
 pub(super) struct Topics {
-    /// The last topic, for shortened output whose rows do not repeat it.
+    /// The topic of the last line or command, for shortened output whose rows do not repeat it.
     last: Option<String>,
+    /// How many topics without a name have ended.
+    unnamed: usize,
     /// Whether the rows are the output of `--under-min-isr-partitions`.
     is_below_min: bool,
 }
@@ -102,6 +105,7 @@ impl Topics {
     /// Notes the command whose output follows.
     pub(super) fn command(&mut self, line: &str) {
         self.is_below_min = line.contains("--under-min-isr-partitions");
+        self.last = described_topic(line);
     }
 
     /// Reads a line; returns whether it described a topic or a partition.
@@ -116,6 +120,12 @@ impl Topics {
         let whole = match (words.as_slice(), &self.last) {
             ([name, "PartitionCount:" | "TopicId:"], _) if !name.contains(':') => format!("Topic: {line}"),
             (["Partition:", _], Some(topic)) => format!("Topic: {topic} {line}"),
+            (["Partition:", index], None) if line.contains("Replicas:") => {
+                let Ok(index) = index.trim_end_matches(',').parse() else { return false };
+                let topic = self.name_for(index, known);
+                clues.is_shortened = true;
+                return self.records(number, &format!("Topic: {topic} {line}"), clues, known).is_some();
+            }
             _ => line.to_owned(),
         };
         let last = self.records(number, &whole, clues, known);
@@ -123,6 +133,18 @@ impl Topics {
         clues.is_shortened |= is_read && whole != line;
         self.last = last.or(self.last.take());
         is_read
+    }
+
+    /// A name for the topic of a row that has none. A partition number that comes again starts another topic.
+    fn name_for(&mut self, index: u32, known: &mut ClusterDescription) -> String {
+        loop {
+            let name = format!("unnamed{}", self.unnamed + 1);
+            if known.topics.get(&name).is_none_or(|topic| !topic.partitions.contains_key(&index)) {
+                known.remarks.push(remark::unnamed_topics(&name));
+                return name;
+            }
+            self.unnamed += 1;
+        }
     }
 
     /// Reads the topics and partitions in a line; returns the last topic.
@@ -149,12 +171,16 @@ impl Topics {
                 true => topic(&name, line, &mut columns, known),
                 false => partition(&name, number, &mut columns, known).map(|(index, described)| {
                     self.note_isr(&name, &described, clues);
+                    clues.symptoms.note_partition(&name, index, &described, known);
                     check(&name, index, described, known);
                 }),
             };
             match is_whole {
                 Some(()) => known.remarks.extend(columns.0.iter().map(|(label, _)| remark::columns(label))),
-                None => known.remarks.push(remark::cut_off(number, excerpt(line, 120))),
+                None => {
+                    clues.symptoms.note_skipped(number, line);
+                    known.remarks.push(remark::cut_off(number, excerpt(line, 120)));
+                }
             }
             last = Some(name);
         }
@@ -168,6 +194,16 @@ impl Topics {
             *largest = partition.isr.len().max(*largest);
         }
     }
+}
+
+/// The topic that a command describes, unless `--topic` is a pattern or a variable.
+fn described_topic(command: &str) -> Option<String> {
+    // `shell::words` would split a pattern at its `|`.
+    let words: Vec<String> =
+        command.split_whitespace().map(|word| word.replace(['"', '\'', '`', ';'], "")).collect();
+    let topic = shell::options(&words, "--topic").next()?;
+    let is_name = !topic.is_empty() && !topic.starts_with("--") && topic.chars().all(is_name_char);
+    (is_name && command.contains("--describe")).then(|| topic.to_owned())
 }
 
 fn topic(name: &str, line: &str, columns: &mut Columns, known: &mut ClusterDescription) -> Option<()> {

@@ -20,7 +20,7 @@ pub(super) fn recognize(place: &str, text: &str) -> Option<Remark> {
         Some(remark::other_tool(place, "kafka-acls"))
     } else if text.contains("Produce(0): ") && !text.contains(" rack: ") {
         Some(remark::other_tool(place, "kafka-broker-api-versions"))
-    } else if starts(&["apiVersion:"]) && text.contains("{{") && text.contains(".Values") {
+    } else if starts(&["apiVersion:"]) && text.lines().any(uses_values) {
         Some(remark::template(place))
     } else if text.trim_start().starts_with("#!")
         || (starts(&["FROM "]) && starts(&["RUN ", "CMD ", "COPY ", "ENTRYPOINT ", "ENV "]))
@@ -32,6 +32,11 @@ pub(super) fn recognize(place: &str, text: &str) -> Option<Remark> {
     } else {
         None
     }
+}
+
+/// Whether the line is part of a Helm template. The comments of a values file often show such lines.
+fn uses_values(line: &str) -> bool {
+    !line.trim_start().starts_with('#') && line.contains("{{") && line.contains(".Values")
 }
 
 /// Whether the text contains a description of partitions or groups anywhere.

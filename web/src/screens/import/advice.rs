@@ -16,11 +16,14 @@ pub(super) fn view(advice: &Advice, lang: Lang) -> Html {
         tagged("p", "", "own-outage", format!("{} {outage}", tr(lang, "own.already")).into())
     });
     let rows = advice.brokers.iter().map(|broker| report.broker_row(broker));
+    let columns = ["own.broker", "own.restart", "own.death", "own.heirs"];
+    let table = (!advice.brokers.is_empty()).then(|| report.table(&columns, rows.collect()));
     let parts = [
         warning.unwrap_or_default(),
+        advice.remedies.iter().map(|remedy| tagged("p", "", "own-remedy", remedy.clone().into())).collect(),
         tagged("p", "", "own-safe", report.verdict().into()),
         advice.caveats.iter().map(|caveat| tagged("p", "", "own-caveat", caveat.clone().into())).collect(),
-        report.table(&["own.broker", "own.restart", "own.death", "own.heirs"], rows.collect()),
+        table.unwrap_or_default(),
         advice.sites.as_ref().map(|sites| report.sites(sites)).unwrap_or_default(),
         note(tr(lang, "own.cannot")),
     ];
@@ -54,6 +57,7 @@ impl Report<'_> {
             let mut effects = self.effects(&broker.certain[fault], CERTAIN);
             effects.extend(self.effects(&broker.possible[fault], POSSIBLE));
             effects.extend(broker.has_unknown_partitions.then(|| tr(self.lang, "own.unknown")));
+            effects.extend(broker.has_unreproduced_fault.then(|| tr(self.lang, "own.unreproduced")));
             self.summary(&effects)
         });
         let heirs: Vec<_> =

@@ -81,7 +81,7 @@ impl Import {
                     }
                 }
             }
-            Ok(Reply::Advice(advice)) => self.advice = Some(advice),
+            Ok(Reply::Advice(advice)) => self.advice = Some(*advice),
             other => self.error = other.err().unwrap_or_default(),
         }
     }

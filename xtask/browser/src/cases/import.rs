@@ -57,7 +57,17 @@ fn doubts(page: &mut Page) -> Result<()> {
     page.wait_long_until(
         "document.querySelector('[data-testid=own-caveat]')?.innerText.includes('kafka-topics --describe')",
     )?;
-    page.wait_until("document.querySelectorAll('[data-testid=own-broker][data-safe=false]').length === 3")
+    page.wait_until("document.querySelectorAll('[data-testid=own-broker][data-safe=false]').length === 3")?;
+    let output = "MaxFollowerLagTimeMs: 60000\nCurrentVoters: [7,8,9]\n\
+        Topic: carts Partition: 0 Leader: none Replicas: 1,2 Isr: Elr: 2\n\
+        Topic: mails Partition: 0 Leader: 3 Replicas: 3,4 Isr: 3,4\n";
+    page.run(PASTE, &[json!(output)])?;
+    page.wait_long_until(
+        "document.querySelector('[data-testid=own-remedy]')?.innerText.includes('Start broker 2')",
+    )?;
+    page.wait_until(
+        "document.querySelector('[data-testid=own-broker]').innerText.includes('a reported fault')",
+    )
 }
 
 fn pastes(page: &mut Page) -> Result<()> {

@@ -6,16 +6,16 @@ use kraftscope_tools::advice::{Advisor, Assessment, Impact, outlooks};
 use kraftscope_tools::remark::Kind;
 use std::collections::BTreeSet;
 
-fn assess(scenario: &str) -> Vec<Assessment> {
+pub(super) fn assess(scenario: &str) -> Vec<Assessment> {
     let advisor = Advisor::new(scenario).expect("a scenario");
     advisor.brokers().into_iter().map(|broker| advisor.assess(broker).expect("a running broker")).collect()
 }
 
-fn safe(input: &str) -> Vec<u16> {
+pub(super) fn safe(input: &str) -> Vec<u16> {
     assess(&read(input).text).iter().filter(|it| it.is_restart_safe()).map(|it| it.certain.broker).collect()
 }
 
-fn caveats(scenario: &str) -> Vec<&'static str> {
+pub(super) fn caveats(scenario: &str) -> Vec<&'static str> {
     Advisor::new(scenario).expect("a scenario").caveats().iter().map(|caveat| caveat.key).collect()
 }
 
@@ -23,13 +23,13 @@ fn list(brokers: &[u16]) -> String {
     brokers.iter().map(u16::to_string).collect::<Vec<_>>().join(",")
 }
 
-fn header(name: &str, count: usize, factor: usize, min_isr: usize) -> String {
+pub(super) fn header(name: &str, count: usize, factor: usize, min_isr: usize) -> String {
     format!(
         "Topic: {name} TopicId: a PartitionCount: {count} ReplicationFactor: {factor} Configs: min.insync.replicas={min_isr}\n"
     )
 }
 
-fn row(name: &str, number: usize, replicas: &[u16], isr: &[u16]) -> String {
+pub(super) fn row(name: &str, number: usize, replicas: &[u16], isr: &[u16]) -> String {
     format!(
         "Topic: {name} Partition: {number} Leader: {} Replicas: {} Isr: {}\n",
         isr[0],
@@ -39,7 +39,7 @@ fn row(name: &str, number: usize, replicas: &[u16], isr: &[u16]) -> String {
 }
 
 /// A topic with a replica on each broker, which tolerates any restart.
-fn healthy(brokers: &[u16]) -> String {
+pub(super) fn healthy(brokers: &[u16]) -> String {
     header("wide", 1, brokers.len(), 1) + &row("wide", 0, brokers, brokers)
 }
 
@@ -192,7 +192,10 @@ fn a_broker_that_lags_may_also_lag_in_unlisted_partitions() {
 #[test]
 fn an_isr_that_the_simulation_does_not_reproduce_counts() {
     let input = healthy(&[1, 2, 3]) + &header("t", 1, 2, 1) + &row("t", 0, &[1, 2], &[1]);
-    assert_eq!((safe(&input), caveats(&read(&input).text)), (vec![2, 3], vec!["unsimulated_isr"]));
+    let text = read(&input).text;
+    assert_eq!((safe(&input), caveats(&text)), (vec![], vec!["faulty_partitions"]));
+    let offline: Vec<Vec<String>> = assess(&text).into_iter().map(|it| it.possible.restart.leaders).collect();
+    assert_eq!(offline, [vec!["t-0"], vec![], vec![]]);
 }
 
 #[test]

@@ -340,3 +340,45 @@ fn a_resource_that_is_described_twice_is_one_resource() {
     assert_eq!(remarked(&imported, "described_twice"), "Kafka a, KafkaNodePool a");
     assert_eq!(remarked(&imported, "skipped_yaml"), " (pasted)");
 }
+
+/// Three services that each mount the `server.properties` of their own folder.
+fn mounting_compose() -> String {
+    let service = |name| {
+        format!(
+            "  {name}: {{image: 'shop/kafka:4.0.0', volumes: ['./{name}/server.properties:/kafka/server.properties']}}\n"
+        )
+    };
+    format!("services:\n{}", ["a", "b", "c"].map(service).concat())
+}
+
+#[test]
+fn properties_under_other_names_are_matched_to_their_services() {
+    let compose = mounting_compose();
+    let by_voter = "controller.quorum.voters=5@c:9093,6@a:9093,7@b:9093";
+    let by_listener = |host| format!("advertised.listeners=PLAINTEXT://{host}:9092");
+    for names in
+        [["x.properties", "y.properties", "z.txt"], ["server.properties", "y", "z"], ["server.properties"; 3]]
+    {
+        for addresses in [[by_voter; 3].map(str::to_owned), ["c", "a", "b"].map(by_listener)] {
+            let texts: Vec<String> = (5..)
+                .zip(addresses)
+                .map(|(id, address)| format!("node.id={id}\nprocess.roles={BOTH}\n{address}\n"))
+                .collect();
+            let files = names.into_iter().zip(&texts).chain([("compose.yml", &compose)]);
+            let imported = import(files.map(|(name, text)| (name, text.as_bytes()))).expect("a cluster");
+            has_lines(&imported, &["release 4.0", "controllers 3 combined", "brokers 5,6,7"]);
+            assert!(remarked(&imported, "matched_files").contains(&format!("{} → c", names[0])), "{names:?}");
+            assert_eq!(remarked(&imported, "missing_files") + &remarked(&imported, "same_id"), "");
+        }
+    }
+}
+
+#[test]
+fn a_renamed_file_without_a_known_host_adds_no_broker() {
+    let compose = mounting_compose();
+    let files =
+        [("compose.yml", compose.as_str()), ("one.properties", "broker.id=1\nlisteners=PLAINTEXT://:9092\n")];
+    let imported = import(files.map(|(name, text)| (name, text.as_bytes()))).expect("a cluster");
+    has_lines(&imported, &["brokers 3"]);
+    assert_eq!(remarked(&imported, "missing_files"), "./b/server.properties, ./c/server.properties");
+}

@@ -5,6 +5,8 @@ mod accounting;
 mod assumptions;
 mod deployments;
 mod elr;
+mod faults;
+mod helm;
 mod limits;
 mod output;
 mod readers;

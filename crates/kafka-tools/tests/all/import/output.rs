@@ -308,3 +308,30 @@ fn a_list_of_nodes_that_is_cut_off_is_reported_and_leaves_the_next_line_alone() 
         assert!(is_reported, "{:?}", imported.remarks);
     }
 }
+
+const BARE_ROWS: &str =
+    "Partition: 0 Leader: 2 Replicas: 2,1 Isr: 2,1\nPartition: 1 Leader: 1 Replicas: 1,2 Isr: 1,2\n";
+
+#[test]
+fn rows_without_a_topic_belong_to_the_topic_of_their_command() {
+    let command = |topic: &str| format!("$ kafka-topics.sh --describe {topic}\n{BARE_ROWS}");
+    let imported = read(&(command("--topic mails") + &command("--topic='carts.v2'")));
+    for topic in ["mails", "carts.v2"] {
+        assert!(
+            imported.text.contains(&format!("topic {topic} partitions 2 replicas 2")),
+            "{}",
+            imported.text
+        );
+    }
+    assert_eq!(trouble(&imported), [""; 0]);
+    for pattern in ["--topic 'mails|carts'", "--topic 'mail.*'", "--topic $TOPIC", ""] {
+        assert_eq!(remarked(&read(&command(pattern)), "unnamed_topics"), "unnamed1", "{pattern}");
+    }
+}
+
+#[test]
+fn a_repeated_partition_in_rows_without_a_topic_starts_another_topic() {
+    let imported = read(&BARE_ROWS.repeat(2));
+    assert_eq!(remarked(&imported, "unnamed_topics"), "unnamed1, unnamed2");
+    assert_eq!(trouble(&imported), [""; 0]);
+}
