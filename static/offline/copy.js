@@ -12,13 +12,16 @@ import { fetchBytes } from '../download/attempt.js';
  * @property {string} loader the script that this version's pages name
  * @property {string[]} first the files that the page starts with
  * @property {string[]} rest
+ * @property {string[]} icons the copy is complete without them
  * @property {Record<string, string>} fingerprints `length:digest` of the files that must arrive unchanged
  */
 
 export const worker = /** @type {ServiceWorkerGlobalScope & { KEPT: Manifest }} */ (/** @type {unknown} */ (self));
-const { version, loader, first, rest, fingerprints } = worker.KEPT;
+const { version, loader, first, rest, icons, fingerprints } = worker.KEPT;
 const { scope } = worker.registration;
 export const ALL = [...first, ...rest];
+/** Whether this version keeps the file. @param {string} file */
+export const isKept = (file) => ALL.includes(file) || icons.includes(file);
 export const PAGE = './';
 /** While this entry exists, the cached page is preferred to another version. Deleting it needs no free storage. */
 export const PIN = 'pinned';
@@ -130,6 +133,11 @@ export async function fill(wanted, required, onProgress) {
   if (missing.size === 0) return status('complete');
   if (isFull) return status('full');
   return status(wanted.some((file) => missing.has(file)) ? 'incomplete' : 'metered');
+}
+
+/** Stores the icons that the host provides. */
+export async function addIcons() {
+  await Promise.allSettled(icons.map(async (file) => (await stored(file)) ?? add(file)));
 }
 
 /**

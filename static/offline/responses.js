@@ -1,5 +1,5 @@
 /** Chooses between the offline copy and the host for each request. A failure to cache never fails a request. */
-import { ALL, find, inherited, isPage, isWholePage, PAGE, PIN, store, stored, worker } from './copy.js';
+import { find, inherited, isKept, isPage, isWholePage, PAGE, PIN, store, stored, worker } from './copy.js';
 
 const { loader, fingerprints } = worker.KEPT;
 /** How long the host may take for a file that is also cached, in milliseconds. */
@@ -18,7 +18,7 @@ export function respond(event) {
 /** Serves a file that never changes. @param {string} file @param {FetchEvent} event */
 async function immutable(file, event) {
   const { request } = event;
-  if (!ALL.includes(file)) {
+  if (!isKept(file)) {
     // Another version's file cannot be verified. If the page finds it damaged, it bypasses the caches.
     const isRetry = request.cache === 'reload' || request.url.includes('?');
     return (isRetry ? undefined : await find(file)) ?? fetch(request);
@@ -42,7 +42,7 @@ async function immutable(file, event) {
  */
 async function newest(file, request) {
   const key = file === 'kraftscope.html' && request.mode === 'navigate' ? PAGE : file;
-  const cached = ALL.includes(key) && (await stored(key));
+  const cached = isKept(key) && (await stored(key));
   if (!cached) return fetch(request);
   const spare = cached.clone();
   const ask = async () => {

@@ -7,7 +7,7 @@
  *
  * Open pages of earlier releases talk to this worker too: they send `rest` without a port, and read `version`.
  */
-import { ALL, fill, prune, unpin, worker } from './copy.js';
+import { ALL, addIcons, fill, prune, unpin, worker } from './copy.js';
 import { respond } from './responses.js';
 
 const { first } = worker.KEPT;
@@ -45,6 +45,7 @@ async function handle({ data, source, ports }) {
   } else if (data === 'rest' || data === 'all') {
     lastFill = lastFill.then(() => fill(data === 'all' ? ALL : wanted(), first, reply));
     reply(await lastFill);
+    await addIcons();
   }
 }
 

@@ -79,7 +79,7 @@ pub(crate) fn assets() -> Result<BTreeMap<String, String>> {
     let shared: Result<String> = STYLES.iter().map(|name| read(&format!("css/{name}.css"))).collect();
     let mut files =
         BTreeMap::from([("articles/style.css".to_owned(), shared? + &read("articles/article.css")?)]);
-    files.insert("articles/icon.svg".into(), read("icons/icon.svg")?);
+    files.insert("articles/icon.svg".into(), read("app-icons/icon.svg")?);
     files.insert("articles/article.js".into(), link("articles/article.js")?.compact().script);
     let index = read("../tutorials/recordings/index.txt")?;
     for path in index.lines().filter_map(|line| line.rsplit(' ').next()).filter(|path| !is_solution(path)) {

@@ -8,7 +8,7 @@ use crate::page::welcome;
 /// files for embedding, the articles and the licences.
 const LATER: [&str; 7] = [
     "kraftscope-worker",
-    "icons/icon-",
+    "app-icons/icon-",
     "kraft-scope.js",
     "embed.html",
     "articles/",
@@ -37,6 +37,12 @@ pub fn is_first(name: &str) -> bool {
     name.ends_with(EARLY)
         || !LATER.iter().any(|later| name.starts_with(later))
             && !LATER_TEXTS.iter().any(|folder| name.contains(folder))
+}
+
+/// Whether this is the icon of a tab or of a home screen. The folder is not `icons`, which a stock Apache keeps for
+/// itself.
+pub(crate) fn is_icon(name: &str) -> bool {
+    name.starts_with("icon-") || name.starts_with("app-icons/")
 }
 
 /// Whether this is the first screen's keyframes in one size and language, or its texts in one language.
@@ -80,7 +86,7 @@ mod tests {
             ("index.html", 1),
             ("kraftscope-00ff.js", 2),
             ("kraftscope-worker-00ff.js", 4),
-            ("icons/icon-180.png", 8),
+            ("app-icons/icon-180.png", 8),
             ("texts-00ff/i18n/en.json", 16),
             ("texts-00ff/i18n/zh.json", 32),
             ("texts-00ff/chapters/01-partition/en.md", 64),

@@ -1,7 +1,7 @@
 //! Extras for a hosted page: a slim version for embedding, and a service worker for offline use.
 use super::Site;
 use super::linker::link;
-use crate::first::is_welcome_data;
+use crate::first::{is_icon, is_welcome_data};
 use crate::is_first;
 use anyhow::{Result, bail};
 use serde_json::json;
@@ -39,18 +39,20 @@ pub(crate) fn add_worker(site: &mut Site, loader: &str) -> Result<()> {
         hash.update(name);
         hash.update(&fingerprint);
         // Some hosts optimise pictures.
-        if file.hashed && !name.starts_with("icon") && !is_welcome_data(name) {
+        if file.hashed && !is_icon(name) && !is_welcome_data(name) {
             fingerprints.insert(name, fingerprint);
         }
     }
     // A cached page starts before its keyframes could.
     let names = site.iter().map(|(name, _)| name).filter(|name| !is_welcome_data(name));
-    let (first, rest): (Vec<&str>, Vec<&str>) = names.partition(|name| is_first(name));
+    let (icons, names): (Vec<&str>, Vec<&str>) = names.partition(|name| is_icon(name));
+    let (first, rest): (Vec<&str>, Vec<&str>) = names.into_iter().partition(|name| is_first(name));
     let first: Vec<&str> =
         first.into_iter().map(|name| if name == "index.html" { "./" } else { name }).collect();
     let kept = json!({
         "fingerprints": fingerprints,
         "first": first,
+        "icons": icons,
         "loader": loader,
         "rest": rest,
         "version": format!("{:x}", hash.finalize()),
@@ -73,15 +75,16 @@ mod tests {
     }
 
     #[test]
-    fn the_service_worker_lists_the_page_by_url_and_caches_lessons_later() {
+    fn the_service_worker_lists_the_page_by_url_and_lessons_and_icons_separately() {
         let mut site = Site::default();
         site.add("index.html", "page");
+        site.add("app-icons/icon.svg", "picture");
         let lessons = site.add_hashed_folder("texts", &[("chapters/a.md".into(), "a".into())].into());
         add_worker(&mut site, "boot.js").unwrap();
         let worker = String::from_utf8(site.get("offline.js").unwrap().bytes.to_vec()).unwrap();
         let lesson = format!("{lessons}/chapters/a.md");
         let kept = format!(
-            r#"{{"{lesson}":"1:ca978112"}},"first":["./"],"loader":"boot.js","rest":["{lesson}"],"version":""#
+            r#"{{"{lesson}":"1:ca978112"}},"first":["./"],"icons":["app-icons/icon.svg"],"loader":"boot.js","rest":["{lesson}"],"version":""#
         );
         assert!(worker.contains(&kept), "{}", &worker[..200]);
     }

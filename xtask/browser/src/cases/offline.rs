@@ -23,6 +23,10 @@ pub(super) const CASES: &[Case] = &[
         run: reports_the_copy,
     },
     Case {
+        name: "the offline copy is complete and updates on a host that hides the icons",
+        run: needs_no_icon,
+    },
+    Case {
         name: "the released service worker is replaced, with the damaged file that it kept",
         run: upgrades,
     },
@@ -239,6 +243,24 @@ fn reports_the_copy(page: &mut Page) -> Result<()> {
     expect_status(page, "Ready for offline use")?;
     page.open_url(&format!("{}#teach", host.insecure_url()))?;
     expect_status(page, "needs HTTPS")
+}
+
+fn needs_no_icon(page: &mut Page) -> Result<()> {
+    page.expect_console_errors();
+    let host = page.host(0)?;
+    host.damage(&[("icon.svg", Fault::Status(404)), (".png", Fault::Status(404))]);
+    page.open_url(&format!("{}#teach", host.url()))?;
+    expect_status(page, "Ready for offline use")?;
+    update(page, &host, 2)?;
+    host.set_health(Health::Unreachable);
+    page.open_url(&host.url())?;
+    expect_version(page, 2)?;
+    host.damage(&[]);
+    host.set_health(Health::Up);
+    page.open_url(&host.url())?;
+    page.wait_long_until(
+        "(caches.match('app-icons/icon-192.png').then((icon) => (window.hasIcon = Boolean(icon))), window.hasIcon)",
+    )
 }
 
 fn upgrades(page: &mut Page) -> Result<()> {
