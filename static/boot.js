@@ -20,9 +20,27 @@ export const downloads = { discard, fetchText, retrying, singleFile, text, wasm,
  * @property {boolean} isHosted whether it has a service worker
  */
 
+/** The language files load only once the page can start, so its failures are worded here. */
+const FAILED = {
+  en: 'kraftscope could not start. Try reloading the page. The error is shown below.',
+  zh: 'kraftscope 无法启动。可以尝试重新加载；错误信息见下方。',
+  pt: 'Não foi possível iniciar o kraftscope. Tente recarregar a página. O erro aparece abaixo.',
+};
+const NO_WEBASSEMBLY = {
+  en:
+    'kraftscope could not start: WebAssembly is turned off, or this browser is too old. On an iPhone, iPad or Mac, ' +
+    "Lockdown Mode turns it off. You can exclude this site from that mode in Safari's website settings.",
+  zh:
+    'kraftscope 无法启动：WebAssembly 已被禁用，或浏览器版本过旧。iPhone、iPad 和 Mac 的“锁定模式”会禁用它；' +
+    '你可以在 Safari 的“网站设置”中为此网站关闭锁定模式。',
+  pt:
+    'Não foi possível iniciar o kraftscope: o WebAssembly está desativado ou este navegador é muito antigo. No iPhone, ' +
+    'iPad ou Mac, o Modo de Isolamento o desativa. Você pode excluir este site desse modo nos ajustes de site do Safari.',
+};
+
 export function initializer() {
   globalThis.kraftscopeDownloads = downloads;
-  const oldBrowser = typeof WebAssembly === 'undefined' || typeof WebAssembly.instantiateStreaming === 'undefined';
+  const lacksWebAssembly = !globalThis.WebAssembly?.instantiateStreaming;
   const root = document.documentElement;
   /** The supported languages; the first is the fallback. */
   const languages = ['en', 'zh', 'pt'];
@@ -41,24 +59,12 @@ export function initializer() {
     console.error('kraftscope could not start:', error);
     document.getElementById('boot-wait')?.remove();
     const boot = document.getElementById('boot') ?? document.body;
-    const say = (/** @type {string} */ lang, /** @type {string} */ text) => {
+    for (const [lang, text] of Object.entries(lacksWebAssembly ? NO_WEBASSEMBLY : FAILED)) {
       const line = document.createElement('p');
       line.lang = lang;
       line.textContent = text;
       boot.append(line);
-    };
-    say(
-      'en',
-      oldBrowser
-        ? 'kraftscope could not start: this browser does not support WebAssembly. Please use a newer browser.'
-        : 'kraftscope could not start. Try reloading the page. The error was:',
-    );
-    say(
-      'zh',
-      oldBrowser
-        ? 'kraftscope 无法启动：此浏览器不支持 WebAssembly，请使用较新的浏览器。'
-        : 'kraftscope 无法启动。可以尝试重新加载；如果仍然失败，原因如下：',
-    );
+    }
     const detail = document.createElement('pre');
     detail.className = 'boot-error';
     detail.textContent = String(error);
@@ -213,7 +219,7 @@ export function initializer() {
     async load(build) {
       this.onStart(build.keyframes);
       try {
-        if (oldBrowser) throw new Error('WebAssembly is not available');
+        if (lacksWebAssembly) throw new Error('WebAssembly is not available');
         const [bindings, module] = await Promise.all([
           script(absolute(build.bindings)),
           loadModule(build),

@@ -11,7 +11,8 @@ pub(super) const CASES: &[Case] = &[
         name: "a first visit loads only files that count towards the size limit",
         run: loads_what_is_weighed,
     },
-    Case { name: "a module that cannot start is reported in both languages", run: tells_of_a_broken_module },
+    Case { name: "a module that cannot start is reported in every language", run: tells_of_a_broken_module },
+    Case { name: "without WebAssembly the page names Lockdown Mode", run: names_lockdown_mode },
     Case { name: "a panic shows its message and the saved run", run: shows_a_panic },
 ];
 
@@ -62,7 +63,21 @@ fn tells_of_a_broken_module(page: &mut Page) -> Result<()> {
     page.visit_url(&host.url())?;
     page.wait_until("document.querySelector('#boot[role=alert] .boot-error')?.innerText")?;
     let text = page.js_text("document.getElementById('boot').innerText")?;
-    ensure!(text.contains("could not start") && text.contains("无法启动"), "the page says: {text}");
+    let parts = ["could not start", "无法启动", "Não foi possível iniciar"];
+    ensure!(parts.iter().all(|part| text.contains(part)), "the page says: {text}");
+    Ok(())
+}
+
+fn names_lockdown_mode(page: &mut Page) -> Result<()> {
+    page.expect_console_errors();
+    let host = page.host(0)?;
+    host.add("lockdown.js", "delete window.WebAssembly");
+    host.rewrite("index.html", |html| html.replace("</head>", "<script src=lockdown.js></script></head>"))?;
+    page.visit_url(&host.url())?;
+    page.wait_until("document.querySelector('#boot[role=alert] .boot-error')?.innerText")?;
+    let text = page.js_text("document.getElementById('boot').innerText")?;
+    let names = ["Lockdown Mode", "锁定模式", "Modo de Isolamento"];
+    ensure!(names.iter().all(|name| text.contains(name)), "the page says: {text}");
     Ok(())
 }
 
