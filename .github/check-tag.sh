@@ -1,6 +1,7 @@
 #!/bin/sh
-# Fails if the tag exists and names another commit than the one that is checked out. Its release would get the wrong
-# files, because `gh release create --target` affects only a new tag.
+# Usage: check-tag.sh TAG [--create]
+# Fails unless the tag names the commit that is checked out, because its release would get the wrong files. With
+# --create, a tag that does not exist yet is created first.
 set -eu
 tag=$1
 if ! git check-ref-format "refs/tags/$tag"; then
@@ -11,7 +12,12 @@ fi
 refs=$(git ls-remote origin "refs/tags/$tag" "refs/tags/$tag^{}")
 tagged=$(echo "$refs" | tail -n 1 | cut -f 1)
 built=$(git rev-parse HEAD)
-if [ -n "$tagged" ] && [ "$tagged" != "$built" ]; then
-  echo "::error::The tag $tag names $tagged, but this run builds $built. Choose a new tag, or run the workflow from that tag."
+if [ -z "$tagged" ] && [ "${2:-}" = --create ]; then
+  git push origin "$built:refs/tags/$tag"
+elif [ -z "$tagged" ]; then
+  echo "::error::The tag $tag no longer exists. Run the workflow again."
+  exit 1
+elif [ "$tagged" != "$built" ]; then
+  echo "::error::The tag $tag names $tagged, but this run builds $built. Choose a new tag, delete this one, or run the workflow from that tag."
   exit 1
 fi

@@ -21,13 +21,23 @@ defaults:
     shell: bash
 
 jobs:
+  # GitHub may refuse to let a workflow tag a commit that is no longer the head of a branch, so a manual run creates its
+  # tag before the long build. A tag that a workflow pushes starts no other run.
+  tag:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v6
+      - name: Check the tag, and create it if it is new
+        run: sh .github/check-tag.sh "$TAG" --create
   page:
+    needs: tag
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - name: Check the tag before the long build
-        run: sh .github/check-tag.sh "$TAG"
       - run: rustup toolchain install
       - name: Build dist, and run the smoke tests on it
         run: cargo xtask test --dist
@@ -126,7 +136,7 @@ jobs:
       NOTES: To use kraftscope, download kraftscope.html and open it in a browser. docs/hosting.md describes the other files.
     steps:
       - uses: actions/checkout@v6
-      - name: Check that the tag has not been created elsewhere or moved since
+      - name: Check that the tag has not been moved or deleted since
         run: sh .github/check-tag.sh "$TAG"
       - uses: actions/download-artifact@v8
         with:
@@ -141,5 +151,5 @@ jobs:
           if gh release view "$TAG"; then
             gh release upload "$TAG" --clobber kraftscope* SHA256SUMS
           else
-            gh release create "$TAG" --target "$GITHUB_SHA" --notes "$NOTES" kraftscope* SHA256SUMS
+            gh release create "$TAG" --verify-tag --notes "$NOTES" kraftscope* SHA256SUMS
           fi

@@ -5,7 +5,7 @@ use std::path::Path;
 use xtask::shell;
 
 #[test]
-fn a_release_is_refused_if_its_tag_names_another_commit() -> Result<()> {
+fn a_new_tag_is_created_and_one_that_names_another_commit_is_refused() -> Result<()> {
     if launch::find_program("git").is_none() {
         return launch::skip("the check of a release's tag", "`git` was not found")
             .map_err(anyhow::Error::msg);
@@ -32,16 +32,20 @@ fn a_release_is_refused_if_its_tag_names_another_commit() -> Result<()> {
     ] {
         shell::output(isolated("git").args(line.split(' ')))?;
     }
-    for (tag, is_accepted) in [
-        ("new", true),
-        ("same", true),
-        ("same-annotated", true),
-        ("old", false),
-        ("old-annotated", false),
-        ("not valid", false),
+    for (tag, flag, is_accepted) in [
+        ("new", None, false),
+        ("new", Some("--create"), true),
+        ("new", None, true),
+        ("same", Some("--create"), true),
+        ("same-annotated", Some("--create"), true),
+        ("old", Some("--create"), false),
+        ("old", None, false),
+        ("old-annotated", Some("--create"), false),
+        ("not valid", Some("--create"), false),
     ] {
-        let output = isolated("sh").arg(shell::root().join(".github/check-tag.sh")).arg(tag).output()?;
-        assert_eq!(output.status.success(), is_accepted, "{tag}: {output:?}");
+        let output =
+            isolated("sh").arg(shell::root().join(".github/check-tag.sh")).arg(tag).args(flag).output()?;
+        assert_eq!(output.status.success(), is_accepted, "{tag} {flag:?}: {output:?}");
     }
     Ok(())
 }
