@@ -10,12 +10,14 @@
 //! bindings, and produces either a directory of files or a single file that opens from disk. It does not link any
 //! kraftscope crate.
 pub mod articles;
+mod dist;
 mod first;
 pub mod install;
 mod package;
 mod page;
 pub mod shell;
 
+pub use dist::Dist;
 pub use first::{first_load, is_first, is_keyframes};
 pub use page::hosted::fingerprint;
 

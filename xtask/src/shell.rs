@@ -1,6 +1,7 @@
 //! Helpers shared by the commands: subprocesses, arguments and files.
 use anyhow::{Context, Result, bail};
 pub use launch::find_program;
+use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -126,6 +127,32 @@ pub fn write(path: &Path, bytes: impl AsRef<[u8]>) -> Result<()> {
         std::fs::create_dir_all(folder).with_context(|| format!("cannot create {}", folder.display()))?;
     }
     std::fs::write(path, bytes).with_context(|| format!("cannot write {}", path.display()))
+}
+
+/// Removes a folder with its contents, if it exists. The error includes the path.
+pub fn remove_folder(path: &Path) -> Result<()> {
+    if !path.exists() {
+        return Ok(());
+    }
+    std::fs::remove_dir_all(path).with_context(|| format!("cannot remove {}", path.display()))
+}
+
+/// Locks a file until the result is dropped or the process ends. If `other` holds the lock, says so and waits.
+pub fn lock(path: &Path, other: &str) -> Result<File> {
+    let open = || {
+        std::fs::create_dir_all(path.parent().unwrap_or(path))?;
+        let file = File::options().write(true).create(true).truncate(false).open(path)?;
+        match file.try_lock() {
+            Ok(()) => {}
+            Err(TryLockError::WouldBlock) => {
+                eprintln!("kraftscope: waiting for {other}");
+                file.lock()?;
+            }
+            Err(TryLockError::Error(error)) => return Err(error),
+        }
+        Ok(file)
+    };
+    open().with_context(|| format!("cannot lock {}", path.display()))
 }
 
 /// All files under `folder`, sorted, excluding hidden files and `target`.

@@ -79,7 +79,8 @@ impl Stage {
 
     /// Serves the files that `cargo xtask dist` wrote.
     pub(crate) fn of_dist() -> Result<Self> {
-        Self::of_folder(&shell::root().join("dist"))
+        let dist = xtask::Dist::lock(&shell::root())?;
+        Self::of_folder(&dist.path())
     }
 
     /// Serves a copy of `dist/`, which may be of another version.

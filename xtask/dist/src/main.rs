@@ -13,7 +13,7 @@ use page_server::Site;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 use xtask::articles::{self, Generator};
-use xtask::{Parts, Profile, shell};
+use xtask::{Dist, Parts, Profile, shell};
 
 /// A tripwire for the total size of the module, its texts and the other files of a first visit, in bytes after brotli.
 /// It catches accidents, such as a large dependency in the page, and is no reason to choose a worse design.
@@ -33,6 +33,8 @@ fn run() -> Result<()> {
     let command = args.word();
     let verifies = command.as_deref() == Some("package") && args.flag("--verify");
     args.finish()?;
+    // The lock also covers the files that `package` writes.
+    let dist = Dist::lock(&shell::root())?;
     let mut parts = Parts::build(Profile::Release)?;
     let address = std::env::var("KRAFTSCOPE_URL").ok().filter(|address| !address.is_empty());
     if let Some(address) = address.clone() {
@@ -47,15 +49,15 @@ fn run() -> Result<()> {
     parts.prepare(&generator)?;
     let site = articles::add_to(parts.hosted_folder()?)?;
     let single = parts.single_file()?;
-    let dist = shell::root().join("dist");
-    if dist.exists() {
-        std::fs::remove_dir_all(&dist).with_context(|| format!("cannot empty {}", dist.display()))?;
-    }
-    let (weights, articles) =
-        parallel::join(|| write_site(&dist, &site), || write_articles(&generator, &dist, address.as_deref()));
-    let weights = weights?;
-    articles?;
-    shell::write(&dist.join("kraftscope.html"), &single)?;
+    let weights = dist.replace(|folder| {
+        let (weights, articles) = parallel::join(
+            || write_site(folder, &site),
+            || write_articles(&generator, folder, address.as_deref()),
+        );
+        articles?;
+        shell::write(&folder.join("kraftscope.html"), &single)?;
+        weights
+    })?;
     let [gzip, first_load] = report(&weights);
     println!("{:<42}{:>10}", "kraftscope.html (all in one)", single.len());
     println!("first load: {first_load} bytes with brotli (limit {MAX_FIRST_LOAD_BYTES}), {gzip} with gzip");

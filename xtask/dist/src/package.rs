@@ -13,9 +13,7 @@ pub(crate) fn run(parts: &Parts) -> Result<PathBuf> {
     let files = parts.package()?;
     let folder = shell::target_dir()?.join("package");
     let open = folder.join("npm");
-    if open.exists() {
-        std::fs::remove_dir_all(&open).with_context(|| format!("cannot empty {}", open.display()))?;
-    }
+    shell::remove_folder(&open)?;
     for (name, file) in files.iter() {
         shell::write(&open.join(name), &file.bytes)?;
     }

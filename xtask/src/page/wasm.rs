@@ -48,6 +48,8 @@ pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Resu
     let target = shell::target_dir()?;
     let module = target.join(launch::WASM_TARGET).join(profile.name()).join(format!("{bin}.wasm"));
     let out = target.join("page").join(profile.name()).join(name);
+    // `dist`, `page`, `serve` and the tests share this folder.
+    let _lock = shell::lock(&out.with_extension("lock"), "another build of the page")?;
     if bind(&module, &out, name, form, profile)? {
         eprintln!("page: generated bindings for {name} in {}", shell::seconds(started));
     }
@@ -62,9 +64,7 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     if std::fs::read_to_string(&stamp).is_ok_and(|old| old == key) {
         return Ok(false);
     }
-    if out.exists() {
-        std::fs::remove_dir_all(out).with_context(|| format!("cannot empty {}", out.display()))?;
-    }
+    shell::remove_folder(out)?;
     let mut bindgen = Bindgen::new();
     match form {
         Form::Module => bindgen.web(true)?,
