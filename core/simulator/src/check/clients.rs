@@ -73,8 +73,6 @@ const UNKNOWN_OFFSET: Offset = Offset(u64::MAX);
 /// A consumer's position in one partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ConsumerPosition {
-    consumer: NodeId,
-    partition: TopicPartition,
     incarnation: Incarnation,
     next: Offset,
     /// The epoch of the leader that made a member discard its position.
@@ -91,7 +89,7 @@ pub(super) struct ClientGhost {
     /// Batches that were rejected on their only attempt, before anything was appended. If the network duplicates
     /// messages, a duplicate may still be appended later.
     unwritten: ShortSet<BatchKey>,
-    positions: Vec<ConsumerPosition>,
+    positions: ShortMap<NodeId, ShortMap<TopicPartition, ConsumerPosition>>,
     pub(super) any_acks_all: bool,
 }
 
@@ -285,19 +283,13 @@ impl ClientGhost {
 
     /// The consumer's position. Each incarnation starts at the beginning of the log.
     fn place(&mut self, slot: &Slot, partition: TopicPartition) -> &mut ConsumerPosition {
-        let consumer = slot.id;
         let incarnation = slot.incarnation;
-        let new_notes =
-            ConsumerPosition { consumer, partition, incarnation, next: Offset(0), refused_in: None };
-        let found = self.positions.iter().position(|p| p.consumer == consumer && p.partition == partition);
-        let at = found.unwrap_or_else(|| {
-            self.positions.push(new_notes);
-            self.positions.len() - 1
-        });
-        if self.positions[at].incarnation != incarnation {
-            self.positions[at] = new_notes;
+        let initial = ConsumerPosition { incarnation, next: Offset(0), refused_in: None };
+        let position = self.positions.entry(slot.id).or_default().entry(partition).or_insert(initial);
+        if position.incarnation != incarnation {
+            *position = initial;
         }
-        &mut self.positions[at]
+        position
     }
 }
 

@@ -298,6 +298,14 @@ impl Findings {
         }
     }
 
+    /// Records that a rule holds for this many partitions.
+    pub(super) fn pass_partitions(&mut self, rule: InvariantId, count: u64) {
+        let looked_at = if self.groups { rule.of_groups(true) } else { Some(rule) };
+        if let Some(rule) = looked_at {
+            self.tallies[rule as usize].checked += count;
+        }
+    }
+
     /// Records the result of a comparison. `parts` is the first offset that differs, if any.
     pub fn compare(&mut self, rule: InvariantId, parts: Option<Offset>, subject: Subject) {
         match parts {

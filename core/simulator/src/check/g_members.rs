@@ -46,7 +46,7 @@ enum Owner {
 /// Ghost state for consumer groups.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GroupGhost {
-    group_partitions: ShortMap<(Text, TopicPartition), GroupPartition>,
+    group_partitions: ShortMap<Text, ShortMap<TopicPartition, GroupPartition>>,
     /// Members that do not know their start offset yet.
     waiting: Vec<(NodeId, TopicPartition)>,
 }
@@ -57,11 +57,11 @@ impl GroupGhost {
         for note in notes {
             match *note {
                 Note::OffsetsExpired { group, .. } | Note::GroupDeleted { group, .. } => {
-                    let of_group = self.group_partitions.iter_mut().filter(|((of, _), _)| *of == group);
-                    of_group.for_each(|(_, share)| share.committed = None);
+                    let of_group = self.group_partitions.entry(group).or_default();
+                    of_group.values_mut().for_each(|share| share.committed = None);
                 }
                 Note::OffsetsReset { group, partition, offset } => {
-                    let share = self.group_partitions.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry(group).or_default().entry(partition).or_default();
                     share.committed = None;
                     share.read = share.read.max(offset);
                 }
@@ -88,7 +88,7 @@ impl GroupGhost {
         for note in notes {
             match *note {
                 Note::PartitionAssigned { group, partition, epoch } => {
-                    let share = self.group_partitions.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry(group).or_default().entry(partition).or_default();
                     let known = share.owner.filter(|&(of, _)| of >= epoch);
                     let same = known.is_none_or(|(of, owner)| of > epoch || owner == me);
                     findings.check(
@@ -103,16 +103,21 @@ impl GroupGhost {
                     self.waiting.retain(|waits| *waits != (id, partition));
                 }
                 Note::OffsetCommitted { group, partition, offset } => {
-                    let share = self.group_partitions.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry(group).or_default().entry(partition).or_default();
                     share.committed = Some((membership.epoch, offset));
                 }
                 Note::ManualCommitRequested { group, partition, offset } => {
-                    let share = self.group_partitions.entry((group, partition)).or_default();
+                    let share = self.group_partitions.entry(group).or_default().entry(partition).or_default();
                     share.manual = true;
                     share.read = share.read.max(offset);
                 }
                 Note::PositionReset { partition, to, .. } | Note::RecordsConsumed { partition, to, .. } => {
-                    let share = self.group_partitions.entry((membership.group, partition)).or_default();
+                    let share = self
+                        .group_partitions
+                        .entry(membership.group)
+                        .or_default()
+                        .entry(partition)
+                        .or_default();
                     share.read = share.read.max(to);
                 }
                 Note::Started { .. } => self.waiting.retain(|(waits, _)| *waits != id),
@@ -122,7 +127,8 @@ impl GroupGhost {
         for (_, partition) in self.waiting.extract_if(.., |(waits, at)| {
             *waits == id && consumer.positions.get(at).is_some_and(|position| position.offset.is_some())
         }) {
-            let share = self.group_partitions.entry((membership.group, partition)).or_default();
+            let share =
+                self.group_partitions.entry(membership.group).or_default().entry(partition).or_default();
             let begin = consumer.positions.get(&partition).and_then(|at| at.offset).unwrap_or_default();
             let reported = membership.committed.contains_key(&partition);
             // A delayed commit overwrites a later one, because commits carry no ordering information.

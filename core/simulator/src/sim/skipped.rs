@@ -3,10 +3,12 @@
 
 use super::Sim;
 use crate::world::step::Step;
+use alloc::sync::Arc;
 use core::ops::Range;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
+use kraftscope_protocol::short::ShortSet;
 use kraftscope_protocol::wire::Api;
 
 /// Where a consumer, or the first member of its group, began to read a partition.
@@ -41,7 +43,7 @@ impl Sim {
             let Note::OffsetsReset { group, partition, offset } = *note else { continue };
             self.forward_resets.retain(|reset| (reset.group, reset.partition) != (group, partition));
             // A group that is reset to before its first position reads those records after all.
-            let firsts = self.first_positions.iter_mut();
+            let firsts = Arc::make_mut(&mut self.first_positions).iter_mut();
             for first in firsts.filter(|first| (first.group, first.partition) == (Some(group), partition)) {
                 first.position = first.position.min(offset);
             }
@@ -81,20 +83,22 @@ impl Sim {
         };
         let Some(Process::Consumer(consumer)) = &client.process else { return };
         let group = consumer.spec.group;
-        for (&partition, position) in &consumer.positions {
+        let is_own =
+            |first: &&FirstPosition| first.consumer == node || (group.is_some() && first.group == group);
+        let known: ShortSet<TopicPartition> =
+            self.first_positions.iter().filter(is_own).map(|first| first.partition).collect();
+        for (&partition, position) in
+            consumer.positions.iter().filter(|(partition, _)| !known.contains(*partition))
+        {
             let Some((position, replica)) = position.offset.zip(broker.logs().replicas.get(&partition))
             else {
                 continue;
             };
-            let is_known = self.first_positions.iter().any(|first| {
-                first.partition == partition
-                    && (first.consumer == node || (group.is_some() && first.group == group))
-            });
             // Once it has read something, a position may no longer be the first, except in a partition that is new.
             let read_end = self.checker.as_ref().and_then(|checker| checker.read_end(partition));
-            if !is_known && (consumer.consumed == 0 || read_end == Some(Offset(0))) {
+            if consumer.consumed == 0 || read_end == Some(Offset(0)) {
                 let log_start = replica.log.start();
-                self.first_positions.push(FirstPosition {
+                Arc::make_mut(&mut self.first_positions).push(FirstPosition {
                     consumer: node,
                     group,
                     partition,

@@ -7,13 +7,15 @@ use crate::world::queue::{Parcel, Queue};
 use crate::world::reach::Reach;
 use crate::world::{Health, World};
 use alloc::vec::Vec;
+use core::cell::OnceCell;
 use kraftscope_protocol::client::network::NetworkClient;
-use kraftscope_protocol::id::{Correlation, NodeId, Offset, TopicPartition};
+use kraftscope_protocol::id::{Correlation, NodeId, Offset, Text, TopicPartition};
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::mode::ReplicationPlane;
 use kraftscope_protocol::process::Broker;
 use kraftscope_protocol::record::PartitionRegistration;
 use kraftscope_protocol::replication::{Partition, ReplicaLog};
+use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Message;
 
@@ -30,6 +32,8 @@ pub(crate) struct Probe<'a> {
     queue: Option<&'a Queue>,
     /// The links that have a message in flight, sorted, and whether that message is late.
     traffic: Vec<(Link, bool)>,
+    /// The slot indexes of each group's running consumers, once a read has asked for them.
+    pub(super) group_slots: OnceCell<ShortMap<Text, Vec<usize>>>,
     /// When the active KRaft controller took over, if that is known.
     pub(crate) activation: Option<Time>,
     /// Whether a ZooKeeper controller is known to be still reading the cluster's state.
@@ -62,6 +66,7 @@ impl<'a> Probe<'a> {
             truth: world.truth(),
             queue: None,
             traffic: Vec::new(),
+            group_slots: OnceCell::new(),
             activation: None,
             is_controller_loading: false,
         }

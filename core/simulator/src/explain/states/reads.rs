@@ -10,6 +10,7 @@ use kraftscope_protocol::group::coordinator::groups::Members;
 use kraftscope_protocol::group::coordinator::partition_of;
 use kraftscope_protocol::id::{NodeId, Offset, Text, TopicPartition};
 use kraftscope_protocol::process::Process;
+use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::{Span, Timestamp};
 
 /// A transaction of a steady workload is open for less than this.
@@ -59,8 +60,7 @@ impl Probe<'_> {
     }
 
     pub(crate) fn group_read(&self, group: Text, partition: TopicPartition) -> Sample {
-        let consumers = self.world.slots.iter().filter_map(consumer_in);
-        let running = consumers.filter(|it| it.spec.group == Some(group) && self.is_up(it.id));
+        let running = self.running_members(group);
         let owners =
             running.clone().filter(|it| it.positions.contains_key(&partition) && !it.is_revoking(partition));
         // A member that has been removed can still believe that it has the partition.
@@ -75,6 +75,23 @@ impl Probe<'_> {
             }
             (stuck, _) => self.handover(group, partition, stuck),
         }
+    }
+
+    /// The running consumers of a group, in the order of their slots.
+    fn running_members(&self, group: Text) -> impl Iterator<Item = &Consumer> + Clone {
+        let slots = &self.world.slots;
+        let groups = self.group_slots.get_or_init(|| {
+            let mut groups: ShortMap<Text, Vec<usize>> = ShortMap::new();
+            for (index, slot) in slots.iter().enumerate() {
+                let running = consumer_in(slot).filter(|consumer| self.is_up(consumer.id));
+                if let Some(name) = running.and_then(|consumer| consumer.spec.group) {
+                    groups.entry(name).or_default().push(index);
+                }
+            }
+            groups
+        });
+        let own = groups.get(&group).map_or(&[][..], Vec::as_slice);
+        own.iter().filter_map(move |&index| consumer_in(&slots[index]))
     }
 
     /// How far a group is from giving a partition to a member that can read it.
@@ -108,8 +125,7 @@ impl Probe<'_> {
             return None;
         }
         let coordinator = self.leader(offsets)?;
-        let mut consumers = self.world.slots.iter().filter_map(consumer_in);
-        consumers.find(|consumer| {
+        self.running_members(name).find(|consumer| {
             let known =
                 consumer.membership.as_ref().filter(|it| it.group == name).and_then(|it| it.coordinator);
             known == Some(coordinator) && self.connects(consumer.id, coordinator)
