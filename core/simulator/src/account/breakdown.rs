@@ -5,7 +5,6 @@ use super::phases::{self, Phase};
 use super::waits::{Ending, Wait};
 use crate::history::{History, Position};
 use alloc::vec::Vec;
-use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::time::{Span, Time};
 
 /// A period of waiting, divided into phases.
@@ -61,6 +60,5 @@ impl Account<'_> {
 
 /// The position at this time, after all of its events.
 pub fn position_after(history: &History, time: Time) -> Position {
-    let last = history.steps(StepId(1)..history.end().next()).rfind(|(_, step)| step.time <= time);
-    Position { event: last.map_or(StepId(0), |(event, _)| event), time }
+    Position { event: history.last_event_until(time), time }
 }

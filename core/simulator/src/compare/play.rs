@@ -5,7 +5,7 @@
 
 use super::{Summary, Variant};
 use crate::account::{Account, LedgerTracker, Phase};
-use crate::history::{History, Position};
+use crate::history::{History, Position, Retention};
 use crate::scenario::target::{self, Inapplicable};
 use crate::scenario::{Condition, Line, Scenario, actions};
 use crate::sim::Sim;
@@ -64,6 +64,7 @@ pub fn play_with_phases(
 ) -> Result<(Outcome, Vec<Phase>), String> {
     let (outcome, actions) = run(scenario, variant, max_events)?;
     let mut history = History::new(variant.of(&scenario.genesis)?).map_err(|error| error.0)?;
+    history.set_retention(Retention::Changes);
     for (before, action) in actions {
         history.seek(before.event);
         history.act(before.time, action).map_err(|refusal| refusal.to_string())?;

@@ -1,11 +1,13 @@
 //! One branch of a run: its interventions, event log and snapshots.
 
+use super::chunk::{CHUNK_EVENTS, Chunk};
 use super::event_log::EventLog;
 use super::snapshots::{Distance, MAX_TOTAL_BYTES, MAX_UNCHECKED_BYTES, SnapshotStage, Snapshots};
 use crate::sim::Sim;
 use crate::world::action::Action;
 use crate::world::message_description::MessageDescription;
 use crate::world::step::{Delivered, Step};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, StepId};
 use kraftscope_protocol::note::Note;
@@ -112,7 +114,7 @@ impl Branch {
 
     pub(super) fn record(&mut self, step: &Step) {
         if let Some((step, notes)) = log(step) {
-            self.event_log.push(step, notes);
+            self.event_log.push(step, notes, &self.script);
         }
     }
 
@@ -178,7 +180,7 @@ impl Branch {
         }
     }
 
-    /// Replays the last few chunks before this event if they were reduced to outlines.
+    /// Replays the last few chunks before this event if they were reduced.
     pub(super) fn recall(&mut self, event: StepId, chunks: usize) {
         let forgotten = self.event_log.forgotten(event, chunks);
         if forgotten.is_empty() {
@@ -186,20 +188,47 @@ impl Branch {
         }
         let (first, _) = self.event_log.events_on(forgotten.start);
         let mut sim = self.snapshots.nearest(StepId(first)).clone();
-        let mut step = Step::default();
-        while sim.event().0 < first && self.advance(&mut sim, &mut step) {}
         for at in forgotten {
-            let Some(mut chunk) = self.event_log.blank(at) else { return };
-            for _ in 0..self.event_log.events_on(at).1 {
-                if !self.advance(&mut sim, &mut step) {
-                    return;
-                }
-                if let Some((step, notes)) = log(&step) {
-                    chunk.push(step, notes);
-                }
-            }
-            self.event_log.restore(at, chunk);
+            let Some(chunk) = self.replay_chunk(at, &mut sim) else { return };
+            self.event_log.restore(at, chunk, &self.script);
         }
+    }
+
+    /// The chunks up to the one with this event. Those that were reduced are replayed, and stay reduced in the log.
+    pub(super) fn complete_chunks(&self, last: StepId) -> impl Iterator<Item = Arc<Chunk>> {
+        let mut origin = self.snapshots.nearest(StepId(0));
+        let mut sim = origin.clone();
+        (0..last.0.div_ceil(CHUNK_EVENTS) as usize).map_while(move |at| {
+            let chunk = self.event_log.chunk(at)?;
+            if !chunk.is_reduced() {
+                return Some(Arc::clone(chunk));
+            }
+            // A snapshot shares its records with the run, whereas a long replay would build its own copies.
+            let nearest = self.snapshots.nearest(StepId(self.event_log.events_on(at).0));
+            if nearest.event() > origin.event() {
+                origin = nearest;
+                sim = origin.clone();
+            }
+            self.replay_chunk(at, &mut sim).map(Arc::new)
+        })
+    }
+
+    /// Advances `sim`, which must not be past the start of this chunk, to its end, and returns the complete chunk.
+    fn replay_chunk(&self, at: usize, sim: &mut Sim) -> Option<Chunk> {
+        let mut chunk = self.event_log.chunk(at)?.blank();
+        let (before, count) = self.event_log.events_on(at);
+        let mut step = Step::default();
+        while sim.event().0 < before + count {
+            if !self.advance(sim, &mut step) {
+                return None;
+            }
+            if sim.event().0 > before
+                && let Some((step, notes)) = log(&step)
+            {
+                chunk.push(step, notes);
+            }
+        }
+        Some(chunk)
     }
 
     pub(super) fn truncate(&mut self, event: StepId) {
@@ -211,7 +240,7 @@ impl Branch {
 
     /// Releases memory when another branch becomes current.
     pub(super) fn deactivate(&mut self) {
-        self.event_log.shrink(MAX_INACTIVE_ITEMS);
+        self.event_log.shrink(MAX_INACTIVE_ITEMS, &self.script);
         self.snapshots.thin(self.forked_at, MAX_INACTIVE_ITEMS);
     }
 

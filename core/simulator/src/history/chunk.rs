@@ -1,10 +1,10 @@
-//! A fixed-size chunk of the event log, either complete or reduced to an outline.
+//! A fixed-size chunk of the event log, either complete or reduced to what a [`Retention`] keeps.
 
-use super::branch::{NoteLog, StepLog};
+use super::Retention;
+use super::branch::{Intervention, NoteLog, StepLog};
 use crate::world::action::Action;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::StepId;
-use kraftscope_protocol::note::{Lane, Note};
 use kraftscope_protocol::time::Time;
 
 /// The number of events per chunk.
@@ -21,20 +21,16 @@ pub(super) struct Chunk {
     pub(super) first_note: u64,
     steps: Vec<StepLog>,
     notes: Vec<NoteLog>,
-    kept: Option<OutlineIndex>,
+    kept: Option<KeptIndex>,
 }
 
-/// The original indexes of the entries retained in an outline.
+/// The original indexes of the entries retained in a reduced chunk.
 #[derive(Clone, Debug)]
-struct OutlineIndex {
+struct KeptIndex {
     steps: Vec<u16>,
     notes: Vec<u32>,
-}
-
-/// Whether a note is retained in an outline.
-fn is_in_outline(note: &Note) -> bool {
-    let row = note.row();
-    row.notable && matches!(row.lane, Some(Lane::Elections | Lane::Isr | Lane::Faults))
+    /// The time of every event, retained or not. `None` in an outline.
+    times: Option<Vec<Time>>,
 }
 
 impl Chunk {
@@ -42,7 +38,7 @@ impl Chunk {
         Chunk { before, time, first_note, steps: Vec::new(), notes: Vec::new(), kept: None }
     }
 
-    pub(super) const fn is_outline(&self) -> bool {
+    pub(super) const fn is_reduced(&self) -> bool {
         self.kept.is_some()
     }
 
@@ -62,25 +58,49 @@ impl Chunk {
         self.notes.extend(notes);
     }
 
-    pub(super) fn outline(&self) -> Chunk {
-        let mut kept = OutlineIndex { steps: Vec::new(), notes: Vec::new() };
-        let mut outline = self.blank();
-        let ends = self.steps.iter().skip(1).map(|next| next.first_note as usize).chain([self.notes.len()]);
-        for (place, (step, end)) in self.steps.iter().zip(ends).enumerate() {
-            let first_note = outline.notes.len() as u32;
-            for number in step.first_note as usize..end {
-                if is_in_outline(&self.notes[number].note) {
-                    outline.notes.push(self.notes[number]);
-                    kept.notes.push(number as u32);
-                }
+    /// Releases the spare capacity of a chunk that has all of its events.
+    pub(super) fn shrink_to_fit(&mut self) {
+        self.steps.shrink_to_fit();
+        self.notes.shrink_to_fit();
+    }
+
+    /// A copy of a complete chunk with only what `retention` keeps. `script` has the interventions of its branch.
+    pub(super) fn reduced(&self, retention: Retention, script: &[Intervention]) -> Chunk {
+        let times =
+            (retention != Retention::Outline).then(|| self.steps.iter().map(|step| step.time).collect());
+        let mut kept = KeptIndex { steps: Vec::new(), notes: Vec::new(), times };
+        let mut reduced = self.blank();
+        for (place, (event, step, notes)) in self.events().enumerate() {
+            let first_note = reduced.notes.len() as u32;
+            for (number, log) in (step.first_note..).zip(notes).filter(|(_, log)| retention.keeps(&log.note))
+            {
+                reduced.notes.push(*log);
+                kept.notes.push(number);
             }
-            let by_itself = matches!(step.action, Action::Deliver(_) | Action::Fire(..));
-            if !by_itself || outline.notes.len() as u32 > first_note {
-                outline.steps.push(StepLog { first_note, ..*step });
+            let by_itself = matches!(step.action, Action::Deliver(_) | Action::Fire(..))
+                && script.binary_search_by_key(&event, |done| done.event).is_err();
+            if !by_itself || reduced.notes.len() as u32 > first_note {
+                reduced.steps.push(StepLog { first_note, ..*step });
                 kept.steps.push(place as u16);
             }
         }
-        Chunk { kept: Some(kept), ..outline }
+        reduced.shrink_to_fit();
+        Chunk { kept: Some(kept), ..reduced }
+    }
+
+    /// The retained events, each with its retained notes.
+    pub(super) fn events(&self) -> impl Iterator<Item = (StepId, &StepLog, &[NoteLog])> {
+        self.steps.iter().enumerate().map(|(at, step)| {
+            let end = self.steps.get(at + 1).map_or(self.notes.len(), |next| next.first_note as usize);
+            (self.event(at), step, &self.notes[step.first_note as usize..end])
+        })
+    }
+
+    /// The time of this event, or else the start time of the chunk.
+    pub(super) fn time_of(&self, event: StepId) -> Time {
+        let times = self.kept.as_ref().and_then(|kept| kept.times.as_ref());
+        let kept = times.and_then(|times| times.get((event.0 - self.before - 1) as usize).copied());
+        kept.or_else(|| Some(self.step(event)?.time)).unwrap_or(self.time)
     }
 
     /// The number of retained events before `event`.
@@ -145,10 +165,12 @@ impl Chunk {
 
     /// The number of events since the start of the run whose time satisfies `comes`, and whether that number is exact.
     pub(super) fn events_until(&self, comes: impl Fn(Time) -> bool) -> (u64, bool) {
-        if self.is_outline() {
-            return (self.before + 1, false);
-        }
-        (self.before + self.steps.partition_point(|step| comes(step.time)) as u64, true)
+        let count = match &self.kept {
+            None => self.steps.partition_point(|step| comes(step.time)),
+            Some(KeptIndex { times: Some(times), .. }) => times.partition_point(|time| comes(*time)),
+            Some(_) => return (self.before + 1, false),
+        };
+        (self.before + count as u64, true)
     }
 
     /// Discards the events after `event` and the notes starting at `number`.
@@ -160,6 +182,9 @@ impl Chunk {
         if let Some(kept) = &mut self.kept {
             kept.steps.truncate(steps);
             kept.notes.truncate(notes);
+            if let Some(times) = &mut kept.times {
+                times.truncate((event.0 - self.before) as usize);
+            }
         }
     }
 }

@@ -1,12 +1,13 @@
 //! The event log of one branch.
 //!
-//! Events are stored in fixed-size chunks, which are all complete unless [`EventLog::stay_small`] bounds the memory.
-//! In that case only recently used chunks are complete, and the others are reduced to an outline: interventions,
-//! leadership and ISR changes, and faults. [`EventLog::restore`] reinstates a chunk after it has been replayed.
+//! Events are stored in fixed-size chunks, which are all complete unless [`EventLog::set_retention`] bounds the memory.
+//! In that case only recently used chunks are complete, and the others are reduced to what the [`Retention`] keeps.
+//! [`EventLog::restore`] reinstates a chunk after it has been replayed.
 //!
 //! Clones share their common chunks.
 
-use super::branch::{NoteLog, StepLog};
+use super::Retention;
+use super::branch::{Intervention, NoteLog, StepLog};
 use super::chunk::{CHUNK_EVENTS, Chunk};
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -28,20 +29,24 @@ pub(super) struct EventLog {
     pub(super) notes: u64,
     /// The complete chunks, least recently used first. Tracked only in a bounded log.
     complete: Option<VecDeque<u32>>,
+    retention: Retention,
 }
 
 impl EventLog {
-    /// Bounds memory use from now on by keeping only an outline of old events.
-    pub(super) fn stay_small(&mut self) {
-        if self.complete.is_none() {
-            let all = (0..self.chunks.len() as u32).filter(|&at| !self.chunks[at as usize].is_outline());
+    /// Sets what is kept of the chunks that are reduced from now on. `script` has the interventions of the branch.
+    pub(super) fn set_retention(&mut self, retention: Retention, script: &[Intervention]) {
+        self.retention = retention;
+        if retention == Retention::Everything {
+            self.complete = None;
+        } else if self.complete.is_none() {
+            let all = (0..self.chunks.len() as u32).filter(|&at| !self.chunks[at as usize].is_reduced());
             self.complete = Some(all.collect());
-            self.shrink(MAX_COMPLETE_CHUNKS);
+            self.shrink(MAX_COMPLETE_CHUNKS, script);
         }
     }
 
     /// Reduces a bounded log to at most `max` complete chunks. The last chunk is always kept.
-    pub(super) fn shrink(&mut self, max: usize) {
+    pub(super) fn shrink(&mut self, max: usize, script: &[Intervention]) {
         let last = self.chunks.len() as u32;
         while let Some(complete) = self.complete.as_mut().filter(|complete| complete.len() > max.max(1)) {
             let Some(at) = complete.pop_front() else { return };
@@ -50,17 +55,25 @@ impl EventLog {
                 continue;
             }
             let chunk = &mut self.chunks[at as usize];
-            *chunk = Arc::new(chunk.outline());
+            *chunk = Arc::new(chunk.reduced(self.retention, script));
         }
     }
 
     /// Appends an event.
-    pub(super) fn push(&mut self, step: StepLog, notes: impl ExactSizeIterator<Item = NoteLog>) {
+    pub(super) fn push(
+        &mut self,
+        step: StepLog,
+        notes: impl ExactSizeIterator<Item = NoteLog>,
+        script: &[Intervention],
+    ) {
         if self.events.is_multiple_of(CHUNK_EVENTS) {
+            if let Some(full) = self.chunks.last_mut().and_then(Arc::get_mut) {
+                full.shrink_to_fit();
+            }
             self.chunks.push(Arc::new(Chunk::new(self.events, self.notes, step.time)));
             if let Some(complete) = &mut self.complete {
                 complete.push_back(self.chunks.len() as u32 - 1);
-                self.shrink(MAX_COMPLETE_CHUNKS);
+                self.shrink(MAX_COMPLETE_CHUNKS, script);
             }
         }
         self.events += 1;
@@ -74,17 +87,17 @@ impl EventLog {
         self.chunks.get((event.0.checked_sub(1)? / CHUNK_EVENTS) as usize).map(Arc::as_ref)
     }
 
-    /// The range of chunks to replay: from the first outline at most `back` chunks before `event`, up to the chunk that
+    /// The range of chunks to replay: from the first reduced one at most `back` chunks before `event`, up to the chunk that
     /// contains `event`.
     pub(super) fn forgotten(&self, event: StepId, back: usize) -> Range<usize> {
         let end = (event.0.div_ceil(CHUNK_EVENTS) as usize).min(self.chunks.len());
-        let first = (end.saturating_sub(back + 1)..end).find(|&at| self.chunks[at].is_outline());
+        let first = (end.saturating_sub(back + 1)..end).find(|&at| self.chunks[at].is_reduced());
         first.unwrap_or(end)..end
     }
 
-    /// An empty copy of the chunk, ready to be refilled.
-    pub(super) fn blank(&self, at: usize) -> Option<Chunk> {
-        self.chunks.get(at).map(|chunk| chunk.blank())
+    /// The chunk at this index.
+    pub(super) fn chunk(&self, at: usize) -> Option<&Arc<Chunk>> {
+        self.chunks.get(at)
     }
 
     /// The number of events before this chunk and the number in it.
@@ -94,12 +107,12 @@ impl EventLog {
     }
 
     /// Reinstates a chunk that has been replayed.
-    pub(super) fn restore(&mut self, at: usize, chunk: Chunk) {
-        if let Some(known) = self.chunks.get_mut(at).filter(|known| known.is_outline()) {
+    pub(super) fn restore(&mut self, at: usize, chunk: Chunk, script: &[Intervention]) {
+        if let Some(known) = self.chunks.get_mut(at).filter(|known| known.is_reduced()) {
             *known = Arc::new(chunk);
             if let Some(complete) = &mut self.complete {
                 complete.push_back(at as u32);
-                self.shrink(MAX_COMPLETE_CHUNKS);
+                self.shrink(MAX_COMPLETE_CHUNKS, script);
             }
         }
     }
@@ -109,10 +122,9 @@ impl EventLog {
         self.chunk_of(event)?.step(event)
     }
 
-    /// The time of this event, or the start time of its chunk if the event was not retained.
+    /// The time of this event, or the start time of its chunk if an outline lacks it.
     pub(super) fn time_of(&self, event: StepId) -> Option<Time> {
-        let chunk = self.chunk_of(event)?;
-        Some(chunk.step(event).map_or(chunk.time, |step| step.time))
+        Some(self.chunk_of(event)?.time_of(event))
     }
 
     /// The retained events in this range.

@@ -23,6 +23,7 @@ mod postponed;
 mod recheck;
 mod recording;
 mod replay;
+mod retention;
 mod snapshots;
 
 pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
@@ -32,6 +33,8 @@ pub use position::Position;
 pub use recheck::Recheck;
 pub use recording::{is_whole, seal, write};
 pub use replay::{EventReport, Replay};
+pub use retention::Retention;
+pub(crate) use retention::is_routine;
 
 use crate::scenario::moment::Moment;
 use crate::scenario::{Condition, ScenarioError};
@@ -140,8 +143,7 @@ impl History {
     /// Bounds memory use from now on. Only an outline of old events is kept, and the details are replayed when the
     /// cursor returns to them.
     pub fn stay_small(&mut self) {
-        self.branch.event_log.stay_small();
-        self.others.iter_mut().for_each(|branch| branch.event_log.stay_small());
+        self.set_retention(Retention::Outline);
     }
 
     /// The initial configuration of the cluster.
@@ -497,6 +499,16 @@ impl History {
     /// The time of this event. Approximate where only an outline is kept.
     pub fn time_of(&self, event: StepId) -> Option<Time> {
         self.branch.event_log.time_of(event)
+    }
+
+    /// The last event at or before this time. Where only an outline is kept, the last one in that outline.
+    pub(crate) fn last_event_until(&self, time: Time) -> StepId {
+        let (events, exact) = self.branch.event_log.events_before(time, true);
+        if exact {
+            return StepId(events);
+        }
+        let last = self.steps(StepId(1)..self.end().next()).rfind(|(_, step)| step.time <= time);
+        last.map_or(StepId(0), |(event, _)| event)
     }
 
     /// The retained events in this range, with their log entries.

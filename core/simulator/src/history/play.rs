@@ -155,6 +155,16 @@ impl ScriptRunner {
         self.end
     }
 
+    /// The time that the current `run` line and those directly after it will reach. `None` during any other line.
+    #[doc(hidden)]
+    pub fn undisturbed_until(&self) -> Option<Time> {
+        let spans = self.lines.get(self.next..)?.iter().map_while(|(_, line)| match line {
+            Line::Run(span) => Some(span.0),
+            _ => None,
+        });
+        Some(run_until(self.began?, Span(spans.reduce(u64::saturating_add)?)))
+    }
+
     /// Whether a line that has not finished [needs the checker](Condition::needs_checker).
     pub fn needs_checker(&self) -> bool {
         self.lines.iter().skip(self.next).any(|(_, line)| match line {

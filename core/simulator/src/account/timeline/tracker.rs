@@ -3,7 +3,7 @@
 use super::{Expiry, Interval, Lane, Tenure, Timeline};
 use crate::account::{NOTICEABLE, Reader};
 use crate::explain::states::{Flow, Probe, Remedy, Sample, State, consumer_in, member_process};
-use crate::history::Position;
+use crate::history::{Position, is_routine};
 use crate::measure::controller_downtime::ControllerDowntime;
 use crate::sim::{Sim, Step};
 use crate::world::action::Action;
@@ -244,23 +244,6 @@ impl Interval {
             _ => false,
         }
     }
-}
-
-const fn is_routine(note: &Note) -> bool {
-    matches!(
-        note,
-        Note::BatchSent { .. }
-            | Note::RecordsAppended { .. }
-            | Note::RecordsReplicated { .. }
-            | Note::HighWatermarkAdvanced { .. }
-            | Note::RaftCommitted { .. }
-            | Note::ProduceAcknowledged { .. }
-            | Note::RecordsConsumed { .. }
-            | Note::OffsetCommitted { .. }
-            | Note::MetadataCommitted { .. }
-            | Note::ConnectionRefused { .. }
-            | Note::MessageBlocked { .. }
-    )
 }
 
 /// The running producers and readers of a topic.

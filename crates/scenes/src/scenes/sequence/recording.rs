@@ -196,9 +196,9 @@ impl Recording {
 
 fn lead_in(history: &History, episode: &Episode) -> StepId {
     let start = episode.start;
-    let mut before = history.steps(StepId(start.event.0.saturating_sub(MAX_LEAD_IN_EVENTS))..start.event);
-    let first = before.find(|(_, step)| episode.is_write() && step.time + LEAD_IN >= start.time);
-    first.map_or(start.event, |(event, _)| event)
+    let mut before = (start.event.0.saturating_sub(MAX_LEAD_IN_EVENTS)..start.event.0).map(StepId);
+    let is_near = |event: StepId| history.time_of(event).is_some_and(|time| time + LEAD_IN >= start.time);
+    before.find(|event| episode.is_write() && is_near(*event)).unwrap_or(start.event)
 }
 
 fn lost_records(sim: &Sim, scope: &Scope) -> u32 {
