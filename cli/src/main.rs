@@ -23,6 +23,7 @@ mod lab;
 mod lesson;
 mod live;
 mod measure;
+mod memory;
 mod models;
 mod oncall;
 mod open;
@@ -36,6 +37,7 @@ mod zoo;
 
 use clap::error::{ContextKind, ContextValue};
 use clap::{ArgMatches, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use memory::Reserve;
 use std::error::Error;
 use std::num::ParseIntError;
 use std::process::ExitCode;
@@ -86,6 +88,22 @@ enum CliCommand {
     },
 }
 
+impl CliCommand {
+    /// The memory to keep free, if it runs the user's scenario, which can be of any length, on one thread.
+    const fn reserve(&self) -> Option<Reserve> {
+        match self {
+            CliCommand::Run(options) if options.needs_account() => Some(Reserve::Large),
+            CliCommand::Compare(options) if options.phases => Some(Reserve::Large),
+            CliCommand::Run(_)
+            | CliCommand::Compare(_)
+            | CliCommand::Check(_)
+            | CliCommand::Describe(_)
+            | CliCommand::Commands(_) => Some(Reserve::Small),
+            _ => None,
+        }
+    }
+}
+
 fn main() -> ExitCode {
     // cmd and PowerShell leave wildcards to the program.
     let arguments = keyboard::fold_arguments(command_line(), wild::args_os().collect());
@@ -125,6 +143,9 @@ fn answer(mut error: clap::Error) -> bool {
 fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
     let given = given.subcommand().map_or(given, |(_, given)| given);
     progress::start()?;
+    if let Some(reserve) = verb.reserve() {
+        memory::watch(reserve);
+    }
     let succeeded = match verb {
         CliCommand::Lab(options) => return Ok(lab::command(&options)),
         CliCommand::Drill(options) => drill::command(&options).map(|()| true),

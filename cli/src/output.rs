@@ -2,6 +2,7 @@
 
 use crate::progress;
 use std::fmt::Arguments;
+use std::fs::File;
 use std::io::{ErrorKind, Write, stderr, stdout};
 use std::path::PathBuf;
 
@@ -37,6 +38,20 @@ impl Destination {
             None => write(text.as_bytes()),
         }
         Ok(())
+    }
+
+    /// Like [`Destination::write`], for a result that can be too large to keep in memory.
+    ///
+    /// # Errors
+    /// The error names the file.
+    pub(crate) fn write_parts(&self, mut parts: impl Iterator<Item = String>) -> Result<(), String> {
+        let Some(path) = &self.out else {
+            parts.for_each(|part| write(part.as_bytes()));
+            return Ok(());
+        };
+        let written = File::create(path)
+            .and_then(|mut file| parts.try_for_each(|part| file.write_all(part.as_bytes())));
+        written.map_err(|error| format!("{}: {error}", path.display()))
     }
 }
 

@@ -5,8 +5,8 @@ use crate::decisions;
 use crate::progress;
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::decision::RuleKind;
-use kraftscope_core::history::{Gap, History, ScriptRunner};
-use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_core::history::{Gap, History, Retention, ScriptRunner};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::case::Case;
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
@@ -73,6 +73,26 @@ const CELLS: u32 = 64;
 /// The number of partitions listed in an error message.
 const LISTED: usize = 3;
 
+impl Options {
+    /// Whether the chosen output is derived from an account of the run.
+    pub(crate) const fn needs_account(&self) -> bool {
+        self.outcome || self.sequence
+    }
+
+    /// What the chosen output reads of a run's old events, without replaying them.
+    const fn retention(&self) -> Retention {
+        if self.decisions {
+            Retention::Everything
+        } else if self.beats || self.sequence {
+            Retention::Notes
+        } else if self.outcome {
+            Retention::Results
+        } else {
+            Retention::Changes
+        }
+    }
+}
+
 pub(crate) fn command(options: &Options) -> Result<(), String> {
     let text = read(&options.file)?;
     let named = |error: ScenarioError| format!("{}: {error}", options.file.display());
@@ -88,7 +108,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         return print_shown_until_failure(&text).map_err(named);
     }
     let (mut history, script) = ScriptRunner::begin(&text).map_err(named)?;
-    let played = crate::work::finish_script(script, &mut history);
+    let played = crate::work::finish_script(script, &mut history, options.retention());
     warn(&options.file, &history);
     let needs_final_state =
         options.digest || (options.json && !options.decisions && !options.sequence && !options.outcome);
@@ -228,18 +248,19 @@ fn who(node: Option<NodeId>) -> String {
 }
 
 fn print_notes(history: &History) {
-    let end = history.first_note(history.event().next());
     let names = history.names();
-    for log in history.notes(0..end) {
-        let note = show_note(&log.note, &names);
-        outln!("{:>12}  {:>7}  {:<13} {note}", log.time.to_string(), log.event, who(log.node));
-    }
+    history.for_each_event(|_, _, notes| {
+        for log in notes {
+            let note = show_note(&log.note, &names);
+            outln!("{:>12}  {:>7}  {:<13} {note}", log.time.to_string(), log.event, who(log.node));
+        }
+    });
 }
 
 fn print_trace(history: &History) {
     let names: Names = history.names();
     progress::begin_counted("printing events", history.event().0);
-    for (event, step) in history.steps(StepId(1)..history.event().next()) {
+    history.for_each_event(|event, step, notes| {
         progress::advance();
         let what = match step.delivered {
             Some(message) => {
@@ -250,8 +271,8 @@ fn print_trace(history: &History) {
         };
         let cause = step.cause.map_or_else(String::new, |cause| format!("  <- {cause}"));
         outln!("{:>12}  {event:>7}  {:<13} {what}{cause}", step.time.to_string(), who(step.node));
-        for note in history.notes_of(event) {
-            outln!("{:38}{}", "", show_note(note, &names));
+        for log in notes {
+            outln!("{:38}{}", "", show_note(&log.note, &names));
         }
-    }
+    });
 }

@@ -47,13 +47,12 @@ pub(crate) fn print(
         Sequence::unfolded(history, &stage, episode)
     });
     if as_json {
-        let mut lines = String::new();
-        for (episode, sequence) in numbers.zip(sequences) {
-            lines.extend(
-                sequence.rows.iter().map(|step| format!("{}\n", row(&words, subject, episode, step))),
-            );
-        }
-        return options.destination.write(&lines);
+        let parts = numbers.zip(sequences).map(|(episode, sequence)| {
+            let lines =
+                sequence.rows.iter().map(|step| row(&words, subject, episode, step).to_string() + "\n");
+            lines.collect::<String>()
+        });
+        return options.destination.write_parts(parts);
     }
     let diagram = format!("{}\n", sequence::mermaid(&sequences.collect::<Vec<_>>()).trim_end());
     options.destination.write(&diagram)?;

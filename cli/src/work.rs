@@ -1,7 +1,8 @@
 //! Helpers for long computations: parallel work, searches and scenarios that report their progress.
 
+use crate::memory::Forecast;
 use crate::progress;
-use kraftscope_core::history::{History, ScriptRunner};
+use kraftscope_core::history::{History, Retention, ScriptRunner};
 use kraftscope_core::scenario::ScenarioError;
 use kraftscope_models::explore::{Cut, Limits};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,6 +11,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 const MAX_JOBS: usize = 256;
 /// The number of events between updates of a scenario's progress.
 const SLICE_EVENTS: u64 = 20_000;
+/// A run keeps everything until it has this many events and notes, about 200 MB, because that saves a replay.
+const MAX_COMPLETE_ENTRIES: u64 = 1_000_000;
 
 /// The number of threads this machine can run in parallel.
 pub(crate) fn processors() -> usize {
@@ -50,14 +53,23 @@ pub(crate) fn finish<S>(search: &mut S, advance: fn(&mut S) -> bool, position: f
 /// Like [`History::from_text`], with progress reports.
 pub(crate) fn simulate(text: &str) -> Result<History, ScenarioError> {
     let (mut history, script) = ScriptRunner::begin(text)?;
-    finish_script(script, &mut history)?;
+    finish_script(script, &mut history, Retention::Everything)?;
     Ok(history)
 }
 
-/// Runs a script to its end or its first error.
-pub(crate) fn finish_script(mut script: ScriptRunner, history: &mut History) -> Result<(), ScenarioError> {
+/// Runs a script to its end or its first error. A long run keeps only `retention` of its old events.
+pub(crate) fn finish_script(
+    mut script: ScriptRunner,
+    history: &mut History,
+    retention: Retention,
+) -> Result<(), ScenarioError> {
     progress::begin("simulating");
+    let mut forecast = Forecast::default();
     while !script.go_on(history, SLICE_EVENTS)? {
+        if history.end().0 + history.note_count() > MAX_COMPLETE_ENTRIES {
+            history.set_retention(retention);
+            forecast.observe(history.now(), script.undisturbed_until());
+        }
         progress::detail(format!("event {}, at {}", history.event(), history.now()));
     }
     Ok(())

@@ -44,7 +44,7 @@ pub(crate) struct Options {
     partitions: Option<u16>,
     /// Also prints the phases of each run's longest wait for a response
     #[arg(long)]
-    phases: bool,
+    pub(crate) phases: bool,
     /// Prints JSON
     #[arg(long)]
     json: bool,

@@ -11,6 +11,7 @@ mod grade;
 mod lab;
 mod lesson;
 mod live;
+mod long_runs;
 mod oncall;
 mod progress;
 mod reference;
