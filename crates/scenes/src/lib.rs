@@ -69,11 +69,3 @@ pub use state::machine::Machine;
 pub use state::servers::is_shutting_down;
 pub use state::snapshot::Snapshot;
 pub use state::stage::{Reply, Stage, Viewer, caption};
-
-use motion::{highlights, lapse};
-use parts::{
-    canvas, card, clients, columns, countdown, election, facts, gauges, handles, hearsay, landmarks, links,
-    phases, sites, slots, split, stranded, tally, tier, token, tracks, voter,
-};
-use picture::{icons, layout, place, strobe, timing};
-use state::{committed, insight, machine, metadata, network, partitions, pin, servers};

@@ -4,13 +4,13 @@ use super::travel::Moment;
 use super::{SCROLL, Take, travel};
 use crate::arrow::ArrowId;
 use crate::geometry::{Point, Rect};
-use crate::handles::Handles;
-use crate::landmarks::Landmarks;
-use crate::layout::space;
+use crate::parts::handles::Handles;
+use crate::parts::landmarks::Landmarks;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
+use crate::picture::timing::{ease, within};
 use crate::picture::{Item, Layer, MOVE, Picture};
-use crate::place::Place;
 use crate::script::{Phase, Schedule};
-use crate::timing::{ease, within};
 
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);

@@ -1,13 +1,12 @@
 //! Draws the frames with which a script points at processes, records and links.
 
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{radius, stroke};
-use crate::parts::{self, Look};
+use crate::parts::canvas::Canvas;
+use crate::parts::{self, Look, links, tier};
+use crate::picture::layout::{radius, stroke};
+use crate::picture::place::{Place, Records};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
-use crate::place::{Place, Records};
 use crate::script::{Highlight, Target};
-use crate::{links, tier};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::view::CellView;
 

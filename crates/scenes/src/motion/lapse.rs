@@ -1,22 +1,22 @@
 //! The frames of a beat in which only time passes: the countdown and the routine traffic.
 
 use super::words::{LitWire, WireLabels};
+use crate::Stage;
 use crate::arrow::{Arrow, ArrowId};
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::handles::{self, Handles};
-use crate::icons::{self, ARROW, HEART, RECORD};
-use crate::layout::stroke;
-use crate::links;
+use crate::parts::canvas::Canvas;
+use crate::parts::handles::{self, Handles};
+use crate::parts::slots::Label;
+use crate::parts::stranded::resting_point;
+use crate::parts::token::{ARROWHEAD, ICON};
+use crate::parts::tracks::{Route, SIGN};
+use crate::parts::{countdown, links, slots};
+use crate::picture::icons::{self, ARROW, HEART, RECORD};
+use crate::picture::layout::stroke;
+use crate::picture::place::Place;
+use crate::picture::strobe::Strobe;
 use crate::picture::{Form, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Callout, Track, Trip};
-use crate::slots::Label;
-use crate::stranded::resting_point;
-use crate::strobe::Strobe;
-use crate::token::{ARROWHEAD, ICON};
-use crate::tracks::{Route, SIGN};
-use crate::{Stage, countdown, slots};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;

@@ -7,17 +7,18 @@ pub(crate) mod travel;
 mod turns;
 mod words;
 
-use crate::canvas::{Canvas, Cues};
 use crate::geometry::{Point, Rect};
-use crate::handles::{self};
-use crate::highlights::Mark;
-use crate::landmarks::{Landmark, Landmarks};
+use crate::motion::highlights::Mark;
+use crate::parts::canvas::{Canvas, Cues};
+use crate::parts::handles::{self};
+use crate::parts::landmarks::{Landmark, Landmarks};
+use crate::parts::slots::{self, Label};
+use crate::parts::{countdown, hearsay};
+use crate::picture::place::Place;
+use crate::picture::timing::time_at;
 use crate::picture::{Hit, Picture};
-use crate::place::Place;
 use crate::script::{Callout, Phase, Schedule, Script, Token};
-use crate::slots::{self, Label};
-use crate::timing::time_at;
-use crate::{AnnotatedStage, Snapshot, countdown, hearsay};
+use crate::{AnnotatedStage, Snapshot};
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -198,7 +199,7 @@ fn labels(
         others.partition(|callout| callout.phase == Phase::Warning);
     let omitted = omitted_acknowledgements(script, end);
     callouts.extend(&omitted);
-    if !crate::split::is_drawn(end) {
+    if !crate::parts::split::is_drawn(end) {
         callouts.extend(&script.split);
     }
     labels.extend(slots::fill(end, warnings.into_iter()));

@@ -2,18 +2,18 @@
 
 use super::words::LitWire;
 use crate::arrow::ArrowId;
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::handles::Handles;
-use crate::icons::ARROW;
-use crate::layout::stroke;
+use crate::parts::canvas::Canvas;
+use crate::parts::handles::Handles;
+use crate::parts::token::{self, ARROWHEAD};
+use crate::parts::tracks::{Delivery, Route, SIGN, Shipment};
+use crate::parts::{links, stranded, tier};
+use crate::picture::icons::ARROW;
+use crate::picture::layout::stroke;
+use crate::picture::place::Place;
+use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Shape};
-use crate::place::Place;
 use crate::script::{Message, Phase, Script, Token};
-use crate::timing::{ease, within};
-use crate::token::{self, ARROWHEAD};
-use crate::tracks::{Delivery, Route, SIGN, Shipment};
-use crate::{links, stranded, tier};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 

@@ -2,7 +2,7 @@
 
 use super::travel::Flight;
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::picture::layout::space;
 use kraftscope_words::caption::distinct;
 
 /// The most messages of one phase that take turns. More would be too fast to follow.

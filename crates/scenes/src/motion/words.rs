@@ -4,13 +4,13 @@
 //! nearer to its own wire than to any other that is lit. Between peers, it is also at its sender's end. Without such
 //! an area, it shares an equal message's label, or else goes to its subject's slot.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
+use crate::parts::canvas::Canvas;
+use crate::parts::slots::{Label, Pill};
+use crate::parts::tracks::LabelArea;
+use crate::picture::layout::space;
 use crate::picture::{Item, Layer};
 use crate::script::{Callout, Phase, Trip};
-use crate::slots::{Label, Pill};
-use crate::tracks::LabelArea;
 
 /// A wire that a message uses.
 pub(crate) struct LitWire<'l> {

@@ -1,8 +1,8 @@
 //! The free areas on both sides of a straight wire.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{Fonts, space};
-use crate::tracks::LabelArea;
+use crate::parts::tracks::LabelArea;
+use crate::picture::layout::{Fonts, space};
 
 /// The fractions of a wire at which a label is tried. Answers converge on a candidate, so the sender's half is first.
 const STOPS: [f64; 8] = [0.25, 0.1, 0.0, 0.4, 0.5, 0.6, 0.7, 0.85];

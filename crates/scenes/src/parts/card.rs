@@ -1,14 +1,16 @@
 //! The card of a process that has no log on the stage: its name, some facts and a slot.
 
-use crate::canvas::{Anchor, Canvas, Scene};
-use crate::facts::{self, Fact};
+use crate::controls;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, line_height, space};
+use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::facts::{self, Fact};
+use crate::parts::slots::Align;
+use crate::parts::{self, sites};
+use crate::picture::layout::{Fonts, line_height, space};
+use crate::picture::place::Place;
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
-use crate::place::Place;
-use crate::slots::Align;
+use crate::state::network;
 use crate::text::{bold_width_of, fit_bold};
-use crate::{controls, network, parts, sites};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;

@@ -1,15 +1,15 @@
 //! The cards of clients, and what limits do to them: a throttle, a slow batch, and a record that cannot be read.
 
-use crate::canvas::{Canvas, Scene};
-use crate::card::{self, Card};
-use crate::facts::Fact;
-use crate::gauges::severity;
 use crate::geometry::Rect;
-use crate::icons::CROSS;
-use crate::layout::space;
-use crate::partitions::{crowned, high_watermark};
 use crate::parts;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::{self, Card};
+use crate::parts::facts::Fact;
+use crate::parts::gauges::severity;
+use crate::picture::icons::CROSS;
+use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -302,7 +302,7 @@ pub(crate) fn unreadable_records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>)
     for machine in scene.machines {
         let slot = machine.stuck_at.and_then(|(partition, offset)| {
             let row = scene.view.partitions.iter().find(|row| row.partition == partition)?;
-            let replica = crate::place::Replica { partition, broker: row.shown()?.broker };
+            let replica = crate::picture::place::Replica { partition, broker: row.shown()?.broker };
             canvas.cells.iter().copied().find(|cell| cell.replica == replica && cell.offset == offset)
         });
         let Some(slot) = slot else { continue };

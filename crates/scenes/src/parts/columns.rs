@@ -1,11 +1,11 @@
 //! The offsets that the logs of a partition show: consecutive ones, after an older one that may be pinned.
 
-use crate::canvas::{Canvas, Scene};
-use crate::layout::space;
+use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::{self, Look};
 use crate::picture::Layer;
-use crate::pin::Pin;
-use crate::place::{Place, Replica};
+use crate::picture::layout::space;
+use crate::picture::place::{Place, Replica};
+use crate::state::pin::Pin;
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{CellView, LogView, PartitionView, ReplicaView};
 

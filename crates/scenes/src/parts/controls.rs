@@ -4,9 +4,9 @@
 //! the user may change into controls, with [`Stage::add_controls`].
 
 use crate::Stage;
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{MIN_TARGET, line_height, radius, space};
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{MIN_TARGET, line_height, radius, space};
 use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::config::Acks;

@@ -1,9 +1,9 @@
 //! The timer that everything is waiting for: a bar that fills up to its limit, with its setting.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::layout::{line_height, space};
+use crate::parts::canvas::Canvas;
 use crate::parts::{halo, remaining};
+use crate::picture::layout::{line_height, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::beats::{Countdown, Timeout};

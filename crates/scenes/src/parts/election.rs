@@ -1,10 +1,11 @@
 //! The steps of a Raft election.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::landmarks::Landmark;
-use crate::voter::Voter;
-use crate::{network, phases, tally};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::landmarks::Landmark;
+use crate::parts::voter::Voter;
+use crate::parts::{phases, tally};
+use crate::state::network;
 use kraftscope_core::beats::Timeout;
 use kraftscope_core::decision::RuleKind;
 use kraftscope_core::view::{Health, QuorumRole};

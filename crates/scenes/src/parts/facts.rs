@@ -1,10 +1,10 @@
 //! The short statements about a process, such as `down` or `3 waiting`, and how they fill its lines.
 
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape, idle_key};
-use crate::place::Place;
 use crate::text::width_of;
 
 /// The space between two facts on one line.

@@ -1,12 +1,12 @@
 //! A broker's limits as a strip of gauges: disks that fill, queues that grow, and log recovery.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::icons::CROSS;
-use crate::layout::{Fonts, line_height, space};
-use crate::machine::{Directory, Machine};
 use crate::parts;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::icons::CROSS;
+use crate::picture::layout::{Fonts, line_height, space};
 use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
+use crate::state::machine::{Directory, Machine};
 use crate::text::width_of;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::{Span, Time};

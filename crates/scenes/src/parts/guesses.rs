@@ -1,12 +1,12 @@
 //! Marks the options of a question. A mark is part of the layout, so it moves with its process or its offsets.
 
-use crate::canvas::{Canvas, Cell};
 use crate::geometry::{Point, Rect};
 use crate::guess::{Guess, GuessStatus, letter};
-use crate::icons::{CROSS, TICK};
-use crate::layout::{radius, space, stroke};
+use crate::parts::canvas::{Canvas, Cell};
+use crate::picture::icons::{CROSS, TICK};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Picture, Shape};
-use crate::place::Place;
 use kraftscope_tutorials::Spot;
 
 /// Starts the key of a mark. The indexes of its option and of its area follow.

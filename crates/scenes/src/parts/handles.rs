@@ -2,8 +2,8 @@
 
 use crate::Stage;
 use crate::arrow::{Arrow, ArrowId};
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Point, Rect};
+use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::{Hit, Picture, Target};
 use kraftscope_core::beats::{Countdown, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};

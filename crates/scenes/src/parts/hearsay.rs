@@ -1,13 +1,13 @@
 //! How the scenes show what a node has only heard, and what it cannot know.
 
-use crate::canvas::{Canvas, Scene};
-use crate::card::{Card, CardForm, TALL_WIDTH};
-use crate::facts::Fact;
 use crate::geometry::Rect;
-use crate::layout::{Viewport, line_height, space, stroke};
 use crate::parts;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::{Card, CardForm, TALL_WIDTH};
+use crate::parts::facts::Fact;
+use crate::picture::layout::{Viewport, line_height, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
-use crate::place::Place;
 use crate::text::wrap_bold;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};

@@ -1,11 +1,11 @@
 //! The things in a picture that a student can ask about, and that a decision compares.
 
-use crate::canvas::{Anchor, Canvas, Cell};
 use crate::geometry::{Point, Rect};
-use crate::layout::{MIN_TARGET, radius, space, stroke};
-use crate::picture::{Item, Layer, Paint, Shape};
-use crate::place::Place;
-use crate::{icons, parts};
+use crate::parts;
+use crate::parts::canvas::{Anchor, Canvas, Cell};
+use crate::picture::layout::{MIN_TARGET, radius, space, stroke};
+use crate::picture::place::Place;
+use crate::picture::{Item, Layer, Paint, Shape, icons};
 use kraftscope_core::decision::{Check, Decision, Operand, Origin, RuleKind, Status, Value};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_tutorials::Query;

@@ -1,14 +1,14 @@
 //! Broken links in a close-up.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::icons::CROSS;
-use crate::layout::{radius, space, stroke};
-use crate::network::{is_cut, is_isolated, servers};
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::{Route, SIGN};
+use crate::picture::icons::CROSS;
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Message, Script, Track, Trip};
-use crate::tracks::{Route, SIGN};
+use crate::state::network::{is_cut, is_isolated, servers};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::distinct;

@@ -3,9 +3,9 @@
 //! The code that draws a mark also words it, so a mark that is hidden has no words. Nothing is worded for a frame.
 
 use crate::Stage;
-use crate::canvas::Canvas;
+use crate::parts::canvas::Canvas;
 use crate::parts::{Look, numbered};
-use crate::place::Place;
+use crate::picture::place::Place;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, TransactionFate};
 use kraftscope_tutorials::Sign;
@@ -142,7 +142,7 @@ pub(crate) fn removed_record(stage: &Stage<'_>, cell: &CellView) -> String {
 
 fn contents(stage: &Stage<'_>, cell: &CellView) -> String {
     let key = cell.record.map(|record| record.key).unwrap_or_default();
-    let name = crate::partitions::record_name(stage, cell);
+    let name = crate::state::partitions::record_name(stage, cell);
     if cell.marker.is_some() {
         stage.count("say.marker", name)
     } else if cell.tombstone {

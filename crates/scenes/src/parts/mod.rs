@@ -30,14 +30,14 @@ pub(crate) mod token;
 pub(crate) mod tracks;
 pub(crate) mod voter;
 
-use crate::canvas::{Canvas, Scene};
-use crate::committed::is_committed;
 use crate::geometry::{Point, Rect};
-use crate::icons::{CROSS, HEART, PAUSE, POWER};
-use crate::layout::{line_height, radius, space, stroke};
-use crate::partitions::record_lines;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::icons::{CROSS, HEART, PAUSE, POWER};
+use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::{Place, Replica};
+use crate::state::committed::is_committed;
+use crate::state::partitions::record_lines;
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
@@ -120,7 +120,7 @@ pub(crate) fn vitals(
         && !belief.has_sessions
         && health == Health::Up
     {
-        let icon = if node == belief.node { HEART } else { crate::icons::QUESTION };
+        let icon = if node == belief.node { HEART } else { crate::picture::icons::QUESTION };
         return vec![Shape::icon(icon, centre, radius.min(12.0) / 14.0, Paint::Heart)];
     }
     canvas.rings.extend(left.map(|_| (node, centre, radius)));

@@ -1,10 +1,10 @@
 //! The text of a record in a lesson about its leader epoch or its sequence number.
 
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{line_height, space};
-use crate::partitions::record_name;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{line_height, space};
 use crate::picture::{Paint, Shape};
+use crate::state::partitions::record_name;
 use crate::text::width_of;
 use kraftscope_core::view::CellView;
 use kraftscope_tutorials::RecordLabel;

@@ -1,10 +1,10 @@
 //! The strip that names the steps of an election and marks the current one.
 
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
 use crate::text::bold_width_of;
 
 const MAX_PADDING: f64 = 2.0 * space::WIDE;

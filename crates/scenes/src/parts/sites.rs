@@ -1,9 +1,9 @@
 //! The names of sites, and the tags that say in a close-up which site a process is in.
 
-use crate::canvas::Canvas;
-use crate::facts::Fact;
 use crate::geometry::Rect;
-use crate::layout::{line_height, space};
+use crate::parts::canvas::Canvas;
+use crate::parts::facts::Fact;
+use crate::picture::layout::{line_height, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{fit, width_of};
 use kraftscope_core::id::{NodeId, Text};

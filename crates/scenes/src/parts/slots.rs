@@ -4,11 +4,11 @@
 //! with the subject's name, and the footer grows if it has to. So no label is dropped or shortened.
 
 use crate::arrow::ArrowId;
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Callout, Phase};
 use crate::text::{bold_width_of, wrap_bold};
 use kraftscope_core::beats::Subject;

@@ -1,7 +1,7 @@
 //! The text of a record that has room only for its offset.
 
 use crate::geometry::Rect;
-use crate::layout::{Fonts, space};
+use crate::picture::layout::{Fonts, space};
 use crate::picture::{Paint, Shape};
 use crate::text::fit_number;
 use kraftscope_core::view::{CellView, TransactionFate};

@@ -1,10 +1,10 @@
 //! A network that has split in two: one tear between its sides, instead of a cross on every link.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{space, stroke};
-use crate::network;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::network;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::Sides;
@@ -79,7 +79,7 @@ pub(crate) fn tear_stack(canvas: &mut Canvas<'_>, view: &ClusterView, rows: &[(N
 
 /// Names the sides of the picture's tear, if it has one.
 pub(crate) fn mention(canvas: &mut Canvas<'_>, view: &ClusterView) {
-    canvas.mention(crate::place::Place::Scene, |canvas| {
+    canvas.mention(crate::picture::place::Place::Scene, |canvas| {
         let sides = if is_drawn(canvas) { canvas.sides.clone().or_else(|| of_cluster(view)) } else { None };
         let Some(sides) = sides else { return String::new() };
         let stage = canvas.stage;

@@ -1,15 +1,16 @@
 //! The count of a majority: the votes for a candidate, or the confirmations that a leader collects.
 
 use super::voter::Voter;
-use crate::canvas::{Canvas, Scene};
-use crate::election::Step;
 use crate::geometry::Rect;
-use crate::landmarks::Landmark;
-use crate::layout::{Fonts, Viewport, extent, space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::election::Step;
+use crate::parts::landmarks::Landmark;
+use crate::picture::layout::{Fonts, Viewport, extent, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Answer;
+use crate::state::network;
 use crate::text::{bold_width_of, width_of};
-use crate::{network, wire};
+use crate::wire;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeList, Offset};
 use kraftscope_core::note::Note;

@@ -1,14 +1,15 @@
 //! The remote tier of a partition: the state of the object store, and a box for each remote segment.
 
-use crate::canvas::{Canvas, Scene};
-use crate::facts::{self, Fact};
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::facts::{self, Fact};
+use crate::parts::slots::Align;
+use crate::parts::{self, card};
+use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::place::{Place, Records, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::{Place, Records, Replica};
-use crate::slots::Align;
+use crate::state::partitions;
 use crate::text::bold_width_of;
-use crate::{card, partitions, parts};
 use kraftscope_core::id::Offset;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{

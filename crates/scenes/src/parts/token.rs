@@ -1,15 +1,14 @@
 //! The tokens that travel along wires.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::icons::{CROSS, ENVELOPE, QUESTION, RECORD, TICK};
-use crate::layout::{space, stroke};
-use crate::parts::{self, Look};
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::SIGN;
+use crate::parts::{self, Look, tier};
+use crate::picture::icons::{CROSS, ENVELOPE, QUESTION, RECORD, TICK};
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Paint, Shape};
 use crate::script::{Load, Token};
 use crate::text::bold_width_of;
-use crate::tier;
-use crate::tracks::SIGN;
 
 /// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
 pub(crate) const ARROWHEAD: f64 = 0.8;

@@ -1,10 +1,10 @@
 //! The tracks that a layout keeps free for messages and records.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::picture::{Paint, Shape};
-use crate::place::Place;
 use crate::script::{Load, Replacement, Track, Trip};
 use kraftscope_core::beats::Countdown;
 use std::fmt::Debug;

@@ -1,9 +1,10 @@
 //! A member of either kind of quorum: its role, its timer and its log.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::{self, hearsay};
 use crate::picture::{Paint, Shape};
-use crate::{committed, hearsay, metadata, network, parts};
+use crate::state::{committed, metadata, network};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::node::Timer;
@@ -250,7 +251,7 @@ impl<'v> Voter<'v> {
     pub(crate) fn describe_timer(&self, scene: &Scene<'_, '_>) -> String {
         match self.deadline(scene) {
             Some(deadline) if self.has_begun(scene) => {
-                scene.stage.count("say.timer", crate::countdown::time_left(deadline.since(scene.time)))
+                scene.stage.count("say.timer", crate::parts::countdown::time_left(deadline.since(scene.time)))
             }
             _ => String::new(),
         }

@@ -10,10 +10,10 @@ pub mod text;
 pub(crate) mod timing;
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{MIN_TARGET, space};
-use crate::place::Place;
+use crate::picture::layout::{MIN_TARGET, space};
+use crate::picture::place::Place;
+use crate::picture::timing::within;
 use crate::text::{bold_width_of, fit, fit_bold, width_of};
-use crate::timing::within;
 use kraftscope_core::beats::METADATA_PARTITION;
 use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
 use kraftscope_core::node::Timer;
@@ -425,7 +425,7 @@ impl Picture {
             let at = before.targets.iter().find(|target| target.hit == Hit::Node(node))?.area.at(0.2, 0.5);
             Some(Point::new(at.x * before.scale, at.y * before.scale))
         };
-        let left = 1.0 - crate::timing::ease(t);
+        let left = 1.0 - crate::picture::timing::ease(t);
         for item in &mut self.items {
             let target =
                 item.owner.and_then(|node| self.targets.iter().find(|target| target.hit == Hit::Node(node)));

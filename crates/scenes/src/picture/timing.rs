@@ -2,7 +2,7 @@
 //!
 //! A caption that states a result (`states_result`, or any that an author wrote) appears when the motion ends.
 
-use crate::strobe::Strobe;
+use crate::picture::strobe::Strobe;
 use kraftscope_core::beats::{Beat, Kind};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::{Span, Time};

@@ -3,13 +3,14 @@
 //! The words come from a layout of the scene: the names of its buttons, the meanings of its marks, and its remaining
 //! texts. So they omit whatever a lesson or a point of view hides.
 
-use crate::canvas::{Canvas, Cues};
 use crate::geometry::Point;
-use crate::parts::meaning;
+use crate::motion::lapse;
+use crate::parts::canvas::{Canvas, Cues};
+use crate::parts::{countdown, handles, meaning};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Item, Layer, Target};
-use crate::place::Place;
 use crate::script::{self, Phase, Script};
-use crate::{AnnotatedStage, Snapshot, Stage, countdown, handles, lapse, motion};
+use crate::{AnnotatedStage, Snapshot, Stage, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
 use kraftscope_core::time::Time;

@@ -1,7 +1,7 @@
 //! Small pictures of the stages of a record's journey, with the symbols of the Cluster scene.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::icons::{ARROW, CROWN, DOT, RECORD};
+use crate::picture::icons::{ARROW, CROWN, DOT, RECORD};
 use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use crate::text::fit_number;
 use kraftscope_core::journey::{self, Journey};

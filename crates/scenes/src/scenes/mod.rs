@@ -14,13 +14,11 @@ pub(crate) mod quorum;
 pub mod sequence;
 pub(crate) mod zookeeper;
 
-use crate::canvas::{self, Canvas, Cues, Sheet};
-use crate::lapse::{draw_clock, draw_traffic};
+use crate::motion::lapse::{draw_clock, draw_traffic};
+use crate::parts::canvas::{self, Canvas, Cues, Sheet};
+use crate::parts::{self, clients, countdown, handles, hearsay, links, stranded};
 use crate::script::Script;
-use crate::{
-    AnnotatedStage, Landmarks, Picture, Snapshot, clients, countdown, handles, hearsay, links, parts,
-    stranded, time_at,
-};
+use crate::{AnnotatedStage, Landmarks, Picture, Snapshot, time_at};
 use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;

@@ -5,7 +5,7 @@
 
 use crate::packet::{self, Packet, SEARCH_SPANS};
 use crate::picture::Hit;
-use crate::place::Place;
+use crate::picture::place::Place;
 use crate::script::{self, Phase, Script, Token, Track};
 use crate::{Snapshot, Stage};
 use kraftscope_core::beats::{Beat, Cargo, Part, Position, Pulse};

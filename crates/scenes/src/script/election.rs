@@ -2,11 +2,12 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Answer, Callout, Load, Message, Phase, Token};
-use crate::committed::epoch_at;
-use crate::icons::{CLOCK, CROWN};
 use crate::picture::Paint;
-use crate::place::{Place, Replica};
-use crate::{Machine, metadata, network, wire};
+use crate::picture::icons::{CLOCK, CROWN};
+use crate::picture::place::{Place, Replica};
+use crate::state::committed::epoch_at;
+use crate::state::{metadata, network};
+use crate::{Machine, wire};
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};

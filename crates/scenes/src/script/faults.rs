@@ -2,10 +2,11 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Callout, Highlight, Message, Phase, Target, Token};
-use crate::machine::Machine;
-use crate::picture::Paint;
-use crate::place::{Place, Replica};
-use crate::{icons, network, partitions, servers, wire};
+use crate::picture::place::{Place, Replica};
+use crate::picture::{Paint, icons};
+use crate::state::machine::Machine;
+use crate::state::{network, partitions, servers};
+use crate::wire;
 use kraftscope_core::beats::{Fact, Kind, Part, Subject};
 use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{NodeId, NodeKind};

@@ -3,7 +3,7 @@
 use super::writer::Writer;
 use super::{Load, Message, Phase, Target, Token};
 use crate::picture::Paint;
-use crate::place::Place;
+use crate::picture::place::Place;
 use kraftscope_core::beats::{Part, Subject};
 use kraftscope_core::explain::partition_of;
 use kraftscope_core::id::{NodeId, TopicPartition};

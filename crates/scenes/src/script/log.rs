@@ -3,7 +3,7 @@
 use super::writer::{Writer, cell, copy};
 use super::{Message, Phase, Replacement, Target, Token};
 use crate::picture::Paint;
-use crate::place::{Place, Records, Replica};
+use crate::picture::place::{Place, Records, Replica};
 use kraftscope_core::beats::Part;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::note::Note;

@@ -2,10 +2,10 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Message, Phase, Token};
-use crate::icons::{CROWN, HEART};
 use crate::picture::Paint;
-use crate::place::{Place, Replica};
-use crate::servers;
+use crate::picture::icons::{CROWN, HEART};
+use crate::picture::place::{Place, Replica};
+use crate::state::servers;
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::note::{LeaderChoice, Note};

@@ -3,7 +3,7 @@
 use super::{Callout, Phase};
 use crate::arrow::Arrow;
 use crate::picture::Paint;
-use crate::place::{Place, Records};
+use crate::picture::place::{Place, Records};
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::CellView;
 

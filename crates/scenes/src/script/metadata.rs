@@ -3,11 +3,11 @@
 
 use super::writer::Writer;
 use super::{Callout, Message, Phase, Token};
-use crate::icons::{ENVELOPE, RECORD, SNAPSHOT};
-use crate::metadata::step::{self, actor};
-use crate::metadata::{offsets, short_path};
 use crate::picture::Paint;
-use crate::place::Place;
+use crate::picture::icons::{ENVELOPE, RECORD, SNAPSHOT};
+use crate::picture::place::Place;
+use crate::state::metadata::step::{self, actor};
+use crate::state::metadata::{offsets, short_path};
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::note::Note;

@@ -21,9 +21,9 @@ mod writer;
 pub(crate) use message::{Load, Message, Token, Track, Trip};
 
 use crate::arrow::ArrowId;
-use crate::metadata::{Metadata, NamedRecord};
 use crate::picture::Paint;
-use crate::place::{CELLS, Place, Records, Replica};
+use crate::picture::place::{CELLS, Place, Records, Replica};
+use crate::state::metadata::{Metadata, NamedRecord};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::view::CellView;
 use std::sync::Arc;

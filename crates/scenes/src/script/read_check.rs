@@ -2,9 +2,9 @@
 
 use super::writer::{Writer, copy, row};
 use super::{Message, Phase, Token};
-use crate::network;
 use crate::picture::Paint;
-use crate::place::Replica;
+use crate::picture::place::Replica;
+use crate::state::network;
 use kraftscope_core::beats::Part;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;

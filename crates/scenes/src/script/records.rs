@@ -3,9 +3,9 @@
 use super::writer::{Writer, cell, copy, row};
 use super::{Callout, Load, Message, Phase, Target, Token};
 use crate::Machine;
-use crate::icons::{self, RECORD};
 use crate::picture::Paint;
-use crate::place::{Records, Replica};
+use crate::picture::icons::{self, RECORD};
+use crate::picture::place::{Records, Replica};
 use kraftscope_core::beats::{Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
 use kraftscope_core::note::Note;

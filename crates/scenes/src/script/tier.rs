@@ -2,9 +2,9 @@
 
 use super::writer::Writer;
 use super::{Callout, Highlight, Load, Message, Phase, Target, Token};
-use crate::icons::ENVELOPE;
 use crate::picture::Paint;
-use crate::place::{Place, Records, Replica};
+use crate::picture::icons::ENVELOPE;
+use crate::picture::place::{Place, Records, Replica};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::StoreCondition;

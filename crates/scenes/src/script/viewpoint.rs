@@ -2,9 +2,9 @@
 
 use super::{Callout, Message, Phase, Script, Token};
 use crate::belief::Belief;
-use crate::icons::RECORD;
 use crate::picture::Paint;
-use crate::place::Place;
+use crate::picture::icons::RECORD;
+use crate::picture::place::Place;
 use crate::{Snapshot, Stage};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::view::Health;

@@ -2,10 +2,11 @@
 
 use super::{Callout, Highlight, Message, Phase, Script, Target, Token, Track};
 use crate::arrow::{Arrow, ArrowId};
-use crate::metadata::Metadata;
 use crate::picture::Paint;
-use crate::place::{Place, Records, Replica};
-use crate::{Machine, Snapshot, Stage, network, wire};
+use crate::picture::place::{Place, Records, Replica};
+use crate::state::metadata::Metadata;
+use crate::state::network;
+use crate::{Machine, Snapshot, Stage, wire};
 use kraftscope_core::beats::{Beat, Fact, Kind, Part, Subject};
 use kraftscope_core::explain::partition_of;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};

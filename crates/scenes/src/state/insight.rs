@@ -1,6 +1,6 @@
 //! What a scene shows of a process although the cluster's view leaves it out: its beliefs and its losses.
 
-use crate::pin::Pin;
+use crate::state::pin::Pin;
 use crate::{Machine, Snapshot};
 use kraftscope_core::account;
 use kraftscope_core::beats::Subject;

@@ -1,8 +1,8 @@
 //! What a scene knows of a process beyond the cluster's view: its limits, and an [`Insight`].
 
 use crate::belief::Belief;
-use crate::insight::{self, Insight};
-use crate::metadata::{Metadata, MetadataTail};
+use crate::state::insight::{self, Insight};
+use crate::state::metadata::{Metadata, MetadataTail};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};

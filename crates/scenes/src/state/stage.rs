@@ -1,7 +1,7 @@
 //! Which scene is drawn, and for whom.
 
-use crate::layout::Viewport;
 use crate::picture::Hit;
+use crate::picture::layout::Viewport;
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;

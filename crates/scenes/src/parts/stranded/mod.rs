@@ -2,18 +2,18 @@
 
 mod strip;
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::icons::{self, ARROW, RECORD};
-use crate::layout::{radius, space, stroke};
-use crate::partitions::record_value;
+use crate::parts::canvas::Canvas;
+use crate::parts::token::{self, ARROWHEAD};
+use crate::parts::tracks::{Route, SIGN};
 use crate::parts::{self, Look};
+use crate::picture::icons::{self, ARROW, RECORD};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Message, Script, Token, Track, Trip};
+use crate::state::partitions::record_value;
 use crate::text::bold_width_of;
-use crate::token::{self, ARROWHEAD};
-use crate::tracks::{Route, SIGN};
 use crate::wire::{self, Payload, copied_record, flights, verdict};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};

@@ -1,15 +1,15 @@
 //! The wire of a scene that does not draw the followers. It is in the footer, and names both of its ends.
 
 use super::{add_token, trail};
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
-use crate::icons::RECORD;
-use crate::layout::space;
+use crate::parts::canvas::Canvas;
+use crate::parts::token;
+use crate::parts::tracks::SIGN;
+use crate::picture::icons::RECORD;
+use crate::picture::layout::space;
 use crate::picture::{Paint, Shape};
 use crate::script::Token;
 use crate::text::bold_width_of;
-use crate::token;
-use crate::tracks::SIGN;
 use kraftscope_core::view::FlightView;
 use kraftscope_words::caption::distinct;
 

@@ -4,13 +4,14 @@ use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
 use super::state::State;
 use super::{Drawing, LINE, NAME, describe, links, slot, squares};
-use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::layout::{Fonts, space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::parts::slots::Align;
+use crate::parts::{self, gauges, sites};
+use crate::picture::layout::{Fonts, space, stroke};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
-use crate::slots::Align;
+use crate::state::servers;
 use crate::text::bold_width_of;
-use crate::{gauges, parts, servers, sites};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{BrokerPhase, BrokerView, Health};
 

@@ -1,8 +1,8 @@
 //! What a screen reader says about each thing in the scene. The page also shows it as a tooltip.
 
 use super::phrase::Phrase;
-use crate::canvas::Canvas;
-use crate::{hearsay, parts};
+use crate::parts::canvas::Canvas;
+use crate::parts::{self, hearsay};
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
 use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::{

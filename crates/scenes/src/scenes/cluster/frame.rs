@@ -2,9 +2,9 @@
 
 use super::{FONTS, SMALL, legend};
 use crate::Stage;
-use crate::canvas::NARROW_BELOW;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, MARGIN, enlargement, space};
+use crate::parts::canvas::NARROW_BELOW;
+use crate::picture::layout::{Fonts, MARGIN, enlargement, space};
 
 /// The scene is enlarged only on a stage that is taller than this.
 const USUAL_HEIGHT: f64 = 640.0;

@@ -6,13 +6,13 @@
 
 use super::frame::Frame;
 use super::words::Riser;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::place::{Place, Replica};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::stranded;
+use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::picture::layout::space;
+use crate::picture::place::{Place, Replica};
 use crate::script::{Load, Track, Trip};
-use crate::stranded;
-use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use std::ops::Range;
 

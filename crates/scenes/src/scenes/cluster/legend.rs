@@ -2,10 +2,10 @@
 
 use super::SMALL;
 use super::squares::FOLLOWER_OPACITY;
-use crate::canvas::{Canvas, NARROW_BELOW};
 use crate::geometry::{Point, Rect};
-use crate::icons::{CROWN, DOT, HEART};
-use crate::layout::{space, stroke};
+use crate::parts::canvas::{Canvas, NARROW_BELOW};
+use crate::picture::icons::{CROWN, DOT, HEART};
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::text::width_of;
 use crate::{Stage, parts};
@@ -167,7 +167,7 @@ impl Legend {
             self.note(Entry::Icon(HEART, Paint::Heart, "legend.session"));
         }
         if canvas.belief.is_some() {
-            self.note(Entry::Icon(crate::icons::QUESTION, Paint::Heart, "belief.unknown"));
+            self.note(Entry::Icon(crate::picture::icons::QUESTION, Paint::Heart, "belief.unknown"));
         }
         let is_raft = canvas.stage.words.mode.replication() == ReplicationPlane::Raft;
         self.note(Entry::Icon(CROWN, Paint::Lead, if is_raft { "legend.raft-leader" } else { "leader" }));

@@ -3,15 +3,15 @@
 use super::Drawing;
 use super::phrase::Phrase;
 use super::state::State;
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{space, stroke};
-use crate::links::cut_sign;
+use crate::parts::canvas::Canvas;
+use crate::parts::links::cut_sign;
+use crate::parts::tracks::{Route, SIGN, Tracks};
+use crate::picture::layout::{space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Track, Trip};
-use crate::servers;
-use crate::tracks::{Route, SIGN, Tracks};
+use crate::state::servers;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{Health, LinkView};
 

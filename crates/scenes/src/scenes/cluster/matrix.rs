@@ -11,9 +11,9 @@ use super::row::{self, Columns, Heights};
 use super::spacious;
 use super::state::State;
 use super::{Drawing, LINE, NAME, broker, clients, grid, rack, sites, slot, tear};
-use crate::canvas::Scene;
 use crate::geometry::Rect;
-use crate::layout::{extent, space};
+use crate::parts::canvas::Scene;
+use crate::picture::layout::{extent, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::bold_width_of;
 

@@ -39,12 +39,12 @@ mod tiling;
 pub(crate) mod traffic;
 mod words;
 
-use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::Fonts;
+use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::{split, tier};
+use crate::picture::layout::Fonts;
+use crate::picture::place::Place;
 use crate::picture::{Hit, Picture};
-use crate::place::Place;
-use crate::{split, tier};
 use frame::{Frame, Slots};
 use grid::Grid;
 use legend::{Entry, Legend};

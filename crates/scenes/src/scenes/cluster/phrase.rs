@@ -1,9 +1,9 @@
 //! A fact with several wordings, of which a line shows the longest that fits.
 
 use super::{NAME, SMALL};
-use crate::canvas::Scene;
 use crate::geometry::Rect;
-use crate::hearsay;
+use crate::parts::canvas::Scene;
+use crate::parts::hearsay;
 use crate::picture::{Paint, Shape};
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::NodeId;

@@ -2,9 +2,9 @@
 
 use super::phrase::Phrase;
 use super::state::State;
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::view::{BrokerView, Health};
 

@@ -6,13 +6,13 @@ use super::phrase::{Phrase, advance, align_right};
 use super::state::{Row, State};
 use super::{Drawing, describe};
 use crate::geometry::Rect;
-use crate::icons::{CROSS, CROWN, DOT, HEART, PAUSE};
-use crate::landmarks::Landmark;
-use crate::layout::{radius, space, stroke};
-use crate::partitions::crowned;
+use crate::parts::landmarks::Landmark;
 use crate::parts::{self};
+use crate::picture::icons::{CROSS, CROWN, DOT, HEART, PAUSE};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Replica;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Replica;
+use crate::state::partitions::crowned;
 use kraftscope_core::beats::{Cargo, Pulse};
 use kraftscope_core::view::{Health, RaftRoleView, ReplicaRole, ReplicaView};
 
@@ -63,7 +63,7 @@ impl Role {
             Health::Up if copy.role == ReplicaRole::Leader => ("row.stale", CROWN, Paint::Bad),
             Health::Up if state.is_isolated(copy.broker) => ("row.cut-off", BROKEN, Paint::Bad),
             Health::Up if state.is_raft() && state.scene.is_peer(copy.broker) && copy.leader.is_none() => {
-                ("belief.unknown", crate::icons::QUESTION, Paint::Heart)
+                ("belief.unknown", crate::picture::icons::QUESTION, Paint::Heart)
             }
             Health::Up if is_candidate => ("candidate", DOTS, Paint::Blue),
             Health::Up if is_out_of_sync => ("row.lagging", ALERT, Paint::Bad),

@@ -7,14 +7,14 @@ use super::replica::{self, ALERT};
 use super::spacious;
 use super::state::{Condition, Row, State};
 use super::{Drawing, FONTS, LINE, NAME, describe, slot};
-use crate::canvas::Canvas;
 use crate::controls::CARET_WIDTH;
 use crate::geometry::{Curve, Rect};
-use crate::icons::CROSS;
-use crate::layout::{radius, space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::parts::slots::Align;
+use crate::picture::icons::CROSS;
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
-use crate::place::Place;
-use crate::slots::Align;
 use crate::text::fit_partition;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::ReplicaView;
@@ -230,7 +230,7 @@ pub(super) fn thin(
         Shape::icon(icon, end.middle(), SIGN_SCALE, paint)
     };
     let sign = match row.condition {
-        _ if state.knows_only_leaders() => icon(crate::icons::QUESTION, "belief.unknown"),
+        _ if state.knows_only_leaders() => icon(crate::picture::icons::QUESTION, "belief.unknown"),
         Condition::Unwritable => {
             name.fill = paint;
             icon(CROSS, "legend.unwritable")

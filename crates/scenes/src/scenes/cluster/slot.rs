@@ -5,10 +5,10 @@ use super::phrase::{Phrase, align_right};
 use super::state::State;
 use super::{Drawing, FONTS};
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::parts::slots::Align;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint};
-use crate::place::Place;
-use crate::slots::Align;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::NodeId;
 

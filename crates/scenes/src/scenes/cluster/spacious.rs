@@ -6,13 +6,13 @@ use super::frame::Flexible;
 use super::replica::{ALERT, Role, add_target};
 use super::state::{Row, State};
 use super::{Drawing, LINE, SMALL, log};
-use crate::facts::{self, Fact};
 use crate::geometry::Rect;
-use crate::icons::CROSS;
-use crate::landmarks::Landmark;
-use crate::layout::{radius, space};
-use crate::partitions::{crowned, high_watermark};
+use crate::parts::facts::{self, Fact};
+use crate::parts::landmarks::Landmark;
+use crate::picture::icons::CROSS;
+use crate::picture::layout::{radius, space};
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 

@@ -1,10 +1,10 @@
 //! The replicas in a tile, as one square each.
 
 use super::state::{Condition, Row, State};
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::partitions::crowned;
+use crate::parts::canvas::Canvas;
 use crate::picture::{Form, Hit, Layer, Paint, Shape};
+use crate::state::partitions::crowned;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::view::{BrokerView, Health};
 

@@ -1,10 +1,10 @@
 //! What the scene says about the cluster, worked out once for each picture.
 
-use crate::canvas::Scene;
-use crate::partitions::crowned;
+use crate::parts::canvas::Scene;
+use crate::parts::split;
+use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
-use crate::place::Place;
-use crate::split;
+use crate::state::partitions::crowned;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};

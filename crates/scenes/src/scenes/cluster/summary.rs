@@ -4,11 +4,11 @@ use super::frame::Frame;
 use super::phrase::{Phrase, advance};
 use super::state::{Condition, State};
 use super::{Drawing, LINE, SMALL, describe, row};
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{radius, space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::text::{bold_width_of, width_of};
 
 const BAR: f64 = 24.0;

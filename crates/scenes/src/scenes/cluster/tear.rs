@@ -5,10 +5,10 @@
 use super::Drawing;
 use super::legend::Entry;
 use crate::geometry::{Point, Rect};
-use crate::layout::{space, stroke};
+use crate::parts::split::{self, NARROW_SWING};
+use crate::picture::layout::{space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint};
-use crate::place::Place;
-use crate::split::{self, NARROW_SWING};
 use kraftscope_core::id::NodeId;
 use kraftscope_words::caption::Sides;
 

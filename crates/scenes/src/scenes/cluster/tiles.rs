@@ -13,9 +13,9 @@ use super::squares::{self, Squares};
 use super::state::{Condition, Row, State};
 use super::tiling::Tiling;
 use super::{Drawing, FONTS, LINE, clients, grid, rack, sites, slot, summary};
-use crate::canvas::Scene;
 use crate::geometry::Rect;
-use crate::layout::{extent, space};
+use crate::parts::canvas::Scene;
+use crate::picture::layout::{extent, space};
 use crate::picture::{Layer, Paint};
 use kraftscope_core::id::NodeId;
 

@@ -3,7 +3,7 @@
 use super::rack;
 use super::state::State;
 use crate::geometry::Rect;
-use crate::layout::{extent, space};
+use crate::picture::layout::{extent, space};
 
 const MAX_WIDTH: f64 = 270.0;
 const MAX_HEIGHT: f64 = 150.0;

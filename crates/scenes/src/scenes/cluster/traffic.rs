@@ -2,18 +2,18 @@
 //! between two events.
 
 use super::{legend, links};
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Rect};
-use crate::handles::Handles;
-use crate::lapse::{self, Stream};
-use crate::layout::stroke;
-use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
+use crate::motion::lapse::{self, Stream};
+use crate::parts;
+use crate::parts::canvas::Canvas;
+use crate::parts::handles::Handles;
+use crate::parts::stranded::{self, flight_route};
+use crate::parts::token::ICON;
+use crate::parts::tracks::{Route, SIGN};
+use crate::picture::layout::stroke;
+use crate::picture::place::Place;
+use crate::picture::{Hit, Layer, Paint, Shape, icons};
 use crate::script::{Callout, Track, Trip};
-use crate::stranded::{self, flight_route};
-use crate::token::ICON;
-use crate::tracks::{Route, SIGN};
-use crate::{icons, parts};
 use kraftscope_core::beats::{Beat, Cargo, Pulse};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::time::Time;

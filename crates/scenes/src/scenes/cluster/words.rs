@@ -1,8 +1,8 @@
 //! Where a message has its words: in the corner between its track and the line that joins that track to a broker.
 
 use crate::geometry::{Point, Rect};
-use crate::layout::space;
-use crate::tracks::LabelArea;
+use crate::parts::tracks::LabelArea;
+use crate::picture::layout::space;
 use std::ops::Range;
 
 /// The vertical part of a wire, from a card up to a track.

@@ -1,10 +1,10 @@
 //! A group's lag over the last minute, as a curve beside the Group scene.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{line_height, radius, space, stroke};
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
 use crate::text::width_of;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{Text, TopicPartition};

@@ -1,11 +1,11 @@
 //! The sizes of the scene's parts, and their areas.
 
 use super::state::Group;
-use crate::canvas::{Canvas, Scene};
-use crate::card::{self, Card, CardForm};
 use crate::geometry::{Point, Rect};
-use crate::layout::{Fonts, Viewport, extent, line_height, space};
-use crate::tracks::Gutter;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::{self, Card, CardForm};
+use crate::parts::tracks::Gutter;
+use crate::picture::layout::{Fonts, Viewport, extent, line_height, space};
 use kraftscope_tutorials::Sign;
 
 /// The heights of a layout.

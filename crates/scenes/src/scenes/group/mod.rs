@@ -14,9 +14,9 @@ mod record;
 mod state;
 mod tracks;
 
-use crate::canvas::{Canvas, Scene};
-use crate::clients;
-use crate::place::Place;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::clients;
+use crate::picture::place::Place;
 use kraftscope_core::id::Text;
 use layout::Layout;
 use state::Group;

@@ -1,12 +1,12 @@
 //! A record in a partition's row. Its colour shows whether the group has read it, and not its epoch.
 
 use super::state::Row;
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space, stroke};
-use crate::partitions::record_name;
 use crate::parts::Look;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::{Paint, Shape};
+use crate::state::partitions::record_name;
 use crate::text::{fit_number, width_of};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::CellView;

@@ -1,7 +1,8 @@
 //! What the scene shows of a group, gathered from its coordinator and its consumers.
 
-use crate::canvas::Scene;
-use crate::{clients, network, partitions};
+use crate::parts::canvas::Scene;
+use crate::parts::clients;
+use crate::state::{network, partitions};
 use kraftscope_core::client::membership::Phase;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::group::partition_for;

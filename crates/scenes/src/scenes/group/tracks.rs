@@ -3,15 +3,15 @@
 use super::partitions::partition_parcel;
 use super::record::{Record, Status};
 use super::state::Row;
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{space, stroke};
 use crate::parts::Look;
+use crate::parts::canvas::Canvas;
+use crate::parts::token::outlined;
+use crate::parts::tracks::{Delivery, Gutter, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::picture::layout::{space, stroke};
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::{Place, Replica};
 use crate::script::{Load, Track, Trip};
-use crate::token::outlined;
-use crate::tracks::{Delivery, Gutter, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::id::{NodeId, TopicPartition};
 
 /// The points of an assignment's curve that a record passes through.

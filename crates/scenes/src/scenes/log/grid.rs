@@ -1,7 +1,7 @@
 //! Which offsets of the log are shown, and where.
 
 use crate::geometry::Rect;
-use crate::layout::stroke;
+use crate::picture::layout::stroke;
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::LogView;
 

@@ -3,15 +3,16 @@
 use super::Log;
 use super::grid::Grid;
 use super::layout::LogAreas;
-use crate::canvas::{Canvas, Scene};
-use crate::facts::{self, Fact};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{radius, space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::facts::{self, Fact};
+use crate::parts::slots::Align;
+use crate::parts::{self, card, gauges, sites};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::{Place, Replica};
-use crate::slots::Align;
+use crate::state::network;
 use crate::text::{bold_width_of, fit_bold};
-use crate::{card, gauges, network, parts, sites};
 
 pub(super) fn draw(
     scene: &Scene<'_, '_>,

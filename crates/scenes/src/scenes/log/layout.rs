@@ -5,11 +5,12 @@
 
 use super::grid::Lines;
 use super::{Log, table};
-use crate::canvas::Scene;
-use crate::card::{CardForm, TALL_WIDTH};
 use crate::geometry::Rect;
-use crate::layout::{Viewport, line_height, space};
-use crate::{gauges, partitions, tier};
+use crate::parts::canvas::Scene;
+use crate::parts::card::{CardForm, TALL_WIDTH};
+use crate::parts::{gauges, tier};
+use crate::picture::layout::{Viewport, line_height, space};
+use crate::state::partitions;
 use kraftscope_tutorials::Sign;
 
 #[derive(Clone, Copy, Debug)]

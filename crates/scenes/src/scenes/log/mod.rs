@@ -8,9 +8,10 @@ mod segments;
 mod table;
 mod tracks;
 
-use crate::canvas::{Canvas, Scene};
-use crate::place::{Place, Replica};
-use crate::{clients, partitions, parts, tier};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::{self, clients, tier};
+use crate::picture::place::{Place, Replica};
+use crate::state::partitions;
 use grid::Grid;
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{PartitionView, ReplicaView};

@@ -3,13 +3,13 @@
 use super::Log;
 use super::grid::Grid;
 use super::segments::Age;
-use crate::canvas::{Canvas, Cell, Scene};
 use crate::geometry::{Curve, Rect};
-use crate::layout::{line_height, radius, space, stroke};
+use crate::parts::canvas::{Canvas, Cell, Scene};
+use crate::parts::{self, tier};
+use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
 use crate::text::{fit_number, width_of};
-use crate::{parts, tier};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::time::Timestamp;
 use kraftscope_core::view::CellView;

@@ -2,9 +2,9 @@
 
 use super::Log;
 use super::grid::Grid;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{radius, space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::layout::{radius, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
 use kraftscope_core::id::Offset;

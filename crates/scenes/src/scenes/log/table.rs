@@ -1,11 +1,11 @@
 //! What a reader of a compacted log ends up with: the latest value of each key.
 
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::{Viewport, line_height, radius, space};
-use crate::partitions::record_value;
 use crate::parts;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::{Viewport, line_height, radius, space};
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::partitions::record_value;
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::Text;
 use kraftscope_core::view::{CellView, LogView};

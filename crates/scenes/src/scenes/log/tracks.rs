@@ -2,16 +2,16 @@
 
 use super::grid::Grid;
 use super::layout::{Areas, BUS_HEIGHT};
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::partitions::record_name;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::tracks::{Delivery, LabelArea, Route, Shipment, Tracks};
+use crate::parts::{tier, token};
+use crate::picture::layout::space;
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Paint, Shape};
-use crate::place::{Place, Replica};
 use crate::script::{Load, Replacement, Token, Trip};
+use crate::state::partitions::record_name;
 use crate::text::bold_width_of;
-use crate::tracks::{Delivery, LabelArea, Route, Shipment, Tracks};
-use crate::{tier, token};
 use kraftscope_core::id::Offset;
 
 /// The size of a record on the bus.

@@ -1,15 +1,15 @@
 //! A bar for each controller, beside the records that it has.
 
 use super::Context;
-use crate::canvas::Canvas;
 use crate::geometry::{Point, Rect};
-use crate::icons::{CROSS, CROWN, PAUSE};
-use crate::layout::{space, stroke};
-use crate::metadata::state::{LogReplica, LogStore};
-use crate::metadata::wording;
 use crate::parts;
+use crate::parts::canvas::Canvas;
+use crate::picture::icons::{CROSS, CROWN, PAUSE};
+use crate::picture::layout::{space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
+use crate::state::metadata::state::{LogReplica, LogStore};
+use crate::state::metadata::wording;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{ControllerView, Health, QuorumRole};
 use std::ops::Range;

@@ -2,17 +2,18 @@
 
 use super::plan::{Plan, value_height};
 use super::{Context, emphasise, status};
-use crate::canvas::Canvas;
-use crate::facts::{self, Fact};
 use crate::geometry::Rect;
-use crate::layout::{line_height, space, stroke};
-use crate::metadata::entry::Key;
-use crate::metadata::state::{BrokerCopy, Store};
-use crate::metadata::wording;
+use crate::parts;
+use crate::parts::canvas::Canvas;
+use crate::parts::facts::{self, Fact};
+use crate::parts::slots::Align;
+use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::slots::Align;
+use crate::state::metadata::entry::Key;
+use crate::state::metadata::state::{BrokerCopy, Store};
+use crate::state::metadata::wording;
+use crate::state::network;
 use crate::text::{bold_width_of, width_of};
-use crate::{network, parts};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{BrokerView, Health};
 use kraftscope_words::caption::distinct;

@@ -1,11 +1,11 @@
 //! What a beat concerns, and so which records, znodes and values are on screen, and which of them are dimmed.
 
 use super::ports::Concern;
-use crate::canvas::Scene;
-use crate::metadata::entry::Key;
-use crate::metadata::state::{Metadata, RECENT, Store, is_internal};
-use crate::metadata::step;
-use crate::servers::controller_broker;
+use crate::parts::canvas::Scene;
+use crate::state::metadata::entry::Key;
+use crate::state::metadata::state::{Metadata, RECENT, Store, is_internal};
+use crate::state::metadata::step;
+use crate::state::servers::controller_broker;
 use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::mode::ReplicationPlane;

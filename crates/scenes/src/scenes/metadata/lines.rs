@@ -1,6 +1,6 @@
 //! Chooses the lines of the log that fit, and folds the stretches between them.
 
-use crate::metadata::state::LogStore;
+use crate::state::metadata::state::LogStore;
 use kraftscope_core::id::Offset;
 use kraftscope_core::record::MetadataRecord;
 use std::ops::Range;

@@ -18,12 +18,12 @@ mod tree;
 mod verdict;
 
 use crate::Stage;
-use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{radius, space, stroke};
-use crate::metadata::state::{Metadata, Store};
+use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
+use crate::state::metadata::state::{Metadata, Store};
 use crate::text::{bold_width_of, width_of};
 use focus::Focus;
 use kraftscope_words::words::Words;

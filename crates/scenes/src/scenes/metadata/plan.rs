@@ -1,9 +1,9 @@
 //! Divides the stage. The result depends on its size and the number of brokers, so only a crash on a phone moves a card.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{Viewport, extent, line_height, space};
-use crate::tracks::Gutter;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::tracks::Gutter;
+use crate::picture::layout::{Viewport, extent, line_height, space};
 use kraftscope_core::view::Health;
 
 /// So many brokers are drawn even if the stage has to scroll.

@@ -6,15 +6,15 @@
 use super::Context;
 use super::plan::Plan;
 use super::ports::Ports;
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::metadata::state::Store;
-use crate::network;
-use crate::place::Place;
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::{LabelArea, Route, SIGN, Tracks};
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::script::{Track, Trip};
-use crate::servers::controller_broker;
-use crate::tracks::{LabelArea, Route, SIGN, Tracks};
+use crate::state::metadata::state::Store;
+use crate::state::network;
+use crate::state::servers::controller_broker;
 use kraftscope_core::id::{NodeId, NodeKind};
 
 /// The distance from the store to the trunk, which has room for an arrowhead.

@@ -2,8 +2,8 @@
 
 use super::Context;
 use super::ports::Concern;
-use crate::metadata::state::TreeStore;
 use crate::picture::Hit;
+use crate::state::metadata::state::TreeStore;
 use kraftscope_core::id::TopicId;
 use kraftscope_core::znode::Path;
 

@@ -1,13 +1,13 @@
 //! What a broker's card says about its copy as a whole.
 
 use super::Context;
-use crate::facts::Fact;
-use crate::metadata::entry::Key;
-use crate::metadata::state::{BrokerCopy, Store};
-use crate::metadata::wording;
-use crate::network;
+use crate::parts::facts::Fact;
 use crate::picture::Paint;
-use crate::servers::controller_broker;
+use crate::state::metadata::entry::Key;
+use crate::state::metadata::state::{BrokerCopy, Store};
+use crate::state::metadata::wording;
+use crate::state::network;
+use crate::state::servers::controller_broker;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::view::{BrokerView, Health, ReplicaRole, ReplicaView};
 

@@ -1,10 +1,10 @@
 //! The row that names the steps of the current change.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::space;
-use crate::phases;
-use crate::place::Place;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::phases;
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::text::bold_width_of;
 use kraftscope_core::beats::{Beat, Cause, Kind, Part, Position};
 use kraftscope_core::note::Note;

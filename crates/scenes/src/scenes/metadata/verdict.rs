@@ -1,12 +1,12 @@
 //! The label below the log: how far it is committed, or what its latest change is waiting for.
 
 use super::Context;
-use crate::canvas::Canvas;
 use crate::geometry::Rect;
-use crate::layout::space;
-use crate::metadata::state::LogStore;
-use crate::metadata::wording;
+use crate::parts::canvas::Canvas;
+use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::metadata::state::LogStore;
+use crate::state::metadata::wording;
 use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;

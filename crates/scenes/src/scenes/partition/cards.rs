@@ -3,11 +3,11 @@
 use super::control::{self, Control};
 use super::density::Density;
 use super::ports::Port;
-use crate::canvas::{Canvas, Scene};
-use crate::card::CardForm;
-use crate::clients;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, Viewport, space};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::CardForm;
+use crate::parts::clients;
+use crate::picture::layout::{Fonts, Viewport, space};
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
 use kraftscope_tutorials::Sign;
 

@@ -1,13 +1,13 @@
 //! The cards of the control plane. Each shows what its own process believes about the partition.
 
-use crate::canvas::{Canvas, Scene};
-use crate::card::Card;
-use crate::facts::Fact;
-use crate::insight::Leadership;
-use crate::partitions::crowned;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::card::Card;
+use crate::parts::facts::Fact;
 use crate::picture::Paint;
-use crate::place::Place;
-use crate::servers;
+use crate::picture::place::Place;
+use crate::state::insight::Leadership;
+use crate::state::partitions::crowned;
+use crate::state::servers;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::mode::ReplicationPlane;

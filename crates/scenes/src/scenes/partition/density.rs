@@ -1,7 +1,7 @@
 //! The densities of the lanes, from the most generous to the tightest.
 
-use crate::card::CardForm;
-use crate::layout::space;
+use crate::parts::card::CardForm;
+use crate::picture::layout::space;
 
 /// What a layout has space for.
 #[derive(Clone, Copy, Debug)]

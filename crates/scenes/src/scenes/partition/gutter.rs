@@ -1,12 +1,12 @@
 //! One track right of the logs, which all messages share: in a single column, and in the Logs scene.
 
 use super::ports::{self, Port, TOKEN_WIDTH};
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::place::Place;
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::script::{Replacement, Track, Trip};
-use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::id::NodeKind;
 
 #[derive(Debug)]

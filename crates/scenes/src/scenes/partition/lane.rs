@@ -14,15 +14,15 @@ use super::density::Density;
 use super::ports::Port;
 use super::records::{SQUEEZED_PITCH, Window};
 use super::shows_election;
-use crate::canvas::{Canvas, Scene};
-use crate::facts::{self, Fact};
 use crate::geometry::Rect;
-use crate::layout::{Fonts, Viewport, line_height, space};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::facts::{self, Fact};
+use crate::parts::slots::Align;
+use crate::parts::{card, sites};
+use crate::picture::layout::{Fonts, Viewport, line_height, space};
+use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::Place;
-use crate::slots::Align;
 use crate::text::{bold_width_of, fit_partition, width_of};
-use crate::{card, sites};
 use kraftscope_core::id::Offset;
 
 /// The width of a flat lane without its records.

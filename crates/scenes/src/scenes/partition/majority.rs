@@ -1,11 +1,11 @@
 //! The line below a Raft group's lanes, which counts the majority that the group is waiting for.
 
-use crate::canvas::{Canvas, Scene};
-use crate::election::Step;
 use crate::geometry::Rect;
-use crate::layout::Viewport;
-use crate::tally::{self, Question, Tally};
-use crate::voter::Voter;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::election::Step;
+use crate::parts::tally::{self, Question, Tally};
+use crate::parts::voter::Voter;
+use crate::picture::layout::Viewport;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeList, Offset};
 use kraftscope_core::note::Note;

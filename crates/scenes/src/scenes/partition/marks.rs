@@ -3,11 +3,11 @@
 use super::lane::Lane;
 use super::records::Window;
 use super::shows_isr;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{space, stroke};
-use crate::partitions::{crowned, high_watermark};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
+use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::beats::Part;
 use kraftscope_core::id::Offset;
 use kraftscope_core::switches::Truncation;

@@ -24,9 +24,9 @@ mod timer;
 mod wires;
 mod wiring;
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::layout::space;
 use gutter::SharedTrack;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::PartitionView;

@@ -5,9 +5,9 @@ use super::corners::{self, Columns};
 use super::density::{self, Density};
 use super::lane::LaneStyle;
 use super::{confirmations, heading, majority, names_epochs, shows_election, shows_isr};
-use crate::canvas::Scene;
-use crate::layout::{Viewport, extent, space};
-use crate::{gauges, tier};
+use crate::parts::canvas::Scene;
+use crate::parts::{gauges, tier};
+use crate::picture::layout::{Viewport, extent, space};
 use kraftscope_core::view::PartitionView;
 use kraftscope_tutorials::Sign;
 

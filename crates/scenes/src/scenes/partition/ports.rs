@@ -1,11 +1,11 @@
 //! Where wires meet lanes and cards, and how a record gets from its wire into a log.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::place::Place;
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::{Delivery, LabelArea, Route, Shipment};
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::script::Replacement;
-use crate::tracks::{Delivery, LabelArea, Route, Shipment};
 
 /// The greatest size of a travelling record.
 pub(super) const TOKEN_WIDTH: f64 = 56.0;

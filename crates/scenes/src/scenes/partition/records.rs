@@ -1,16 +1,17 @@
 //! The records of a lane, and the ruler above them.
 
 use super::lane::Lane;
-use crate::canvas::{Canvas, Cell, Scene};
-use crate::columns::{self, Columns};
+use crate::CELLS;
 use crate::geometry::{Point, Rect};
-use crate::layout::{Viewport, radius, space, stroke};
-use crate::partitions::high_watermark;
+use crate::parts::canvas::{Canvas, Cell, Scene};
+use crate::parts::columns::{self, Columns};
+use crate::parts::{self, hearsay, tier};
+use crate::picture::layout::{Viewport, radius, space, stroke};
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
-use crate::place::{Place, Replica};
 use crate::script::Target;
+use crate::state::partitions::high_watermark;
 use crate::text::{fit_number, width_of};
-use crate::{CELLS, hearsay, parts, tier};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;

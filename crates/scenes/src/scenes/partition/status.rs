@@ -1,11 +1,12 @@
 //! What the head of a replica's lane says about it.
 
 use super::{marks, shows_election, shows_isr};
-use crate::canvas::{Canvas, Scene};
-use crate::facts::Fact;
-use crate::partitions::crowned;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::facts::Fact;
+use crate::parts::{gauges, hearsay, sites};
 use crate::picture::Paint;
-use crate::{gauges, hearsay, network, sites};
+use crate::state::network;
+use crate::state::partitions::crowned;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::view::{BrokerPhase, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};

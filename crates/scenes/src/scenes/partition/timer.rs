@@ -2,17 +2,17 @@
 //!
 //! A full ring is the longest possible timeout. So all rings drain at the same speed, and the shortest runs out first.
 
-use crate::canvas::{Canvas, Scene};
-use crate::countdown::time_left;
-use crate::election::Step;
-use crate::facts::Fact;
 use crate::geometry::Rect;
-use crate::icons::{CROSS, PAUSE};
-use crate::layout::space;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::countdown::time_left;
+use crate::parts::election::Step;
+use crate::parts::facts::Fact;
+use crate::parts::tally::Tally;
+use crate::parts::voter::Voter;
+use crate::picture::icons::{CROSS, PAUSE};
+use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
-use crate::tally::Tally;
 use crate::text::bold_width_of;
-use crate::voter::Voter;
 use crate::wire;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::note::Note;

@@ -2,16 +2,18 @@
 //! to the keeper of its session.
 
 use super::wiring::Wiring;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Rect};
-use crate::icons::CLOCK;
-use crate::layout::{space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::token::ICON;
+use crate::parts::tracks::Route;
+use crate::parts::{clients, links};
+use crate::picture::icons::CLOCK;
+use crate::picture::layout::{space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::script::{Track, Trip};
-use crate::token::ICON;
-use crate::tracks::Route;
-use crate::{clients, links, network, servers, wire};
+use crate::state::{network, servers};
+use crate::wire;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
 

@@ -4,14 +4,14 @@
 //! leader do not cross: the nearer a follower, the farther out is its port, and the farther in its vertical leg.
 
 use super::ports::{self, Port, TOKEN_HEIGHT, TOKEN_WIDTH};
-use crate::canvas::Canvas;
-use crate::countdown::{ABOVE_WIRE, BELOW_WIRE};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
-use crate::place::Place;
+use crate::parts::canvas::Canvas;
+use crate::parts::countdown::{ABOVE_WIRE, BELOW_WIRE};
+use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::script::Track;
 use crate::script::{Replacement, Trip};
-use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use kraftscope_core::beats::{Countdown, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 

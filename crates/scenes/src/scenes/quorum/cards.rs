@@ -6,14 +6,14 @@ use super::overlap::Overlap;
 use super::seating::{CardSize, Seating};
 use super::votes::Votes;
 use super::{face, legend, sides, wires};
-use crate::canvas::{Canvas, Scene};
-use crate::election::draw_steps;
 use crate::geometry::Rect;
-use crate::layout::space;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::election::draw_steps;
+use crate::parts::slots::Align;
+use crate::parts::voter::Voter;
 use crate::picture::Shape;
-use crate::slots::Align;
+use crate::picture::layout::space;
 use crate::text::width_of;
-use crate::voter::Voter;
 use kraftscope_tutorials::Sign;
 
 pub(super) fn draw<'a>(

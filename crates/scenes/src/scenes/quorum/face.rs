@@ -1,15 +1,15 @@
 //! What a card and a row have in common: the body, the timer, the name and the status.
 
-use crate::canvas::{Canvas, Scene};
-use crate::countdown::time_left;
 use crate::geometry::Rect;
-use crate::icons::{CROSS, CROWN, PAUSE};
-use crate::landmarks::Landmark;
-use crate::layout::{space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::countdown::time_left;
+use crate::parts::landmarks::Landmark;
+use crate::parts::voter::Voter;
+use crate::parts::{self, sites};
+use crate::picture::icons::{CROSS, CROWN, PAUSE};
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
-use crate::voter::Voter;
-use crate::{parts, sites};
 use kraftscope_core::view::{Health, QuorumRole};
 
 /// The width of a dial's rim and the scale of its emblem, for each unit of its diameter.

@@ -1,13 +1,13 @@
 //! Names the log, and explains its records as far as there is room.
 
 use super::logs::{decision_mark, record_box};
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{line_height, space};
-use crate::metadata;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::voter::Voter;
+use crate::picture::layout::{line_height, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::state::metadata;
 use crate::text::{bold_width_of, width_of};
-use crate::voter::Voter;
 use kraftscope_core::beats::METADATA_PARTITION;
 use kraftscope_core::id::Offset;
 

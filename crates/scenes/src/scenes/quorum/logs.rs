@@ -2,16 +2,16 @@
 
 use super::columns::{self, Column, Widths};
 use super::notes::Focus;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Point, Rect};
-use crate::landmarks::Landmark;
-use crate::layout::{radius, space, stroke};
-use crate::parts::{self, Look};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::landmarks::Landmark;
+use crate::parts::voter::{self, Voter};
+use crate::parts::{self, Look, hearsay};
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
-use crate::place::Place;
+use crate::state::metadata;
 use crate::text::{bold_width_of, fit_number, width_of};
-use crate::voter::{self, Voter};
-use crate::{hearsay, metadata};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::Health;
 use kraftscope_words::caption::distinct;

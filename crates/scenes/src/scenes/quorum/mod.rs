@@ -18,8 +18,8 @@ mod table;
 mod votes;
 mod wires;
 
-use crate::canvas::{Canvas, Scene};
-use crate::voter;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::voter;
 
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let voters = voter::all(scene.view, scene.stage.subject.partition());

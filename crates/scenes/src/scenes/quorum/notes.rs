@@ -1,14 +1,14 @@
 //! The note that says what the framed records mean, or what else would be puzzling.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::line_height;
-use crate::metadata::{self, NamedRecord};
-use crate::network;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::voter::Voter;
+use crate::picture::layout::line_height;
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Answer;
+use crate::state::metadata::{self, NamedRecord};
+use crate::state::network;
 use crate::text::wrap_bold;
-use crate::voter::Voter;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, QuorumRole};

@@ -3,14 +3,14 @@
 //!
 //! Source: the Raft paper, section 5.4.1.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{radius, space, stroke};
-use crate::links;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::links;
+use crate::parts::voter::Voter;
+use crate::picture::layout::{radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape};
-use crate::place::Place;
 use crate::text::bold_width_of;
-use crate::voter::Voter;
 use kraftscope_core::id::NodeId;
 
 const HOLDERS: Paint = Paint::Ok;

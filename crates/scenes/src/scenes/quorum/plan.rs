@@ -2,11 +2,11 @@
 //!
 //! The result depends on the stage, the number of voters and their sides, so it holds still through an election.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{Viewport, extent, line_height, space};
-use crate::tally;
-use crate::tracks::Gutter;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::tally;
+use crate::parts::tracks::Gutter;
+use crate::picture::layout::{Viewport, extent, line_height, space};
 use kraftscope_tutorials::Sign;
 use std::ops::Range;
 

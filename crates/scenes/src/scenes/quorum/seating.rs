@@ -1,9 +1,9 @@
 //! Places the cards of three to five voters, and the ends of the wires between them.
 
 use super::logs;
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Point, Rect};
-use crate::layout::{Viewport, line_height, space};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::picture::layout::{Viewport, line_height, space};
 use kraftscope_tutorials::Sign;
 
 /// The parts of a card. Four or five cards without a ruler fit a lower stage.

@@ -1,12 +1,12 @@
 //! The two sides of a split quorum, each on its own ground and with its share of the votes.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{line_height, radius, space};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::split;
+use crate::parts::voter::Voter;
+use crate::picture::layout::{line_height, radius, space};
 use crate::picture::{Layer, Paint, Shape};
-use crate::split;
 use crate::text::bold_width_of;
-use crate::voter::Voter;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_words::caption::Sides;

@@ -1,10 +1,10 @@
 //! Each voter's part in the election: a tally if it asks for votes, or else its own vote.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::tally::{self, Question, Tally};
+use crate::parts::voter::Voter;
 use crate::picture::{Layer, Paint, Shape};
-use crate::tally::{self, Question, Tally};
-use crate::voter::Voter;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::Health;
 use kraftscope_tutorials::Sign;

@@ -2,15 +2,16 @@
 
 use super::logs;
 use super::seating::{Port, Seating};
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::{space, stroke};
 use crate::parts::beside::Clearing;
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::token;
+use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::parts::voter::Voter;
+use crate::picture::layout::{space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Load, Message, Track, Trip};
-use crate::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
-use crate::voter::Voter;
-use crate::{network, token};
+use crate::state::network;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{Health, QuorumRole};
 use std::rc::Rc;

@@ -5,8 +5,8 @@ use super::plan::{
 };
 use super::{Arrow, Lifeline, Line, Mark, Sequence, legend};
 use crate::geometry::{Curve, Point, Rect};
-use crate::icons::CROSS;
-use crate::layout::{radius, space, stroke};
+use crate::picture::icons::CROSS;
+use crate::picture::layout::{radius, space, stroke};
 use crate::text::{bold_width_of, fit_bold};
 use crate::{Hit, Item, Layer, Paint, Picture, Shape, Target, parts};
 

@@ -3,8 +3,8 @@
 use super::plan::{FONT, TEXT_HEIGHT};
 use super::{Lifeline, Line, Sequence};
 use crate::geometry::{Curve, Point, Rect};
-use crate::icons::ARROW;
-use crate::layout::{space, stroke};
+use crate::picture::icons::ARROW;
+use crate::picture::layout::{space, stroke};
 use crate::text::width_of;
 use crate::{Form, Paint, Shape};
 use kraftscope_words::caption::distinct;

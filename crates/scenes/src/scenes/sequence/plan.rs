@@ -3,7 +3,7 @@
 use super::Sequence;
 use super::legend::Legend;
 use crate::geometry::Rect;
-use crate::layout::{Fonts, space};
+use crate::picture::layout::{Fonts, space};
 use crate::text::{bold_width_of, width_of, wrap_bold};
 
 pub(super) const FONT: f64 = Fonts::WIDE.small;

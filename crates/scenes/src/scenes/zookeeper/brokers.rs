@@ -1,14 +1,15 @@
 //! One row for each broker, with its session, its claim to be the controller and its slot.
 
-use crate::canvas::{Canvas, Scene};
 use crate::geometry::Rect;
-use crate::icons::DOT;
-use crate::landmarks::Landmark;
-use crate::layout::{Viewport, line_height, space, stroke};
+use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::landmarks::Landmark;
+use crate::parts::slots::Align;
+use crate::parts::{self, sites};
+use crate::picture::icons::DOT;
+use crate::picture::layout::{Viewport, line_height, space, stroke};
 use crate::picture::{Layer, Paint, Shape};
-use crate::slots::Align;
+use crate::state::network;
 use crate::text::{bold_width_of, width_of};
-use crate::{network, parts, sites};
 use kraftscope_core::view::{BrokerView, EnsembleView, Health};
 use kraftscope_core::znode::Path;
 use std::ops::Range;

@@ -1,13 +1,14 @@
 //! ZooKeeper's panel: its servers, the `/controller` znode and the brokers' znodes.
 
-use crate::canvas::{Anchor, Canvas, Scene};
 use crate::geometry::Rect;
-use crate::layout::{Viewport, extent, line_height, radius, space, stroke};
+use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::slots::Align;
+use crate::parts::{self, hearsay, sites};
+use crate::picture::layout::{Viewport, extent, line_height, radius, space, stroke};
+use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::place::Place;
-use crate::slots::Align;
+use crate::state::{network, servers};
 use crate::text::{bold_width_of, width_of};
-use crate::{hearsay, network, parts, servers, sites};
 use kraftscope_core::view::{BrokerView, EnsembleView, QuorumRole, ZooKeeperView};
 use kraftscope_core::znode::Path;
 

@@ -1,12 +1,12 @@
 //! The tracks of a wide stage: straight lines that fan out from `/controller` to the brokers on its right.
 
-use crate::canvas::Canvas;
 use crate::geometry::{Curve, Point, Rect};
-use crate::layout::space;
 use crate::parts::beside::Clearing;
-use crate::place::Place;
+use crate::parts::canvas::Canvas;
+use crate::parts::tracks::{LabelArea, Route, SIGN, Tracks};
+use crate::picture::layout::space;
+use crate::picture::place::Place;
 use crate::script::{Track, Trip};
-use crate::tracks::{LabelArea, Route, SIGN, Tracks};
 
 #[derive(Debug)]
 pub(super) struct Fan {
