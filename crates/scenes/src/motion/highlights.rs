@@ -7,7 +7,6 @@ use crate::picture::layout::{radius, stroke};
 use crate::picture::place::{Place, Records};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
 use crate::script::{Highlight, Target};
-use kraftscope_core::beats::Subject;
 use kraftscope_core::view::CellView;
 
 /// A highlight as it is drawn.
@@ -26,9 +25,8 @@ pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> 
         let (place, shapes) = match *target {
             Target::Place(place) => {
                 let Some(place) = canvas.find(place).map(|anchor| anchor.place) else { continue };
-                // An isolated process has a red outline already.
                 let is_outlined = *tone == Paint::Bad
-                    && canvas.stage.subject != Subject::Cluster
+                    && canvas.conventions.outlines_isolated_processes
                     && place.node().is_some_and(|node| canvas.isolated.contains(&node));
                 if is_outlined || framed.contains(&place) {
                     continue;

@@ -17,7 +17,7 @@ use crate::picture::place::Place;
 use crate::picture::strobe::Strobe;
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::script::{Callout, Track, Trip};
-use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject, Timeout};
+use kraftscope_core::beats::{Beat, Cargo, Pulse, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::Api;
@@ -73,9 +73,8 @@ pub(crate) fn draw_clock(canvas: &mut Canvas<'_>, beat: &Beat, now: Time) {
     let mut reading = countdown::read(canvas, timer, now);
     // A timer can start in the middle of a wait, and until then only the clock moves.
     let is_early = now <= timer.since && timer.timeout != Timeout::Cleaner;
-    // The Metadata scene has no beat for a failed election, so its wait can outlast the timer.
     let is_over = timer.timeout == Timeout::RaftElection
-        && canvas.stage.subject == Subject::METADATA
+        && !canvas.conventions.shows_failed_elections
         && now > timer.due();
     if is_early || is_over {
         reading.title = passed;
@@ -290,8 +289,7 @@ fn restart(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
 
 /// The route of a routine message in a close-up, if the scene shows it.
 fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
-    // The Group scene draws a broker only as the coordinator, which records do not come from.
-    let is_misplaced = pulse.cargo == Cargo::Records && matches!(canvas.stage.subject, Subject::Group(_));
+    let is_misplaced = pulse.cargo == Cargo::Records && !canvas.conventions.shows_routine_records;
     if is_misplaced || !canvas.stage.shows_pulse(pulse) {
         return None;
     }

@@ -1,4 +1,5 @@
-//! Prepares the frames of a beat. It knows no scene: each lays out its nodes and wires on a [`Canvas`].
+//! Prepares the frames of a beat. It knows no scene: each lays out its nodes and wires on a [`Canvas`], and states
+//! its [`Conventions`](crate::parts::conventions::Conventions).
 
 mod frame;
 pub(crate) mod highlights;
@@ -10,18 +11,18 @@ mod words;
 use crate::geometry::{Point, Rect};
 use crate::motion::highlights::Mark;
 use crate::parts::canvas::{Canvas, Cues};
-use crate::parts::handles::{self};
+use crate::parts::handles;
 use crate::parts::landmarks::{Landmark, Landmarks};
 use crate::parts::slots::{self, Label};
 use crate::parts::{countdown, hearsay};
 use crate::picture::place::Place;
-use crate::picture::timing::time_at;
 use crate::picture::{Hit, Picture};
 use crate::script::{Callout, Phase, Schedule, Script, Token};
 use crate::{AnnotatedStage, Snapshot};
-use kraftscope_core::beats::{Beat, Kind, Position, Subject};
-use kraftscope_core::history::History;
+use kraftscope_core::beats::{Beat, Kind};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::time::Time;
+use kraftscope_core::view::ClusterView;
 use travel::Flight;
 use words::WireLabels;
 
@@ -59,21 +60,26 @@ pub struct Take {
     landmarks: Landmarks,
 }
 
-impl AnnotatedStage<'_> {
-    /// Prepares a beat in which something happens.
-    pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
+impl Take {
+    /// Prepares a beat in which something happens. `lay_out` draws a cluster at a time, with its logs scrolled and its
+    /// clients chosen as for a second one.
+    pub(crate) fn new<'a>(
+        stage: &AnnotatedStage<'_>,
+        beat: &Beat,
+        [before, after]: [&Snapshot; 2],
+        lay_out: impl Fn(&Snapshot, &ClusterView, Time, Cues<'_>) -> Canvas<'a>,
+    ) -> Take {
         let beat = &*after.witnessed(beat);
-        let script = Script::of(self, beat, before, after);
+        let script = Script::of(stage, beat, before, after);
         let cues =
             Cues { beat: Some(beat), script: &script, answers: &[], is_after: false, is_described: false };
         let framing = framing(beat, before, after);
-        let lay_out_end = |answers| {
-            self.lay_out(after, &framing.view, beat.to.time, Cues { answers, is_after: true, ..cues })
-        };
+        let lay_out_end =
+            |answers| lay_out(after, &framing.view, beat.to.time, Cues { answers, is_after: true, ..cues });
         let mut end = lay_out_end(&[]);
         let lay_out_start = |framing: &Snapshot| {
             let cues = Cues { answers: &script.decisive_ballots, ..cues };
-            self.lay_out(before, &framing.view, beat.from.time, cues)
+            lay_out(before, &framing.view, beat.from.time, cues)
         };
         let mut start = lay_out_start(framing);
         let mut flights = travel::flights(&script, &start, &end);
@@ -102,7 +108,7 @@ impl AnnotatedStage<'_> {
             }
         }
         let counted =
-            (self.has_tallies() && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
+            (end.conventions.has_tallies && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
         Take {
             origin: None,
             landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
@@ -119,51 +125,16 @@ impl AnnotatedStage<'_> {
             message_names: script
                 .messages
                 .iter()
-                .map(|message| Some(handles::name(self, &message.arrow?)))
+                .map(|message| Some(handles::name(stage, &message.arrow?)))
                 .collect(),
             start: start.picture,
             end: end.picture,
         }
     }
 
-    /// Prepares a folded step, which starts at `origin`. Its messages and labels belong to its last beat, so they wait
-    /// until the picture has reached the state `before` that beat.
-    pub fn take_folded(&self, step: &Beat, origin: &Snapshot, before: &Snapshot, after: &Snapshot) -> Take {
-        let last =
-            Beat { from: Position { event: before.view.event, time: before.view.now }, ..step.clone() };
-        let origin = self.lay_out_at_rest(None, origin, step.from.time).picture;
-        // A wait that has been folded away is not explained, so its timer is left out too.
-        let before = Snapshot { countdowns: Vec::new(), ..before.clone() };
-        Take { origin: Some(origin), ..self.take(&last, &before, after) }
-    }
-
-    /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
-    /// `snapshot` decides how the cluster at the cursor is seen.
-    pub(crate) fn sample_with(
-        &self,
-        history: &mut History,
-        beat: &Beat,
-        progress: impl Iterator<Item = f64>,
-        snapshot: impl Fn(&History) -> Snapshot,
-    ) -> Vec<Picture> {
-        history.seek(beat.from.event);
-        let before = snapshot(history);
-        if !beat.is_lapse() {
-            history.seek(beat.to.event);
-            let animation = self.take(beat, &before, &snapshot(history));
-            return progress.map(|progress| animation.frame(progress)).collect();
-        }
-        let frame = |progress| {
-            while history.event() < beat.to.event
-                && history.next_due().is_some_and(|due| due <= time_at(beat, progress))
-            {
-                history.step();
-            }
-            self.lapse(beat, &snapshot(history), progress)
-        };
-        let frames = progress.map(frame).collect();
-        history.seek(beat.to.event);
-        frames
+    /// The same as the last beat of a folded step, which starts at this picture.
+    pub(crate) fn after_fold(self, origin: Picture) -> Take {
+        Take { origin: Some(origin), ..self }
     }
 }
 
@@ -215,10 +186,10 @@ fn labels(
     (labels, texts)
 }
 
-/// A label for each producer that gets an acknowledgement, but for which the Cluster scene has no room.
+/// A label for each producer that gets an acknowledgement, but for which a crowded scene has no room.
 /// It has no wire, so only the footer can name it.
 fn omitted_acknowledgements(script: &Script, end: &Canvas<'_>) -> Vec<Callout> {
-    if end.stage.subject != Subject::Cluster {
+    if !end.conventions.has_crowds {
         return Vec::new();
     }
     let is_omitted = |node: NodeId| {
@@ -275,7 +246,7 @@ fn moves(start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<(Place, Point)> {
             );
         }
     }
-    if moves.is_empty() && end.stage.subject == Subject::Cluster {
+    if moves.is_empty() && end.conventions.has_crowds {
         // Processes that are too small for slots still change places when the network splits.
         for anchor in end.anchors.iter().filter(|anchor| matches!(anchor.place, Place::Node(_))) {
             let Some(initial) = start.find(anchor.place) else { continue };

@@ -14,7 +14,6 @@ use crate::picture::place::Place;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Shape};
 use crate::script::{Message, Phase, Script, Token};
-use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 
 /// The length of an arrowhead. It emerges from the sender over this distance.
@@ -107,12 +106,12 @@ fn replaces(canvas: &Canvas<'_>, reply: &Message, request: &Message, route: Rout
     if reply.trip.to != request.trip.from {
         return false;
     }
-    let is_between_controllers = canvas.stage.subject == Subject::METADATA
+    let has_one_track = !canvas.conventions.has_two_tracks_from_controllers
         && request.trip.from.node().is_some_and(|node| node.kind() == NodeKind::Controller);
     let shares_wire = || canvas.route(reply.trip).is_some_and(|back| back.path.has_ends_of(&route.path));
     match (request.phase, reply.phase) {
         (Phase::Question, Phase::Answer) => true,
-        (Phase::Request, Phase::Response) => canvas.narrow || is_between_controllers || shares_wire(),
+        (Phase::Request, Phase::Response) => canvas.narrow || has_one_track || shares_wire(),
         _ => false,
     }
 }

@@ -3,6 +3,7 @@
 use crate::AnnotatedStage;
 use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
+use crate::parts::conventions::Conventions;
 use crate::parts::landmarks::Landmark;
 use crate::parts::meaning::Meaning;
 use crate::parts::slots::{Align, Slot};
@@ -37,6 +38,7 @@ const BARE_BELOW: f64 = 420.0;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scene<'a, 'v> {
     pub(crate) stage: &'a AnnotatedStage<'a>,
+    pub(crate) conventions: Conventions,
     pub(crate) view: &'v ClusterView,
     pub(crate) machines: &'v [Machine],
     /// The point of view, unless the scene shows everything.
@@ -168,6 +170,7 @@ pub(crate) type Canvas<'a> = Sheet<&'a AnnotatedStage<'a>>;
 #[derive(Clone, Debug)]
 pub(crate) struct Sheet<S> {
     pub(crate) stage: S,
+    pub(crate) conventions: Conventions,
     /// The point of view, unless the scene shows everything.
     pub(crate) belief: Option<Arc<Belief>>,
     pub(crate) picture: Picture,
@@ -220,6 +223,7 @@ impl<S> Sheet<S> {
     pub(crate) fn with_stage<T>(self, stage: T) -> Sheet<T> {
         Sheet {
             stage,
+            conventions: self.conventions,
             belief: self.belief,
             picture: self.picture,
             area: self.area,
@@ -276,6 +280,7 @@ impl<'a> Canvas<'a> {
         });
         Canvas {
             stage: scene.stage,
+            conventions: scene.conventions,
             belief: scene.belief.cloned(),
             picture,
             area,

@@ -7,6 +7,7 @@ pub(crate) mod clients;
 pub(crate) mod columns;
 #[doc(hidden)]
 pub mod controls;
+pub(crate) mod conventions;
 pub(crate) mod countdown;
 pub(crate) mod election;
 pub(crate) mod facts;

@@ -54,7 +54,7 @@ impl AnnotatedStage<'_> {
         let stage = self.with_ample_room();
         let beat = &*after.witnessed(beat);
         let script = Script::of(&stage, beat, before, after);
-        let answers = if stage.has_tallies() { &script.ballots[..] } else { &[] };
+        let answers = if stage.conventions().has_tallies { &script.ballots[..] } else { &[] };
         let cues = Cues { beat: Some(beat), script: &script, answers, is_after: true, is_described: true };
         let mut canvas = stage.lay_out(after, &motion::framing(beat, before, after).view, beat.to.time, cues);
         let timer = before.overdue(beat.from.time).filter(|timer| {

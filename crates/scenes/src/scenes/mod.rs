@@ -12,10 +12,12 @@ pub(crate) mod partition;
 mod plain;
 pub(crate) mod quorum;
 pub mod sequence;
+mod takes;
 pub(crate) mod zookeeper;
 
 use crate::motion::lapse::{draw_clock, draw_traffic};
 use crate::parts::canvas::{self, Canvas, Cues, Sheet};
+use crate::parts::conventions::Conventions;
 use crate::parts::{self, clients, countdown, handles, hearsay, links, stranded};
 use crate::script::Script;
 use crate::{AnnotatedStage, Landmarks, Picture, Snapshot, time_at};
@@ -93,6 +95,20 @@ impl AnnotatedStage<'_> {
         script
     }
 
+    fn conventions(&self) -> Conventions {
+        let usual = Conventions { has_tallies: self.is_raft_group(), ..Conventions::CLOSE_UP };
+        match self.subject {
+            Subject::Cluster => Conventions { outlines_isolated_processes: false, has_crowds: true, ..usual },
+            Subject::Quorum => Conventions { has_tallies: true, ..usual },
+            Subject::METADATA => {
+                Conventions { shows_failed_elections: false, has_two_tracks_from_controllers: false, ..usual }
+            }
+            // A broker is drawn only as the coordinator, which records do not come from.
+            Subject::Group(_) => Conventions { shows_routine_records: false, ..usual },
+            Subject::Partition(_) | Subject::Logs | Subject::Voters(_) | Subject::Log(_) => usual,
+        }
+    }
+
     /// Draws `shown`. Logs are scrolled and clients are chosen as for `framing`.
     pub(crate) fn lay_out(
         &self,
@@ -107,6 +123,7 @@ impl AnnotatedStage<'_> {
         let Cues { beat, script, answers, is_after, is_described } = cues;
         let scene = canvas::Scene {
             stage: self,
+            conventions: self.conventions(),
             view,
             machines,
             belief,

@@ -119,11 +119,6 @@ impl<'a> Stage<'a> {
         self.subject.is_raft_group(self.words.mode)
     }
 
-    /// Whether it counts the votes of an election.
-    pub(crate) fn has_tallies(&self) -> bool {
-        self.subject == Subject::Quorum || self.is_raft_group()
-    }
-
     /// The text under `scene.KEY`.
     pub(crate) fn text(&self, key: &str) -> String {
         self.fill(key, &[])
