@@ -1,4 +1,5 @@
-//! Forbidden dependencies: browser APIs outside the platform module, and `std` and unordered collections in the core.
+//! Forbidden dependencies: browser APIs outside the platform module, scenes in motion, and `std` and unordered
+//! collections in the core.
 use super::Findings;
 use super::source::{Source, line_of, words};
 
@@ -16,6 +17,9 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
     }
     if path.starts_with("web/src/") {
         no_colours(source, findings);
+    }
+    if path.starts_with("crates/scenes/src/motion/") {
+        forbid(source, "Subject", "motion knows no scene, only its `Conventions`", findings);
     }
 }
 
@@ -120,6 +124,13 @@ mod tests {
     fn components_never_name_web_sys() {
         assert_eq!(found(check, "web/src/view/stage.rs", "use web_sys::Element;\n").len(), 1);
         assert!(found(check, "web/src/platform/dom.rs", "use web_sys::Element;\n").is_empty());
+    }
+
+    #[test]
+    fn motion_never_asks_which_scene_it_animates() {
+        let text = "let is_dense = stage.subject == Subject::Cluster;\n";
+        assert_eq!(found(check, "crates/scenes/src/motion/travel.rs", text).len(), 1);
+        assert!(found(check, "crates/scenes/src/scenes/mod.rs", text).is_empty());
     }
 
     #[test]

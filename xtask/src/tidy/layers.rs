@@ -1,93 +1,66 @@
 //! Enforces layering within a crate: each layer may refer only to earlier layers. The module order in `lib.rs` defines
 //! the layers. Between crates, the compiler enforces the order.
+//!
+//! A reference is a path, however it is spelled or renamed, or the call of a [method](super::methods).
 use super::Findings;
+use super::methods::{Methods, names_after};
+use super::paths::{expand, from_root};
 use super::source::{Source, line_of, words};
-use crate::shell;
-use anyhow::Result;
-use std::path::Path;
+use std::collections::BTreeSet;
 
 /// The crates whose layering is checked.
 const CRATES: [&str; 4] = ["core/protocol/src/", "core/simulator/src/", "crates/scenes/src/", "web/src/"];
+/// Every layer may re-export its own former names from this one, and serve them.
+const DEPRECATED: &str = "deprecated";
 
-/// A crate's layers in order, each with the modules that it re-exports at the crate root.
+/// A crate's layers in order, each with the names that it has at the crate root.
 #[derive(Debug)]
 struct Layers(Vec<(String, Vec<String>)>);
 
-pub(super) fn check(root: &Path, findings: &mut Findings) -> Result<()> {
+/// `sources` has all Rust files.
+pub(super) fn check(sources: &[Source], findings: &mut Findings) {
     for folder in CRATES {
-        let layers = Layers::read(&shell::read(&root.join(folder).join("lib.rs"))?);
-        for path in shell::files_below(&root.join(folder)) {
-            let inside = path.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
-            layers.check_file(folder, &Source::new(inside, shell::read(&path)?), findings);
-        }
-    }
-    Ok(())
-}
-
-/// The name of the layer of a file path or a module path. The folder of one of the page's activities spans three layers.
-fn layer_name(path: &str) -> &str {
-    let parts: Vec<&str> = path.split(['/', '.', ':']).filter(|part| !part.is_empty()).collect();
-    match parts[..] {
-        ["activities", _, "view", ..] => "view",
-        ["activities", _, "menu", ..] => "input",
-        [first, ..] => first,
-        [] => "",
+        check_crate(folder, sources, findings);
     }
 }
 
-/// The path at the start of `text`, or each path of a list in braces.
-fn paths(text: &str) -> impl Iterator<Item = &str> {
-    let is_separator = |c: char| !c.is_alphanumeric() && c != '_' && c != ':';
-    let list = match text.strip_prefix('{') {
-        Some(list) => list.split(['{', '}']).next(),
-        None => text.split(is_separator).next(),
+fn check_crate(folder: &str, sources: &[Source], findings: &mut Findings) {
+    let (own, others): (Vec<&Source>, Vec<&Source>) =
+        sources.iter().partition(|it| it.path.starts_with(folder));
+    let library = format!("{folder}lib.rs");
+    let Some(root) = own.iter().find(|source| source.path == library) else {
+        return findings.add(
+            &library,
+            1,
+            "this file is missing: update the list in xtask/src/tidy/layers.rs",
+        );
     };
-    list.unwrap_or_default().split(is_separator).filter(|path| !path.is_empty())
-}
-
-impl Layers {
-    /// Parses `mod layer;` and `pub use layer::{module, …};`.
-    fn read(text: &str) -> Self {
-        let statements = text.split(';').map(|statement| {
-            let last = statement.rsplit("\n\n").next().unwrap_or_default().trim();
-            last.lines().skip_while(|line| line.starts_with(['/', '#'])).collect::<Vec<_>>().join(" ")
-        });
-        let mut layers: Vec<(String, Vec<String>)> = Vec::new();
-        for statement in statements {
-            let statement = statement.trim_start_matches("pub ").to_string();
-            if let Some(layer) = statement.strip_prefix("mod ") {
-                layers.push((layer.into(), Vec::new()));
-            } else if let Some((layer, modules)) =
-                statement.strip_prefix("use ").and_then(|rest| rest.split_once("::"))
-                && let Some((_, known)) = layers.iter_mut().find(|(name, _)| name == layer)
-            {
-                known.extend(paths(modules.rsplit("::").next().unwrap_or_default()).map(String::from));
-            }
-        }
-        Self(layers)
-    }
-
-    /// The index of the layer that this name belongs to.
-    fn index(&self, name: &str) -> Option<usize> {
-        self.0
-            .iter()
-            .position(|(layer, modules)| layer == name || modules.iter().any(|module| module == name))
-    }
-
-    fn check_file(&self, folder: &str, source: &Source, findings: &mut Findings) {
-        let inside = source.path.strip_prefix(folder).unwrap_or_default();
-        let Some(own) = self.index(layer_name(inside)) else { return };
+    let layers = Layers::read(root.product());
+    let in_layer = |source| Some((layers.index(layer_name(&module_of(folder, source)))?, source));
+    let files: Vec<(usize, &Source)> = own.iter().copied().filter_map(in_layer).collect();
+    let methods = Methods::of(files.iter().map(|(layer, source)| (*layer, source.product())));
+    let foreign: BTreeSet<&str> =
+        others.iter().flat_map(|source| names_after(source.product(), "fn")).collect();
+    for (layer, source) in files {
         let code = source.product();
-        for at in words(code, "crate") {
-            let Some(rest) = code[at..].strip_prefix("crate::") else { continue };
-
-            // Every layer re-exports its own former names.
-            for name in paths(rest).map(layer_name).filter(|name| *name != "deprecated") {
-                let Some(index) = self.index(name).filter(|index| *index > own) else { continue };
+        let calls = methods.later_calls(code, layer, &foreign);
+        let mut references: Vec<_> = calls.into_iter().map(|call| (call.at, call.name, call.layer)).collect();
+        for (at, import) in from_root(code, &module_of(folder, source)) {
+            let name = layer_name(&import.segments);
+            if name == "*" || (name.is_empty() && import.alias.is_some()) {
+                let what =
+                    "an alias or a glob of the crate's root hides its layers: import each name by its path";
+                findings.add(&source.path, line_of(code, at), what);
+            }
+            references.extend(layers.index(name).map(|index| (at, name, index)));
+        }
+        for (at, name, index) in references {
+            let later = &layers.0[index].0;
+            if index > layer && later != DEPRECATED {
                 let what = format!(
-                    "`{name}` is used here, but the layer `{}` comes after `{}` in {folder}lib.rs: move the \
-                        shared code to the earlier layer",
-                    self.0[index].0, self.0[own].0
+                    "`{name}` is used here, but the layer `{later}` comes after `{}` in {library}: move the shared \
+                        code to the earlier layer",
+                    layers.0[layer].0
                 );
                 findings.add(&source.path, line_of(code, at), what);
             }
@@ -95,15 +68,75 @@ impl Layers {
     }
 }
 
+/// The path of a file's module.
+fn module_of<'a>(folder: &str, source: &'a Source) -> Vec<&'a str> {
+    source.path[folder.len()..].trim_end_matches(".rs").split('/').filter(|part| *part != "mod").collect()
+}
+
+/// The name of the layer of a module path. The folder of one of the page's activities spans three layers.
+fn layer_name<'a>(path: &[&'a str]) -> &'a str {
+    match path {
+        ["activities", _, "view", ..] => "view",
+        ["activities", _, "menu", ..] => "input",
+        [first, ..] => first,
+        [] => "",
+    }
+}
+
+impl Layers {
+    /// Parses `mod layer;`, and the names that `use` and `type` give to the contents of a layer.
+    fn read(code: &str) -> Self {
+        let mut layers = Self(names_after(code, "mod").map(|layer| (layer.to_owned(), Vec::new())).collect());
+        for import in words(code, "use").flat_map(|at| expand(&code[at + "use".len()..])) {
+            let last = import.segments.iter().rfind(|segment| **segment != "self").copied();
+            layers.add_name(&import.segments, import.alias.or(last));
+        }
+        for at in words(code, "type") {
+            let target = code[at..].split_once('=').map_or("", |(_, target)| target);
+            for import in expand(target) {
+                layers.add_name(&import.segments, names_after(&code[at..], "type").next());
+            }
+        }
+        layers
+    }
+
+    fn add_name(&mut self, path: &[&str], name: Option<&str>) {
+        let path = path.strip_prefix(&["crate"]).unwrap_or(path);
+        if let Some(index) = self.index(layer_name(path)) {
+            self.0[index].1.extend(name.map(String::from));
+        }
+    }
+
+    /// The index of the layer that this name belongs to.
+    fn index(&self, name: &str) -> Option<usize> {
+        let layer = self.0.iter().position(|(layer, _)| layer == name);
+        layer.or_else(|| self.0.iter().position(|(_, names)| names.iter().any(|known| known == name)))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const LIB: &str = "//! Words.\n\n#![no_std]\n\nmod values;\n\npub mod kraft;\n\npub mod sim;\n\npub use values::{id, time};\n";
+    const LIB: &str = "//! Words.\n\n#![no_std]\n\nmod values;\n\npub mod kraft;\n\npub mod sim;\n\n\
+        pub use values::{id, time};\nuse sim::{clock::Clock as Watch, queue::{self, Queue}};\npub type Engine = sim::Sim;\n";
+    const SIM: &str = "impl<'a> Vote<'a> {\n    fn replay(&self) {}\n    fn count(&self) {}\n}\n";
 
+    /// The findings in a crate that has this file, and whose last layer adds two methods to `Vote`.
     fn found(path: &str, text: &str) -> usize {
+        let files = [
+            ("core/a/src/lib.rs", LIB),
+            ("core/a/src/values/vote.rs", "pub struct Vote;\n"),
+            ("core/a/src/sim/mod.rs", SIM),
+            ("core/b/src/lib.rs", "fn count() {}\n"),
+            (path, text),
+        ];
         let mut findings = Findings::default();
-        Layers::read(LIB).check_file("core/a/src/", &Source::new(path.into(), text.into()), &mut findings);
+        check_crate(
+            "core/a/src/",
+            &files.map(|(path, text)| Source::new(path.into(), text.into())),
+            &mut findings,
+        );
         findings.0.len()
     }
 
@@ -116,17 +149,49 @@ mod tests {
     }
 
     #[test]
+    fn no_spelling_hides_a_later_layer() {
+        for code in [
+            "use crate::{id::{NodeId, Offset}, sim};",
+            "use super::super::sim::Sim;",
+            "use crate::sim as engine;",
+            "use crate::Watch;",
+            "use crate::queue;",
+            "fn f(engine: crate::Engine) {}",
+            "use crate as root;",
+            "use crate::*;",
+        ] {
+            assert_eq!(found("core/a/src/kraft/vote.rs", code), 1, "{code}");
+        }
+    }
+
+    #[test]
+    fn a_method_that_a_later_layer_adds_is_not_called() {
+        let found = |code| found("core/a/src/kraft/vote.rs", code);
+        assert_eq!(found("impl Vote {\n    fn f(&self) { self.count(); }\n}\n"), 1);
+        assert_eq!(found("fn f(state: &State) { state.vote.replay(); }\n"), 1);
+        assert_eq!(found("fn f(votes: &Votes) { votes.count(); }\n"), 0);
+        assert_eq!(found("impl Log {\n    fn replay(&self) {}\n    fn f(&self) { self.replay(); }\n}\n"), 0);
+    }
+
+    #[test]
     fn an_activity_has_its_state_menu_and_view_in_different_layers() {
-        assert_eq!(layer_name("activities/lesson/state.rs"), "activities");
-        assert_eq!(layer_name("activities/lesson/menu.rs"), "input");
-        assert_eq!(layer_name("activities::compare::view::Figures"), "view");
+        assert_eq!(layer_name(&["activities", "lesson", "state"]), "activities");
+        assert_eq!(layer_name(&["activities", "lesson", "menu"]), "input");
+        assert_eq!(layer_name(&["activities", "compare", "view", "Figures"]), "view");
     }
 
     #[test]
     fn the_model_may_not_name_an_activity() {
-        let source = Source::new("web/src/model/time.rs".into(), "use crate::activities::lesson;\n".into());
+        let files = [
+            ("web/src/lib.rs", "mod model;\n\nmod activities;\n"),
+            ("web/src/model/time.rs", "use crate::activities::lesson;\n"),
+        ];
         let mut findings = Findings::default();
-        Layers::read("mod model;\n\nmod activities;\n").check_file("web/src/", &source, &mut findings);
+        check_crate(
+            "web/src/",
+            &files.map(|(path, text)| Source::new(path.into(), text.into())),
+            &mut findings,
+        );
         assert_eq!(findings.0.len(), 1);
     }
 

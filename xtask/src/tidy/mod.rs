@@ -5,6 +5,8 @@
 mod forbidden;
 mod layers;
 mod manifests;
+mod methods;
+mod paths;
 mod shape;
 pub(crate) mod source;
 mod statements;
@@ -59,6 +61,7 @@ pub(crate) fn run() -> Result<()> {
 /// All violations in the project at `root`, sorted by location.
 fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
     let mut findings = Findings::default();
+    let mut rust = Vec::new();
     for path in shell::files_below(root) {
         let Some(kind) = path.extension().and_then(|extension| extension.to_str()) else { continue };
         if !["rs", "css", "js", "html", "md", "toml"].contains(&kind) {
@@ -75,6 +78,7 @@ fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
                 shape::check(&source, advice);
                 forbidden::check(&source, &mut findings);
                 statements::check(&source, &mut findings);
+                rust.push(source);
             }
             "css" => texts::colours_are_variables(&source, &mut findings),
             "md" => texts::links_resolve(&source, root, &mut findings),
@@ -82,7 +86,7 @@ fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
         }
     }
     manifests::check(root, &mut findings)?;
-    layers::check(root, &mut findings)?;
+    layers::check(&rust, &mut findings);
     texts::languages_agree(root, &mut findings)?;
     texts::notes_are_tested(root, &mut findings)?;
     texts::style_sheets_are_linked(root, &mut findings)?;
