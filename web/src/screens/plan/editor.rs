@@ -52,8 +52,7 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
             plans.topic_error.map(|key| tr(lang, key)).unwrap_or_default(),
         ),
     ];
-    let steps = (0..plan.steps.len())
-        .map(|index| step::view(open, plan, index, plan.steps[index].name == plans.new_step, lang, link));
+    let steps = (0..plan.steps.len()).map(|index| step::view(plans, open, plan, index, lang, link));
     let parts = vec![
         plans.later_version().map(|latest| outdated(latest, lang, link)).unwrap_or_default(),
         tagged("div", "lead", "", blocks(&plan.summary)),

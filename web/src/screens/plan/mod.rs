@@ -43,7 +43,7 @@ use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};
-use kraftscope_tutorials::plan::{Addition, Edits, Field, MAX_STEP_MINUTES, Plan, PlanStep, TOPIC, is_topic};
+use kraftscope_tutorials::plan::{Addition, Edits, Field, Plan, PlanStep, TOPIC, is_topic};
 
 /// The plan for a first class. It also gets a drawing if no plan has been opened.
 const FIRST_PLAN: &str = "replication";
@@ -55,6 +55,8 @@ const SAVE_DELAY_MS: u32 = 700;
 pub enum PlanEditorMsg {
     /// Skip a step, or include it again.
     Toggle(usize),
+    /// A step's duration so far.
+    TypeMinutes(usize, String),
     /// Set a step's duration.
     Minutes(usize, String),
     /// Swap two neighbouring steps.
@@ -132,6 +134,8 @@ pub struct Plans {
     is_rehearsing: bool,
     /// The address lacks the latest keystrokes.
     has_unsaved_text: bool,
+    /// The index of the step whose duration is being typed, and the text so far.
+    typed_minutes: Option<(usize, String)>,
     /// The length of the address in a link.
     fragment_len: usize,
     /// The plan that is opening has a new id, because the browser has another version of it.
@@ -229,6 +233,7 @@ impl Plans {
             let address = self.resolve(address, cx);
             self.fragment_len = saving::fragment_len(&address);
             self.new_step.clear();
+            self.typed_minutes = None;
             self.key = Some((address.clone(), lang));
             self.open = None;
             self.checking = None;
@@ -322,6 +327,7 @@ impl Plans {
             PlanEditorMsg::Rehearse => self.rehearse(cx),
             PlanEditorMsg::Picker(msg) => self.pick(msg, cx),
             PlanEditorMsg::Choose(choice) => self.choose(choice, cx),
+            PlanEditorMsg::TypeMinutes(index, text) => self.typed_minutes = Some((index, text)),
             PlanEditorMsg::TypeTopic(name) => self.topic = name,
             PlanEditorMsg::RenameTopic => self.check_topic(cx),
             PlanEditorMsg::Copy(is_homework) => self.copy_link(is_homework, cx),
@@ -347,10 +353,8 @@ impl Plans {
         match msg {
             PlanEditorMsg::Toggle(index) => edit(index, &|step| step.skipped = !step.skipped),
             PlanEditorMsg::Minutes(index, text) => {
-                let whole = fold(text.trim()).split('.').next().and_then(|it| it.parse::<i64>().ok());
-                if let Some(minutes) = whole.filter(|minutes| *minutes != 0) {
-                    edit(index, &|step| step.minutes = minutes.clamp(1, MAX_STEP_MINUTES.into()) as u32);
-                }
+                self.typed_minutes = None;
+                edit(index, &|step| step::set_minutes(step, &text));
             }
             PlanEditorMsg::Swap(from, to) if from.max(to) < steps.len() => {
                 cx.focus(&format!("plan-{}-{}", if to < from { "up" } else { "down" }, steps[from].name));

@@ -1,7 +1,7 @@
 //! Puts the open plan into the address and into storage, and hands it out as a link or a file.
 
 use super::shelf::Version;
-use super::{Plans, link_to, memory, outline, shelf};
+use super::{Plans, link_to, memory, outline, shelf, step};
 use crate::address::{MAX_FRAGMENT_LEN, Page, Place};
 use crate::model::{Effect, Notice, PageMsg};
 use crate::screens::{Command, Context, assign};
@@ -119,6 +119,12 @@ impl Plans {
 
     /// Stores the latest keystrokes. A reload still has the previous address, so the tab records where that leads.
     pub(in crate::screens) fn leave(&mut self, cx: &mut Context<'_>) {
+        if let (Some((index, text)), Some(Ok(open))) = (&self.typed_minutes, &mut self.open)
+            && let Some(typed) = open.plan.steps.get_mut(*index)
+        {
+            step::set_minutes(typed, text);
+            self.has_unsaved_text = true;
+        }
         if !self.has_unsaved_text {
             return;
         }

@@ -1,30 +1,44 @@
 //! One step in the editor: its place, its minutes, its notes, and the fields for the lecturer's own words.
 
 use super::class::material;
-use super::{Entry, PlanEditorMsg, is_added, minutes_before, poll, slides};
+use super::{Entry, PlanEditorMsg, Plans, is_added, minutes_before, poll, slides};
 use crate::activities::compare;
 use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::widgets::prose::runs;
 use crate::widgets::{button, count, labelled, parent, row, sign_button, text};
+use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
-use kraftscope_tutorials::plan::{Field, Plan, PlanStep, StepKind};
+use kraftscope_tutorials::plan::{Field, MAX_STEP_MINUTES, Plan, PlanStep, StepKind};
 use yew::prelude::*;
 
 pub(super) fn element_id(what: &str, step: &PlanStep) -> String {
     format!("plan-{what}-{}", step.name)
 }
 
+/// Sets the duration that the lecturer has typed, unless it is not a number of minutes.
+pub(super) fn set_minutes(step: &mut PlanStep, text: &str) {
+    let whole = fold(text.trim()).split('.').next().and_then(|it| it.parse::<i64>().ok());
+    if let Some(minutes) = whole.filter(|minutes| *minutes != 0) {
+        step.minutes = minutes.clamp(1, MAX_STEP_MINUTES.into()) as u32;
+    }
+}
+
 /// `taught` is the outline of `open`. A new step shows its fields.
 pub(super) fn view(
+    plans: &Plans,
     open: &OpenPlan,
     taught: &Plan,
     index: usize,
-    is_new: bool,
     lang: Lang,
     link: &Link,
 ) -> Html {
     let step = &open.plan.steps[index];
+    let is_new = step.name == plans.new_step;
+    let minutes = match &plans.typed_minutes {
+        Some((typed, text)) if *typed == index => text.clone(),
+        _ => step.minutes.to_string(),
+    };
     let last = open.plan.steps.len() - 1;
     let id = |what: &str| element_id(what, step);
     let label = |key: &str| format!("{}: {}", tr(lang, key), taught.steps[index].title);
@@ -62,7 +76,8 @@ pub(super) fn view(
             </details>
             <span class="plan-controls">
                 <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
-                    value={step.minutes.to_string()}
+                    value={minutes}
+                    oninput={link.on_input(move |text| PlanEditorMsg::TypeMinutes(index, text))}
                     onchange={link.on_change(move |text| PlanEditorMsg::Minutes(index, text))} />
                 { text("span", "note", count(lang, "course.minutes", "")) }{ mover("up", "↑", index.wrapping_sub(1)) }{ mover("down", "↓", index + 1) }
             </span>

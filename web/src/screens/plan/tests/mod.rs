@@ -8,6 +8,7 @@ use crate::activities::consequence::ConsequenceState;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::model::RunMsg;
 use crate::screens::test_page::TestPage;
+use kraftscope_tutorials::plan::MAX_STEP_MINUTES;
 use kraftscope_tutorials::plan::PLANS;
 
 fn plan(page: &TestPage) -> &Plan {

@@ -146,6 +146,17 @@ fn text_that_is_typed_just_before_a_reload_is_stored_and_shown() {
 }
 
 #[test]
+fn a_duration_that_is_typed_just_before_a_reload_is_kept() {
+    let mut page = titled("Monday");
+    page.send(PlanEditorMsg::AddText);
+    let url = link(&page);
+    page.send(PlanEditorMsg::TypeMinutes(0, "17".into()));
+    page.feed(Input::Leave);
+    let reloaded = TestPage::open(&url);
+    assert_eq!(reloaded.screens.plan.opened().expect("an open plan").plan.steps[0].minutes, 17);
+}
+
+#[test]
 fn typed_text_is_stored_when_a_dialog_opens_and_the_dialog_stays_open() {
     let mut page = TestPage::open("plan=blank");
     type_title(&mut page, "Monday");
