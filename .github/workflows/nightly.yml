@@ -32,8 +32,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Releases 0.1.1 and 0.1.0, and two previews; see CHANGELOG.md. A crate that a baseline lacks would be an error.
+        # Releases 0.1.2, 0.1.1 and 0.1.0, and two previews; see CHANGELOG.md. A crate that a baseline lacks would be an error.
         include:
+          - release: 'f5e49b9b'
           - release: 'e814b947'
           - release: '7928ee89'
           - release: '51a97000'

@@ -7,7 +7,7 @@ on:
   workflow_dispatch:
     inputs:
       tag:
-        description: The release's new tag, such as v0.1.2
+        description: The release's new tag, such as v0.1.3
         required: true
 
 permissions:
