@@ -22,6 +22,21 @@ use kraftscope_words::words::Words;
 const ROOM: (f64, f64) = (1366.0, 640.0);
 /// One for each kind of cluster that [`runs::with_faults`] has.
 const SEEDS: [u64; 4] = [1, 2, 3, 4];
+/// Clusters that need other layouts.
+const CROWDS: [(&str, &str); 4] = [
+    ("rows", "brokers 4; topic orders partitions 6 replicas 3 first-broker 1; producer topics orders"),
+    (
+        "thin rows",
+        "brokers 5; topic orders partitions 14 replicas 3 first-broker 1; producer topics orders; \
+         producer topics orders; producer topics orders; consumer topics orders",
+    ),
+    ("tiles", "brokers 64; topic orders partitions 64 replicas 3 first-broker 1; producer topics orders"),
+    (
+        "sites",
+        "controllers 3; brokers 4; site east broker-1 broker-2 controller-1 controller-2; \
+         site west broker-3 broker-4 controller-3; topic orders partitions 2 replicas 4; producer topics orders",
+    ),
+];
 
 fn main() -> Result<(), String> {
     for chapter in CHAPTERS {
@@ -29,8 +44,14 @@ fn main() -> Result<(), String> {
     }
     for seed in SEEDS {
         for mode in [Mode::KRaft, Mode::ZooKeeper, Mode::KafkaRaft] {
-            list_run(mode, seed);
+            let (history, stretch) = runs::with_faults(mode, seed);
+            list_run(&format!("{} seed {seed}", mode.name()), history, stretch);
         }
+    }
+    for (name, genesis) in CROWDS {
+        let mut history = runs::cluster(Mode::KRaft, 1, genesis);
+        let stretch = runs::play(&mut history, "crash broker-1; run 11s; start broker-1; run 2s");
+        list_run(name, history, stretch);
     }
     Ok(())
 }
@@ -53,11 +74,10 @@ fn list_lesson(chapter: &Chapter) -> Result<(), String> {
     Ok(())
 }
 
-fn list_run(mode: Mode, seed: u64) {
-    let (mut history, stretch) = runs::with_faults(mode, seed);
-    let words = Words { lang: Lang::English, mode, topics: &history.names() };
+fn list_run(run: &str, mut history: History, stretch: (Position, Position)) {
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
     for subject in Subject::all(&history.sim().view(0), 1) {
-        let name = format!("{} seed {seed} {}", mode.name(), subject.show(words.topics));
+        let name = format!("{run} {}", subject.show(words.topics));
         list_stretch(&name, &Stage::new(words, subject, ROOM), &mut history, stretch);
     }
 }
