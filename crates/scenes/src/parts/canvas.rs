@@ -5,7 +5,7 @@ use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::conventions::Conventions;
 use crate::parts::landmarks::Landmark;
-use crate::parts::meaning::Meaning;
+use crate::parts::meaning::Meanings;
 use crate::parts::slots::{Align, Slot};
 use crate::parts::tier::SegmentBox;
 use crate::parts::tracks::{Gutter, Route, Tracks};
@@ -216,7 +216,7 @@ pub(crate) struct Sheet<S> {
     /// The segments in the remote tier.
     pub(crate) remote: Vec<SegmentBox>,
     /// What the marks mean, if the layout is for a description.
-    pub(crate) meanings: Option<Vec<Meaning>>,
+    pub(crate) meanings: Option<Meanings>,
 }
 
 impl<S> Sheet<S> {
@@ -313,7 +313,7 @@ impl<'a> Canvas<'a> {
             palette: scene.palette(),
             rings: Vec::new(),
             remote: Vec::new(),
-            meanings: scene.is_described.then(Vec::new),
+            meanings: scene.is_described.then(Meanings::default),
         }
     }
 
@@ -331,6 +331,7 @@ impl<'a> Canvas<'a> {
     pub(crate) fn add_idle(&mut self, place: impl Into<Place>, shapes: Vec<Shape>) {
         let place = place.into();
         self.add(idle_key(place), Layer::Front, place.node(), shapes);
+        self.attribute(place);
     }
 
     /// Adds a clock to the footer, in place of what that shows while it is empty.

@@ -149,6 +149,7 @@ impl Card {
         let (health, fault) = parts::condition(canvas, node, self.health);
         let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
         canvas.add(format!("card {}", self.place), Layer::Front, node, vec![parts::body(area, health), name]);
+        canvas.attribute(self.place);
         if let Some(producer) = self.sender(scene) {
             if !is_tall {
                 areas.title.cut_right(space::SNUG);
@@ -203,6 +204,7 @@ pub(crate) fn anchor(canvas: &mut Canvas<'_>, place: Place, area: Rect, facts: &
     if let Some(node) = place.node() {
         let label = described(canvas.name(node));
         canvas.target(Hit::Node(node), area, label);
+        canvas.attribute_button(place);
     } else if let (Place::ZooKeeper, Some(partition)) = (place, canvas.stage.subject.partition()) {
         let label = described("ZooKeeper".to_owned());
         canvas.target(Hit::Znode(Path::PartitionState(partition)), area, label);

@@ -129,6 +129,7 @@ pub(crate) fn draw_send(canvas: &mut Canvas<'_>, producer: NodeId, line: &mut Re
         Shape::icon(CARET, area.at(1.0, 0.5).by(-space::TIGHT - CARET_WIDTH / 2.0, 0.5), 1.0, Paint::Panel),
     ];
     canvas.add(send_key(producer), Layer::Front, Some(producer), shapes);
+    canvas.omit();
 }
 
 fn send_key(producer: NodeId) -> String {

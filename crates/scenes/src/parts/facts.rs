@@ -125,5 +125,6 @@ pub(crate) fn add(canvas: &mut Canvas<'_>, place: Place, slot: Rect, texts: Vec<
         // A fact that starts elsewhere is another item, because it would slide over its neighbour.
         let key = format!("{prefix} {:.0} {:.0}", slot.x - area.x, slot.y - area.y);
         canvas.add(key, Layer::Front, place.node(), vec![text]);
+        canvas.attribute(place);
     }
 }

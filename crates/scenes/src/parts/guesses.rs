@@ -40,6 +40,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
             };
             let shapes = mark(canvas, guess, frame, badge);
             canvas.add(format!("{KEY}{} {index}", guess.option), Layer::Front, owner, shapes);
+            canvas.omit();
         }
     }
 }

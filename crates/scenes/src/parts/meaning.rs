@@ -1,14 +1,26 @@
 //! What the marks of a picture mean, for its [description](crate::description).
 //!
-//! The code that draws a mark also words it, so a mark that is hidden has no words. Nothing is worded for a frame.
+//! The code that draws a mark also words it, so a mark that is hidden has no words. An item's own texts are about its
+//! owner, or else the whole scene, unless that code attributes them otherwise. Nothing is worded for a frame.
 
 use crate::Stage;
 use crate::parts::canvas::Canvas;
 use crate::parts::{Look, numbered};
-use crate::picture::place::Place;
+use crate::picture::place::{Place, Replica};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, TransactionFate};
 use kraftscope_tutorials::Sign;
+use std::collections::BTreeMap;
+
+/// What a layout has recorded for its description.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Meanings {
+    pub(crate) facts: Vec<Meaning>,
+    /// By the key of the item.
+    pub(crate) items: BTreeMap<String, Attribution>,
+    /// The buttons of processes that stand for only one of their roles, by their index among the targets.
+    pub(crate) roles: BTreeMap<usize, Place>,
+}
 
 /// One fact that a picture shows with a shape, a colour or a position.
 #[derive(Clone, Debug)]
@@ -17,8 +29,16 @@ pub(crate) struct Meaning {
     /// Its position, if it is a part of a log.
     pub(crate) offset: Option<Offset>,
     pub(crate) text: String,
-    /// The key of the item whose own texts it replaces.
-    pub(crate) item: Option<String>,
+}
+
+/// What the texts of an item are about.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Attribution {
+    Place(Place),
+    /// They are small print on this record.
+    Record(Replica, Offset),
+    /// A [`Meaning`] replaces them, or they mean nothing without the picture.
+    Nothing,
 }
 
 impl Canvas<'_> {
@@ -30,7 +50,7 @@ impl Canvas<'_> {
     /// Words the item that was added last, instead of its own texts.
     pub(crate) fn explain(&mut self, place: impl Into<Place>, text: impl FnOnce(&Self) -> String) {
         self.add_meaning(place.into(), None, text);
-        self.replace_last_item();
+        self.omit();
     }
 
     /// The same for an item at this offset of a log.
@@ -41,19 +61,53 @@ impl Canvas<'_> {
         text: impl FnOnce(&Self) -> String,
     ) {
         self.add_meaning(place.into(), Some(offset), text);
-        self.replace_last_item();
+        self.omit();
+    }
+
+    /// Leaves the item that was added last out of the description. Use it for a ruler, a legend or a control.
+    pub(crate) fn omit(&mut self) {
+        self.attribute_last_item(Attribution::Nothing);
+    }
+
+    /// The texts of the item that was added last are about this place.
+    pub(crate) fn attribute(&mut self, place: impl Into<Place>) {
+        self.attribute_last_item(Attribution::Place(place.into()));
+    }
+
+    /// They are small print on this record.
+    pub(crate) fn attribute_to_record(&mut self, replica: Replica, offset: Offset) {
+        self.attribute_last_item(Attribution::Record(replica, offset));
+    }
+
+    /// The texts that `draw` adds are about this place, unless it attributes them otherwise.
+    pub(crate) fn attribute_all<T>(&mut self, place: Place, draw: impl FnOnce(&mut Self) -> T) -> T {
+        let first = self.picture.items.len();
+        let result = draw(self);
+        if let Some(meanings) = &mut self.meanings {
+            for item in &self.picture.items[first..] {
+                meanings.items.entry(item.key.clone()).or_insert(Attribution::Place(place));
+            }
+        }
+        result
+    }
+
+    /// The button that was added last stands for this role of its process.
+    pub(crate) fn attribute_button(&mut self, role: Place) {
+        if let Some(meanings) = &mut self.meanings {
+            meanings.roles.insert(self.picture.targets.len() - 1, role);
+        }
     }
 
     fn add_meaning(&mut self, place: Place, offset: Option<Offset>, text: impl FnOnce(&Self) -> String) {
         if let Some(mut meanings) = self.meanings.take() {
-            meanings.push(Meaning { place, offset, text: text(self), item: None });
+            meanings.facts.push(Meaning { place, offset, text: text(self) });
             self.meanings = Some(meanings);
         }
     }
 
-    fn replace_last_item(&mut self) {
-        if let Some(meaning) = self.meanings.as_mut().and_then(|all| all.last_mut()) {
-            meaning.item = self.picture.items.last().map(|item| item.key.clone());
+    fn attribute_last_item(&mut self, attribution: Attribution) {
+        if let (Some(meanings), Some(item)) = (&mut self.meanings, self.picture.items.last()) {
+            meanings.items.insert(item.key.clone(), attribution);
         }
     }
 }

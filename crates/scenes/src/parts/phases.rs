@@ -29,6 +29,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, keys: &[&str], current: 
             Shape::text(step.middle(), name, size, ink).bold().centred(),
         ];
         canvas.add(format!("phase {index}"), Layer::Body, None, shapes);
+        canvas.omit();
         steps.push(step);
     }
     steps

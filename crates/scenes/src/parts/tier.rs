@@ -208,6 +208,7 @@ fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, 
         None,
         vec![cloud, Shape::text(start, name, fonts.text, Paint::Ink).bold()],
     );
+    canvas.attribute(Place::Store);
 
     let mut facts = Vec::new();
     if problem.is_some() || !canvas.narrow {
@@ -254,4 +255,5 @@ fn segment(canvas: &mut Canvas<'_>, entry: SegmentBox, has_epochs: bool) {
         Shape::text(area.middle().by(0.0, apart), text, size, ink).centred().fitted(area.w),
     ];
     canvas.add(format!("record remote {}", first.id), Layer::Record, None, shapes);
+    canvas.attribute(Place::Store);
 }

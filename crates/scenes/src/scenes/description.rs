@@ -1,27 +1,25 @@
 //! A scene in words, for readers who cannot see it.
 //!
 //! The words come from a layout of the scene: the names of its buttons, the meanings of its marks, and its remaining
-//! texts. So they omit whatever a lesson or a point of view hides.
+//! texts. So they omit whatever a lesson or a point of view hides. The code that draws a text says what it is
+//! [about](crate::parts::meaning); its position does not matter.
 
-use crate::geometry::Point;
 use crate::motion::lapse;
 use crate::parts::canvas::{Canvas, Cues};
-use crate::parts::{countdown, handles, meaning};
-use crate::picture::place::Place;
-use crate::picture::{Hit, Item, Layer, Target};
+use crate::parts::meaning::{self, Attribution};
+use crate::parts::{countdown, handles};
+use crate::picture::place::{Place, Replica};
+use crate::picture::{Hit, Target};
 use crate::script::{self, Phase, Script};
 use crate::{AnnotatedStage, Snapshot, Stage, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
 use kraftscope_core::time::Time;
 use kraftscope_words::capital;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// A smaller stage abbreviates its texts, so it is described as if it had this size.
 const MIN_ROOM: (f64, f64) = (1366.0, 640.0);
-/// The first words of the keys of headings, rulers, legends and controls, which mean nothing without the picture.
-const VISUAL_AIDS: [&str; 9] =
-    ["bars", "cards", "offset", "ruler", "legend", "epoch", "phase", "guess", "send"];
 
 /// What a scene shows about one thing, such as a broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -91,18 +89,21 @@ struct Outline<'c> {
 impl<'c> Outline<'c> {
     fn of(canvas: &'c Canvas<'c>) -> Outline<'c> {
         let mut outline = Outline { canvas, lines: BTreeMap::new() };
-        for target in &canvas.picture.targets {
-            outline.add_target(target);
+        let Some(meanings) = &canvas.meanings else { return outline };
+        for (index, target) in canvas.picture.targets.iter().enumerate() {
+            outline.add_target(target, meanings.roles.get(&index).copied());
         }
-        let mut explained = BTreeSet::new();
-        for meaning in canvas.meanings.iter().flatten() {
-            explained.extend(&meaning.item);
+        for meaning in &meanings.facts {
             outline.add(meaning.place, meaning.offset, meaning.text.clone());
         }
         for item in canvas.picture.items.iter().filter(|item| item.opacity > 0.0) {
-            let kind = item.key.split(' ').next().unwrap_or_default();
-            if !VISUAL_AIDS.contains(&kind) && !explained.contains(&item.key) {
-                outline.add_texts(item);
+            let texts: Vec<String> = item.texts().map(|(text, _)| text.to_owned()).collect();
+            let by_owner = Attribution::Place(item.owner.map_or(Place::Scene, Place::Node));
+            match meanings.items.get(&item.key).copied().unwrap_or(by_owner) {
+                _ if texts.is_empty() => {}
+                Attribution::Place(place) => outline.add_texts(place, texts),
+                Attribution::Record(replica, offset) => outline.add_small_print(replica, offset, texts),
+                Attribution::Nothing => {}
             }
         }
         outline
@@ -123,12 +124,9 @@ impl<'c> Outline<'c> {
         }
     }
 
-    fn add_target(&mut self, target: &Target) {
+    fn add_target(&mut self, target: &Target, role: Option<Place>) {
         let place = match target.hit {
-            Hit::Node(node) => self
-                .place_at(target.area.middle())
-                .filter(|it| it.node() == Some(node))
-                .unwrap_or(node.into()),
+            Hit::Node(node) => role.unwrap_or(node.into()),
             Hit::Replica(partition, broker) => Place::replica(partition, broker),
             Hit::Partition(partition) => Place::Partition(partition),
             Hit::Znode(_) => Place::ZooKeeper,
@@ -149,38 +147,27 @@ impl<'c> Outline<'c> {
         }
     }
 
-    /// Adds the texts of an item, unless they have been said. Small print on a record joins that record's line.
-    fn add_texts(&mut self, item: &Item) {
-        let stage = self.canvas.stage;
-        let Some(point) = item.texts().next().map(|(_, area)| area.middle()) else { return };
-        let texts = || item.texts().map(|(text, _)| text.to_owned());
-        let cell = self.canvas.cells.iter().find(|cell| cell.area.contains(point));
-        if let Some(cell) = cell.filter(|cell| item.key.starts_with(&format!("record {} ", cell.offset))) {
-            let lines = self.lines.entry(self.section_of(cell.replica.into())).or_default();
-            let name = stage.count("offset-n", cell.offset);
-            match lines
-                .iter_mut()
-                .find(|line| line.offset == Some(cell.offset) && line.text.starts_with(&name))
-            {
-                Some(line) => line.text = stage.listed([line.text.clone()].into_iter().chain(texts())),
-                None => lines
-                    .push(Line { offset: Some(cell.offset), text: stage.at_offset(cell.offset, texts()) }),
-            }
-            return;
-        }
-        let owner = item.owner.map(Place::Node);
-        let surrounding = if item.layer == Layer::Marker { None } else { self.place_at(point) };
-        let place = self.section_of(surrounding.or(owner).unwrap_or(Place::Scene));
+    /// Adds the texts of an item, unless a button or a mark of the same place has said them.
+    fn add_texts(&mut self, place: Place, texts: Vec<String>) {
+        let place = self.section_of(place);
         let mut said = self.title(place);
         for line in self.lines.get(&place).into_iter().flatten() {
             said += &format!("\n{}", line.text);
         }
-        for target in self.canvas.picture.targets.iter().filter(|target| is_row(target, point)) {
-            said += &format!("\n{}", target.label);
-        }
         let said = said.to_lowercase();
-        if !texts().all(|text| said.contains(text.to_lowercase().trim_end_matches('…'))) {
-            self.add(place, None, stage.listed(texts()));
+        if !texts.iter().all(|text| said.contains(text.to_lowercase().trim_end_matches('…'))) {
+            self.add(place, None, self.canvas.stage.listed(texts));
+        }
+    }
+
+    /// Adds texts to the line of a record.
+    fn add_small_print(&mut self, replica: Replica, offset: Offset, texts: Vec<String>) {
+        let stage = self.canvas.stage;
+        let lines = self.lines.entry(self.section_of(replica.into())).or_default();
+        let name = stage.count("offset-n", offset);
+        match lines.iter_mut().find(|line| line.offset == Some(offset) && line.text.starts_with(&name)) {
+            Some(line) => line.text = stage.listed([line.text.clone()].into_iter().chain(texts)),
+            None => lines.push(Line { offset: Some(offset), text: stage.at_offset(offset, texts) }),
         }
     }
 
@@ -189,12 +176,6 @@ impl<'c> Outline<'c> {
         if !text.is_empty() && lines.iter().all(|line| line.text != text) {
             lines.push(Line { offset, text });
         }
-    }
-
-    /// The smallest thing that is drawn around a point.
-    fn place_at(&self, point: Point) -> Option<Place> {
-        let around = self.canvas.anchors.iter().rev().filter(|anchor| anchor.area.contains(point));
-        around.min_by_key(|anchor| (anchor.area.w * anchor.area.h) as u64).map(|anchor| anchor.place)
     }
 
     /// A replica has its own section only where a broker can have several.
@@ -278,13 +259,6 @@ impl<'c> Outline<'c> {
         let plain = |line: String| stage.viewer.rename(&stage.words, &without_signs(stage, &line));
         Section { title, lines: lines.into_iter().map(plain).collect() }
     }
-}
-
-/// Whether a point is on a metadata record or a znode, whose button has all of its texts.
-fn is_row(target: &Target, point: Point) -> bool {
-    matches!(target.hit, Hit::Record(..) | Hit::Znode(_))
-        && target.hit.partition().is_none()
-        && target.area.contains(point)
 }
 
 /// A screen reader would spell out the names of signs that only repeat their words.

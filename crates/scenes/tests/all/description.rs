@@ -1,15 +1,17 @@
-//! The description of a scene has every fact that its picture shows, and none that it hides.
+//! The description of a scene has every fact that its picture shows, under the right broker, and none that it hides.
 
 use crate::checks::Findings;
 use crate::runs;
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::description::Section;
 use kraftscope_scenes::{Item, Paint, Picture, Snapshot, Stage};
 use kraftscope_tutorials::{CHAPTERS, Lesson, Sign};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use std::collections::BTreeMap;
 
 const ROOM: (f64, f64) = (1366.0, 640.0);
 /// Rulers, legends and signs, whose texts the description replaces with words. Their facts are checked separately.
@@ -50,10 +52,21 @@ fn lines(sections: &[Section], name: &str) -> Vec<String> {
         .collect()
 }
 
-/// The words of a text. `e3` counts as `3`, and a shortened text has none.
+/// The lines in which a fact of this process can be: for a broker, none that are about another broker.
+fn lines_for(sections: &[Section], owner: Option<NodeId>) -> Vec<String> {
+    let Some(broker) = owner.filter(|node| node.kind() == NodeKind::Broker) else {
+        return lines(sections, "");
+    };
+    let is_anothers = |section: &Section| {
+        let title = words(&section.title);
+        title.windows(2).any(|pair| pair[0] == "broker" && pair[1] != broker.number().to_string())
+    };
+    lines(&Vec::from_iter(sections.iter().filter(|section| !is_anothers(section)).cloned()), "")
+}
+
+/// The words of a text, or their parts if it is shortened. `e3` counts as `3`.
 fn words(text: &str) -> Vec<String> {
-    let all =
-        text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty() && !text.contains('…'));
+    let all = text.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty());
     all.map(|word| {
         word.strip_prefix('e').filter(|rest| rest.parse::<u32>().is_ok()).unwrap_or(word).to_lowercase()
     })
@@ -136,29 +149,52 @@ fn check(
         for label in labels {
             findings.check("a label is described", place, has_words(&all, &label));
         }
-        // The labels and highlights of a beat repeat its script, and the caption names a wait's routine messages.
-        for item in picture
-            .painted()
-            .into_iter()
-            .filter(|item| !item.key.ends_with("label") && !item.key.starts_with("mark "))
-        {
-            if item.key.starts_with("record ") {
-                findings.check("a record is described", place, has_record(stage, &sections, item));
-            }
-            for phrase in phrases(item) {
-                let is_found = all.iter().any(|line| line.contains(&phrase));
-                findings.check("a mark is described", place, is_found.then_some(()).ok_or(phrase));
-            }
-            if !REWORDED.iter().any(|prefix| item.key.starts_with(prefix)) {
-                for (text, _) in item.texts() {
-                    findings.check(
-                        "a text is described",
-                        place,
-                        has_words(&all, text).map_err(|error| format!("{}: {error}", item.key)),
-                    );
-                }
-            }
+        for (rule, error) in omissions(stage, &picture, &sections) {
+            findings.check(rule, place, Err(error));
         }
+    }
+}
+
+/// What a picture shows and its description lacks, each with the rule that this breaks.
+fn omissions(stage: &Stage<'_>, picture: &Picture, sections: &[Section]) -> Vec<(&'static str, String)> {
+    let mut found = Vec::new();
+    // The labels and highlights of a beat repeat its script, and the caption names a wait's routine messages.
+    let is_fact = |item: &&Item| !item.key.ends_with("label") && !item.key.starts_with("mark ");
+    let mut by_owner = BTreeMap::new();
+    for item in picture.painted().into_iter().filter(is_fact) {
+        let own = by_owner.entry(item.owner).or_insert_with(|| lines_for(sections, item.owner));
+        if item.key.starts_with("record ") {
+            found.extend(
+                has_record(stage, sections, item).err().map(|error| ("a record is described", error)),
+            );
+        }
+        let missing =
+            phrases(item).into_iter().filter(|phrase| own.iter().all(|line| !line.contains(phrase)));
+        found.extend(missing.map(|phrase| ("a mark is described", phrase)));
+        if !REWORDED.iter().any(|prefix| item.key.starts_with(prefix)) {
+            let errors = item.texts().filter_map(|(text, _)| has_words(own, text).err());
+            found.extend(errors.map(|error| ("a text is described", format!("{}: {error}", item.key))));
+        }
+    }
+    found
+}
+
+#[test]
+fn a_fact_under_the_wrong_broker_is_noticed() {
+    let mut history = runs::cluster(Mode::KRaft, 1, runs::SMALL);
+    runs::play(&mut history, "crash broker-3; run 1s");
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    for scene in ["partition orders-0", "cluster", "metadata"] {
+        let stage = Stage::new(words, Subject::parse(scene, words.topics).unwrap(), ROOM);
+        let snapshot = Snapshot::of(history.sim(), stage.subject);
+        let picture = stage.still(&snapshot, history.now());
+        let mut sections = stage.describe(None, &snapshot, history.now());
+        assert_eq!(omissions(&stage, &picture, &sections), [], "{scene}");
+        let [second, third] = ["Broker 2", "Broker 3"]
+            .map(|title| sections.iter().position(|section| section.title == title).unwrap());
+        let [running, stopped] = sections.get_disjoint_mut([second, third]).unwrap();
+        std::mem::swap(&mut running.lines, &mut stopped.lines);
+        assert_ne!(omissions(&stage, &picture, &sections), [], "{scene}");
     }
 }
 

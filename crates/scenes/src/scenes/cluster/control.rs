@@ -202,6 +202,7 @@ fn draw_znodes(state: &State<'_>, canvas: &mut Canvas<'_>, ensemble: &EnsembleVi
         let area = advance(&mut line, &text, space::WIDE);
         // The position is part of the key, so that a znode does not slide over its neighbour.
         canvas.add(format!("znode {path} {}", area.x), Layer::Body, None, vec![text]);
+        canvas.attribute(Place::ZooKeeper);
         canvas.target(
             Hit::Znode(path),
             area.grow(space::HAIR),

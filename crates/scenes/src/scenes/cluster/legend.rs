@@ -188,6 +188,7 @@ impl Legend {
             shapes.push(Shape::text(area.at(0.0, 0.5), canvas.stage.text(entry.key()), SMALL, Paint::Quiet));
             // An entry that changes its place fades, because it would pass its neighbours.
             canvas.add(format!("legend {} {:.0}", entry.key(), area.x), Layer::Body, None, shapes);
+            canvas.omit();
         }
     }
 }

@@ -198,6 +198,7 @@ pub(super) fn draw(
             .optional()
             .regular(Rect::spanning(first.at(0.0, 0.0), log.at(1.0, 1.0)).inset(space::HAIR, 0.0));
         canvas.add(format!("note {} {broker}", row.place()), Layer::Record, Some(broker), vec![text]);
+        canvas.attribute(replica);
     }
     let hw = high_watermark(row.view);
     let is_in_window = window.end > 0 && (window.columns.shows(hw) || hw.0 == window.columns.end);
@@ -237,4 +238,5 @@ fn draw_offset(canvas: &mut Canvas<'_>, Cell { replica, offset, area }: Cell) {
         Some(replica.broker),
         vec![text],
     );
+    canvas.omit();
 }

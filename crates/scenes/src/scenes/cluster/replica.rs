@@ -141,7 +141,7 @@ pub(super) fn thin(
     copy: &ReplicaView,
     mut area: Rect,
 ) {
-    add_target(drawing, row, copy, area, area);
+    let replica = add_target(drawing, row, copy, area, area);
     let role = Role::of(state, row, copy);
     let mut shapes = role.shapes(area, THIN);
     area.cut_left(SIGN_WIDTH - space::HAIR);
@@ -167,6 +167,7 @@ pub(super) fn thin(
         Some(copy.broker),
         shapes,
     );
+    drawing.canvas.attribute(replica);
 }
 
 /// A replica with its records. The last `host_width` of it names its broker.
@@ -199,6 +200,7 @@ pub(super) fn open(
         Some(copy.broker),
         shapes,
     );
+    drawing.canvas.attribute(replica);
     area.cut_right(space::HAIR);
     log::draw(state, drawing, row, copy, area.inset(0.0, RECORD_MARGIN));
 }

@@ -159,6 +159,7 @@ fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: O
     lines.cut_left(NAME_PADDING);
     let name = name(&drawing.canvas, row, lines.cut_top(LINE));
     drawing.canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
+    drawing.canvas.attribute(row.place());
     lines.cut_top(space::HAIR);
     status_slot(&mut drawing.canvas, row, lines);
     if let Some(minimum) = minimum {
@@ -180,6 +181,7 @@ fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Op
     let ground = Shape::rect(area, 0.0, Paint::Paper);
     canvas.add(format!("rule {}", row.place()), Layer::Ground, None, vec![ground, rule]);
     canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
+    canvas.attribute(row.place());
     status_slot(canvas, row, line);
     if let Some(minimum) = minimum {
         let status = status(canvas, row).bold(line);
@@ -187,6 +189,7 @@ fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Op
         line.cut_right(CARET_WIDTH);
         let text = align_right(minimum.regular(line), line);
         canvas.add(format!("{} minimum", idle_key(row.place())), Layer::Front, None, vec![text]);
+        canvas.attribute(row.place());
     }
 }
 
@@ -245,6 +248,7 @@ pub(super) fn thin(
     let opacity = if state.is_lit(row.view.partition) { HIGHLIGHT_OPACITY } else { 0.0 };
     let ground = Shape::rect(area.inset(-space::SNUG, 0.0), radius::RECORD, Paint::Record(0)).faded(opacity);
     drawing.canvas.add(format!("thin {}", row.place()), Layer::Body, None, vec![ground, name, sign]);
+    drawing.canvas.attribute(row.place());
     for (copy, card) in columns.replicas(row, line) {
         replica::thin(state, drawing, row, copy, card);
     }

@@ -70,6 +70,7 @@ pub(super) fn replica(
         // A fact that starts elsewhere is another item, because it would slide over its neighbour.
         let key = format!("fact {key} {:.0} {:.0}", place.x - area.x, place.y - line.y);
         drawing.canvas.add(key, Layer::Note, Some(copy.broker), vec![text]);
+        drawing.canvas.attribute(replica);
     }
 }
 

@@ -80,6 +80,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect,
         _ => {
             let legend = Phrase::new([canvas.stage.text("cluster.legend")], Paint::Quiet);
             canvas.add("legend", Layer::Body, None, vec![legend.regular(area)]);
+            canvas.omit();
         }
     }
 }

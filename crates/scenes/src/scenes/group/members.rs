@@ -149,6 +149,7 @@ fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
         shapes.push(Shape::rect(area, radius::RECORD, if is_current { Paint::Ink } else { Paint::Panel }));
         shapes.push(Shape::text(area.middle(), text, size, ink).bold().centred());
         canvas.add(format!("phase {index} {}", step.key), Layer::Front, None, shapes);
+        canvas.omit();
         if is_current {
             canvas
                 .explain(Place::Scene, |canvas| canvas.stage.count("say.phase", canvas.stage.text(step.key)));

@@ -87,6 +87,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
         return canvas.add_idle(place, texts);
     }
     canvas.add(format!("progress {place}"), Layer::Front, None, texts);
+    canvas.attribute(place);
     if !row.skipped.is_empty() {
         let end = areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5);
         let wording =
@@ -123,6 +124,7 @@ fn title(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, areas: R
         None,
         vec![Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()],
     );
+    canvas.attribute(place);
 
     let mut facts = Vec::new();
     if !row.is_read {

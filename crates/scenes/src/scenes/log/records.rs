@@ -7,10 +7,10 @@ use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::{self, tier};
 use crate::picture::layout::{line_height, radius, space, stroke};
-use crate::picture::place::Place;
+use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{fit_number, width_of};
-use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::id::Offset;
 use kraftscope_core::time::Timestamp;
 use kraftscope_core::view::CellView;
 use kraftscope_core::world::limits::Limit;
@@ -42,9 +42,9 @@ pub(super) fn draw(
             let look = parts::look(scene, log.row, log.copy, cell);
             parts::stored(canvas, replica.partition, replica.broker, area, cell, look);
             if has_details {
-                age_and_size(scene, canvas, area, cell, view.clean_until.is_none());
+                age_and_size(scene, canvas, replica, area, cell, view.clean_until.is_none());
             } else {
-                cache_state(scene, canvas, replica.broker, area, cell);
+                cache_state(scene, canvas, replica, area, cell);
             }
         } else if !tier::placeholder(canvas, replica, view, offset, area) {
             empty_cell(canvas, log, offset, area);
@@ -70,6 +70,7 @@ fn number(canvas: &mut Canvas<'_>, offset: Offset, area: Rect) {
         None,
         vec![Shape::text(area.middle(), text, size, Paint::Quiet).centred()],
     );
+    canvas.omit();
 }
 
 /// An offset that was deleted, or one that has not been written yet.
@@ -78,6 +79,7 @@ fn empty_cell(canvas: &mut Canvas<'_>, log: Log<'_>, offset: Offset, area: Rect)
     if offset < log.copy.log.start {
         let text = small_print(canvas, area, [canvas.stage.text("deleted"), "✕".to_owned()], Paint::Quiet);
         canvas.add(format!("record {offset} deleted"), Layer::Record, None, vec![outline.dotted(), text]);
+        canvas.attribute_to_record(log.replica(), offset);
     } else if offset == log.copy.log.end {
         canvas.add(format!("end {offset}"), Layer::Record, Some(log.copy.broker), vec![outline.dashed()]);
         canvas.explain(log.copy.broker, |canvas| canvas.stage.count("log-end", offset));
@@ -89,6 +91,7 @@ fn empty_cell(canvas: &mut Canvas<'_>, log: Log<'_>, offset: Offset, area: Rect)
 fn age_and_size(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
+    replica: Replica,
     mut area: Rect,
     cell: &CellView,
     has_size: bool,
@@ -118,16 +121,18 @@ fn age_and_size(
         small_print(canvas, area.cut_bottom(edge), [size, brief_size], Paint::Ink),
     ];
     canvas.add(format!("record {} size", cell.offset), Layer::Note, None, shapes);
+    canvas.attribute_to_record(replica, cell.offset);
 }
 
 /// Whether a record is still in a limited page cache, along its bottom edge.
 fn cache_state(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
-    broker: NodeId,
+    replica: Replica,
     mut area: Rect,
     cell: &CellView,
 ) {
+    let broker = replica.broker;
     let is_limited = scene.machine(broker).is_some_and(|machine| machine.limit(Limit::PageCache).is_some());
     let edge = line_height(canvas.fonts.small) + space::HAIR;
     let has_space = area.h >= 2.0 * edge + CONTENT_EMS * canvas.fonts.small;
@@ -141,6 +146,7 @@ fn cache_state(
     let wordings = [canvas.stage.text(key), canvas.stage.text(&format!("{key}.brief"))];
     let text = small_print(canvas, area.cut_bottom(edge), wordings, ink);
     canvas.add(format!("record {} {key}", cell.offset), Layer::Note, None, vec![text]);
+    canvas.attribute_to_record(replica, cell.offset);
 }
 
 /// The first of these wordings that fits into `area`.

@@ -30,6 +30,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, plan: &Plan) 
         Paint::Ink,
     );
     canvas.add("cards title", Layer::Note, None, vec![title.bold()]);
+    canvas.omit();
     let cards: Vec<(NodeId, Rect)> =
         choose(context, plan.cards.len()).into_iter().zip(plan.cards.iter().copied()).collect();
     let mut others = Vec::new();

@@ -57,6 +57,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
     let legend = stage.text("meta.on-controller");
     let at = title.cut_right(width_of(&legend, size) + 2.0 * padding).middle();
     canvas.add("bars title", Layer::Note, None, vec![Shape::text(at, legend, size, Paint::Quiet).centred()]);
+    canvas.omit();
     draw_title(canvas, title, stage.text("metadata-log"), TOPIC, Paint::Quiet);
 
     let mut inner = plan.store.inset(padding, space::HAIR);
@@ -146,6 +147,7 @@ impl Panel<'_> {
                 None,
                 vec![Shape::text(at, stage.text("offset"), canvas.fonts.small, Paint::Quiet)],
             );
+            canvas.omit();
         }
         let owner = stage.words.node(self.log.owner);
         let mut controllers = self.context.scene.view.controllers.iter();

@@ -60,10 +60,14 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     steps::draw(scene, &mut canvas, plan.steps);
     let panel = Shape::rect(plan.store, radius::CARD, Paint::Panel).edged(Paint::Heart, stroke::THIN);
     canvas.add("store", Layer::Ground, None, vec![panel]);
-    let (place, ports) = match &metadata.store {
-        Store::Log(log) => (Place::Controllers, log::draw(&context, &mut canvas, log, &plan)),
-        Store::Tree(tree) => (Place::ZooKeeper, tree::draw(&context, &mut canvas, tree, &plan)),
+    let place = match metadata.store {
+        Store::Log(_) => Place::Controllers,
+        Store::Tree(_) => Place::ZooKeeper,
     };
+    let ports = canvas.attribute_all(place, |canvas| match &metadata.store {
+        Store::Log(log) => log::draw(&context, canvas, log, &plan),
+        Store::Tree(tree) => tree::draw(&context, canvas, tree, &plan),
+    });
     draw_focus(&context, &mut canvas, &ports, plan.store);
     canvas.anchors.push(Anchor { place, area: plan.store });
     let cards = brokers::draw(&context, &mut canvas, &plan);
@@ -107,4 +111,5 @@ fn draw_title(canvas: &mut Canvas<'_>, mut line: Rect, title: String, remark: &s
         shapes.push(Shape::text(line.at(0.0, 0.5), remark, fonts.small, tone));
     }
     canvas.add("store title", Layer::Note, None, shapes);
+    canvas.attribute(Place::Scene);
 }

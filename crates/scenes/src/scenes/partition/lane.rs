@@ -262,6 +262,7 @@ impl Lane {
         name_line.cut_left(space::TIGHT);
         let shapes = vec![Shape::text(name.at(0.0, 0.5), text, size, Paint::Ink).bold()];
         canvas.add(format!("head {place}"), Layer::Front, place.node(), shapes);
+        canvas.attribute(place);
 
         let mut texts = Vec::new();
         let mut tag_line = name_line;

@@ -79,6 +79,7 @@ fn head(
     description.extend(facts.iter().map(|fact| fact.text.as_str()));
     description.push(&limits);
     canvas.anchor(copy.broker, lane.body, &description);
+    canvas.attribute_button(place);
     canvas.anchors.push(Anchor { place, area: lane.body });
     canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(lane.body, health)]);
     let areas = lane.draw_head(scene, canvas, Head { place, name: name.clone(), badge_width: 0.0, facts });
@@ -97,4 +98,5 @@ fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64
         );
     }
     canvas.add(format!("lso {place}"), Layer::Front, None, shapes);
+    canvas.attribute(place);
 }

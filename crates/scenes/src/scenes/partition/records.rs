@@ -122,6 +122,7 @@ pub(super) fn ruler(
         let number = fit_number(&offset.to_string(), cell.w - space::NORMAL, size);
         let text = Shape::text(cell.middle(), number, size, Paint::Quiet).centred();
         canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![text]);
+        canvas.omit();
     }
     let name = canvas.stage.text("offset");
     let start = Point::new(window.x - space::WIDE - width_of(&name, size), line.middle().y);
@@ -132,6 +133,7 @@ pub(super) fn ruler(
             None,
             vec![Shape::text(start, name, size, Paint::Quiet)],
         );
+        canvas.omit();
     }
     if !scene.shows(Sign::Readers) {
         return;
@@ -205,6 +207,7 @@ pub(super) fn draw(
             scene.health(row.partition, copy),
         );
         canvas.add(format!("behind {name}"), Layer::Front, owner, vec![ground.edged(Paint::None, 0.0), text]);
+        canvas.attribute(replica);
     }
 }
 
@@ -243,5 +246,6 @@ pub(super) fn epochs(
         let text = Shape::text(area.at(0.0, 0.5).by(1.0, -space::HAIR), name, size, Paint::Quiet);
         let key = format!("epoch {} {} {} {is_confined}", copy.broker, cell.epoch, cell.offset);
         canvas.add(key, Layer::Front, Some(copy.broker), vec![text]);
+        canvas.omit();
     }
 }

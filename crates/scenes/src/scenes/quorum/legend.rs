@@ -72,6 +72,7 @@ pub(super) fn draw(
         shapes.extend(record_box(Rect::around(at, SWATCH_WIDTH, size), canvas.palette.colour(epoch), false));
     }
     canvas.add("legend", Layer::Note, None, shapes);
+    canvas.omit();
 }
 
 /// A click on the name of the metadata log selects its latest change.

@@ -199,6 +199,7 @@ fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], owner: Option<NodeId>
         if width_of(&text, size) <= area.w {
             let number = Shape::text(area.middle(), text, size, Paint::Quiet).centred();
             canvas.add(format!("ruler {place} {first} {last}"), Layer::Note, owner, vec![number]);
+            canvas.omit();
         }
     }
 }

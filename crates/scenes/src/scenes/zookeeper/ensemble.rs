@@ -147,6 +147,7 @@ impl Panel {
         let body = parts::body(area, server.health);
         let text = Shape::text(area.cut_top(self.server).middle(), format!("{name}: {status}"), size, paint);
         canvas.add(format!("server {id}"), Layer::Body, Some(id), vec![body, text.centred()]);
+        canvas.attribute(id);
         sites::tag(canvas, scene.view, id, &mut area.inset(space::SNUG, 0.0));
     }
 }

@@ -108,7 +108,8 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         tracks = area.cut_left((area.w - ROW_WIDTH).max(width * FAN_SHARE));
     }
     let shown = brokers::choose(scene, list.count);
-    let znode = panel.draw(scene, &mut canvas, panel_area, &shown);
+    let znode =
+        canvas.attribute_all(Place::ZooKeeper, |canvas| panel.draw(scene, canvas, panel_area, &shown));
     if shown.len() < total {
         let text = canvas.stage.count("zookeeper.more", total - shown.len());
         let text =
