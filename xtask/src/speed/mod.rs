@@ -11,9 +11,11 @@
 //! workload only with itself. Fetches look each partition up in two `BTreeMap`s, which are public types and cannot be
 //! replaced compatibly.
 mod commands;
+mod growth;
 mod instructions;
 mod outcome;
 mod ratios;
+mod usage;
 
 use anyhow::Result;
 use std::path::{Path, PathBuf};
@@ -34,6 +36,10 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         args.finish()?;
         return outcome::run(&program);
     }
+    if let Some(program) = args.value("--growth")? {
+        args.finish()?;
+        return growth::run(&program);
+    }
     let against = args.value("--against")?;
     args.finish()?;
     ratios::run(against.as_deref())
@@ -51,9 +57,19 @@ fn program(target: &Path, name: &str) -> PathBuf {
     target.join("release").join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
 }
 
-/// The median of some measurements, and their range.
-fn spread(values: impl Iterator<Item = f64>) -> String {
+fn sorted(values: impl Iterator<Item = f64>) -> Vec<f64> {
     let mut values: Vec<f64> = values.collect();
     values.sort_by(f64::total_cmp);
+    values
+}
+
+fn median(values: impl Iterator<Item = f64>) -> f64 {
+    let values = sorted(values);
+    values[values.len() / 2]
+}
+
+/// The median of some measurements, and their range.
+fn spread(values: impl Iterator<Item = f64>) -> String {
+    let values = sorted(values);
     format!("{:>5.2} ({:.2} to {:.2})", values[values.len() / 2], values[0], values[values.len() - 1])
 }
