@@ -1,26 +1,40 @@
-/** Runs the page's modules in Node, with simulated globals and a virtual clock. */
+/**
+ * Runs the page's modules in Node, with simulated globals and a virtual clock.
+ *
+ * A module becomes a function whose parameters are those globals. Node never frees a `vm.SourceTextModule`, so the
+ * thousands of pages in a long sweep would exhaust its heap. Imports and exports have the forms that
+ * `xtask/src/page/linker.rs` allows.
+ */
 import { readFileSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { createContext, SourceTextModule } from 'node:vm';
+import { compileFunction } from 'node:vm';
 
-// With this cache, each instance of a module takes longer to load than the one before.
-setFlagsFromString('--no-compilation-cache');
+const IMPORT = /^import (\{[^}]*\}) from ('.*');/gm;
+const EXPORT = /^export ((?:async )?(?:function|class|const) (\w+))/gm;
+/** By the module's address and the names of the globals. */
+const compiled = new Map();
+
+function compile(url, parameters) {
+  const source = readFileSync(url, 'utf8');
+  const exports = [...source.matchAll(EXPORT)].map(([, , name]) => name);
+  const body = source
+    .replace(IMPORT, (_, names, path) => `const ${names.replaceAll(' as ', ': ')} = require(${path});`)
+    .replace(EXPORT, '$1');
+  return compileFunction(`'use strict'; ${body}\nreturn { ${exports} };`, parameters, { filename: url.href });
+}
 
 /** Loads a new instance of the module at this path in `static`, and returns its exports. */
 export async function load(path, globals) {
-  const context = createContext(globals);
-  const modules = new Map();
-  const moduleAt = (url) => {
-    if (!modules.has(url.href)) {
-      modules.set(url.href, new SourceTextModule(readFileSync(url, 'utf8'), { context, identifier: url.href }));
-    }
-    return modules.get(url.href);
+  const parameters = ['require', 'globalThis', ...Object.keys(globals)];
+  const instances = new Map();
+  const instanceAt = (url) => {
+    const key = `${url} ${parameters}`;
+    if (!compiled.has(key)) compiled.set(key, compile(url, parameters));
+    const require = (name) => instanceAt(new URL(name, url));
+    if (!instances.has(key)) instances.set(key, compiled.get(key)(require, globals, ...Object.values(globals)));
+    return instances.get(key);
   };
-  const entry = moduleAt(new URL(`../${path}`, import.meta.url));
-  await entry.link((name, importer) => moduleAt(new URL(name, importer.identifier)));
-  await entry.evaluate();
-  return entry.namespace;
+  return instanceAt(new URL(`../${path}`, import.meta.url));
 }
 
 export class Clock {

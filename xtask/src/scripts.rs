@@ -31,7 +31,7 @@ pub(crate) fn run(write: bool) -> Result<()> {
     check.arg(biome).args(["check", "--error-on-warnings"]).args(write.then_some("--write"));
     shell::run(check.current_dir(shell::root().join("static")))?;
     for test in TESTS {
-        shell::run(shell::command("node").args(["--experimental-vm-modules", "--no-warnings", test]))?;
+        shell::run(shell::command("node").arg(test))?;
     }
     println!("scripts: no type errors, no lints, formatted, and tested");
     Ok(())
