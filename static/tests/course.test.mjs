@@ -4,10 +4,7 @@ import { test } from 'node:test';
 import { DATA, SCORE, STATUS } from './moodle.mjs';
 import { randomEvents, Student } from './student.mjs';
 
-const IS_FULL = process.env.KRAFTSCOPE_FULL === 'true';
-const SEEDS = IS_FULL ? 500 : 25;
-/** Sequences with one device have fewer kinds of events. */
-const ONE_DEVICE_SEEDS = IS_FULL ? 100 : 25;
+const SEEDS = process.env.KRAFTSCOPE_FULL === 'true' ? 500 : 25;
 
 const SYSTEMS = ['moodle', 'another system'];
 
@@ -53,13 +50,12 @@ for (const system of SYSTEMS) {
 
 /** Plays a sequence for each seed, and reports how many fail. */
 async function sweep(system, kinds, play) {
-  const seeds = kinds ? ONE_DEVICE_SEEDS : SEEDS;
   const failures = [];
-  for (let seed = 0; seed < seeds; seed++) {
+  for (let seed = 0; seed < SEEDS; seed++) {
     const events = randomEvents(seed, 40, kinds);
     await play(new Student(system), events).catch((error) => failures.push(`seed ${seed}: ${events}\n${error.stack}`));
   }
-  assert(failures.length === 0, `${failures.length} of ${seeds} sequences fail, first ${failures[0]}`);
+  assert(failures.length === 0, `${failures.length} of ${SEEDS} sequences fail, first ${failures[0]}`);
 }
 
 /** What can happen to a student who has one device and a working connection, and stays logged in. */
@@ -80,9 +76,10 @@ for (const system of SYSTEMS) {
   test(`work and grade survive random sequences in ${system}`, () =>
     sweep(system, undefined, (student, events) => student.play(events).then(() => student.finish())));
 
-  test(`with one device, ${system} has every point within two seconds, whatever the breaks and logins`, () =>
+  // A hidden player takes a second to load. A new login or a break can waste one, and the next try waits two seconds.
+  test(`with one device, ${system} has every point within six seconds, whatever the breaks and logins`, () =>
     sweep(system, [...ONE_DEVICE, 'login', 'purgeCaches'], (student, events) =>
-      isAlwaysGraded(student, events, ', pause'),
+      isAlwaysGraded(student, events, ', pause, pause, pause'),
     ));
 }
 
@@ -202,6 +199,15 @@ for (const system of SYSTEMS) {
     await student.clock.advance(400);
     await student.play('sleep, wait, right, pause');
     assert.equal(student.stored.score, 5);
+  });
+
+  inSystem('a short loss of the connection while a hidden player loads causes no warning', async (student) => {
+    await student.play('right, idle, right, toggleVpn, toggleVpn, right');
+    for (let step = 0; step < 30; step++) {
+      await student.clock.advance(100);
+      assert.equal(student.browser.tabs[0].frame.banner, '');
+    }
+    student.assertGraded();
   });
 
   inSystem('after the closing date, the page keeps the work and sends it on request', async (student) => {

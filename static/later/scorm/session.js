@@ -231,7 +231,8 @@ export class Session {
     if (fresh && this.copy.gate.isLocked) await this.#switchTo(fresh, hidden.frame);
     else hidden?.frame.remove();
     this.#isRenewing = false;
-    if (fresh && this.copy.gate.isOpen()) this.save();
+    // A break during the load is no failure: the server only has to be asked again.
+    if (fresh && (this.copy.gate.isOpen() || !this.presence.isAway)) this.save();
     else this.#retryLater();
     this.showState();
   }
