@@ -44,7 +44,7 @@ impl Symptoms {
         }
     }
 
-    /// Notes a partition that is about to be recorded. The order of two descriptions need not be that of their times.
+    /// Notes a partition that is about to be recorded. Two descriptions need not be in chronological order.
     pub(super) fn note_partition(
         &mut self,
         topic: &str,
