@@ -53,6 +53,8 @@ pub use motion::Take;
 pub use parts::canvas::{NARROW_BELOW, WIDE};
 pub use parts::handles::countdown_hit;
 pub use parts::landmarks::Landmarks;
+#[doc(hidden)]
+pub use picture::icons::GAP;
 pub use picture::icons::{CROWN, HEART};
 #[doc(hidden)]
 pub use picture::layout::{SIDE_BY_SIDE, THREE_COLUMNS, enlargement};

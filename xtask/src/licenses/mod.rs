@@ -19,10 +19,11 @@ const PROGRAMS: [(&str, &[&str]); 3] = [
 ];
 
 /// The components that are not crates from a registry, and the files with their licences or notices.
-const OTHER_LICENSES: [(&str, &str); 3] = [
+const OTHER_LICENSES: [(&str, &str); 4] = [
     ("kraftscope\nThe Rust standard library, by The Rust Project Developers", "LICENSE"),
     ("Apache Kafka, under the licence above", "NOTICE"),
     ("The Inter typeface", "static/font/LICENSE.txt"),
+    ("Phosphor Icons", "crates/scenes/LICENSE-ICONS.txt"),
 ];
 
 const INTRODUCTION: &str = "The licences of kraftscope, and of the components in its page and its command.\n\

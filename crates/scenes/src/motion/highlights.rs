@@ -1,8 +1,8 @@
-//! Draws the frames with which a script points at processes, records and links.
+//! Draws the glows and heavier records with which a script points at processes, records and links.
 
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::parts::{self, Look, links, tier};
+use crate::parts::{self, Look, ground, links, tier};
 use crate::picture::layout::{radius, stroke};
 use crate::picture::place::{Place, Records};
 use crate::picture::{Form, Item, Layer, Paint, Shape};
@@ -20,20 +20,19 @@ pub(crate) struct Mark {
 /// The marks of those highlights whose targets the scene shows.
 pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> Vec<Mark> {
     let mut marks: Vec<Mark> = Vec::new();
-    let mut framed = Vec::new();
+    let mut lit = Vec::new();
     for Highlight { target, tone } in highlights {
         let (place, shapes) = match *target {
             Target::Place(place) => {
                 let Some(place) = canvas.find(place).map(|anchor| anchor.place) else { continue };
-                let is_outlined = *tone == Paint::Bad
-                    && canvas.conventions.outlines_isolated_processes
-                    && place.node().is_some_and(|node| canvas.isolated.contains(&node));
-                if is_outlined || framed.contains(&place) {
-                    continue;
+                if !lit.contains(&place) {
+                    lit.push(place);
+                    let shapes = ground::glow_of(&canvas.figures, &canvas.anchors, place, *tone);
+                    let item =
+                        Item::new(format!("{key} {}", marks.len()), ground::GLOW, place.node(), shapes);
+                    marks.push(Mark { place, item });
                 }
-                framed.push(place);
-                let anchors = canvas.anchors.iter().filter(|anchor| anchor.place == place);
-                (place, anchors.map(|anchor| parts::halo(anchor.area, *tone)).collect())
+                continue;
             }
             Target::Records(records) => (records.replica.into(), record_frames(canvas, records, *tone)),
             Target::Removed(replica, ref cell) => {
@@ -57,7 +56,7 @@ pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> 
 }
 
 fn frame(area: Rect, tone: Paint) -> Shape {
-    Shape::rect(area.grow(1.0), radius::RECORD, Paint::None).edged(tone, stroke::THICK)
+    Shape::rect(area, radius::RECORD, Paint::None).edged(tone, stroke::THICK)
 }
 
 fn record_frames(canvas: &Canvas<'_>, records: Records, tone: Paint) -> Vec<Shape> {

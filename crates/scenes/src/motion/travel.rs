@@ -6,7 +6,7 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::handles::Handles;
 use crate::parts::token::{self, ARROWHEAD};
-use crate::parts::tracks::{Delivery, Route, SIGN, Shipment};
+use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Way};
 use crate::parts::{links, stranded, tier};
 use crate::picture::icons::ARROW;
 use crate::picture::layout::stroke;
@@ -39,7 +39,7 @@ pub(crate) struct Flight {
     token: Vec<Shape>,
     size: Rect,
     /// The path of a record, which continues from the wire into the logs.
-    delivery: Option<Curve>,
+    delivery: Option<Way>,
 }
 
 /// How far a beat has come.
@@ -289,7 +289,7 @@ impl Flight {
         let is_dashed = is_lost || is_delayed || matches!(trip.to, Place::Partition(_));
         let mut shapes = vec![if is_dashed { line.dashed() } else { line }];
         if is_lost && progress >= self.span.1 {
-            shapes.extend(links::cut_sign(trail.end()));
+            shapes.extend(links::cut_sign(trail.end(), trail.heading()));
         } else {
             let scale = ARROWHEAD * (trail.length() / ARROWHEAD_LENGTH).min(1.0);
             shapes.push(Shape::new(Form::Icon(ARROW, trail.end(), scale, trail.heading()), tone));

@@ -148,7 +148,7 @@ impl<'v> Scene<'_, 'v> {
     }
 }
 
-/// Where something is drawn. A place can have several anchors, and a highlight frames them all.
+/// Where something is drawn. A place can have several anchors, and a highlight lights them all.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Anchor {
     pub(crate) place: Place,
@@ -178,6 +178,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) area: Rect,
     pub(crate) narrow: bool,
     pub(crate) anchors: Vec<Anchor>,
+    /// The squares of the figures.
+    pub(crate) figures: Vec<Anchor>,
     pub(crate) fonts: Fonts,
     /// The slot of the whole scene, which also has the countdown.
     pub(crate) footer: Rect,
@@ -229,6 +231,7 @@ impl<S> Sheet<S> {
             area: self.area,
             narrow: self.narrow,
             anchors: self.anchors,
+            figures: self.figures,
             fonts: self.fonts,
             footer: self.footer,
             slots: self.slots,
@@ -288,6 +291,7 @@ impl<'a> Canvas<'a> {
             fonts: viewport.fonts,
             footer,
             anchors: Vec::new(),
+            figures: Vec::new(),
             slots: Vec::new(),
             tracks: Rc::new(Gutter::new(Rect::default())),
             wires: Vec::new(),
@@ -406,6 +410,12 @@ impl<'a> Canvas<'a> {
     /// The anchor of a place, or of the place that represents it.
     pub(crate) fn find(&self, place: Place) -> Option<Anchor> {
         self.resolve(place, |place| self.anchors.iter().copied().find(|anchor| anchor.place == place))
+    }
+
+    /// The square of the figure of a place, or of the place that represents it.
+    pub(crate) fn figure(&self, place: Place) -> Option<Rect> {
+        let own = self.find(place)?.place;
+        self.figures.iter().find(|figure| figure.place == own).map(|figure| figure.area)
     }
 
     /// The area of an offset in a replica's log, if it is shown.

@@ -1,9 +1,10 @@
-//! The card of a process that has no log on the stage: its name, some facts and a slot.
+//! A process that has no log on the stage: its figure, and beside that its name, some facts and a slot.
 
 use crate::controls;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{Figure, Kind};
 use crate::parts::slots::Align;
 use crate::parts::{self, sites};
 use crate::picture::layout::{Fonts, line_height, space};
@@ -17,8 +18,11 @@ use kraftscope_core::znode::Path;
 
 /// The width that a tall card needs.
 pub(crate) const TALL_WIDTH: f64 = 172.0;
-/// The space left of a card's text.
+/// The space at the ends of a card's progress bar.
 const PADDING: f64 = 10.0;
+/// The greatest sizes of the figure in a card of several lines and of two.
+const FIGURE: f64 = 46.0;
+const SMALL_FIGURE: f64 = 30.0;
 const BAR_HEIGHT: f64 = 4.0;
 /// The width of the longest label on one line, in ems.
 const LABEL_EMS: f64 = 14.16;
@@ -53,6 +57,8 @@ pub(crate) struct Card {
 
 /// The areas of a card.
 pub(crate) struct Areas {
+    /// A square.
+    pub(crate) figure: Rect,
     pub(crate) title: Rect,
     /// It is one line high, except in a tall card.
     pub(crate) facts: Rect,
@@ -72,8 +78,7 @@ impl CardForm {
     pub(crate) fn height(self, fonts: Fonts) -> f64 {
         match self {
             CardForm::Tall(lines) => {
-                let text = line_height(fonts.name) + lines as f64 * fact_pitch(fonts);
-                text + fonts.label_height(2) + 2.0 * space::SNUG
+                SMALL_FIGURE + lines as f64 * fact_pitch(fonts) + fonts.label_height(2) + space::TIGHT
             }
             CardForm::Low(lines) => {
                 line_height(fonts.name) + lines as f64 * fact_pitch(fonts) + space::TIGHT + space::SNUG
@@ -84,29 +89,37 @@ impl CardForm {
     }
 
     fn arrange(self, area: Rect, fonts: Fonts, title_width: f64) -> Areas {
+        let mut inner = area.inset(space::HAIR, 0.0);
         if let CardForm::Tall(_) = self {
-            let mut inner = area.inset(space::TIGHT, space::SNUG);
             // The slot is low enough for a fact to stay above a label of one line.
-            let slot = area.inset(space::TIGHT, space::TIGHT).cut_bottom(fonts.label_height(2));
-            inner.cut_left(PADDING - space::TIGHT);
-            return Areas { title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
+            let slot = area.inset(space::TIGHT, space::HAIR).cut_bottom(fonts.label_height(2));
+            let mut title = inner.cut_top(SMALL_FIGURE);
+            return Areas { figure: cut_figure(&mut title, SMALL_FIGURE), title, facts: inner, slot };
         }
         if let CardForm::Low(lines) = self {
-            let mut inner = area.inset(PADDING, space::TIGHT);
-            let slot = area.inset(space::HAIR, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
-            return Areas { title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
+            let figure = cut_figure(&mut inner, FIGURE.min(area.h - space::SNUG));
+            let slot = inner.inset(0.0, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
+            inner.cut_top(space::TIGHT);
+            return Areas { figure, title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
         }
         let second_line = if self == CardForm::TwoLines { line_height(fonts.small) } else { 0.0 };
-        let mut inner = Rect::around(area.middle(), area.w, fonts.label_height(1) + second_line);
-        inner.cut_left(space::NORMAL);
-        inner.cut_right(space::HAIR);
+        inner = Rect::around(inner.middle(), inner.w, fonts.label_height(1) + second_line);
+        let size = SMALL_FIGURE.min(inner.h - space::HAIR);
+        let figure = cut_figure(&mut inner, size);
         let mut line = inner.cut_top(fonts.label_height(1));
         let title = line.cut_left(title_width + space::NORMAL);
         if self == CardForm::TwoLines {
-            return Areas { title, facts: inner, slot: line };
+            return Areas { figure, title, facts: inner, slot: line };
         }
-        Areas { title, facts: line, slot: line.cut_right(slot_width(fonts).min(line.w)) }
+        Areas { figure, title, facts: line, slot: line.cut_right(slot_width(fonts).min(line.w)) }
     }
+}
+
+/// Takes a square of this size and a gap from the left of `area`.
+pub(crate) fn cut_figure(area: &mut Rect, size: f64) -> Rect {
+    let square = Rect::around(area.cut_left(size).middle(), size, size);
+    area.cut_left((size / 5.0).round());
+    square
 }
 
 impl Card {
@@ -125,6 +138,22 @@ impl Card {
     /// The same for a tall card that the caller has arranged.
     pub(crate) fn draw_in(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, areas: Areas) {
         self.fill(scene, canvas, area, areas, CardForm::Tall(0));
+    }
+
+    fn figure(&self, scene: &Scene<'_, '_>) -> Figure {
+        match self.place {
+            Place::Node(node) | Place::ControllerRole(node) if self.tone == Paint::Heart => {
+                Figure { kind: Kind::Controller, ..Figure::of(scene, node, self.health) }
+            }
+            Place::Node(node) | Place::ControllerRole(node) => Figure::of(scene, node, self.health),
+            Place::Replica(replica) => Figure::of(scene, replica.broker, self.health),
+            Place::ZooKeeper => Figure::new(Kind::ZooKeeper),
+            Place::Cleaner => Figure::new(Kind::Cleaner),
+            Place::Store => Figure::new(Kind::Store),
+            Place::Controllers | Place::Partition(_) | Place::Scene => {
+                Figure { is_idle: true, ..Figure::new(Kind::Controller) }
+            }
+        }
     }
 
     /// Its producer, if it has the button *Send*.
@@ -146,9 +175,10 @@ impl Card {
         let size = if is_tall { fonts.name } else { fonts.text };
         let title = fit_bold(&self.title, areas.title.w, size);
         let title_width = bold_width_of(&title, size);
-        let (health, fault) = parts::condition(canvas, node, self.health);
+        let (_, fault) = parts::condition(canvas, node, self.health);
+        self.figure(scene).draw(canvas, self.place, areas.figure);
         let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
-        canvas.add(format!("card {}", self.place), Layer::Front, node, vec![parts::body(area, health), name]);
+        canvas.add(format!("card {}", self.place), Layer::Front, node, vec![name]);
         canvas.attribute(self.place);
         if let Some(producer) = self.sender(scene) {
             if !is_tall {

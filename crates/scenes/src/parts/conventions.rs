@@ -3,8 +3,6 @@
 /// How a scene differs from a plain close-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Conventions {
-    /// An isolated process gets a red outline, which a red highlight would only repeat.
-    pub(crate) outlines_isolated_processes: bool,
     /// A process may be too small for a slot, or be left out for lack of room.
     pub(crate) has_crowds: bool,
     /// A ballot is counted in a tally when it arrives, before the cluster has changed.
@@ -19,7 +17,6 @@ pub(crate) struct Conventions {
 
 impl Conventions {
     pub(crate) const CLOSE_UP: Conventions = Conventions {
-        outlines_isolated_processes: true,
         has_crowds: false,
         has_tallies: false,
         shows_failed_elections: true,

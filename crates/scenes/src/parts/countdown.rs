@@ -2,7 +2,7 @@
 
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::Canvas;
-use crate::parts::{halo, remaining};
+use crate::parts::{ground, remaining};
 use crate::picture::layout::{line_height, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, width_of};
@@ -80,7 +80,7 @@ pub(crate) fn read(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Read
     }
 }
 
-/// Draws the countdown on its wire or in the footer, and frames the process that it is about.
+/// Draws the countdown on its wire or in the footer, and lights the process that it is about.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, countdown: Option<Countdown>, now: Time) {
     if let Some(countdown) = countdown {
         show(canvas, countdown, read(canvas, countdown, now), now);
@@ -112,13 +112,9 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         // A voter whose timer runs out has not failed itself.
         let is_voter =
             matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection | Timeout::QuorumFetch);
-        let frame = halo(anchor.area, if is_voter { Paint::Blue } else { Paint::Bad });
-        canvas.add(
-            format!("waited for {}", countdown.node),
-            Layer::Marker,
-            Some(countdown.node),
-            vec![frame],
-        );
+        let tone = if is_voter { Paint::Blue } else { Paint::Bad };
+        let glow = ground::glow_of(&canvas.figures, &canvas.anchors, anchor.place, tone);
+        canvas.add(format!("waited for {}", countdown.node), ground::GLOW, Some(countdown.node), glow);
     }
 }
 

@@ -1,10 +1,10 @@
 //! Marks the options of a question. A mark is part of the layout, so it moves with its process or its offsets.
 
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Curve, Point, Rect};
 use crate::guess::{Guess, GuessStatus, letter};
 use crate::parts::canvas::{Canvas, Cell};
-use crate::picture::icons::{CROSS, TICK};
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::icons::{DIAMOND, TICK};
+use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Picture, Shape};
 use kraftscope_tutorials::Spot;
@@ -12,7 +12,7 @@ use kraftscope_tutorials::Spot;
 /// Starts the key of a mark. The indexes of its option and of its area follow.
 const KEY: &str = "guess ";
 /// The radius of the badge with the option's letter, in ems of small print.
-const BADGE_EMS: f64 = 0.72;
+const BADGE_EMS: f64 = 0.92;
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     let guesses = canvas.stage.guesses;
@@ -21,28 +21,46 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     if is_open(canvas) && all.iter().any(Vec::is_empty) {
         return;
     }
-    let margin = if canvas.narrow { 0.0 } else { space::HAIR };
     for (guess, areas) in guesses.iter().zip(&all) {
         let owner = if let [spot] = &guess.spots[..] { spot.node() } else { None };
-        for (index, own) in areas.iter().enumerate() {
-            // A frame around another one is larger, and has its badge at the far end.
-            let inner = all.iter().flatten().find(|other| other.w < own.w && own.contains(other.middle()));
-            let frame = own.grow(if inner.is_some() { margin + space::TIGHT } else { margin });
-            let badge = match inner {
-                // At a corner, it could belong to either of two lanes.
-                _ if matches!(guess.spots[..], [Spot::Node(_), ..]) => {
-                    frame.at(1.0, 0.5).by(space::HAIR, 0.0)
-                }
-                Some(inner) if inner.middle().x > own.middle().x => {
-                    frame.at(0.0, 1.0).by(space::SNUG, space::TIGHT)
-                }
-                _ => frame.at(1.0, 1.0).by(-space::SNUG, space::TIGHT),
+        for (index, &area) in areas.iter().enumerate() {
+            let shapes = match guess.spots.iter().find_map(|spot| figure_in(canvas, spot, area)) {
+                Some(figure) => on_figure(canvas, guess, area, figure),
+                None => under_records(canvas, guess, area, &all),
             };
-            let shapes = mark(canvas, guess, frame, badge);
             canvas.add(format!("{KEY}{} {index}", guess.option), Layer::Front, owner, shapes);
             canvas.omit();
         }
     }
+}
+
+/// The square of a spot's process, if that is in this area. Without a figure, the end of the area takes its place.
+fn figure_in(canvas: &Canvas<'_>, spot: &Spot, area: Rect) -> Option<Rect> {
+    let Spot::Node(node) = spot else { return None };
+    let anchor = canvas.find(Place::Node(*node)).filter(|anchor| area.contains(anchor.area.middle()))?;
+    Some(canvas.figure(anchor.place).unwrap_or(Rect::around(anchor.area.at(1.0, 0.5), 0.0, 0.0)))
+}
+
+/// A letter on the lower left corner of a figure, where it has neither a crown nor a badge.
+fn on_figure(canvas: &Canvas<'_>, guess: &Guess, area: Rect, figure: Rect) -> Vec<Shape> {
+    let inset = (figure.w / 2.0 - BADGE_EMS * canvas.fonts.small - space::NORMAL).clamp(-space::TIGHT, 0.0);
+    mark(canvas, guess, area, figure.at(0.0, 1.0).by(inset, 0.0))
+}
+
+/// A bracket below some records, with the letter on it. Below another option's, it is lower.
+fn under_records(canvas: &Canvas<'_>, guess: &Guess, area: Rect, all: &[Vec<Rect>]) -> Vec<Shape> {
+    let inner = all.iter().flatten().find(|other| other.w < area.w && area.contains(other.middle()));
+    let area = area.grow(if inner.is_some() { space::SNUG } else { 0.0 });
+    let [left, right] = [0.0, 1.0].map(|side| area.at(side, 1.0).by(0.0, space::SNUG));
+    let at = match inner {
+        Some(inner) if inner.middle().x > area.middle().x => left.by(space::WIDE, space::TIGHT),
+        Some(_) => right.by(-space::WIDE, space::TIGHT),
+        None => left.towards(right, 0.5).by(0.0, space::TIGHT),
+    };
+    let bracket = Curve::bends(&[left.by(0.0, -space::NORMAL), left, right, right.by(0.0, -space::NORMAL)]);
+    let mut shapes = mark(canvas, guess, area, at);
+    shapes.insert(2, Shape::curve(bracket, Paint::Ink, stroke::MEDIUM));
+    shapes
 }
 
 fn is_open(canvas: &Canvas<'_>) -> bool {
@@ -80,22 +98,27 @@ fn union(a: Rect, b: Rect) -> Rect {
     Rect::spanning(start, Point::new(a.right().max(b.right()), a.bottom().max(b.bottom())))
 }
 
-/// The frame, and a badge as near to `at` as the picture allows.
-fn mark(canvas: &Canvas<'_>, guess: &Guess, frame: Rect, at: Point) -> Vec<Shape> {
+/// The invisible areas that can be clicked, and a letter as near to `at` as the picture allows. A wrong guess is only
+/// grey, because red is a failure of the cluster.
+fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let reach = BADGE_EMS * size;
     let centre = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach).nearest(at);
-    let name = |ink| Shape::text(centre, letter(guess.option), size, ink).bold().centred();
-    let icon = |path| Shape::icon(path, centre, reach / 16.0, Paint::Panel);
-    let (tone, ground, sign) = match guess.status {
-        GuessStatus::Open => (Paint::Blue, Paint::Panel, name(Paint::Blue)),
-        GuessStatus::Chosen => (Paint::Blue, Paint::Blue, name(Paint::Panel)),
-        GuessStatus::Right => (Paint::Ok, Paint::Ok, icon(TICK)),
-        GuessStatus::Wrong => (Paint::Bad, Paint::Bad, icon(CROSS)),
+    let (ground, edge, ink) = match guess.status {
+        GuessStatus::Open => (Paint::Panel, Paint::Ink, Paint::Ink),
+        GuessStatus::Chosen => (Paint::Ink, Paint::Panel, Paint::Panel),
+        GuessStatus::Right => (Paint::Ok, Paint::Panel, Paint::Panel),
+        GuessStatus::Wrong => (Paint::Bed, Paint::Faint, Paint::Quiet),
+    };
+    let scale = reach / 10.0;
+    let sign = match guess.status {
+        GuessStatus::Right => Shape::icon(TICK, centre, scale / 2.0, ink),
+        _ => Shape::text(centre, letter(guess.option), size, ink).bold().centred(),
     };
     vec![
-        Shape::rect(frame, radius::CARD.min(frame.w / 6.0), Paint::None).edged(tone, stroke::MEDIUM).dashed(),
-        Shape::new(Form::Arc(centre, reach, 1.0), ground).edged(tone, stroke::THIN),
+        Shape::rect(area, 0.0, Paint::None).faded(0.0),
+        Shape::new(Form::Arc(centre, reach, 1.0), Paint::None).faded(0.0),
+        Shape::icon(DIAMOND, centre, scale, ground).edged(edge, stroke::THIN / scale),
         sign,
     ]
 }
@@ -113,7 +136,7 @@ pub(crate) fn invite(canvas: &mut Canvas<'_>) {
 }
 
 impl Picture {
-    /// The option of each mark, with the area of its frame and that of its badge.
+    /// The option of each mark, with its area and the area of its letter.
     pub fn guesses(&self) -> impl Iterator<Item = (usize, [Rect; 2])> {
         self.items.iter().filter_map(|item| {
             let (option, _) = item.key.strip_prefix(KEY)?.split_once(' ')?;

@@ -150,7 +150,7 @@ fn pale(item: &mut Item) {
         return;
     };
     match (ground.fill, ground.stroke.0) {
-        (Paint::Record(_), _) => ground.opacity = RECORD_OPACITY,
+        (fill, _) if fill.is_record() => ground.opacity = RECORD_OPACITY,
         (Paint::Panel, Paint::None) => ground.fill = Paint::Paper,
         (Paint::Panel, edge) => {
             let edge = if edge == Paint::Line { Paint::Faint } else { edge };

@@ -1,8 +1,8 @@
 //! The things in a picture that a student can ask about, and that a decision compares.
 
 use crate::geometry::{Point, Rect};
-use crate::parts;
 use crate::parts::canvas::{Anchor, Canvas, Cell};
+use crate::parts::ground;
 use crate::picture::layout::{MIN_TARGET, radius, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape, icons};
@@ -52,6 +52,7 @@ pub struct Landmarks {
     areas: Vec<(Landmark, Rect)>,
     cells: Vec<Cell>,
     anchors: Vec<Anchor>,
+    figures: Vec<Anchor>,
 }
 
 impl Landmarks {
@@ -60,6 +61,7 @@ impl Landmarks {
             areas: canvas.landmarks.clone(),
             cells: canvas.cells.clone(),
             anchors: canvas.anchors.clone(),
+            figures: canvas.figures.clone(),
         }
     }
 
@@ -82,7 +84,7 @@ impl Landmarks {
         for is_deciding in [false, true] {
             for check in decision.checks.iter().filter(|check| check.decided == is_deciding) {
                 let tone = match check.status {
-                    _ if check.question.is_term() && check.decided => Paint::Lead,
+                    _ if check.question.is_term() && check.decided => Paint::Blue,
                     _ if check.question.is_term() => Paint::Quiet,
                     Status::Passed => Paint::Ok,
                     Status::Failed => Paint::Bad,
@@ -127,7 +129,7 @@ impl Comparison<'_> {
                 framed(Landmark::Isr(partition?))
             }
             (Origin::Setting(_) | Origin::Majority, _) => None,
-            _ => self.halo(operand.node.or(self.check.node).unwrap_or(node)),
+            _ => self.glow(operand.node.or(self.check.node).unwrap_or(node)),
         }
     }
 
@@ -167,10 +169,11 @@ impl Comparison<'_> {
         Shape::rect(area.grow(1.0), radius::RECORD, Paint::None).edged(self.tone, stroke::THICK)
     }
 
-    fn halo(&self, node: NodeId) -> Option<Shape> {
+    fn glow(&self, node: NodeId) -> Option<Shape> {
         let find = |place| self.landmarks.anchors.iter().find(|anchor| anchor.place == place);
         let replica = self.decision.partition.and_then(|partition| find(Place::replica(partition, node)));
         let anchor = replica.or_else(|| find(Place::Node(node)))?;
-        Some(parts::halo(anchor.area, self.tone))
+        let figure = self.landmarks.figures.iter().find(|figure| figure.place == anchor.place);
+        Some(ground::aura(figure.map_or(anchor.area, |figure| figure.area), self.tone))
     }
 }

@@ -3,8 +3,8 @@
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::tracks::{Route, SIGN};
-use crate::picture::icons::CROSS;
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::icons::GAP;
+use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::script::{Message, Script, Track, Trip};
@@ -15,13 +15,13 @@ use kraftscope_words::caption::distinct;
 
 /// The loss rate, in parts per million, of a link that delivers nothing.
 const TOTAL_LOSS: u32 = 1_000_000;
-const CROSS_SCALE: f64 = 0.8;
 
-/// A gap in a line with a cross in it. A refusal is a filled disc instead.
-pub(crate) fn cut_sign(at: Point) -> Vec<Shape> {
+/// A gap in a line, between two red ends. It has no cross, which is the sign of a crash. `heading` is the direction of
+/// the line in degrees.
+pub(crate) fn cut_sign(at: Point, heading: f64) -> Vec<Shape> {
     vec![
         Shape::rect(Rect::around(at, SIGN, SIGN), SIGN / 2.0, Paint::Paper),
-        Shape::icon(CROSS, at, CROSS_SCALE, Paint::Bad),
+        Shape::new(Form::Icon(GAP, at, 1.0, heading), Paint::Bad),
     ]
 }
 
@@ -30,11 +30,13 @@ pub(crate) fn route(canvas: &Canvas<'_>, a: NodeId, b: NodeId) -> Option<Route> 
     canvas.route(Trip { from: a.into(), to: b.into(), track: Track::Link })
 }
 
-/// Draws the links between visible processes that are cut or lose every message.
+/// Draws the links between visible processes that are cut or lose every message. An isolated process has a
+/// badge instead, because a line for each of its links would hide the scene.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script) {
     for node in distinct(canvas.anchors.iter().filter_map(|anchor| anchor.place.node())) {
         if is_isolated(view, node) {
-            outline_isolated(canvas, node);
+            canvas.isolated.push(node);
+            canvas.mention(node, |canvas| canvas.stage.text("say.isolated"));
         }
     }
     for link in view.links.iter().filter(|link| link.cut || link.loss >= TOTAL_LOSS) {
@@ -77,7 +79,7 @@ pub(crate) fn draw_cut(canvas: &mut Canvas<'_>, route: Route, [a, b]: [NodeId; 2
     canvas.cuts.push(([a, b], cross));
     canvas.wires.push(route.path);
     let mut shapes = vec![Shape::curve(route.path, Paint::Bad, stroke::THIN).dashed()];
-    shapes.extend(cut_sign(cross));
+    shapes.extend(cut_sign(cross, route.path.until(route.path.nearest(cross).max(0.01)).heading()));
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
     let label = canvas.stage.fill("link", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
     canvas.explain(Place::Scene, |_| label.clone());
@@ -102,14 +104,4 @@ fn is_cut_from_card(canvas: &Canvas<'_>, view: &ClusterView, a: NodeId, b: NodeI
 pub(crate) fn fault_point(canvas: &Canvas<'_>, route: Route, [a, b]: [NodeId; 2]) -> Point {
     let own = canvas.tracks.fault_point(canvas, Trip { from: a.into(), to: b.into(), track: Track::Link });
     own.unwrap_or_else(|| route.path.at(f64::midpoint(route.entry, route.exit)))
-}
-
-/// An isolated process gets one outline, because a line for each of its links would hide the scene.
-fn outline_isolated(canvas: &mut Canvas<'_>, node: NodeId) {
-    canvas.isolated.push(node);
-    let anchors = canvas.anchors.iter().filter(|anchor| anchor.place.node() == Some(node));
-    let outlines = anchors.map(|anchor| Shape::rect(anchor.area.grow(1.0), radius::CARD, Paint::None));
-    let shapes = outlines.map(|outline| outline.edged(Paint::Bad, stroke::THICK).dashed()).collect();
-    canvas.add(format!("cut off {node}"), Layer::Marker, Some(node), shapes);
-    canvas.explain(node, |canvas| canvas.stage.text("say.isolated"));
 }

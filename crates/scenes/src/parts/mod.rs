@@ -11,7 +11,9 @@ pub(crate) mod conventions;
 pub(crate) mod countdown;
 pub(crate) mod election;
 pub(crate) mod facts;
+pub(crate) mod figure;
 pub(crate) mod gauges;
+pub(crate) mod ground;
 pub(crate) mod guesses;
 pub(crate) mod handles;
 pub(crate) mod hearsay;
@@ -30,31 +32,30 @@ pub(crate) mod tier;
 pub(crate) mod token;
 pub(crate) mod tracks;
 pub(crate) mod voter;
+pub(crate) mod wires;
 
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
-use crate::picture::icons::{CROSS, HEART, PAUSE, POWER};
+use crate::picture::icons::{CORNER, HEART, POWER};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Replica};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Form, Hit, Layer, Paint, Shape};
 use crate::state::committed::is_committed;
 use crate::state::partitions::record_lines;
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::client::transactional::Phase;
-use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
+use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{CellView, Health, PartitionView, ProducerView, ReplicaView, TransactionFate};
 use kraftscope_tutorials::Sign;
 use std::ops::RangeInclusive;
 
+/// The width of a session ring's line, as a part of its radius.
+const RIM_SHARE: f64 = 0.26;
+
 /// The colour of a process, which its name also has in captions.
 pub(crate) const fn tone(node: NodeId) -> Paint {
-    match node.kind() {
-        NodeKind::Producer => Paint::Producer,
-        NodeKind::Consumer => Paint::Consumer,
-        NodeKind::Controller | NodeKind::ZooKeeper => Paint::Heart,
-        NodeKind::Broker => Paint::Blue,
-    }
+    figure::Kind::of(node).tone()
 }
 
 /// The body of a process.
@@ -88,7 +89,7 @@ pub(crate) fn fault_sign(canvas: &mut Canvas<'_>, node: NodeId, health: Health, 
 /// A broker's [`fault_label`], or `shutting down`.
 pub(crate) fn broker_label(canvas: &Canvas<'_>, broker: NodeId, health: Health) -> Option<(String, Paint)> {
     if canvas.stopping.contains(&broker) {
-        return Some((canvas.stage.text("cluster.stopping"), Paint::Lead));
+        return Some((canvas.stage.text("cluster.stopping"), Paint::WARNING));
     }
     fault_label(canvas, health)
 }
@@ -108,7 +109,7 @@ pub(crate) fn condition(
     }
 }
 
-/// A ring that shows how much of a session is left, around a sign of the process's health.
+/// A ring around a heart, which shows how much of a session is left. Without a session, it is invisible.
 pub(crate) fn vitals(
     canvas: &mut Canvas<'_>,
     node: NodeId,
@@ -128,26 +129,24 @@ pub(crate) fn vitals(
     if let Some(left) = left {
         canvas.mention(node, |canvas| canvas.stage.count("say.session", (left.min(1.0) * 100.0).round()));
     }
-    let width = if radius < 12.0 { 3.5 } else { 6.0 };
+    let width = (radius * RIM_SHARE).max(stroke::MEDIUM);
     let is_stopping = canvas.stopping.contains(&node);
     let (icon, paint) = match health {
-        Health::Up if is_stopping => (POWER, Paint::Lead),
-        Health::Up if left == Some(0.0) => (HEART, Paint::Line),
-        Health::Up => (HEART, Paint::Heart),
-        Health::Paused => (PAUSE, Paint::Quiet),
-        Health::Down => (CROSS, Paint::Bad),
+        Health::Up if is_stopping => (POWER, Paint::WARNING),
+        Health::Up if left != Some(0.0) => (HEART, Paint::Heart),
+        Health::Up | Health::Paused | Health::Down => (HEART, Paint::Faint),
     };
     let ring = match left {
         Some(..0.4) => Paint::Bad,
         _ if is_stopping => Paint::Amber,
         _ => Paint::Heart,
     };
-    let shown = f64::from(u8::from(left.is_some()));
-    vec![
-        Shape::arc(centre, radius, 1.0, Paint::Line, width).faded(shown),
-        Shape::arc(centre, radius, left.unwrap_or(0.0), ring, width).faded(shown),
-        Shape::icon(icon, centre, radius / 24.0, paint).faded(if health == Health::Up { shown } else { 1.0 }),
-    ]
+    let shapes = [
+        Shape::new(Form::Arc(centre, radius, 1.0), Paint::Paper).edged(Paint::Line, width),
+        Shape::arc(centre, radius, left.unwrap_or(0.0), ring, width),
+        Shape::icon(icon, centre.by(0.0, 0.5), radius / 20.0, paint),
+    ];
+    shapes.map(|shape| shape.faded(f64::from(u8::from(left.is_some())))).into()
 }
 
 /// The fraction of the time from `since` to `due` that is left at `now`.
@@ -193,6 +192,9 @@ const LARGE_TEXT_SHARE: f64 = 0.2;
 const LARGE_TEXT: RangeInclusive<f64> = 18.0..=24.0;
 /// The greatest share of a record's width that a corner takes.
 const MAX_ROUNDNESS: f64 = 0.22;
+/// The scale of a record's blue corner, for each unit of the record's size and at most.
+const CORNER_SHARE: f64 = 0.04;
+const MAX_CORNER_SCALE: f64 = 1.6;
 
 /// One record. It always has the same number of shapes, so that it can turn from hatched to solid.
 pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Look) -> Vec<Shape> {
@@ -208,13 +210,16 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         (Some(TransactionFate::Committed), _) => (Paint::Ok, Paint::Panel, edge),
         (Some(_), _) => (Paint::Bad, Paint::Panel, edge),
         (None, Some(TransactionFate::Open)) => {
-            (Paint::LeadBed, Paint::Ink, edge.edged(Paint::Lead, stroke::THIN).dashed())
+            (Paint::WARNING_BED, Paint::Ink, edge.edged(Paint::WARNING, stroke::THIN).dashed())
         }
         (None, Some(TransactionFate::Aborted)) => {
             (Paint::BadBed, Paint::Ink, edge.edged(Paint::Bad, stroke::THIN))
         }
         _ if canvas.has_small_records && small_record::is_no_op(cell) => (Paint::Bed, Paint::Quiet, edge),
-        _ if look.offline && !canvas.is_drawn => (Paint::Line, Paint::Ink, edge),
+        _ if look.offline && !canvas.is_drawn => {
+            let outline = if look.committed { Paint::None } else { Paint::Faint };
+            (Paint::Line, Paint::Ink, edge.edged(outline, stroke::THIN))
+        }
         _ => (colour, Paint::Ink, edge),
     };
     let is_hatched = !look.committed && !cell.removed;
@@ -225,24 +230,15 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
             .unwrap_or_else(|| record_texts(canvas, area, cell, ink))
             .into()
     };
-    let hatch = hatching(area, &edge, &texts).faded(f64::from(u8::from(is_hatched)));
+    let hatch = record_box(area, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
+    // The stripes are faint, so a blue corner repeats them where the edge shows a divergence or a transaction.
+    let has_corner = is_hatched && !matches!(edge.stroke.0, Paint::Blue | Paint::Faint);
+    let scale = (area.w.min(area.h) * CORNER_SHARE).min(MAX_CORNER_SCALE);
+    let corner = Shape::icon(CORNER, area.at(1.0, 0.0), scale, Paint::Blue);
     let mut shapes = vec![record_box(area, fill), hatch, edge];
     shapes.extend(texts);
+    shapes.push(corner.faded(f64::from(u8::from(has_corner))));
     shapes
-}
-
-/// The stripes of an uncommitted record. They are faint, so if its `edge` shows a divergence or a transaction, they get
-/// the blue outline just inside that, unless it would run through the `texts`.
-fn hatching(area: Rect, edge: &Shape, texts: &[Shape]) -> Shape {
-    let (paint, width) = edge.stroke;
-    let inset = (width + stroke::THIN) / 2.0;
-    let inner = area.grow(-inset);
-    let has_room = texts.iter().filter_map(Shape::text_area).all(|text| inner.encloses(&text));
-    if matches!(paint, Paint::None | Paint::Blue) || !has_room {
-        return record_box(area, Paint::Hatch);
-    }
-    let corner = (record_radius(area) - inset).max(0.0);
-    Shape::rect(inner, corner, Paint::Hatch).edged(Paint::Blue, stroke::THIN)
 }
 
 /// The shape of a record.
@@ -381,7 +377,7 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
 /// The state of a producer's transaction.
 pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Option<(String, Paint)> {
     let (key, paint) = match producer.transaction.as_ref()?.phase {
-        Phase::InTransaction => ("transaction.open", Paint::Lead),
+        Phase::InTransaction => ("transaction.open", Paint::WARNING),
         Phase::Committing => ("transaction.committing", Paint::Ok),
         Phase::Aborting => ("transaction.aborting", Paint::Bad),
         Phase::AbortableError | Phase::FatalError => ("transaction.failed", Paint::Bad),
@@ -405,11 +401,6 @@ pub(crate) fn reader_mark(
     canvas.explain(Place::Partition(partition), |canvas| {
         canvas.stage.fill("say.reader", &[("node", canvas.name(consumer)), ("n", offset.to_string())])
     });
-}
-
-/// A frame that draws the eye to a process.
-pub(crate) fn halo(area: Rect, paint: Paint) -> Shape {
-    Shape::rect(area.grow(0.5), (area.h / 3.0).min(12.0), Paint::None).edged(paint, 3.5)
 }
 
 /// The scene of something that does not exist yet, or not any more.

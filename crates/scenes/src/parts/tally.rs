@@ -71,7 +71,8 @@ pub(crate) fn draw_side_by_side(canvas: &mut Canvas<'_>, tallies: &[Tally], area
     }
 }
 
-/// A voter's seat in a tally, with its answer once that has arrived. As in the labels, only a binding one is filled.
+/// A voter's seat in a tally, which is dashed until its answer has arrived. As in the labels, only a binding one is
+/// filled.
 pub(crate) fn chip(
     canvas: &Canvas<'_>,
     area: Rect,
@@ -85,17 +86,18 @@ pub(crate) fn chip(
         Some(false) => ("✕", Paint::Bad, Paint::BadBed),
         None => ("", Paint::Quiet, Paint::Panel),
     };
-    let number = voter.number();
-    let mut text = format!("{number} {sign}");
-    if answer.is_none() || bold_width_of(&text, size) + space::SNUG > area.w {
-        text = format!("{number}{sign}");
-    }
+    let mut text = format!("{}{sign}", voter.number());
     if bold_width_of(&text, size) > area.w {
-        text = number.to_string();
+        text = voter.number().to_string();
     }
     let is_filled = answer.is_some() && is_binding;
+    let seat = Shape::rect(area, space::SNUG, if is_filled { tone } else { bed });
+    let seat = match answer {
+        Some(_) => seat.edged(tone, stroke::THIN),
+        None => Shape { dashes: "3 4", ..seat.edged(Paint::Faint, stroke::THIN) },
+    };
     [
-        Shape::rect(area, area.h / 2.0, if is_filled { tone } else { bed }).edged(tone, stroke::THIN),
+        seat,
         Shape::text(area.middle(), text, size, if is_filled { Paint::Panel } else { tone }).bold().centred(),
     ]
 }

@@ -33,9 +33,19 @@ pub(crate) struct Shipment {
 /// The path of a record's centre.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Delivery {
-    pub(crate) path: Curve,
+    pub(crate) path: Way,
     /// The record's area around the origin, or `None` if the track has room only for an icon.
     pub(crate) size: Option<Rect>,
+}
+
+/// A part of a wire, with straight runs into the logs at its ends.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Way {
+    pub(crate) start: Point,
+    pub(crate) wire: Curve,
+    /// The fractions of the wire between which it is used.
+    pub(crate) part: (f64, f64),
+    pub(crate) end: Point,
 }
 
 /// An area beside a wire that has no process and no text in it.
@@ -84,6 +94,46 @@ pub(crate) trait Tracks: Debug {
     /// The path from a compacted record to its replacement, if the scene has a track between records.
     fn replacement(&self, _canvas: &Canvas<'_>, _replacement: Replacement) -> Option<Curve> {
         None
+    }
+}
+
+impl From<Curve> for Way {
+    fn from(wire: Curve) -> Way {
+        Way { start: wire.at(0.0), wire, part: (0.0, 1.0), end: wire.end() }
+    }
+}
+
+impl Way {
+    /// The lengths of its three pieces.
+    fn lengths(&self) -> [f64; 3] {
+        let (entry, exit) = self.part;
+        [
+            self.start.distance(self.wire.at(entry)),
+            self.wire.length() * (exit - entry),
+            self.wire.at(exit).distance(self.end),
+        ]
+    }
+
+    /// The point at this fraction of its length.
+    pub(crate) fn at(&self, fraction: f64) -> Point {
+        let (entry, exit) = self.part;
+        let [first, middle, last] = self.lengths();
+        let covered = (first + middle + last) * fraction;
+        if covered < first {
+            self.start.towards(self.wire.at(entry), covered / first)
+        } else if covered < first + middle {
+            self.wire.at(entry + (exit - entry) * (covered - first) / middle)
+        } else {
+            self.end.towards(self.wire.at(exit), (first + middle + last - covered) / last.max(f64::EPSILON))
+        }
+    }
+
+    /// The fraction of it at which its wire is nearest to `point`.
+    pub(crate) fn nearest(&self, point: Point) -> f64 {
+        let (entry, exit) = self.part;
+        let [first, middle, last] = self.lengths();
+        let along = (self.wire.nearest(point).min(exit) - entry).max(0.0);
+        (first + self.wire.length() * along) / (first + middle + last).max(1.0)
     }
 }
 

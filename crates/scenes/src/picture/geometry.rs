@@ -17,7 +17,9 @@ impl Point {
 
     /// How far it is to `other`.
     pub fn distance(self, other: Point) -> f64 {
-        (self.x - other.x).hypot(self.y - other.y)
+        let across = self.x - other.x;
+        let down = self.y - other.y;
+        (across * across + down * down).sqrt()
     }
 
     /// The place at `t` (0 to 1) of the way to `other`.
@@ -128,6 +130,8 @@ impl Point {
 
 /// The most points of a [`Curve::Bends`].
 const MAX_POINTS: usize = 6;
+/// The number of straight legs that approximate a [`Curve::Smooth`].
+const SMOOTH_LEGS: usize = 10;
 
 /// A way from one point to another.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -161,6 +165,23 @@ impl Curve {
         Curve::Smooth([from, Point::new(x, from.y), Point::new(x, to.y), to])
     }
 
+    /// A turn that leaves `from` towards `corner`, and arrives from there.
+    pub(crate) const fn turn(from: Point, corner: Point, to: Point) -> Curve {
+        Curve::Smooth([from, corner, corner, to])
+    }
+
+    /// An arc that leaves and arrives horizontally, and reaches this far to the right of its ends.
+    pub(crate) fn bow(from: Point, to: Point, reach: f64) -> Curve {
+        let pull = reach * 4.0 / 3.0;
+        Curve::Smooth([from, from.by(pull, 0.0), to.by(pull, 0.0), to])
+    }
+
+    /// An S that leaves and arrives vertically.
+    pub(crate) fn upright(from: Point, to: Point) -> Curve {
+        let y = f64::midpoint(from.y, to.y);
+        Curve::Smooth([from, Point::new(from.x, y), Point::new(to.x, y), to])
+    }
+
     /// Straight legs through at most six points.
     pub fn bends(points: &[Point]) -> Curve {
         let last = points.last().copied().unwrap_or_default();
@@ -169,14 +190,16 @@ impl Curve {
 
     /// Its straight legs. A smooth curve is approximated.
     pub fn legs(&self) -> impl Iterator<Item = (Point, Point)> + use<> {
-        let points = match *self {
-            Curve::Smooth(_) => std::array::from_fn(|place| self.at(place as f64 / (MAX_POINTS - 1) as f64)),
-            Curve::Bends(points) => points,
+        let points: [Point; SMOOTH_LEGS + 1] = match *self {
+            Curve::Smooth(points) => {
+                std::array::from_fn(|place| split(points, place as f64 / SMOOTH_LEGS as f64)[3])
+            }
+            Curve::Bends(points) => std::array::from_fn(|place| points[place.min(MAX_POINTS - 1)]),
         };
-        let legs = (1..MAX_POINTS).map(move |place| (points[place - 1], points[place]));
+        let legs = (1..points.len()).map(move |place| (points[place - 1], points[place]));
         // A way of no length still has a place.
         legs.enumerate()
-            .filter(move |(place, (a, b))| a != b || (*place == 0 && points == [*a; MAX_POINTS]))
+            .filter(move |(place, (a, b))| a != b || (*place == 0 && points.iter().all(|point| point == a)))
             .map(|(_, leg)| leg)
     }
 
@@ -195,13 +218,13 @@ impl Curve {
     /// The direction in which it ends, in degrees.
     pub fn heading(&self) -> f64 {
         let (near, tip) = match self {
-            Curve::Smooth(_) => (self.at(0.9), self.end()),
+            Curve::Smooth(points) => (split(*points, 0.93)[3], self.end()),
             Curve::Bends(_) => self.legs().last().unwrap_or_default(),
         };
         (tip.y - near.y).atan2(tip.x - near.x).to_degrees()
     }
 
-    /// The point at `t`, from 0 to 1.
+    /// The point at this fraction of its length.
     pub fn at(&self, t: f64) -> Point {
         self.until(t).end()
     }
@@ -210,15 +233,8 @@ impl Curve {
     #[must_use]
     pub fn until(&self, t: f64) -> Curve {
         match *self {
-            Curve::Smooth([a, b, c, d]) => {
-                let ab = a.towards(b, t);
-                let bc = b.towards(c, t);
-                let cd = c.towards(d, t);
-                let abc = ab.towards(bc, t);
-                let bcd = bc.towards(cd, t);
-                Curve::Smooth([a, ab, abc, abc.towards(bcd, t)])
-            }
-            Curve::Bends(_) if t >= 1.0 => *self,
+            _ if t >= 1.0 => *self,
+            Curve::Smooth(points) => Curve::Smooth(split(points, self.parameter(t))),
             Curve::Bends(mut points) => {
                 let mut left = self.length() * t;
                 for place in 1..MAX_POINTS {
@@ -234,6 +250,22 @@ impl Curve {
         }
     }
 
+    /// The parameter of a smooth curve at this fraction of its length, so that things travel along it evenly.
+    fn parameter(&self, fraction: f64) -> f64 {
+        if fraction <= 0.0 {
+            return 0.0;
+        }
+        let mut left = self.length() * fraction;
+        for (place, (from, to)) in self.legs().enumerate() {
+            let length = from.distance(to);
+            if left < length {
+                return (place as f64 + left / length) / SMOOTH_LEGS as f64;
+            }
+            left -= length;
+        }
+        1.0
+    }
+
     /// The fraction of it at which it is nearest to `point`.
     pub(crate) fn nearest(&self, point: Point) -> f64 {
         let mut least = f64::MAX;
@@ -242,8 +274,7 @@ impl Curve {
         for (from, to) in self.legs() {
             let t = point.projected(from, to);
             let distance = from.towards(to, t).distance(point);
-            // The legs of a smooth curve are equal steps of its parameter.
-            let length = if let Curve::Smooth(_) = self { 1.0 } else { from.distance(to) };
+            let length = from.distance(to);
             if distance < least {
                 least = distance;
                 found = covered + t * length;
@@ -299,4 +330,13 @@ impl Curve {
             _ => other,
         }
     }
+}
+
+/// The part of a cubic Bézier curve up to the parameter `t`, by de Casteljau's algorithm.
+fn split([a, b, c, d]: [Point; 4], t: f64) -> [Point; 4] {
+    let ab = a.towards(b, t);
+    let bc = b.towards(c, t);
+    let abc = ab.towards(bc, t);
+    let bcd = bc.towards(c.towards(d, t), t);
+    [a, ab, abc, abc.towards(bcd, t)]
 }

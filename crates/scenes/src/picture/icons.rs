@@ -1,4 +1,7 @@
 //! The symbols, as SVG paths around the origin.
+//!
+//! The pencil, the eye, the database and the broom are from [Phosphor Icons](https://phosphoricons.com), scaled to a
+//! width of 24. `LICENSE-ICONS.txt` has their licence.
 
 use crate::picture::Paint;
 use kraftscope_core::wire::Api;
@@ -30,6 +33,42 @@ pub(crate) const BALLOT: &str = "M-10 0H-7V3H7V0H10V10H-10ZM-5-10H5V1H-5Z";
 pub(crate) const ENVELOPE: &str = "M-11-8H11L0 1ZM-11-5 0 4 11-5V8H-11Z";
 /// Three sheets, the symbol for a snapshot.
 pub(crate) const SNAPSHOT: &str = "M-10-8H10V-4H-10ZM-10-2H10V2H-10ZM-10 4H10V8H-10Z";
+/// A producer.
+pub(crate) const PENCIL: &str = "\
+    M9.3-5.1L5.1-9.3A1.5 1.5 0 0 0 3-9.3L-8.6 2.3A1.5 1.5 0 0 0-9 3.3V7.5A1.5 1.5 0 0 0-7.5 9H-3.3\
+    A1.5 1.5 0 0 0-2.3 8.6L9.3-3A1.5 1.5 0 0 0 9.3-5.1ZM6-1.8L1.8-6 4.1-8.3 8.3-4.1Z";
+/// A consumer.
+pub(crate) const EYE: &str = "\
+    M11.2-0.3C11.2-0.4 10.4-2.1 8.6-3.9 6.2-6.3 3.3-7.5 0-7.5S-6.2-6.3-8.6-3.9C-10.4-2.1-11.2-0.4-11.2-0.3\
+    A0.8 0.8 0 0 0-11.2 0.3C-11.2 0.4-10.4 2.1-8.6 3.9-6.2 6.3-3.3 7.5 0 7.5S6.2 6.3 8.6 3.9\
+    C10.4 2.1 11.2 0.4 11.2 0.3A0.8 0.8 0 0 0 11.2-0.3ZM0 3.8A3.8 3.8 0 1 1 3.8 0 3.8 3.8 0 0 1 0 3.8Z";
+/// The object store.
+pub(crate) const DATABASE: &str = "\
+    M0-9.8C-5-9.8-9-7.4-9-4.5V4.5C-9 7.4-5 9.8 0 9.8S9 7.4 9 4.5V-4.5C9-7.4 5-9.8 0-9.8ZM7.5 0\
+    C7.5 0.9 6.8 1.8 5.5 2.5 4 3.3 2.1 3.8 0 3.8S-4 3.3-5.5 2.5C-6.8 1.8-7.5 0.9-7.5 0V-1.6\
+    C-5.9-0.2-3.2 0.8 0 0.8S5.9-0.2 7.5-1.6ZM5.5 7C4 7.8 2.1 8.3 0 8.3S-4 7.8-5.5 7C-6.8 6.3-7.5 5.4-7.5 4.5\
+    V2.9C-5.9 4.3-3.2 5.3 0 5.3S5.9 4.3 7.5 2.9V4.5C7.5 5.4 6.8 6.3 5.5 7Z";
+/// The log cleaner.
+pub(crate) const BROOM: &str = "\
+    M10.1 8.3C8 7.3 6.8 5.1 6.8 2.3V0.6A1.5 1.5 0 0 0 5.8-0.8L3.1-1.8A0.8 0.8 0 0 1 2.7-2.8L4.8-8.1\
+    C5.3-9.3 4.7-10.7 3.5-11.1A2.3 2.3 0 0 0 0.6-9.8L-1.5-4.5A0.8 0.8 0 0 1-2.5-4.1L-5.1-5.1\
+    A1.5 1.5 0 0 0-6.8-4.8C-8.7-2.8-9.8-0.4-9.8 2.3A10.5 10.5 0 0 0-6.8 9.5 0.8 0.8 0 0 0-6.3 9.8H9.8\
+    A0.8 0.8 0 0 0 10.5 9 0.8 0.8 0 0 0 10.1 8.3ZM-1.2 8.3\
+    A8.2 8.2 0 0 1-3.5 4.3 0.8 0.8 0 0 0-4.4 3.8 0.8 0.8 0 0 0-4.9 4.7 9.9 9.9 0 0 0-3.2 8.3H-6\
+    A9 9 0 0 1-8.3 2.3 8.1 8.1 0 0 1-7.5-1.2L5.4 4C5.7 5.7 6.4 7.2 7.4 8.3Z";
+/// The outlines of a controller, of a ZooKeeper server and of an option. Each is 20 high.
+pub(crate) const HEXAGON: &str = "\
+    M-1.5-9.7Q0-10.5 1.5-9.7L7.6-6.1Q9.1-5.2 9.1-3.5V3.5Q9.1 5.2 7.6 6.1L1.5 9.7Q0 10.5-1.5 9.7L-7.6 6.1\
+    Q-9.1 5.2-9.1 3.5V-3.5Q-9.1-5.2-7.6-6.1Z";
+pub(crate) const PENTAGON: &str = "\
+    M-1.5-9.2Q0-10.3 1.5-9.2L8.8-3.9Q10.3-2.8 9.7-1L6.9 7.6Q6.4 9.3 4.5 9.3H-4.5Q-6.4 9.3-6.9 7.6L-9.7-1\
+    Q-10.3-2.8-8.8-3.9Z";
+pub(crate) const DIAMOND: &str =
+    "M-1.8-9.2Q0-11 1.8-9.2L9.2-1.8Q11 0 9.2 1.8L1.8 9.2Q0 11-1.8 9.2L-9.2 1.8Q-11 0-9.2-1.8Z";
+/// A wire with a gap.
+pub const GAP: &str = "M-11-2H-6V-7H-2.5V7H-6V2H-11ZM11-2H6V-7H2.5V7H6V2H11Z";
+/// The folded top right corner of a record.
+pub(crate) const CORNER: &str = "M-10 0H-5Q0 0 0 5V10Z";
 
 /// How a message of this API looks: its icon, its colour and the key of its name.
 pub(crate) fn payload(api: &str, request: bool) -> (&'static str, Paint, &'static str) {

@@ -28,7 +28,8 @@ pub(crate) mod stroke {
 
 /// The radii of corners.
 pub(crate) mod radius {
-    pub(crate) const RECORD: f64 = 7.0;
+    pub(crate) const RECORD: f64 = 8.0;
+    pub(crate) const SHELF: f64 = 13.0;
     pub(crate) const CARD: f64 = 12.0;
 }
 

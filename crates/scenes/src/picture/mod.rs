@@ -57,6 +57,29 @@ pub enum Paint {
     Record(u8),
 }
 
+/// A new variant would break the matches of users, so these colours take numbers that no record has.
+#[doc(hidden)]
+impl Paint {
+    pub const BROKER: Paint = Paint::Record(240);
+    /// The light of a broker that runs.
+    pub const LIGHT: Paint = Paint::Record(241);
+    /// A leader's figure and crown. [`Paint::Lead`] is for words and lines.
+    pub const GOLD: Paint = Paint::Record(242);
+    pub const ON_GOLD: Paint = Paint::Record(243);
+    pub const ZOOKEEPER: Paint = Paint::Record(244);
+    /// Something that is neither safe nor a failure yet.
+    pub const WARNING: Paint = Paint::Record(245);
+    pub const WARNING_BED: Paint = Paint::Record(246);
+    pub const HEART_BED: Paint = Paint::Record(247);
+    pub const CONSUMER_BED: Paint = Paint::Record(248);
+    pub const BROKER_BED: Paint = Paint::Record(249);
+
+    /// Whether it is one of the pale colours of records.
+    pub const fn is_record(self) -> bool {
+        matches!(self, Paint::Record(..240))
+    }
+}
+
 /// The outline of a [`Shape`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Form {
@@ -335,8 +358,11 @@ impl Shape {
                 *fraction = mix(*from, *to);
             }
             (Form::Curve(curve), Form::Curve(a), Form::Curve(b)) => *curve = a.towards(*b, t),
-            (Form::Icon(_, at, ..), Form::Icon(_, a, ..), Form::Icon(_, b, ..))
-            | (
+            (Form::Icon(_, at, scale, _), Form::Icon(_, a, from, _), Form::Icon(_, b, to, _)) => {
+                *at = a.towards(*b, t);
+                *scale = mix(*from, *to);
+            }
+            (
                 Form::Squares { corner: at, .. },
                 Form::Squares { corner: a, .. },
                 Form::Squares { corner: b, .. },

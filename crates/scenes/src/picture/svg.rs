@@ -145,9 +145,10 @@ fn write_shape(out: &mut String, shape: &Shape) {
         }
         Form::Icon(path, at, scale, turn) => write!(
             out,
-            "<path d=\"{path}\" transform=\"translate({}) rotate({}) scale({scale})\"",
+            "<path d=\"{path}\" transform=\"translate({}) rotate({}) scale({})\"",
             pair(*at),
-            short(*turn)
+            short(*turn),
+            hundredths(*scale)
         ),
         Form::Text { at, size, bold, align, .. } => {
             let anchor = ["", " text-anchor=\"middle\"", " text-anchor=\"end\""][(align * 2.0) as usize % 3];
@@ -163,7 +164,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
     let _ = write!(out, " class=\"f-{}", name(shape.fill));
     let _ = match shape.stroke {
         (Paint::None, _) => write!(out, "\""),
-        (paint, width) => write!(out, " s-{}\" stroke-width=\"{width}\"", name(paint)),
+        (paint, width) => write!(out, " s-{}\" stroke-width=\"{}\"", name(paint), hundredths(width)),
     };
     if !shape.dashes.is_empty() {
         let _ = write!(out, " stroke-dasharray=\"{}\"", shape.dashes);
@@ -179,7 +180,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
 
 /// The path data of a curve. Bends are rounded.
 fn path(curve: &Curve) -> String {
-    const RADIUS: f64 = 8.0;
+    const RADIUS: f64 = 14.0;
     if let Curve::Smooth(points) = curve {
         let [a, b, c, d] = points.map(pair);
         return format!("M{a}C{b} {c} {d}");
@@ -214,6 +215,10 @@ fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>
 /// A number with at most one decimal. Integers print much faster than floats.
 fn short(value: f64) -> Tenths {
     Tenths((value * 10.0).round() as i64)
+}
+
+fn hundredths(value: f64) -> f64 {
+    (value * 100.0).round() / 100.0
 }
 
 struct Tenths(i64);
@@ -259,6 +264,16 @@ const fn name(paint: Paint) -> &'static str {
         Paint::Producer => "producer",
         Paint::Consumer => "consumer",
         Paint::Hatch => "hatch",
+        Paint::BROKER => "broker",
+        Paint::LIGHT => "light",
+        Paint::GOLD => "gold",
+        Paint::ON_GOLD => "on-gold",
+        Paint::ZOOKEEPER => "zookeeper",
+        Paint::WARNING => "warning",
+        Paint::WARNING_BED => "warning-bed",
+        Paint::HEART_BED => "heart-bed",
+        Paint::CONSUMER_BED => "consumer-bed",
+        Paint::BROKER_BED => "broker-bed",
         Paint::Record(number) => {
             const NAMES: [&str; Palette::COLOURS] =
                 ["r0", "r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8", "r9", "r10", "r11"];

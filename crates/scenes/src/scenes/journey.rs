@@ -6,6 +6,7 @@ use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use crate::text::fit_number;
 use kraftscope_core::journey::{self, Journey};
 use kraftscope_core::note::Note;
+use kraftscope_tutorials::drawing::Palette;
 
 /// A record's width, and the distance from one record to the next.
 const CELL: f64 = 19.0;
@@ -21,7 +22,7 @@ pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
     let cell = |area: Rect, text: String, is_committed: bool| {
         let outline = if is_committed { Paint::None } else { Paint::Blue };
         [
-            Shape::rect(area, 3.0, Paint::Record(epoch.0 as u8)),
+            Shape::rect(area, 3.0, Paint::Record(Palette::default().colour(epoch.0))),
             Shape::rect(area, 3.0, Paint::Hatch).faded(f64::from(u8::from(!is_committed))),
             Shape::rect(area, 3.0, Paint::None).edged(outline, 1.5),
             Shape::text(area.middle(), fit_number(&text, CELL, TYPE), TYPE, Paint::Ink).centred(),

@@ -98,7 +98,7 @@ impl AnnotatedStage<'_> {
     fn conventions(&self) -> Conventions {
         let usual = Conventions { has_tallies: self.is_raft_group(), ..Conventions::CLOSE_UP };
         match self.subject {
-            Subject::Cluster => Conventions { outlines_isolated_processes: false, has_crowds: true, ..usual },
+            Subject::Cluster => Conventions { has_crowds: true, ..usual },
             Subject::Quorum => Conventions { has_tallies: true, ..usual },
             Subject::METADATA => {
                 Conventions { shows_failed_elections: false, has_two_tracks_from_controllers: false, ..usual }

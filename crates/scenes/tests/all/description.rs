@@ -7,7 +7,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{Item, Paint, Picture, Snapshot, Stage};
+use kraftscope_scenes::{Form, GAP, Item, Paint, Picture, Shape, Snapshot, Stage};
 use kraftscope_tutorials::{CHAPTERS, Lesson, Sign};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -15,7 +15,8 @@ use std::collections::BTreeMap;
 
 const ROOM: (f64, f64) = (1366.0, 640.0);
 /// Rulers, legends and signs, whose texts the description replaces with words. Their facts are checked separately.
-const REWORDED: [&str; 9] = [
+const REWORDED: [&str; 10] = [
+    "figure ",
     "bars title",
     "cards title",
     "offset ",
@@ -113,11 +114,12 @@ fn phrases(item: &Item) -> Vec<String> {
         };
         Some(format!("{number} {answer}"))
     };
+    let is_gap = |shape: &Shape| matches!(shape.form, Form::Icon(GAP, ..)) && shape.opacity > 0.0;
     let phrase = match parts[..] {
         ["tally", ..] => return item.texts().filter_map(seat).collect(),
         ["link", _, _, kind, number] => format!("link to {kind} {number}"),
         ["reader", _, number, .., offset] => format!("consumer {number} reads offset {offset} next"),
-        ["cut", "off", ..] => "cut off".into(),
+        ["figure", ..] if item.shapes.iter().any(is_gap) => "cut off".into(),
         ["cut", a, first, b, second] => format!("link between {a} {first} and {b} {second}"),
         ["hw", ..] | ["own", "hw", ..] if item.texts().next().is_none() => "high watermark".into(),
         ["lso", ..] => "last stable offset".into(),

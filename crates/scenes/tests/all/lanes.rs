@@ -83,15 +83,15 @@ fn a_followers_seat_stays_empty_until_it_fetches_again() {
     let mut history = cluster(Mode::KRaft, 1, SMALL);
     play(&mut history, "crash broker-3; send producer-1 orders-0; until leo orders-0 broker-2 = 1");
     for size in [LAPTOP, PHONE] {
-        assert_eq!(seats(&still(&history, size)), ["1 ✓", "2", "3"]);
+        assert_eq!(seats(&still(&history, size)), ["1✓", "2", "3"]);
     }
     play(&mut history, "run 1s");
-    assert_eq!(seats(&still(&history, LAPTOP)), ["1 ✓", "2 ✓", "3"]);
+    assert_eq!(seats(&still(&history, LAPTOP)), ["1✓", "2✓", "3"]);
     let commit = frames(&mut history, "until acked > 0", Kind::Commit);
     for frame in &commit {
         assert!(frame.items.iter().any(|item| item.key.ends_with("seat broker-2") && item.opacity == 1.0));
     }
-    assert_eq!(seats(&commit[2]), ["1 ✓", "2 ✓"]);
+    assert_eq!(seats(&commit[2]), ["1✓", "2✓"]);
     play(&mut history, "run 1s");
     assert!(seats(&still(&history, LAPTOP)).is_empty());
 }

@@ -64,7 +64,7 @@ fn ring(picture: &Picture, node: NodeId) -> f64 {
 
 /// The brokers that have a tick, in each tally.
 fn ticks(picture: &Picture) -> Vec<Vec<NodeId>> {
-    let voter = |text: &str| Some(NodeId::broker(text.strip_suffix(" ✓")?.parse().ok()?));
+    let voter = |text: &str| Some(NodeId::broker(text.strip_suffix('✓')?.parse().ok()?));
     let mut items = picture.painted();
     items.retain(|item| item.key.starts_with("tally"));
     let tallies = items.chunk_by(|_, next| next.key.contains(" seat "));

@@ -306,7 +306,7 @@ impl Tracks for Grid {
         let size =
             |cell: Rect| Rect::around(Point::default(), cell.w.min(max_width), max_width.min(max_height));
         Some(Delivery {
-            path: Curve::bends(&points),
+            path: Curve::bends(&points).into(),
             size: shipment.to_cell.or(shipment.from_cell).map(size),
         })
     }

@@ -132,7 +132,7 @@ fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, sign: P
     let mut shapes =
         vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::Lead }, WIRE_WIDTH).dashed()];
     if is_cut {
-        shapes.extend(cut_sign(sign));
+        shapes.extend(cut_sign(sign, 0.0));
     }
     canvas.wires.push(path);
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);

@@ -176,7 +176,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect
             });
             drawing.canvas.add(format!("wall {index}"), Layer::Ground, None, wall.into());
             if !frame.is_narrow {
-                drawing.canvas.add(format!("wall {index} sign"), Layer::Wire, None, cut_sign(start));
+                drawing.canvas.add(format!("wall {index} sign"), Layer::Wire, None, cut_sign(start, 0.0));
             }
         }
     }

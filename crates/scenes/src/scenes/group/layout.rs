@@ -297,8 +297,10 @@ impl Layout {
         let slot = self.fonts().label_height(2);
         let padding = ((body.h - name - slot) / 2.0).min(space::HAIR);
         let mut facts = body.inset(space::SNUG, padding);
+        let mut title = facts.cut_top(name);
         card::Areas {
-            title: facts.cut_top(name),
+            figure: card::cut_figure(&mut title, name),
+            title,
             facts,
             slot: body.inset(space::HAIR, padding).cut_bottom(slot),
         }
@@ -316,6 +318,8 @@ impl Layout {
             Rect::around(body.cut_left(RING_WIDTH).middle(), RING_WIDTH, RING_WIDTH).grow(-space::LOOSE);
         let height = name + self.fonts().label_height(2);
         let mut facts = Rect::around(body.cut_left(FACTS_WIDTH).middle(), FACTS_WIDTH, height);
-        (card::Areas { title: facts.cut_top(name), facts, slot: body.grow(-space::TIGHT) }, ring)
+        let mut title = facts.cut_top(name);
+        let figure = card::cut_figure(&mut title, name);
+        (card::Areas { figure, title, facts, slot: body.grow(-space::TIGHT) }, ring)
     }
 }

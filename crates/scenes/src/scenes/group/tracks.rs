@@ -229,6 +229,6 @@ impl Tracks for GroupTracks {
                 )
             }
         };
-        Some(Delivery { path: directed(path, trip), size })
+        Some(Delivery { path: directed(path, trip).into(), size })
     }
 }

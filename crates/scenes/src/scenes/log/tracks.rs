@@ -182,7 +182,7 @@ impl Tracks for LogTracks {
         {
             corners[0] = cell.middle();
         }
-        Some(Delivery { path: self.directed(trip, corners), size: Some(size) })
+        Some(Delivery { path: self.directed(trip, corners).into(), size: Some(size) })
     }
 
     /// A load whose name is too long for the gutter travels as an icon.

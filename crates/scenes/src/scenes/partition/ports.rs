@@ -76,7 +76,10 @@ pub(super) fn delivery(
     }
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };
     let width = from.into_iter().chain(to).map(|cell| cell.w + space::SNUG).fold(limit, f64::min);
-    Some(Delivery { path: Curve::bends(&points), size: Some(Rect::around(Point::default(), width, height)) })
+    Some(Delivery {
+        path: Curve::bends(&points).into(),
+        size: Some(Rect::around(Point::default(), width, height)),
+    })
 }
 
 /// The part of `zone` just above (`side` is -1) or below (1) a horizontal wire through `focus`.

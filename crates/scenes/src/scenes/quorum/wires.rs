@@ -172,7 +172,7 @@ impl Tracks for Wires {
     /// A record travels from edge to edge, because within a card it would cover text.
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
         let Route { path, entry, exit } = self.route(canvas, shipment.trip)?;
-        Some(Delivery { path: Curve::bends(&[path.at(entry), path.at(exit)]), size: Some(RECORD) })
+        Some(Delivery { path: Curve::bends(&[path.at(entry), path.at(exit)]).into(), size: Some(RECORD) })
     }
 
     fn load(&self, canvas: &Canvas<'_>, load: &Load, area: Rect, tone: Paint) -> Option<Vec<Shape>> {
