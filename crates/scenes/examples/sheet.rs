@@ -128,7 +128,7 @@ impl Sheet {
             };
             println!("<section><p><b>Beat {}</b> {text}</p><div>", self.beats);
             let progress = (1..=self.frames).map(|frame| {
-                if frame == self.frames { 1.0 } else { 0.85 * f64::from(frame) / f64::from(self.frames) }
+                if frame == self.frames { 1.0 } else { f64::from(frame) / f64::from(self.frames) }
             });
             for picture in stage.sample(history, &beat, progress) {
                 println!("{}", svg::document(&picture));

@@ -6,16 +6,19 @@ use crate::arrow::ArrowId;
 use crate::geometry::{Point, Rect};
 use crate::parts::handles::Handles;
 use crate::parts::landmarks::Landmarks;
-use crate::picture::layout::space;
+use crate::picture::blend::MOVE;
+use crate::picture::layout::{radius, space};
 use crate::picture::place::Place;
 use crate::picture::timing::{ease, within};
-use crate::picture::{Item, Layer, MOVE, Picture};
+use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use crate::script::{Phase, Schedule};
 
 /// The part of a beat in which ballots are counted.
 const COUNT: (f64, f64) = (0.88, 1.0);
 /// The part of a beat that a message's label takes to appear.
 const APPEAR: f64 = 0.1;
+/// The part of its move in which a lane is lifted, and in which it is put down.
+const LIFTING: f64 = 0.12;
 /// The part of a folded step in which the picture catches up with the beats that it skips.
 const CATCH_UP: (f64, f64) = (0.0, 0.28);
 
@@ -39,6 +42,12 @@ impl Take {
             _ if changed > 0.0 => self.start.towards(&self.end, changed),
             _ => self.first.towards(&self.start, ease(within(progress, SCROLL))),
         };
+        for crowning in &self.crownings {
+            crowning.apply(&mut picture, changed);
+        }
+        for removal in &self.removals {
+            picture.items.extend(removal.items(progress, self.schedule.change));
+        }
         let mut handles = Handles::default();
         let mut tokens = Vec::new();
         for (index, flight) in self.flights.iter().enumerate() {
@@ -90,7 +99,7 @@ impl Take {
         }
         handles.add_to(&mut picture);
         if 0.0 < moved && moved < 1.0 {
-            self.lift(&mut picture);
+            self.lift(&mut picture, moved);
         }
         picture
     }
@@ -123,12 +132,25 @@ impl Take {
         Item { shift: offset.towards(Point::default(), moved), ..item.clone() }
     }
 
-    /// Raises the lane that changes its place above the lanes that it passes.
-    fn lift(&self, picture: &mut Picture) {
+    /// Raises the lane that changes its place above the lanes that it passes, on a ground that hides their names.
+    fn lift(&self, picture: &mut Picture, moved: f64) {
         let Some(node) = self.lifted else { return };
         let own = picture.painted().into_iter().filter(|item| item.owner == Some(node));
         let raised: Vec<Item> = own.map(|item| Item { layer: Layer::Label, ..item.clone() }).collect();
         picture.items.retain(|item| item.owner != Some(node) || item.opacity <= 0.0);
+        let areas = raised
+            .iter()
+            .filter(|item| item.shift == Point::default())
+            .flat_map(|item| &item.shapes)
+            .filter_map(|shape| match shape.form {
+                Form::Box(area, _) if shape.opacity == 1.0 => Some(area),
+                _ => None,
+            });
+        if let Some(area) = areas.reduce(Rect::union) {
+            let ground = Shape::rect(area.grow(space::TIGHT), radius::SHELF, Paint::Paper);
+            let opacity = (moved.min(1.0 - moved) / LIFTING).min(1.0);
+            picture.items.push(Item::new("lifted", Layer::Label, Some(node), vec![ground]).faded(opacity));
+        }
         picture.items.extend(raised);
     }
 }

@@ -66,8 +66,7 @@ fn record_frames(canvas: &Canvas<'_>, records: Records, tone: Paint) -> Vec<Shap
 
 /// The text of a record that is gone, in a red dashed outline.
 fn removed_record(canvas: &Canvas<'_>, area: Rect, cell: &CellView) -> Vec<Shape> {
-    let outline = Shape::rect(area, radius::RECORD, Paint::BadBed).edged(Paint::Bad, stroke::MEDIUM).dashed();
-    let mut shapes = vec![outline];
+    let mut shapes = vec![parts::empty_outline(area)];
     for shape in parts::record(canvas, area, cell, Look::default()) {
         if matches!(shape.form, Form::Text { .. }) {
             shapes.push(Shape { fill: Paint::Bad, ..shape });

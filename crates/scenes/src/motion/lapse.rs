@@ -15,6 +15,7 @@ use crate::picture::icons::{self, ARROW, HEART, RECORD};
 use crate::picture::layout::stroke;
 use crate::picture::place::Place;
 use crate::picture::strobe::Strobe;
+use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::script::{Callout, Track, Trip};
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Timeout};
@@ -22,11 +23,14 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::Api;
 use kraftscope_words::caption::rounded;
+use std::f64::consts::{PI, TAU};
 
 /// The part of a wait that one routine message is on its way for.
 const TRAVEL: f64 = 0.2;
 /// The part of a wait for which a session ring glows after a heartbeat has refilled it.
 const GLOW: f64 = 0.14;
+/// How much a travelling heart grows when it beats.
+const THROB: f64 = 0.3;
 /// The width of the pipe of records at its wide end.
 const PIPE_WIDTH: f64 = 9.0;
 
@@ -90,7 +94,7 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
         let pulse = stream.first;
         let Route { path, entry, exit } = stream.route;
         if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.from) {
-            // Nothing leaves its outline, and its label says so.
+            // Nothing leaves it, and its label says so.
             continue;
         }
         let (icon, tone) = look(pulse);
@@ -107,11 +111,22 @@ pub(crate) fn draw_traffic(canvas: &mut Canvas<'_>, beat: &Beat, progress: f64) 
             }
         }
         if let Some(along) = stream.along(progress) {
-            let is_resting = progress >= 1.0 && pulse.is_raft_heartbeat();
-            let at = path.at(if is_resting { resting_point(stream.route) } else { entry + along * reach });
+            let at = path.at(match pulse.cargo {
+                _ if progress < 1.0 => entry + along * reach,
+                _ if pulse.is_raft_heartbeat() => resting_point(stream.route),
+                // At their sender, the records for all followers would be one heap.
+                Cargo::Records => entry + reach / 3.0,
+                Cargo::Heartbeat | Cargo::Fetch | Cargo::Blocked => entry,
+            });
             handles.sign(stream.id, at);
-            let icon = Shape::icon(icon, at, ICON, tone);
+            let icon = Shape::icon(icon, at, if icon == HEART { throb(along) } else { ICON }, tone);
             canvas.add(format!("pulse {index}"), Layer::Cargo, None, vec![icon]);
+        }
+        if pulse.cargo == Cargo::Heartbeat
+            && !pulse.is_raft_heartbeat()
+            && let Some(along) = stream.along(progress)
+        {
+            beat_at_ring(canvas, pulse.from, along);
         }
         if pulse.cargo == Cargo::Heartbeat
             && let Some(since) = stream.since_arrival(progress)
@@ -246,7 +261,7 @@ fn wire(canvas: &Canvas<'_>, pulse: Pulse, path: Curve, tone: Paint) -> Vec<Shap
     if pulse.cargo != Cargo::Records || limited == [false; 2] {
         // Among standing wires, a broken line means that nothing gets through.
         let line = Shape::curve(path, tone, stroke::MEDIUM);
-        return vec![if is_standing(canvas, path) { line.edged(tone, stroke::THIN) } else { line.dotted() }];
+        return vec![if is_standing(canvas, path) { line } else { line.dotted() }];
     }
     let from_free_end = if limited[1] { path } else { path.reversed() };
     let wide = Shape::curve(from_free_end.until(0.5), tone, PIPE_WIDTH);
@@ -270,12 +285,27 @@ pub(crate) fn look(pulse: Pulse) -> (&'static str, Paint) {
     }
 }
 
-/// A ripple around the session ring of a process whose heartbeat has just arrived. `since` runs from 0 to 1.
+/// The scale of a heart that has come this far. It beats twice on its way.
+pub(crate) fn throb(along: f64) -> f64 {
+    ICON + THROB * (along * TAU).sin().abs()
+}
+
+/// The heart in a session ring swells as a heartbeat leaves it.
+pub(crate) fn beat_at_ring(canvas: &mut Canvas<'_>, node: NodeId, along: f64) {
+    let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
+    let swell = (within(along, (0.0, 0.5)) * PI).sin();
+    if swell > 0.01 {
+        let heart = Shape::icon(HEART, centre, radius / 20.0 * (1.0 + 0.45 * swell), Paint::Heart);
+        canvas.add(format!("heart {node}"), Layer::Front, Some(node), vec![heart]);
+    }
+}
+
+/// Refills the session ring of a process whose heartbeat has just arrived, with a ripple around it. `since` runs from 0 to 1.
 pub(crate) fn refill(canvas: &mut Canvas<'_>, node: NodeId, since: f64) {
     let Some(&(_, centre, radius)) = canvas.rings.iter().find(|ring| ring.0 == node) else { return };
     let shapes = vec![
-        Shape::arc(centre, radius, 1.0, Paint::Heart, radius * 0.36).faded(1.0 - since * since),
-        Shape::arc(centre, radius * (1.15 + 0.2 * since), 1.0, Paint::Heart, 2.0).faded(1.0 - since),
+        Shape::arc(centre, radius, ease(2.0 * since), Paint::Heart, radius * 0.44).faded(1.0 - since * since),
+        Shape::arc(centre, radius * (1.15 + 0.35 * since), 1.0, Paint::Heart, 2.0).faded(1.0 - since),
     ];
     canvas.add(format!("refill {node}"), Layer::Front, Some(node), shapes);
 }
@@ -295,7 +325,7 @@ fn route_of(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     }
     let route = canvas.route(trip_of(pulse))?;
     if pulse.cargo == Cargo::Blocked && canvas.isolated.contains(&pulse.to) {
-        // The outline of the isolated process says so once for all senders.
+        // The badge of the isolated process says so once for all senders.
         return None;
     }
     Some(route)

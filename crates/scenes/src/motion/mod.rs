@@ -1,9 +1,11 @@
 //! Prepares the frames of a beat. It knows no scene: each lays out its nodes and wires on a [`Canvas`], and states
 //! its [`Conventions`](crate::parts::conventions::Conventions).
 
+mod crowning;
 mod frame;
 pub(crate) mod highlights;
 pub(crate) mod lapse;
+mod removal;
 pub(crate) mod travel;
 mod turns;
 mod words;
@@ -19,10 +21,12 @@ use crate::picture::place::Place;
 use crate::picture::{Hit, Picture};
 use crate::script::{Callout, Phase, Schedule, Script, Token};
 use crate::{AnnotatedStage, Snapshot};
+use crowning::Crowning;
 use kraftscope_core::beats::{Beat, Kind};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
+use removal::Removal;
 use travel::Flight;
 use words::WireLabels;
 
@@ -46,6 +50,8 @@ pub struct Take {
     counted: Option<Picture>,
     schedule: Schedule,
     flights: Vec<Flight>,
+    crownings: Vec<Crowning>,
+    removals: Vec<Removal>,
     marks: Vec<Mark>,
     /// The marks that are shown before the change.
     warnings: Vec<Mark>,
@@ -115,6 +121,8 @@ impl Take {
             first: first.picture,
             counted: counted.map(|canvas| canvas.picture),
             schedule: script.schedule(!flights.is_empty()),
+            crownings: crowning::find(&start.picture, &end.picture, &flights),
+            removals: removal::find(&script, &start),
             flights,
             marks: highlights::draw(&end, &script.highlights, "mark"),
             warnings: highlights::draw(&start, &script.warnings, "warning"),

@@ -173,6 +173,11 @@ impl Flight {
         }
     }
 
+    /// Where its token ends its journey.
+    pub(super) fn arrival(&self) -> Point {
+        self.route.path.at(self.route.exit)
+    }
+
     /// Its wire before the beat's change.
     pub(super) fn initial_wire(&self, index: usize) -> LitWire<'_> {
         LitWire { path: self.initial_path, ..self.wire(index) }

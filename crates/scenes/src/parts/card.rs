@@ -1,7 +1,7 @@
 //! A process that has no log on the stage: its figure, and beside that its name, some facts and a slot.
 
 use crate::controls;
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::facts::{self, Fact};
 use crate::parts::figure::{Figure, Kind};
@@ -21,8 +21,8 @@ pub(crate) const TALL_WIDTH: f64 = 172.0;
 /// The space at the ends of a card's progress bar.
 const PADDING: f64 = 10.0;
 /// The greatest sizes of the figure in a card of several lines and of two.
-const FIGURE: f64 = 46.0;
-const SMALL_FIGURE: f64 = 30.0;
+pub(crate) const FIGURE: f64 = 50.0;
+pub(crate) const SMALL_FIGURE: f64 = 32.0;
 const BAR_HEIGHT: f64 = 4.0;
 /// The width of the longest label on one line, in ems.
 const LABEL_EMS: f64 = 14.16;
@@ -53,6 +53,10 @@ pub(crate) struct Card {
     pub(crate) facts: Vec<Fact>,
     /// The filled fraction and the colour of a bar along its bottom edge.
     pub(crate) progress: Option<(f64, Paint)>,
+    /// Whether a low card has its figure on the right.
+    pub(crate) is_mirrored: bool,
+    /// The size of the figure of a low card with several lines.
+    pub(crate) figure_size: f64,
 }
 
 /// The areas of a card.
@@ -88,7 +92,7 @@ impl CardForm {
         }
     }
 
-    fn arrange(self, area: Rect, fonts: Fonts, title_width: f64) -> Areas {
+    fn arrange(self, card: &Card, area: Rect, fonts: Fonts, title_width: f64) -> Areas {
         let mut inner = area.inset(space::HAIR, 0.0);
         if let CardForm::Tall(_) = self {
             // The slot is low enough for a fact to stay above a label of one line.
@@ -97,7 +101,15 @@ impl CardForm {
             return Areas { figure: cut_figure(&mut title, SMALL_FIGURE), title, facts: inner, slot };
         }
         if let CardForm::Low(lines) = self {
-            let figure = cut_figure(&mut inner, FIGURE.min(area.h - space::SNUG));
+            let size = if lines < 2 { SMALL_FIGURE } else { card.figure_size.min(area.h - space::LOOSE) };
+            let column = if card.is_mirrored { inner.cut_right(size) } else { inner.cut_left(size) };
+            let figure = Rect { y: column.y + space::NORMAL, h: size, ..column };
+            // The caret of a setting reaches into the gap.
+            if card.is_mirrored {
+                inner.cut_right(space::NORMAL + space::HAIR);
+            } else {
+                inner.cut_left(space::NORMAL);
+            }
             let slot = inner.inset(0.0, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
             inner.cut_top(space::TIGHT);
             return Areas { figure, title: inner.cut_top(line_height(fonts.name)), facts: inner, slot };
@@ -124,14 +136,23 @@ pub(crate) fn cut_figure(area: &mut Rect, size: f64) -> Rect {
 
 impl Card {
     pub(crate) fn new(place: impl Into<Place>, health: Health, title: String, tone: Paint) -> Card {
-        Card { place: place.into(), health, title, tone, facts: Vec::new(), progress: None }
+        Card {
+            place: place.into(),
+            health,
+            title,
+            tone,
+            facts: Vec::new(),
+            progress: None,
+            is_mirrored: false,
+            figure_size: FIGURE,
+        }
     }
 
     /// Draws it with its anchor, target and slot. The caller connects it to a track.
     pub(crate) fn draw(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, form: CardForm) {
         let title_width = bold_width_of(&self.title, canvas.fonts.text).min(area.w - PADDING - space::LOOSE);
         let button_width = if self.sender(scene).is_some() { controls::send_width(canvas) } else { 0.0 };
-        let areas = form.arrange(area, canvas.fonts, title_width + button_width);
+        let areas = form.arrange(&self, area, canvas.fonts, title_width + button_width);
         self.fill(scene, canvas, area, areas, form);
     }
 
@@ -177,11 +198,16 @@ impl Card {
         let title_width = bold_width_of(&title, size);
         let (_, fault) = parts::condition(canvas, node, self.health);
         self.figure(scene).draw(canvas, self.place, areas.figure);
-        let name = Shape::text(areas.title.cut_left(title_width).at(0.0, 0.5), title, size, self.tone).bold();
+        let name = if self.is_mirrored {
+            areas.title.cut_right(title_width)
+        } else {
+            areas.title.cut_left(title_width)
+        };
+        let name = Shape::text(name.at(0.0, 0.5), title, size, self.tone).bold();
         canvas.add(format!("card {}", self.place), Layer::Front, node, vec![name]);
         canvas.attribute(self.place);
         if let Some(producer) = self.sender(scene) {
-            if !is_tall {
+            if !is_tall || self.is_mirrored {
                 areas.title.cut_right(space::SNUG);
             }
             if controls::send_width(canvas) <= areas.title.w + space::HAIR {
@@ -200,14 +226,18 @@ impl Card {
             let line = if form == CardForm::TwoLines { &mut areas.facts } else { &mut areas.title };
             facts.extend(sites::tag_or_fact(canvas, scene.view, node, line));
         }
-        let texts = if let CardForm::Low(_) = form {
+        let mut texts = if let CardForm::Low(_) = form {
             // A site's tag has taken the place beside the name.
             let beside = if scene.view.sites.is_empty() {
-                areas.title.inset(space::NORMAL, 0.0)
+                Rect { w: areas.title.w - space::LOOSE, ..areas.title }
             } else {
                 Rect::default()
             };
-            facts::in_flow(&facts, beside, areas.facts, fonts.small, fact_pitch(fonts))
+            let flow = |beside| facts::in_flow(&facts, beside, areas.facts, fonts.small, fact_pitch(fonts));
+            // Left of a mirrored name, a fact would be read first. A setting can be there, but a count only for lack of room.
+            let is_count = facts.first().is_some_and(|fact| fact.paint != Paint::Quiet);
+            let below = (self.is_mirrored && is_count).then(|| flow(Rect::default()));
+            below.filter(|texts| facts::are_whole(&facts, texts)).unwrap_or_else(|| flow(beside))
         } else if is_tall {
             facts::in_column(&facts, areas.facts, fonts.small, fact_pitch(fonts))
         } else if form == CardForm::OneLine && node.is_some_and(|node| node.is_client()) {
@@ -215,11 +245,21 @@ impl Card {
         } else {
             facts::in_line(&facts, areas.facts, fonts.small)
         };
+        if self.is_mirrored {
+            facts::align_right(&mut texts, areas.facts);
+        }
         facts::add(canvas, self.place, areas.slot, texts);
-        canvas.reserve_slot(self.place, areas.slot, if is_tall { Align::Bottom } else { Align::Right });
+        let align = match form {
+            CardForm::Low(_) if self.is_mirrored => Align::BottomRight,
+            CardForm::Low(_) => Align::BottomLeft,
+            CardForm::Tall(_) => Align::Bottom,
+            CardForm::TwoLines | CardForm::OneLine => Align::Right,
+        };
+        canvas.reserve_slot(self.place, areas.slot, align);
         anchor(canvas, self.place, area, &facts);
         if let Some((fraction, paint)) = self.progress {
-            let track = Rect::around(area.at(0.5, 1.0), area.w - 2.0 * PADDING, BAR_HEIGHT);
+            let middle = Point::new(areas.facts.middle().x, area.bottom());
+            let track = Rect::around(middle, areas.facts.w - PADDING, BAR_HEIGHT);
             bar(canvas, self.place, track, fraction, paint);
         }
     }

@@ -47,7 +47,7 @@ pub(crate) fn holdup(
         (Some((_, offset)), _) => (canvas.stage.count("stuck", offset), Paint::Bad, None),
         _ if throttle > Span::ZERO => (
             canvas.stage.count("throttled", canvas.stage.words.span(throttle)),
-            Paint::Lead,
+            Paint::WARNING,
             Some(severity(throttle)),
         ),
         (_, Some((since, end))) => {
@@ -245,7 +245,7 @@ pub(crate) fn consumer(
     card.facts.extend(since_start(scene, canvas, consumer, count));
     let skipped = scene.insight(consumer.id).skipped_count(partition);
     if skipped > 0 {
-        let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::Lead);
+        let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::WARNING);
         card.facts.push(fact.or_brief(canvas.stage.count("has-skipped", skipped)));
     }
     if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {

@@ -13,9 +13,8 @@ use kraftscope_words::caption::rounded;
 const MAX_WIDTH: f64 = 640.0;
 const BAR_HEIGHT: f64 = 9.0;
 const TITLE_STEP: f64 = 60.0;
-/// How far a countdown reaches above and below its wire.
-pub(crate) const ABOVE_WIRE: f64 = 38.0;
-pub(crate) const BELOW_WIRE: f64 = 29.0;
+/// The height of a countdown beside its wire.
+pub(crate) const HEIGHT_AT_WIRE: f64 = 47.0;
 
 /// What a countdown shows at one moment.
 #[derive(Debug)]
@@ -118,7 +117,7 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
     }
 }
 
-/// Draws the bar along the wire that runs through `area`, and the setting in the footer. Returns the bar's target.
+/// Draws the bar in `area`, which is beside its wire, and the setting in the footer. Returns the bar's target.
 fn on_wire(
     canvas: &mut Canvas<'_>,
     countdown: Countdown,
@@ -140,12 +139,11 @@ fn on_wire(
         canvas.stage.fill("on-wire.time", &args)
     };
     let title = area.cut_top(line_height(size));
-    let bar = area.cut_top(BAR_HEIGHT);
+    let below = area.cut_bottom(line_height(size));
+    let bar = Rect::around(area.middle(), area.w, BAR_HEIGHT);
     let mut shapes = Vec::from(self::bar(bar, &reading));
-    for (line, text) in [(title, canvas.stage.text(key)), (area.cut_bottom(line_height(size)), time)] {
-        shapes.push(Shape::rect(line, space::TIGHT, Paint::Paper));
-        shapes.push(Shape::text(line.middle(), text, size, reading.paint).bold().centred());
-    }
+    shapes.push(Shape::text(title.middle(), canvas.stage.text(key), size, reading.paint).bold().centred());
+    shapes.push(Shape::text(below.middle(), time, size, reading.paint).centred());
     let limit = match overrun(canvas, countdown, now) {
         Some(remark) => {
             format!("{} · {remark} (+{:.1} s)", reading.limit, seconds(now.since(countdown.due())))

@@ -4,7 +4,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::space;
 use crate::picture::place::Place;
-use crate::picture::{Layer, Paint, Shape, idle_key};
+use crate::picture::{Form, Layer, Paint, Shape, idle_key};
 use crate::text::width_of;
 
 /// The space between two facts on one line.
@@ -102,6 +102,28 @@ pub(crate) fn in_flow(mut facts: &[Fact], beside: Rect, mut area: Rect, size: f6
         shapes.extend(in_line(line, area.cut_top(pitch), size));
     }
     shapes
+}
+
+/// Whether these texts are all of the facts, unabbreviated.
+pub(crate) fn are_whole(facts: &[Fact], texts: &[Shape]) -> bool {
+    let is_whole =
+        |(fact, shape): (&Fact, &Shape)| matches!(&shape.form, Form::Text { text, .. } if *text == fact.text);
+    facts.len() == texts.len() && facts.iter().zip(texts).all(is_whole)
+}
+
+/// Moves the lines of facts in `area` to its right edge.
+pub(crate) fn align_right(texts: &mut [Shape], area: Rect) {
+    let extent = |text: &Shape| text.text_area().unwrap_or_default();
+    for line in
+        texts.chunk_by_mut(|a, b| extent(a).y == extent(b).y).filter(|line| extent(&line[0]).y >= area.y)
+    {
+        let spare = area.right() - extent(&line[line.len() - 1]).right();
+        for text in line {
+            if let Form::Text { at, .. } = &mut text.form {
+                at.x += spare;
+            }
+        }
+    }
 }
 
 fn break_lines(mut facts: &[Fact], max_width: f64, width: impl Fn(&Fact) -> f64) -> Vec<&[Fact]> {

@@ -48,7 +48,8 @@ pub(crate) fn area(area: Rect, membership: Membership) -> Shape {
         Membership::Location => (Paint::BROKER_BED, Paint::Faint),
         Membership::Failed => (Paint::BadBed, Paint::Bad),
     };
-    Shape::rect(area, MAX_AREA_RADIUS.min(area.h / 4.0).min(area.w / 4.0), fill).edged(edge, 1.25)
+    let corner = (area.w / 24.0).clamp(radius::SHELF + 1.0, MAX_AREA_RADIUS);
+    Shape::rect(area, corner.min(area.h.min(area.w) / 4.0), fill).edged(edge, 1.25)
 }
 
 /// A glow around the figures of a place, or else behind its anchors.
@@ -58,17 +59,20 @@ pub(crate) fn glow_of(figures: &[Anchor], anchors: &[Anchor], place: Place, tone
     };
     let squares = areas(figures);
     if squares.is_empty() {
+        // Text may be written directly on it.
         return areas(anchors)
             .into_iter()
             .flat_map(|area| glow(area, radius::SHELF, AREA_REACH, tone))
+            .map(|shape| Shape { opacity: shape.opacity * 0.4, ..shape })
             .collect();
     }
     squares.into_iter().flat_map(|square| figure_glow(square, tone)).collect()
 }
 
-/// The glow of the figure in this square.
+/// The glow of the figure in this square. It first clears the ground, because red on green would look brown.
 pub(crate) fn figure_glow(square: Rect, tone: Paint) -> impl Iterator<Item = Shape> {
-    glow(square, square.w * 0.4, square.w * FIGURE_REACH, tone)
+    let layers = |tone| glow(square, square.w * 0.4, square.w * FIGURE_REACH, tone);
+    layers(Paint::Panel).map(|shape| shape.faded(0.4)).chain(layers(tone))
 }
 
 /// A glow that fades out over `reach`, behind something with this corner radius.

@@ -72,7 +72,7 @@ fn areas(canvas: &Canvas<'_>, guess: &Guess) -> Vec<Rect> {
     let mut areas: Vec<Rect> = Vec::new();
     for next in guess.spots.iter().filter_map(|spot| area(canvas, spot)) {
         match areas.last_mut() {
-            Some(last) if last.grow(space::WIDE).overlaps(&next) => *last = union(*last, next),
+            Some(last) if last.grow(space::WIDE).overlaps(&next) => *last = last.union(next),
             _ => areas.push(next),
         }
     }
@@ -88,14 +88,9 @@ fn area(canvas: &Canvas<'_>, spot: &Spot) -> Option<Rect> {
                     && offsets.contains(&cell.offset)
                     && broker.is_none_or(|broker| broker == cell.replica.broker)
             };
-            canvas.cells.iter().filter(is_meant).map(|cell| cell.area).reduce(union)
+            canvas.cells.iter().filter(is_meant).map(|cell| cell.area).reduce(Rect::union)
         }
     }
-}
-
-fn union(a: Rect, b: Rect) -> Rect {
-    let start = Point::new(a.x.min(b.x), a.y.min(b.y));
-    Rect::spanning(start, Point::new(a.right().max(b.right()), a.bottom().max(b.bottom())))
 }
 
 /// The invisible areas that can be clicked, and a letter as near to `at` as the picture allows. A wrong guess is only

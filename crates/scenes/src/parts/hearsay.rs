@@ -1,10 +1,10 @@
 //! How the scenes show what a node has only heard, and what it cannot know.
 
 use crate::geometry::Rect;
-use crate::parts;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card::{Card, CardForm, TALL_WIDTH};
 use crate::parts::facts::Fact;
+use crate::parts::{self, figure, ground};
 use crate::picture::layout::{Viewport, line_height, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Picture, Shape};
@@ -105,7 +105,7 @@ pub(crate) fn ignorance<'a>(scene: &Scene<'a, '_>) -> Option<Canvas<'a>> {
     canvas.add(key, Layer::Note, None, texts.collect());
     // Nothing slides between this picture and a full one.
     for item in &mut canvas.picture.items {
-        if item.key.starts_with("card") || item.key.starts_with("fact") {
+        if ["card", "fact", figure::KEY].iter().any(|prefix| item.key.starts_with(prefix)) {
             item.key.push_str(" alone");
         }
     }
@@ -119,21 +119,16 @@ pub(crate) fn drop_outdated_notice(start: &mut Picture, end: &Picture) {
     });
 }
 
-/// Outlines the node itself, gives every peer a dashed outline and pale records, and adds ages for a screen reader.
+/// Lights the node itself, gives every peer a dashed shelf and pale records, and adds ages for a screen reader.
 pub(crate) fn mark_peers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
-    if scene.belief.is_none() {
-        return;
-    }
+    let Some(belief) = scene.belief else { return };
     for item in &mut canvas.picture.items {
-        if item.owner.map_or(item.key.starts_with("card"), |owner| scene.is_peer(owner)) {
+        if item.owner.is_some_and(|owner| scene.is_peer(owner)) && !item.key.starts_with(figure::KEY) {
             pale(item);
-        } else if let Some(body) = item.shapes.first_mut()
-            && item.owner.is_some()
-            && body.stroke == (Paint::Line, stroke::THIN)
-        {
-            body.stroke.0 = Paint::Heart;
         }
     }
+    let own = ground::glow_of(&canvas.figures, &canvas.anchors, belief.node.into(), Paint::Heart);
+    canvas.add("viewpoint", ground::GLOW, Some(belief.node), own);
     let unknown = canvas.stage.text("belief.unknown");
     for target in canvas.picture.targets.iter_mut().filter(|target| !target.label.is_empty()) {
         if let Hit::Node(node) = target.hit {

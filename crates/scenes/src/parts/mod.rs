@@ -241,6 +241,24 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     shapes
 }
 
+/// The outline that a lost record leaves, with its value struck through.
+pub(crate) fn lost_record(canvas: &Canvas<'_>, area: Rect, value: &str) -> Vec<Shape> {
+    let size =
+        if width_of(value, canvas.fonts.text) < area.w { canvas.fonts.text } else { canvas.fonts.small };
+    let text = Shape::text(area.middle(), value, size, Paint::Bad).centred().fitted(area.w);
+    let width = text.text_area().map_or(0.0, |text| text.w);
+    vec![
+        empty_outline(area),
+        text,
+        Shape::rect(Rect::around(area.middle().by(0.0, 1.0), width, 1.0), 0.0, Paint::Bad),
+    ]
+}
+
+/// The outline of a record that is gone.
+pub(crate) fn empty_outline(area: Rect) -> Shape {
+    Shape { dashes: "5 5", ..record_box(area, Paint::BadBed).edged(Paint::Bad, stroke::THIN) }
+}
+
 /// The shape of a record.
 pub(crate) fn record_box(area: Rect, fill: Paint) -> Shape {
     Shape::rect(area, record_radius(area), fill)

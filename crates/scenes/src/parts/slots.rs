@@ -36,9 +36,11 @@ pub(crate) enum Align {
     Right,
     /// Centred at the top, in a slot that hangs from its owner.
     Top,
+    TopLeft,
     /// Centred at the bottom, where it leaves the most space for the facts above it.
     Bottom,
     BottomLeft,
+    BottomRight,
 }
 
 /// A label in its slot.
@@ -235,10 +237,14 @@ impl<'c> Pill<'c> {
 
     pub(crate) fn shapes(&self, area: Rect, size: f64) -> Vec<Shape> {
         let tone = self.callout.tone;
-        let ground = if self.callout.is_filled { tone } else { Paint::Panel };
-        let ink = if self.callout.is_filled { Paint::Panel } else { tone };
-        let corner = radius::CARD.min(area.h / 2.0);
-        let mut shapes = vec![Shape::rect(area, corner, ground).edged(tone, stroke::THIN)];
+        let (ground, ink) = match tone {
+            _ if !self.callout.is_filled => (Paint::Panel, tone),
+            Paint::Lead => (Paint::GOLD, Paint::ON_GOLD),
+            _ => (tone, Paint::Panel),
+        };
+        let corner = radius::SHELF.min(area.h / 2.0);
+        let edge = if self.callout.is_filled { ground } else { tone };
+        let mut shapes = vec![Shape::rect(area, corner, ground).edged(edge, stroke::THIN)];
         for (text, line) in self.lines.iter().zip(area.rows(self.lines.len(), line_height(size), 0.0)) {
             shapes.push(Shape::text(line.middle(), text, size, ink).bold().centred());
         }
@@ -279,9 +285,9 @@ fn fits(pills: &[Pill<'_>], area: Rect) -> bool {
 fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
     let rows = rows(pills, slot.area.w);
     let mut remaining = Rect::around(slot.area.middle(), slot.area.w, total_height(&rows));
-    if slot.align == Align::Top {
+    if matches!(slot.align, Align::Top | Align::TopLeft) {
         remaining.y = slot.area.y;
-    } else if matches!(slot.align, Align::Bottom | Align::BottomLeft) {
+    } else if matches!(slot.align, Align::Bottom | Align::BottomLeft | Align::BottomRight) {
         remaining.y = slot.area.bottom() - remaining.h;
     }
     let mut labels = Vec::new();
@@ -290,9 +296,9 @@ fn arrange(canvas: &Canvas<'_>, slot: &Slot, pills: &[Pill<'_>]) -> Vec<Label> {
         remaining.cut_top(space::HAIR);
         let spare = line.w - row_width(row);
         line.cut_left(match slot.align {
-            Align::Left | Align::BottomLeft => 0.0,
+            Align::Left | Align::TopLeft | Align::BottomLeft => 0.0,
             Align::Centre | Align::Top | Align::Bottom => spare / 2.0,
-            Align::Right => spare,
+            Align::Right | Align::BottomRight => spare,
         });
         for pill in row {
             let area = Rect::around(line.cut_left(pill.width).middle(), pill.width, pill.height);

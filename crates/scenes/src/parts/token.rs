@@ -2,13 +2,15 @@
 
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::Canvas;
+use crate::parts::figure::{self, Rank};
 use crate::parts::tracks::SIGN;
 use crate::parts::{self, Look, tier};
-use crate::picture::icons::{CROSS, ENVELOPE, QUESTION, RECORD, TICK};
+use crate::picture::icons::{CROSS, CROWN, ENVELOPE, QUESTION, RECORD, TICK};
 use crate::picture::layout::{space, stroke};
 use crate::picture::{Paint, Shape};
 use crate::script::{Load, Token};
 use crate::text::bold_width_of;
+use kraftscope_core::view::Health;
 
 /// The scales of an arrowhead, of an icon that fills a track, and of one inside a sign.
 pub(crate) const ARROWHEAD: f64 = 0.8;
@@ -24,6 +26,13 @@ pub(crate) fn sign(canvas: &Canvas<'_>, token: Token, tone: Paint) -> Vec<Shape>
         Token::Load(_) => return vec![Shape::icon(RECORD, centre, ICON, tone)],
         Token::Plain => Shape::icon(ENVELOPE, centre, SIGN_ICON, Paint::Panel),
         Token::Question => Shape::icon(QUESTION, centre, SIGN_ICON, Paint::Panel),
+        Token::Icon(CROWN) if tone == Paint::Lead => {
+            return vec![figure::crown(
+                Rect::around(centre, SIGN, SIGN - space::HAIR),
+                Rank::Leader,
+                Health::Up,
+            )];
+        }
         Token::Icon(icon) => return vec![Shape::icon(icon, centre, ICON, tone)],
         Token::Yes => Shape::icon(TICK, centre, SIGN_ICON, Paint::Panel),
         Token::No => Shape::icon(CROSS, centre, SIGN_ICON, Paint::Panel),

@@ -76,7 +76,7 @@ pub(crate) trait Tracks: Debug {
         None
     }
 
-    /// The area around the wire that a timer watches, if the scene draws the timer there.
+    /// The area beside the wire that a timer watches, if the scene draws the timer there.
     fn timer_area(&self, _canvas: &Canvas<'_>, _countdown: Countdown) -> Option<Rect> {
         None
     }

@@ -97,6 +97,12 @@ impl Rect {
         Rect::new(a.x.min(b.x), a.y.min(b.y), (a.x - b.x).abs(), (a.y - b.y).abs())
     }
 
+    /// The smallest rectangle that contains both.
+    pub(crate) fn union(self, other: Rect) -> Rect {
+        let start = Point::new(self.x.min(other.x), self.y.min(other.y));
+        Rect::spanning(start, Point::new(self.right().max(other.right()), self.bottom().max(other.bottom())))
+    }
+
     /// Whether all of `other` lies in it.
     pub fn encloses(&self, other: &Rect) -> bool {
         self.contains(other.at(0.0, 0.0)) && self.contains(other.at(1.0, 1.0))
@@ -234,7 +240,7 @@ impl Curve {
     pub fn until(&self, t: f64) -> Curve {
         match *self {
             _ if t >= 1.0 => *self,
-            Curve::Smooth(points) => Curve::Smooth(split(points, self.parameter(t))),
+            Curve::Smooth(points) => Curve::Smooth(split(points, self.parameter(points, t))),
             Curve::Bends(mut points) => {
                 let mut left = self.length() * t;
                 for place in 1..MAX_POINTS {
@@ -251,7 +257,7 @@ impl Curve {
     }
 
     /// The parameter of a smooth curve at this fraction of its length, so that things travel along it evenly.
-    fn parameter(&self, fraction: f64) -> f64 {
+    fn parameter(&self, points: [Point; 4], fraction: f64) -> f64 {
         if fraction <= 0.0 {
             return 0.0;
         }
@@ -259,7 +265,10 @@ impl Curve {
         for (place, (from, to)) in self.legs().enumerate() {
             let length = from.distance(to);
             if left < length {
-                return (place as f64 + left / length) / SMOOTH_LEGS as f64;
+                // The speed changes along a leg, so the first estimate is corrected once.
+                let estimate = (place as f64 + left / length) / SMOOTH_LEGS as f64;
+                let error = left - from.distance(split(points, estimate)[3]);
+                return (estimate + error / length / SMOOTH_LEGS as f64).clamp(0.0, 1.0);
             }
             left -= length;
         }

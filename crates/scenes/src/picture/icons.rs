@@ -65,8 +65,8 @@ pub(crate) const PENTAGON: &str = "\
     Q-10.3-2.8-8.8-3.9Z";
 pub(crate) const DIAMOND: &str =
     "M-1.8-9.2Q0-11 1.8-9.2L9.2-1.8Q11 0 9.2 1.8L1.8 9.2Q0 11-1.8 9.2L-9.2 1.8Q-11 0-9.2-1.8Z";
-/// A wire with a gap.
-pub const GAP: &str = "M-11-2H-6V-7H-2.5V7H-6V2H-11ZM11-2H6V-7H2.5V7H6V2H11Z";
+/// The two slanted ends of a wire that is cut.
+pub const GAP: &str = "M-4.5-10H-1L-6 10H-9.5ZM6-10H9.5L4.5 10H1Z";
 /// The folded top right corner of a record.
 pub(crate) const CORNER: &str = "M-10 0H-5Q0 0 0 5V10Z";
 

@@ -1,5 +1,6 @@
-//! A picture as plain data, and the blend of two pictures.
+//! A picture as plain data.
 
+pub(crate) mod blend;
 pub mod geometry;
 pub(crate) mod icons;
 pub(crate) mod layout;
@@ -21,11 +22,6 @@ use kraftscope_core::znode::Path;
 
 /// The prefix of the key of every gauge's item.
 pub(crate) const GAUGE_KEY: &str = "gauge";
-
-/// The parts of a change in which things fade out, move and fade in. They do not overlap, so texts do not meet.
-const FADE_OUT: (f64, f64) = (0.0, 0.2);
-pub(crate) const MOVE: (f64, f64) = (0.2, 0.8);
-const FADE_IN: (f64, f64) = (0.8, 1.0);
 
 /// A colour, by its meaning. `static/css/scene.css` has a class for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -341,39 +337,6 @@ impl Shape {
         let width = if *bold { bold_width_of(text, *size) } else { width_of(text, *size) };
         (!text.is_empty()).then(|| Rect::new(at.x - width * align, at.y - size * 0.5, width, *size))
     }
-
-    /// The shape part of the way to `other`. What cannot change gradually changes halfway.
-    fn towards(&self, other: &Shape, t: f64) -> Shape {
-        let mix = |a: f64, b: f64| a + (b - a) * t;
-        let mut shape = if t < 0.5 { self.clone() } else { other.clone() };
-        shape.opacity = mix(self.opacity, other.opacity);
-        match (&mut shape.form, &self.form, &other.form) {
-            (Form::Box(area, radius), Form::Box(a, from), Form::Box(b, to)) => {
-                *radius = mix(*from, *to);
-                *area = Rect::new(mix(a.x, b.x), mix(a.y, b.y), mix(a.w, b.w), mix(a.h, b.h));
-            }
-            (Form::Arc(at, radius, fraction), Form::Arc(a, first, from), Form::Arc(b, last, to)) => {
-                *radius = mix(*first, *last);
-                *at = a.towards(*b, t);
-                *fraction = mix(*from, *to);
-            }
-            (Form::Curve(curve), Form::Curve(a), Form::Curve(b)) => *curve = a.towards(*b, t),
-            (Form::Icon(_, at, scale, _), Form::Icon(_, a, from, _), Form::Icon(_, b, to, _)) => {
-                *at = a.towards(*b, t);
-                *scale = mix(*from, *to);
-            }
-            (
-                Form::Squares { corner: at, .. },
-                Form::Squares { corner: a, .. },
-                Form::Squares { corner: b, .. },
-            )
-            | (Form::Text { at, .. }, Form::Text { at: a, .. }, Form::Text { at: b, .. }) => {
-                *at = a.towards(*b, t)
-            }
-            _ => {}
-        }
-        shape
-    }
 }
 
 impl Item {
@@ -402,48 +365,6 @@ impl Item {
 }
 
 impl Picture {
-    /// The picture at `t` of the way to `other`: items with the same key move, and the rest fade out and in.
-    pub(crate) fn towards(&self, other: &Picture, t: f64) -> Picture {
-        if t <= 0.0 || t >= 1.0 {
-            return if t <= 0.0 { self.clone() } else { other.clone() };
-        }
-        let mut items = Vec::with_capacity(other.items.len() + 8);
-        let mut matched = vec![false; self.items.len()];
-        let gone = within(t, FADE_OUT);
-        let new = within(t, FADE_IN);
-        let t = within(t, MOVE);
-        // What goes may be outside a picture that has another size.
-        let gone = if self.width == other.width { gone } else { 1.0 };
-        // Both pictures list their items in nearly the same order, so the search starts after the last match.
-        let mut start = 0;
-        for next in &other.items {
-            let same = |place: &usize| {
-                let last = &self.items[*place];
-                // A text beyond the edge of a narrower picture fades in at its new place.
-                let is_outside = || last.texts().any(|(_, text)| text.right() > other.width);
-                last.key == next.key
-                    && last.shapes.len() == next.shapes.len()
-                    && !(self.width > other.width && is_outside())
-            };
-            let Some(place) = (start..self.items.len()).chain(0..start).find(same) else {
-                items.push(next.clone().faded(new));
-                continue;
-            };
-            matched[place] = true;
-            start = place + 1;
-            let last = &self.items[place];
-            let shapes = last.shapes.iter().zip(&next.shapes).map(|(a, b)| a.towards(b, t)).collect();
-            let shift = last.shift.towards(next.shift, t);
-            let opacity = last.opacity + (next.opacity - last.opacity) * t;
-            items.push(Item { key: next.key.clone(), shift, opacity, shapes, ..*next });
-        }
-        let unmatched = self.items.iter().zip(matched).filter(|(_, matched)| !matched);
-        items.extend(unmatched.map(|(item, _)| item.clone().faded(1.0 - gone)));
-        // A picture that gets lower shrinks with its items, so that none is cut off on its way up.
-        let excess = if self.width == other.width { (self.height - other.height).max(0.0) } else { 0.0 };
-        Picture { items, targets: other.targets.clone(), height: other.height + excess * (1.0 - t), ..*other }
-    }
-
     /// The picture at `t` of a zoom, in which each process comes from its place in the scene `before`.
     #[must_use]
     pub fn zoomed_from(mut self, before: &Picture, t: f64) -> Picture {
@@ -521,20 +442,5 @@ impl Picture {
     pub fn hit(&self, at: Point) -> Option<&Target> {
         let at = Point::new(at.x / self.scale, at.y / self.scale);
         self.targets.iter().rev().find(|target| target.area.contains(at))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn squares_move_gradually_like_their_tile() {
-        let squares = |x| {
-            let form =
-                Form::Squares { corner: Point::new(x, 0.0), pitch: 20.0, columns: 4, first: 0, count: 3 };
-            Shape::new(form, Paint::Ok)
-        };
-        assert_eq!(squares(0.0).towards(&squares(100.0), 0.25).form, squares(25.0).form);
     }
 }

@@ -15,10 +15,15 @@ const HOP: Span = Span::millis(2);
 /// How long a beat moves, in milliseconds.
 pub const fn motion_millis(beat: &Beat) -> f64 {
     match beat.kind {
-        Kind::Crash if loses_records(beat) => 2000.0,
+        Kind::Crash if loses_records(beat) => 2600.0,
+        // Their change has several steps, which follow a message.
+        Kind::Truncate => 3000.0,
+        Kind::Commit | Kind::Leader => 2200.0,
+        Kind::Fence | Kind::Isr => 1800.0,
+        Kind::Crash => 1500.0,
         Kind::Wait | Kind::Idle | Kind::Replicate | Kind::Reject | Kind::PreVote | Kind::ReadCheck => 2000.0,
-        Kind::Crash | Kind::Start | Kind::Pause | Kind::Resume | Kind::Cut | Kind::Heal | Kind::Send => 800.0,
-        Kind::Action | Kind::Other | Kind::Acknowledge | Kind::Read | Kind::Fence | Kind::Isr => 1200.0,
+        Kind::Start | Kind::Pause | Kind::Resume | Kind::Cut | Kind::Heal | Kind::Send => 800.0,
+        Kind::Action | Kind::Other | Kind::Acknowledge | Kind::Read => 1200.0,
         Kind::LogFetch | Kind::Apply | Kind::ZnodeRead | Kind::ZnodeRefusal | Kind::Snapshot => 2000.0,
         _ => 1600.0,
     }

@@ -70,7 +70,7 @@ impl Writer<'_> {
         let (icon, _, _) = icons::payload(via.api, via.request);
         let (icon, tone) = match action {
             Action::Drop(_) => (icon, Paint::Bad),
-            Action::Delay(..) => (icons::CLOCK, Paint::Lead),
+            Action::Delay(..) => (icons::CLOCK, Paint::WARNING),
             _ => (icon, Paint::Blue),
         };
         // A message that rests on the wire is intercepted where it is drawn.
@@ -163,7 +163,7 @@ impl Writer<'_> {
                 let mut notes = self.beat.notes();
                 if notes.any(|(_, note)| matches!(note, Note::LogsRecovering { node: at, .. } if at == node))
                 {
-                    self.change_health(node, "checks-logs", Paint::Lead);
+                    self.change_health(node, "checks-logs", Paint::WARNING);
                 } else {
                     self.change_health(node, "starting", Paint::Ok);
                 }
@@ -256,8 +256,8 @@ impl Writer<'_> {
             if records.from >= records.to {
                 continue;
             }
-            self.script.warnings.push(Highlight { target: Target::Records(records), tone: Paint::Lead });
-            let warning = Callout::new(replica, self.stage.text(warning_key), Paint::Lead);
+            self.script.warnings.push(Highlight { target: Target::Records(records), tone: Paint::WARNING });
+            let warning = Callout::new(replica, self.stage.text(warning_key), Paint::WARNING);
             self.add(Callout { phase: Phase::Warning, ..warning });
             self.remove(records, self.stage.text(loss_key));
         }

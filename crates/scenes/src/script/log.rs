@@ -77,13 +77,16 @@ impl Writer<'_> {
             None => self.stage.count("differs-at", records.from),
         };
         let end = epoch_end.map_or(records.from, |(_, end)| end);
-        let answer = Message::new(leader, follower, Phase::Response, Paint::Lead, via.api);
+        let answer = Message::new(leader, follower, Phase::Response, Paint::Blue, via.api);
         self.announce(answer.with(Token::number(end.0)), text);
     }
 
     /// Shows these records as removed, and labels their replica.
     pub(super) fn remove(&mut self, records: Records, text: String) {
         let before = self.before;
+        if copy(self.after, records.replica).is_some_and(|copy| copy.log.end < records.to) {
+            self.script.truncated.push(records.replica);
+        }
         for old in records.offsets().filter_map(|offset| cell(before, records.replica, offset)) {
             // A Raft follower truncates and appends in one step, and the new record needs the cell.
             if cell(self.after, records.replica, old.offset).is_none_or(|new| new.epoch == old.epoch) {

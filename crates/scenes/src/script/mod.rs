@@ -38,6 +38,8 @@ pub(crate) struct Script {
     pub(crate) messages: Vec<Message>,
     pub(crate) replacements: Vec<Replacement>,
     pub(crate) highlights: Vec<Highlight>,
+    /// The logs that lose their ends.
+    pub(crate) truncated: Vec<Replica>,
     /// The highlights before the change, which disappear with it.
     pub(crate) warnings: Vec<Highlight>,
     /// The processes that take part, the most important first. A scene that cannot draw all prefers these.
@@ -107,7 +109,7 @@ pub(crate) struct Replacement {
     pub(crate) new: Offset,
 }
 
-/// A frame that draws the eye.
+/// A glow or a heavier record that draws the eye.
 #[derive(Clone, Debug)]
 pub(crate) struct Highlight {
     pub(crate) target: Target,

@@ -27,6 +27,8 @@ pub(crate) struct Insight {
     pub(crate) lost: u32,
     /// Those of them that no broker's log has.
     pub(crate) erased: u32,
+    /// Where each of them was.
+    pub(crate) losses: Vec<Loss>,
     /// The offsets that a consumer never read, because it started after them.
     pub(crate) skipped: Vec<(TopicPartition, Range<Offset>)>,
     /// The unread offsets that a reset has moved a consumer's group past.
@@ -47,6 +49,16 @@ pub(crate) struct Insight {
     pub(crate) lacks_idempotence: bool,
     /// Whether a producer's card has the button *Send*.
     pub(crate) has_send_button: bool,
+}
+
+/// An acknowledged record that is lost.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Loss {
+    pub(crate) partition: TopicPartition,
+    pub(crate) offset: Offset,
+    pub(crate) value: Text,
+    /// Whether no broker's log has it.
+    is_erased: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -77,6 +89,7 @@ impl Snapshot {
     pub fn withhold_losses(&mut self) {
         for machine in &mut self.machines {
             machine.insight.lost = machine.insight.erased;
+            machine.insight.losses.retain(|loss| loss.is_erased);
         }
     }
 
@@ -181,11 +194,14 @@ fn losses(sim: &Sim, producer: NodeId) -> Insight {
             account::log_of(sim, slot.id, partition).is_some_and(|log| log.holds(lost.offset, &lost.record))
         };
         let mut holders = sim.world().of_kind(NodeKind::Broker).filter(holds).peekable();
-        if holders.peek().is_none() {
+        let is_erased = holders.peek().is_none();
+        if is_erased {
             insight.erased += lost.record.count;
         }
         if !holders.any(|slot| acts_as_leader(slot, partition)) {
             insight.lost += lost.record.count;
+            let value = sim.value_of(producer, lost.record.value);
+            insight.losses.push(Loss { partition, offset: lost.offset, value, is_erased });
         }
     }
     insight

@@ -9,7 +9,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Target, Viewer};
 use kraftscope_tutorials::{Chapter, Lesson, Spot};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -105,7 +105,7 @@ fn frames(history: &mut History, script: &str, kind: Kind) -> Vec<Picture> {
 }
 
 #[test]
-fn a_timer_is_on_the_wire_that_it_watches() {
+fn a_timer_is_beside_the_wire_that_it_watches() {
     for (mode, fault, title, peer) in [
         (Mode::KRaft, "crash broker-3", "no heartbeat", NodeKind::Controller),
         (Mode::ZooKeeper, "crash broker-3", "no heartbeat", NodeKind::ZooKeeper),
@@ -114,9 +114,12 @@ fn a_timer_is_on_the_wire_that_it_watches() {
         let script = format!("{fault}; send producer-1 orders-0; until acked > 0");
         let last = frames(&mut cluster(mode, 1, SMALL), &script, Kind::Wait).remove(2);
         let (_, text) = texts(&last).into_iter().find(|(text, _)| *text == title).expect("a timer");
-        let Some(Hit::Link(a, b)) = last.hit(text.middle().by(0.0, 30.0)).map(|target| target.hit) else {
-            panic!("{mode:?}: no wire below '{title}'")
-        };
+        let bar = text.middle().by(0.0, 14.0);
+        let wires = last.targets.iter().filter(|target| matches!(target.hit, Hit::Link(..)));
+        let distance = |target: &&Target| target.area.nearest(bar).distance(bar);
+        let nearest = wires.min_by(|a, b| distance(a).total_cmp(&distance(b))).expect("a wire");
+        assert!(distance(&nearest) < 45.0, "{mode:?}: no wire beside '{title}'");
+        let Hit::Link(a, b) = nearest.hit else { unreachable!() };
         assert!([(a, b.kind()), (b, a.kind())].contains(&(NodeId::broker(3), peer)), "{a} {b}");
     }
 }

@@ -29,6 +29,7 @@ mod limits;
 mod marks;
 mod messages;
 mod metadata;
+mod moments;
 mod motion;
 mod outcomes;
 mod raft;

@@ -4,7 +4,7 @@ use crate::checks::{CheckResult, Findings, require};
 use crate::rules::{cover, is_reordering, kind, letters, shifted};
 use crate::{runs, stages};
 use kraftscope_core::beats::{self, Subject};
-use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
@@ -204,7 +204,9 @@ fn wires_follow_beliefs(sim: &Sim, partition: TopicPartition, last: &Picture) ->
         };
         let wires =
             |prefix: String| last.items.iter().filter(move |item| item.key.starts_with(&prefix)).map(path);
-        let own: Vec<Curve> = wires(format!("link {node} broker")).collect();
+        // A consumer's wire points from its broker to it.
+        let outward = |wire: Curve| if node.kind() == NodeKind::Consumer { wire.reversed() } else { wire };
+        let own: Vec<Curve> = wires(format!("link {node} broker")).map(outward).collect();
         let mut cuts =
             ["broker", "producer", "consumer"].into_iter().flat_map(|kind| wires(format!("cut {kind}")));
         let is_drawn = !own.is_empty() || cuts.any(|wire| is_right(wire) || is_right(wire.reversed()));

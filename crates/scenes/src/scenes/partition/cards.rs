@@ -1,15 +1,19 @@
 //! The stacks of cards around the lanes.
 
 use super::control::{self, Control};
+use super::corners;
 use super::density::Density;
 use super::ports::Port;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::card::CardForm;
+use crate::parts::card::{self, CardForm};
 use crate::parts::clients;
 use crate::picture::layout::{Fonts, Viewport, space};
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
 use kraftscope_tutorials::Sign;
+
+/// The size of a client in the Logs scene, which has little else.
+const LONE_FIGURE: f64 = 64.0;
 
 /// Whose card it is.
 #[derive(Clone, Copy)]
@@ -24,6 +28,8 @@ pub(super) struct Stack<'v> {
     cards: Vec<(Member<'v>, CardForm)>,
     fonts: Fonts,
     gap: f64,
+    /// Whether the figures are on the right, where the wires of clients pass around the arcs between the lanes.
+    is_mirrored: bool,
 }
 
 /// All cards of a scene.
@@ -100,8 +106,26 @@ impl Member<'_> {
 impl<'v> Stack<'v> {
     fn new(scene: &Scene<'_, 'v>, members: impl Iterator<Item = Member<'v>>, density: Density) -> Stack<'v> {
         let shown = members.filter(|member| !scene.is_bare() || member.is_essential(scene));
-        let cards = shown.map(|member| (member, member.form(density, scene.is_narrow()))).collect();
-        Stack { cards, fonts: Viewport::of(scene.stage).fonts, gap: density.gap.min(space::NORMAL) }
+        let cards: Vec<_> = shown.map(|member| (member, member.form(density, scene.is_narrow()))).collect();
+        let has_clients = cards.iter().all(|(member, _)| !matches!(member, Member::Control(..)));
+        let is_mirrored = has_clients && !scene.is_narrow() && scene.stage.subject.partition().is_some();
+        Stack {
+            cards,
+            is_mirrored,
+            fonts: Viewport::of(scene.stage).fonts,
+            gap: density.gap.min(space::NORMAL),
+        }
+    }
+
+    /// The wires of several cards must pass each other's figures.
+    fn figure_size(&self, scene: &Scene<'_, '_>) -> f64 {
+        if scene.stage.subject.partition().is_none() {
+            LONE_FIGURE
+        } else if self.len() > 1 || corners::is_slim(scene) {
+            card::SMALL_FIGURE
+        } else {
+            card::FIGURE
+        }
     }
 
     pub(super) const fn len(&self) -> usize {
@@ -131,13 +155,15 @@ impl<'v> Stack<'v> {
     pub(super) fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, areas: &[Rect]) -> Vec<Port> {
         let mut ports = Vec::new();
         for (&(member, form), &body) in self.cards.iter().zip(areas) {
-            let card = match member {
+            let mut card = match member {
                 Member::Control(control, row) => control.card(scene, canvas, row),
                 Member::Producer(producer) => clients::producer(scene, canvas, producer),
                 Member::Consumer(consumer) => {
                     clients::consumer(scene, canvas, consumer, scene.stage.subject.partition())
                 }
             };
+            card.is_mirrored = self.is_mirrored;
+            card.figure_size = self.figure_size(scene);
             ports.push(Port::of_card(card.place, body));
             card.draw(scene, canvas, body, form);
         }

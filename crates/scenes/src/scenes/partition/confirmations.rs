@@ -8,7 +8,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
 use crate::parts::tally;
-use crate::picture::layout::{extent, space, stroke};
+use crate::picture::layout::{extent, radius, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
@@ -18,7 +18,7 @@ use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 pub(super) const HEIGHT: f64 = 22.0;
-const CHIP_WIDTH: f64 = 34.0;
+const CHIP_WIDTH: f64 = 30.0;
 /// The tip that points at the record.
 const POINTER: &str = "M0-12 14 0H-14Z";
 
@@ -89,14 +89,20 @@ impl Confirmations {
     }
 
     /// Draws it just below its record, or with that record's offset if the log has scrolled past it.
-    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &Lane, window: Window) {
-        let line = Rect { y: lane.records.bottom() + space::HAIR, h: HEIGHT, ..lane.records };
-        self.draw(canvas, line, window.shows(self.offset).then(|| window.cell(self.offset, line)));
+    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &Lane, window: Window) -> Rect {
+        let mut line = Rect { y: lane.shelf.bottom() + 1.0, h: HEIGHT, ..lane.records };
+        // The leader's slot reaches below its shelf.
+        line.cut_left((lane.slot_end() + space::HAIR - line.x).max(0.0));
+        self.draw(canvas, line, window.shows(self.offset).then(|| window.cell(self.offset, line)))
     }
 
     /// The long title if it fits, because bare numbers below a log could be read as offsets, or as confirmations.
     fn title(&self, canvas: &Canvas<'_>, width: f64) -> String {
-        let long = canvas.stage.count("confirmed-by.needed.long", self.needed.unwrap_or(self.seats.len()));
+        // A number would seem to contradict the minimum in the title of the ISR.
+        let long = match self.needed {
+            Some(needed) => canvas.stage.count("confirmed-by.needed.long", needed),
+            None => canvas.stage.text("confirmed-by.all"),
+        };
         match self.needed {
             _ if bold_width_of(&long, canvas.fonts.small) <= width => long,
             Some(needed) => canvas.stage.count("confirmed-by.needed", needed),
@@ -115,12 +121,12 @@ impl Confirmations {
         )
     }
 
-    /// Draws it on a line, where it points at `record`.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, line: Rect, record: Option<Rect>) {
+    /// Draws it on a line, where it points at `record`, and returns its area.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, line: Rect, record: Option<Rect>) -> Rect {
         let size = canvas.fonts.small;
         let chips_width = extent(self.seats.len(), CHIP_WIDTH, space::HAIR);
         let mut title = match record {
-            Some(_) => self.title(canvas, line.w - space::WIDE - chips_width - TOKEN_WIDTH),
+            Some(_) => self.title(canvas, line.w - space::WIDE - chips_width - TOKEN_WIDTH / 2.0),
             None => canvas.stage.count("confirmed-by.offset", self.offset),
         };
         let mut width = bold_width_of(&title, size) + space::WIDE + chips_width;
@@ -134,7 +140,7 @@ impl Confirmations {
         let area = Rect { x, w: width, ..line };
         let tone = if self.is_committed { Paint::Ok } else { Paint::Blue };
         let mut shapes = vec![
-            Shape::rect(area, HEIGHT / 2.0, Paint::Panel).edged(tone, stroke::THIN),
+            Shape::rect(area, radius::RECORD, Paint::Panel).edged(tone, 1.0),
             Shape::text(area.at(0.0, 0.5).by(space::NORMAL, 0.0), title, size, tone).bold(),
         ];
         shapes.extend(record.map(|cell| Shape::icon(POINTER, cell.at(0.5, 0.0), 0.4, tone)));
@@ -150,6 +156,7 @@ impl Confirmations {
             canvas.add(format!("{key} seat {broker}"), Layer::Front, Some(self.leader), shapes.into());
             canvas.explain(self.leader, |canvas| self.describe(canvas));
         }
+        area
     }
 }
 

@@ -173,7 +173,7 @@ fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) ->
     if scene.shows(Sign::Isr) {
         facts.push(members(canvas, "isr-is", row.isr.sorted(), Paint::Quiet));
     }
-    Card { facts, ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::Heart) }
+    Card { facts, ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::ZOOKEEPER) }
 }
 
 fn leader(canvas: &Canvas<'_>, leader: Option<NodeId>) -> Fact {

@@ -1,9 +1,9 @@
-//! One track right of the logs, which all messages share: in a single column, and in the Logs scene.
+//! One track right of the logs, which all messages of a single column share.
 
 use super::ports::{self, Port, TOKEN_WIDTH};
-use crate::geometry::{Curve, Point, Rect};
+use crate::geometry::{Curve, Point};
 use crate::parts::canvas::Canvas;
-use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Tracks};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::script::{Replacement, Track, Trip};
@@ -13,8 +13,6 @@ use kraftscope_core::id::NodeKind;
 pub(super) struct SharedTrack {
     pub(super) x: f64,
     pub(super) ports: Vec<Port>,
-    /// The room for labels between the track and the cards right of it.
-    pub(super) zone: Option<Rect>,
 }
 
 impl SharedTrack {
@@ -46,12 +44,6 @@ impl Tracks for SharedTrack {
         let path = Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to]);
         let margin = |end: Point| (x - end.x).abs().min(TOKEN_WIDTH / 2.0) / path.length();
         Some(Route { path, entry: margin(from), exit: 1.0 - margin(to) })
-    }
-
-    fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
-        let card = self.ends(canvas, trip).into_iter().flatten().find(|end| end.x > self.x);
-        let Some((zone, card)) = self.zone.zip(card) else { return Vec::new() };
-        [-1.0, 1.0].map(|side| ports::beside(zone, card, side)).into()
     }
 
     /// Just above its lower end, where it is not beside a third process.

@@ -1,6 +1,6 @@
 //! What is above the replicas: the partition's name and slot, the high watermark, the ruler and the title of the ISR.
 
-use super::corners::overhang;
+use super::corners::{overhang, title_indent};
 use super::density::Density;
 use super::lane::Lane;
 use super::records::{self, Window};
@@ -9,15 +9,16 @@ use crate::controls::CARET_WIDTH;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card;
+use crate::parts::ground::{self, Membership};
 use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
-use crate::picture::layout::{Viewport, line_height, radius, space, stroke};
+use crate::picture::layout::{Viewport, line_height, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::high_watermark;
 use crate::text::{bold_width_of, fit_partition};
 use kraftscope_core::mode::ReplicationPlane;
-use kraftscope_core::view::{Health, PartitionView};
+use kraftscope_core::view::PartitionView;
 use kraftscope_tutorials::Sign;
 
 /// The most of its line that the partition's name takes in a single column.
@@ -52,25 +53,22 @@ impl Heading<'_> {
         let mut area = self.area;
         let mut top = area.cut_top(self.density.pill);
         top.cut_left(overhang(scene) + space::HAIR);
-        let mut ruler = area.cut_top(self.density.ruler);
-        ruler.cut_left(overhang(scene));
+        let ruler = area.cut_bottom(self.density.ruler);
         records::ruler(scene, canvas, self.row, self.window, ruler);
-        area.cut_left(space::TIGHT);
+        area.cut_left(title_indent(scene));
         self.name(canvas, &mut area, head_width, fonts.text);
         let mut slot = area;
         if shows_isr(scene) {
-            self.frame(canvas, area.y);
+            self.isr_area(canvas, ruler.y);
             slot = area.cut_right(card::slot_width(fonts).max(area.w - ISR_TITLE_WIDTH));
             if let Some(title) = self.isr_title(scene, canvas, area) {
-                let ground =
-                    Shape::rect(title.text_area().unwrap_or_default().grow(space::HAIR), 0.0, Paint::OkBed);
-                canvas.add("isr title", Layer::Front, None, vec![ground, title]);
+                canvas.add("isr title", Layer::Front, None, on_paper(title));
             }
         }
         canvas.reserve_slot(place, slot, Align::Left);
         if let Some(text) = self.watermark_text(scene, canvas) {
             let x = self.window.boundary(high_watermark(self.row));
-            let mut shapes = vec![marks::vertical(x, ruler.y - space::LOOSE, self.bottom(), Paint::Ink)];
+            let mut shapes = vec![marks::vertical(x, area.y - space::LOOSE, self.bottom(), Paint::Ink)];
             shapes.extend(pill(
                 self.row,
                 canvas,
@@ -117,7 +115,7 @@ impl Heading<'_> {
             }
         }
         if shows_isr(scene) {
-            self.frame(canvas, self.area.y);
+            self.isr_area(canvas, line.bottom());
             idle.extend(self.isr_title(scene, canvas, line));
         }
         canvas.add_idle(place, idle);
@@ -137,19 +135,18 @@ impl Heading<'_> {
         canvas.target(Hit::Partition(self.row.partition), area.grow(space::HAIR), name);
         canvas.add(
             "title",
-            Layer::Note,
+            Layer::Front,
             None,
-            vec![Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()],
+            on_paper(Shape::text(area.at(0.0, 0.5), text, size, Paint::Ink).bold()),
         );
     }
 
-    /// The frame around the ISR.
-    fn frame(&self, canvas: &mut Canvas<'_>, top: f64) {
+    /// The area of the ISR.
+    fn isr_area(&self, canvas: &mut Canvas<'_>, top: f64) {
         let padding = self.density.frame;
-        let corner = Point::new(self.area.right() + padding, self.bottom() + padding);
+        let corner = Point::new(self.area.right() + padding, self.bottom() + padding.min(space::TIGHT));
         let area = Rect::spanning(Point::new(self.area.x - padding, top), corner);
-        let frame =
-            Shape::rect(area, radius::CARD + padding / 2.0, Paint::OkBed).edged(Paint::Ok, stroke::THIN);
+        let frame = ground::area(area, Membership::InSync);
         canvas.add("isr", Layer::Ground, None, vec![frame]);
         let members = self.row.copies.iter().filter(|copy| copy.in_isr).map(|copy| copy.broker);
         canvas.explain(Place::Scene, |canvas| {
@@ -185,20 +182,20 @@ impl Heading<'_> {
     }
 
     fn watermark_text(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Option<String> {
-        let is_running =
-            self.row.copies.iter().any(|copy| copy.health != Health::Down && copy.log.hw.is_some());
-        let hw = high_watermark(self.row);
-        // A new leader starts with the high watermark that it had as a follower.
-        let mut cells = self.row.shown().into_iter().flat_map(|copy| &copy.log.cells);
-        let is_lagging = cells.any(|cell| cell.ever_committed && cell.offset >= hw);
+        let is_lagging = marks::is_watermark_lagging(self.row);
         let key = match scene.view.mode.replication() {
             ReplicationPlane::Isr if is_lagging => "hw.lagging",
             ReplicationPlane::Isr => "hw",
             ReplicationPlane::Raft if is_lagging => "commit-index.lagging",
             ReplicationPlane::Raft => "commit-index",
         };
-        (is_running && scene.shows(Sign::HighWatermark)).then(|| canvas.stage.count(key, hw))
+        marks::is_watermark_drawn(scene, self.row).then(|| canvas.stage.count(key, high_watermark(self.row)))
     }
+}
+
+/// A text on a ground that hides the high watermark's line.
+fn on_paper(text: Shape) -> Vec<Shape> {
+    vec![Shape::rect(text.text_area().unwrap_or_default().grow(space::HAIR), 0.0, Paint::Paper), text]
 }
 
 fn pill_width(canvas: &Canvas<'_>, text: &str) -> f64 {

@@ -1,10 +1,10 @@
 //! One lane: its parts in each of three forms, and its head.
 //!
 //! ```text
-//! Stacked                Flat                        Headed
-//! name    ▢ ▢ ▢ ▢        name    slot  ▢ ▢ ▢ ▢       name status   slot
-//! status                 status                      ▢ ▢ ▢ ▢ ▢ ▢
-//! slot
+//! Stacked                  Flat                         Headed
+//! ♡ ■ name   [▢ ▢ ▢ ▢]     ♡ ■ name  slot [▢ ▢ ▢ ▢]       name status   slot
+//!     status                   status                   ■ [▢ ▢ ▢ ▢ ▢ ▢]
+//! slot        tally
 //! ```
 //!
 //! Nothing is right of the records, where they arrive and leave.
@@ -14,43 +14,53 @@ use super::density::Density;
 use super::ports::Port;
 use super::records::{SQUEEZED_PITCH, Window};
 use super::shows_election;
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
 use crate::parts::slots::Align;
-use crate::parts::{card, sites};
+use crate::parts::{card, figure, sites};
 use crate::picture::layout::{Fonts, Viewport, line_height, space};
 use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, fit_partition, width_of};
 use kraftscope_core::id::Offset;
+use kraftscope_tutorials::Sign;
 
-/// The width of a flat lane without its records.
-const FLAT_OVERHEAD: f64 = 351.0;
 /// From this width, the head has room for the word for an election timer.
 const TIMER_FROM: f64 = 740.0;
 /// From this width, the longest log of a drawing fits there. Below it, only this many of its records are sure to.
 const DRAWN_FLAT_FROM: f64 = 930.0;
 const MAX_FLAT_RECORDS: u64 = 10;
-const HEAD_WIDTH: f64 = 172.0;
+/// The width of the name and the status.
+const NAME_WIDTH: f64 = 120.0;
+/// The greatest sizes of the figure: usually, in a lane that is short of width, and on a phone.
+const FIGURE: f64 = 56.0;
+const SLIM_FIGURE: f64 = 44.0;
+const SMALL_FIGURE: f64 = 30.0;
+const SLIM_BELOW: f64 = 700.0;
+/// The diameters of a session ring, and of an election timer with its epoch.
+const SESSION_RING: f64 = 28.0;
+const SMALL_RING: f64 = 20.0;
+const TIMER_RING: f64 = 38.0;
 /// What the tag of a site adds to the head.
 const SITE_WIDTH: f64 = 32.0;
 /// What the word for an election timer adds to it.
 const TIMER_WIDTH: f64 = 48.0;
-const SLOT_WIDTH: f64 = 164.0;
+const SLOT_WIDTH: f64 = 158.0;
 /// The part of a header line that the slot leaves to the name and the status, if the line is long enough.
 const TITLE_WIDTH: f64 = 200.0;
 /// The least part of it in which there is a session ring too.
-const RINGED_TITLE_WIDTH: f64 = 116.0;
+const RINGED_TITLE_WIDTH: f64 = 100.0;
 /// The heights beyond which a lane without gauges does not grow.
-const MAX_HEIGHT: f64 = 106.0;
+const MAX_HEIGHT: f64 = 132.0;
 const MAX_NARROW_HEIGHT: f64 = 80.0;
+/// From this height, a stacked lane has two lines below its head.
+const TALL_FROM: f64 = 122.0;
 /// The least height of a wide lane with its head above its records.
 const MIN_HEADED_HEIGHT: f64 = 50.0;
-/// The space left of the records of a wide, headed lane. The ruler has its name there.
-const INDENT: f64 = 64.0;
-const MAX_RECORD_HEIGHT: f64 = 66.0;
-const USUAL_RECORD_HEIGHT: f64 = 44.0;
+const MAX_RECORD_HEIGHT: f64 = 62.0;
+/// The same in the Logs scene, which has little else.
+const MAX_LONE_RECORD_HEIGHT: f64 = 80.0;
 const MIN_RECORD_HEIGHT: f64 = 22.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,7 +77,12 @@ pub(super) struct LaneStyle {
     fonts: Fonts,
     is_narrow: bool,
     pub(super) height: f64,
-    head_width: f64,
+    /// The gap above a lane, into which a crown can rise.
+    gap: f64,
+    /// The widths of the parts of a head that is beside its records.
+    ring: f64,
+    figure: f64,
+    name: f64,
     /// The heights of the lines above and below the records.
     notes: f64,
     pub(super) tally: f64,
@@ -79,9 +94,14 @@ pub(super) struct LaneStyle {
 pub(super) struct Lane {
     form: LaneForm,
     pub(super) body: Rect,
+    /// The squares of the figure, and of the ring beside it if there is one.
+    pub(super) figure: Rect,
+    ring: Option<Rect>,
     /// The part of the head that no label covers.
     title: Rect,
     slot: Rect,
+    pub(super) ruler: Rect,
+    pub(super) shelf: Rect,
     /// The line above the records, for epochs and the last stable offset.
     pub(super) notes: Option<Rect>,
     pub(super) records: Rect,
@@ -92,10 +112,12 @@ pub(super) struct Lane {
 pub(super) struct Head {
     pub(super) place: Place,
     pub(super) name: String,
-    /// The width that is kept free after the name, for a crown or a tag.
+    /// The width that is kept free after the name, for a tag.
     pub(super) badge_width: f64,
     /// The status, followed by details that the slot shows while it is empty.
     pub(super) facts: Vec<Fact>,
+    /// How far to the right the details below a stacked head may reach.
+    pub(super) limit: f64,
 }
 
 /// Where the parts of a head are.
@@ -110,7 +132,13 @@ impl LaneForm {
         let flat_from = if has_long_drawn_log(scene) {
             DRAWN_FLAT_FROM
         } else {
-            FLAT_OVERHEAD + site + f64::from(density.min_records) * SQUEEZED_PITCH
+            let head = ring_width(scene, LaneForm::Flat)
+                + SMALL_FIGURE
+                + NAME_WIDTH
+                + site
+                + SLOT_WIDTH
+                + space::LOOSE;
+            head + f64::from(density.min_records) * SQUEEZED_PITCH
         };
         if scene.is_narrow() || scene.stage.subject.partition().is_none() {
             LaneForm::Headed
@@ -119,6 +147,21 @@ impl LaneForm {
         } else {
             LaneForm::Stacked
         }
+    }
+}
+
+/// The width that a lane has for a ring left of its figure.
+fn ring_width(scene: &Scene<'_, '_>, form: LaneForm) -> f64 {
+    if form == LaneForm::Headed {
+        0.0
+    } else if shows_election(scene) {
+        TIMER_RING + space::TIGHT
+    } else if scene.shows(Sign::Sessions) && form == LaneForm::Flat {
+        SMALL_RING + space::TIGHT
+    } else if scene.shows(Sign::Sessions) {
+        SESSION_RING + space::TIGHT
+    } else {
+        0.0
     }
 }
 
@@ -137,38 +180,49 @@ impl LaneStyle {
     pub(super) fn new(scene: &Scene<'_, '_>, width: f64, density: Density, gauges: f64) -> LaneStyle {
         let form = LaneForm::for_width(scene, width, density);
         let fonts = Viewport::of(scene.stage).fonts;
-        // A tally reaches over the lane's edge, unless gauges are in the way.
-        let tally = match form {
-            LaneForm::Stacked if confirmations::are_taught(scene) && gauges > 0.0 => {
-                confirmations::HEIGHT + space::TIGHT
-            }
-            LaneForm::Stacked if confirmations::are_taught(scene) => confirmations::HEIGHT - space::TIGHT,
-            _ => 0.0,
-        };
-        let log_height = MIN_RECORD_HEIGHT + density.notes + tally + gauges + 2.0 * space::TIGHT;
-        let head_height = line_height(fonts.name) + fonts.label_height(2) + 2.0 * space::HAIR;
+        let has_tally = form == LaneForm::Stacked && confirmations::are_taught(scene);
+        let tally = if has_tally { confirmations::HEIGHT + 1.0 } else { 0.0 };
+        let shelf = MIN_RECORD_HEIGHT + density.notes + space::TIGHT;
         let height = match form {
             LaneForm::Flat => {
-                density.lane_height.max(log_height).max(fonts.label_height(2) + 2.0 * space::HAIR)
+                density.lane_height.max(shelf + gauges).max(fonts.label_height(2) + space::HAIR)
             }
-            LaneForm::Stacked => density.lane_height.max(log_height).max(head_height),
+            LaneForm::Stacked => {
+                let below = (fonts.label_height(1) - 1.0).max(tally + gauges);
+                density.lane_height.max(shelf.max(title_height(fonts)) + below)
+            }
             LaneForm::Headed if scene.is_narrow() => density.lane_height + density.notes + gauges,
             LaneForm::Headed => density.lane_height.max(MIN_HEADED_HEIGHT) + density.notes + gauges,
         };
-        let mut head_width = if scene.view.sites.is_empty() { HEAD_WIDTH } else { HEAD_WIDTH + SITE_WIDTH };
+        let mut name = if scene.view.sites.is_empty() { NAME_WIDTH } else { NAME_WIDTH + SITE_WIDTH };
         if shows_election(scene) && width >= TIMER_FROM && !has_long_drawn_log(scene) {
-            head_width += TIMER_WIDTH;
+            name += TIMER_WIDTH;
         }
+        let figure = match form {
+            LaneForm::Headed if scene.is_narrow() && !scene.shows(Sign::Brokers) => 0.0,
+            _ if scene.is_narrow() || has_long_drawn_log(scene) => SMALL_FIGURE,
+            LaneForm::Flat => SMALL_FIGURE,
+            LaneForm::Stacked if width < SLIM_BELOW => SLIM_FIGURE,
+            LaneForm::Stacked | LaneForm::Headed => FIGURE,
+        };
         LaneStyle {
             form,
             fonts,
             is_narrow: scene.is_narrow(),
             height,
-            head_width,
+            gap: density.gap,
+            ring: ring_width(scene, form),
+            figure,
+            name,
             notes: density.notes,
             tally,
             gauges,
         }
+    }
+
+    /// How far from the left of a lane its figure ends.
+    pub(super) fn figure_end(self) -> f64 {
+        self.ring + self.figure + space::TIGHT
     }
 
     pub(super) fn stretch(&mut self, spare: f64) {
@@ -176,54 +230,86 @@ impl LaneStyle {
         self.height = (self.height + spare.floor()).min(limit + self.gauges);
     }
 
-    /// Divides a lane. While it has no notes, its records take their line.
-    pub(super) fn arrange(self, body: Rect, has_notes: bool) -> Lane {
+    /// Divides a lane, which may have a ruler of its own. While it has no notes, its records take their line.
+    pub(super) fn arrange(self, body: Rect, ruler: f64, has_notes: bool) -> Lane {
         let fonts = self.fonts;
-        let mut log = body.inset(space::HAIR, space::HAIR);
-        let is_headed = self.form == LaneForm::Headed;
-        let is_indented = is_headed && !self.is_narrow;
-        if is_indented {
-            log.cut_top(space::HAIR);
-            log.cut_right(space::TIGHT);
-        }
-        let head = if is_headed { log.cut_top(fonts.label_height(1)) } else { log.cut_left(self.head_width) };
-        let mut title = head;
-        let slot = match self.form {
-            LaneForm::Flat => log.cut_left(SLOT_WIDTH),
-            LaneForm::Stacked => {
-                let two_labels = 2.0 * fonts.label_height(1) + space::SNUG;
-                let height =
-                    (head.h - title_height(fonts) - space::NORMAL).clamp(fonts.label_height(2), two_labels);
-                title.cut_bottom(height).inset(space::TIGHT, 0.0)
-            }
-            LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(head.w - TITLE_WIDTH)),
+        let mut rest = body;
+        let lines = if body.h - self.gauges >= TALL_FROM { 2 } else { 1 };
+        let below = rest.cut_bottom(match self.form {
+            LaneForm::Stacked => (fonts.label_height(lines) - 1.0).max(self.tally + self.gauges),
+            LaneForm::Flat | LaneForm::Headed => self.gauges,
+        });
+        let ring = rest.cut_left(self.ring);
+        let column = rest.cut_left(self.figure);
+        rest.cut_left(if self.is_narrow || self.form == LaneForm::Flat {
+            space::TIGHT
+        } else {
+            space::NORMAL
+        });
+        let mut title = if self.form == LaneForm::Headed {
+            rest.cut_top(fonts.label_height(1))
+        } else {
+            rest.cut_left(self.name)
         };
-        title.cut_left(if self.is_narrow { space::TIGHT } else { space::NORMAL });
-        log.cut_left(if self.is_narrow { space::SNUG } else { space::NORMAL });
-        let mut gauges = log.cut_bottom(self.gauges);
-        gauges.cut_bottom(space::HAIR);
-        gauges.cut_right(space::TIGHT);
-
-        if is_indented {
-            log.cut_left(INDENT);
+        let slot = match self.form {
+            LaneForm::Flat => rest.cut_left(SLOT_WIDTH),
+            // Gauges leave it only the width of the head, but a second line.
+            LaneForm::Stacked if self.gauges > 0.0 => Rect { w: rest.x - below.x, h: below.h + 1.0, ..below },
+            LaneForm::Stacked => Rect { w: card::slot_width(fonts), h: below.h + 1.0, ..below },
+            LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(title.w - TITLE_WIDTH)),
+        };
+        let ruler = Rect { x: body.x, w: body.w, ..rest.cut_top(ruler) };
+        let (shelf, notes, records) = self.shelve(rest, has_notes);
+        let middle = if notes.is_some() && shelf.h < SLIM_FIGURE + self.notes { shelf } else { records };
+        let figure = if self.form == LaneForm::Headed && !self.is_narrow {
+            let size = self.figure.min(shelf.h);
+            Rect::around(Point::new(column.right() - size / 2.0, shelf.middle().y), size, size)
+        } else {
+            self.fit_figure(column, middle.middle().y)
+        };
+        let side = self.ring - space::TIGHT;
+        let ring = (side > 0.0)
+            .then(|| Rect::around(Point::new(ring.x + side / 2.0, figure.middle().y), side, side));
+        let gauges = Rect {
+            x: records.x,
+            y: body.bottom() - self.gauges + space::HAIR,
+            w: records.w,
+            h: self.gauges - space::HAIR,
+        };
+        if self.form != LaneForm::Headed {
+            let y = (figure.middle().y - title_height(fonts) / 2.0).min(title.bottom() - title_height(fonts));
+            title = Rect { y, h: title_height(fonts), ..title };
         }
-        let notes_height = if has_notes { self.notes } else { 0.0 };
-        log.cut_bottom(self.tally);
-        // The records stay in the middle of their lane if there is room.
-        log.cut_top((self.tally - notes_height).min(log.h - notes_height - USUAL_RECORD_HEIGHT).max(0.0));
-        let available = log.h - notes_height;
-        let max_padding = if self.tally > 0.0 {
-            space::HAIR
-        } else if is_headed {
+        Lane { form: self.form, body, figure, ring, title, slot, ruler, shelf, notes, records, gauges }
+    }
+
+    /// A shelf in this area, and on it the line of notes and the records.
+    fn shelve(self, area: Rect, has_notes: bool) -> (Rect, Option<Rect>, Rect) {
+        let notes = if has_notes { self.notes } else { 0.0 };
+        let available = area.h - notes;
+        let padding = ((available - MIN_RECORD_HEIGHT) / 5.0).floor().clamp(1.0, space::NORMAL);
+        let limit = if self.form == LaneForm::Headed { MAX_LONE_RECORD_HEIGHT } else { MAX_RECORD_HEIGHT };
+        let height = (available - 2.0 * padding).min(limit);
+        let shelf = Rect { h: height + notes + 2.0 * padding, ..area };
+        // A tally hangs from the bottom of a stacked lane's shelf, and a header rests on top of any other.
+        let shelf =
+            if self.form == LaneForm::Headed { shelf } else { Rect { y: area.bottom() - shelf.h, ..shelf } };
+        let mut records = shelf.inset(0.0, padding);
+        records.cut_left(if self.is_narrow || self.form == LaneForm::Flat {
             space::NORMAL
         } else {
-            space::LOOSE
-        };
-        let padding = (available - MIN_RECORD_HEIGHT).clamp(space::HAIR, max_padding);
-        let height = (available - padding).min(MAX_RECORD_HEIGHT);
-        let mut records = Rect::around(log.middle(), log.w, height + notes_height);
-        let notes = (notes_height > 0.0).then(|| records.cut_top(notes_height));
-        Lane { form: self.form, body, title, slot, notes, records, gauges }
+            space::NORMAL + space::HAIR
+        });
+        let notes = (notes > 0.0).then(|| records.cut_top(notes));
+        (shelf, notes, records)
+    }
+
+    /// The square of a figure in this column, as near to the height `y` as its crown allows.
+    fn fit_figure(self, mut column: Rect, y: f64) -> Rect {
+        column.cut_top(-self.gap);
+        let fitted = figure::below_crown(column);
+        let highest = column.y + fitted.h * figure::CROWN_RISE;
+        Rect { y: (y - fitted.h / 2.0).min(column.bottom() - fitted.h).max(highest), ..fitted }
     }
 }
 
@@ -231,24 +317,34 @@ impl Lane {
     /// Its port, for a log that ends at this offset.
     pub(super) fn port(&self, place: Place, window: Window, end: Offset) -> Port {
         let area = Rect { x: self.body.x, w: self.body.w, ..self.records };
-        Port { place, area, open_end: Some(window.free_cell(end, self.records)) }
+        let left = Point::new(area.x, self.figure.middle().y);
+        Port { place, area, left, open_end: Some(window.free_cell(end, self.records)) }
     }
 
-    /// Takes the square of a ring from the head, unless the name needs the space.
+    /// The square of its ring. A header gives it up if the name needs the space.
     pub(super) fn cut_ring(&mut self, fonts: Fonts) -> Option<Rect> {
-        if self.title.w < RINGED_TITLE_WIDTH {
-            return None;
+        if self.form != LaneForm::Headed || self.title.w < RINGED_TITLE_WIDTH {
+            return self.ring;
         }
-        let has_two_lines = self.title.h >= title_height(fonts);
-        let side = if has_two_lines { title_height(fonts) } else { line_height(fonts.name) };
+        let side = line_height(fonts.name);
         let ring = Rect::around(self.title.cut_left(side).middle(), side, side);
-        self.title.cut_left(if has_two_lines { space::NORMAL } else { space::TIGHT });
+        self.title.cut_left(space::TIGHT);
         Some(ring)
+    }
+
+    pub(super) fn slot_end(&self) -> f64 {
+        self.slot.right()
+    }
+
+    /// The line below its shelf, if it has one without gauges.
+    pub(super) fn line_below(&self) -> Option<Rect> {
+        let line = Rect { y: self.shelf.bottom() + 1.0, h: confirmations::HEIGHT, ..self.records };
+        (self.form == LaneForm::Stacked && self.gauges.h <= 0.0).then_some(line)
     }
 
     /// Draws the name and the facts, and reserves the slot.
     pub(super) fn draw_head(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, head: Head) -> HeadAreas {
-        let Head { place, mut facts, .. } = head;
+        let Head { place, mut facts, limit, .. } = head;
         let fonts = canvas.fonts;
         let has_status_line = self.title.h >= title_height(fonts) && !facts.is_empty();
         let height = if has_status_line { title_height(fonts) } else { line_height(fonts.name) };
@@ -283,14 +379,21 @@ impl Lane {
             let start = if tag_line == name_line { name_line.x } else { self.slot.x + space::SNUG };
             let line = Rect { x: start, w: self.slot.right() - start, ..name_line };
             texts.extend(facts::in_line(&facts, line, fonts.small));
+        } else if self.form == LaneForm::Stacked {
+            let mut area = self.slot.inset(0.0, space::SNUG / 2.0);
+            area.w = if self.gauges.h > 0.0 { self.shelf.x - area.x } else { limit - area.x };
+            area.cut_left(space::TIGHT);
+            texts.extend(facts::in_flow(
+                &facts,
+                Rect::default(),
+                area,
+                fonts.small,
+                line_height(fonts.small),
+            ));
         } else {
             let pitch = line_height(fonts.small);
             let height = (facts.len() as f64 * pitch).min(self.slot.h);
-            let mut area = Rect::around(self.slot.middle(), self.slot.w, height);
-            if self.form == LaneForm::Stacked {
-                area.cut_left(space::TIGHT);
-                area.y = self.slot.y - 1.0;
-            }
+            let area = Rect::around(self.slot.middle(), self.slot.w, height);
             texts.extend(facts::in_column(&facts, area, fonts.small, pitch));
         }
         facts::add(canvas, place, self.slot, texts);
@@ -300,7 +403,8 @@ impl Lane {
             match self.form {
                 LaneForm::Headed => Align::Right,
                 LaneForm::Stacked if !facts.is_empty() => Align::BottomLeft,
-                LaneForm::Stacked | LaneForm::Flat => Align::Left,
+                LaneForm::Stacked => Align::TopLeft,
+                LaneForm::Flat => Align::Left,
             },
         );
         HeadAreas { name, badge }

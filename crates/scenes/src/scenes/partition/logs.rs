@@ -8,7 +8,8 @@ use super::records::{self, Window};
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::facts::Fact;
-use crate::parts::{self, gauges, sites};
+use crate::parts::figure::Figure;
+use crate::parts::{gauges, ground, sites};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -28,8 +29,8 @@ pub(super) fn draw(
     mut area: Rect,
 ) {
     for row in rows {
-        let ruler = area.cut_top(plan.density.ruler);
-        let lane = plan.lane.arrange(area.cut_top(plan.lane.height), true);
+        let ruler = plan.density.ruler;
+        let lane = plan.lane.arrange(area.cut_top(ruler + plan.lane.height), ruler, true);
         area.cut_top(plan.density.gap);
         let Some(copy) = row.shown() else { continue };
         let place = Place::replica(row.partition, copy.broker);
@@ -42,7 +43,7 @@ pub(super) fn draw(
         if !scene.is_peer(copy.broker) {
             canvas.mention(place, |canvas| canvas.stage.count("log-end", copy.log.end));
         }
-        records::ruler(scene, canvas, row, window, ruler);
+        records::ruler(scene, canvas, row, window, lane.ruler);
         records::draw(scene, canvas, row, copy, &lane, window);
         if let Some(stable) = copy.log.last_stable.filter(|stable| *stable < copy.log.end) {
             last_stable_offset(canvas, place, &lane, window.boundary(stable));
@@ -81,20 +82,30 @@ fn head(
     canvas.anchor(copy.broker, lane.body, &description);
     canvas.attribute_button(place);
     canvas.anchors.push(Anchor { place, area: lane.body });
-    canvas.add(format!("lane {name}"), Layer::Body, Some(copy.broker), vec![parts::body(lane.body, health)]);
-    let areas = lane.draw_head(scene, canvas, Head { place, name: name.clone(), badge_width: 0.0, facts });
+    canvas.add(
+        format!("lane {name}"),
+        Layer::Body,
+        Some(copy.broker),
+        vec![ground::shelf(lane.shelf, health)],
+    );
+    if scene.shows(Sign::Brokers) {
+        Figure::of(scene, copy.broker, copy.health).draw(canvas, place, lane.figure);
+        canvas.figures.push(Anchor { place: copy.broker.into(), area: lane.figure });
+    }
+    let head = Head { place, name: name.clone(), badge_width: 0.0, facts, limit: lane.shelf.right() };
+    let areas = lane.draw_head(scene, canvas, head);
     canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
 }
 
 fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64) {
     let mut shapes =
-        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::Lead)];
+        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::WARNING)];
     if let Some(line) = lane.notes {
         let size = canvas.fonts.small;
         let text = canvas.stage.text("lso");
         let left = x.min(line.right() - bold_width_of(&text, size) - space::TIGHT);
         shapes.push(
-            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::Lead).bold(),
+            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::WARNING).bold(),
         );
     }
     canvas.add(format!("lso {place}"), Layer::Front, None, shapes);

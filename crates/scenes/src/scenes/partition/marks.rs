@@ -46,6 +46,49 @@ pub(super) fn first_unflushed(
     (is_last && shows_isr(scene) && scene.shows(Sign::Elr) && first < copy.log.end).then_some(first)
 }
 
+/// Writes `committed` and `not committed` on the two sides of the high watermark, below a lane. Returns where the words
+/// start. A watermark that lags has committed records on both sides.
+pub(super) fn name_sides(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &PartitionView,
+    lane: &Lane,
+    window: Window,
+) -> Option<f64> {
+    if !is_watermark_drawn(scene, row) || is_watermark_lagging(row) {
+        return None;
+    }
+    let line = lane.line_below()?;
+    let size = canvas.fonts.small;
+    let at = Point::new(window.boundary(high_watermark(row)), line.middle().y + 1.0);
+    let [left, right] = [true, false].map(|is_committed| canvas.stage.commit_state(is_committed));
+    let left = Shape::text(at.by(-space::NORMAL, 0.0), left, size, Paint::Ink).bold().aligned(1.0);
+    let right = Shape::text(at.by(space::NORMAL, 0.0), right, size, Paint::Quiet);
+    let start = left.text_area()?.x;
+    if start < lane.slot_end() {
+        return None;
+    }
+    // Near the end of the shelf, the words on the right would run into the wires.
+    let has_room = right.text_area()?.right() <= line.right();
+    for (side, text) in [("left", Some(left)), ("right", has_room.then_some(right))] {
+        canvas.add(format!("legend {side} {:.0}", line.y), Layer::Note, None, Vec::from_iter(text));
+        canvas.omit();
+    }
+    Some(start)
+}
+
+pub(super) fn is_watermark_drawn(scene: &Scene<'_, '_>, row: &PartitionView) -> bool {
+    let is_running = row.copies.iter().any(|copy| copy.health != Health::Down && copy.log.hw.is_some());
+    is_running && scene.shows(Sign::HighWatermark)
+}
+
+/// A new leader starts with the high watermark that it had as a follower.
+pub(super) fn is_watermark_lagging(row: &PartitionView) -> bool {
+    let hw = high_watermark(row);
+    let mut cells = row.shown().into_iter().flat_map(|copy| &copy.log.cells);
+    cells.any(|cell| cell.ever_committed && cell.offset >= hw)
+}
+
 /// Draws the marks of what only this replica knows.
 pub(super) fn draw(
     scene: &Scene<'_, '_>,

@@ -1,14 +1,15 @@
 //! The Partition scene, with one lane for each replica, and the Logs scene, with one lane for each partition.
 //!
 //! `plan` chooses a `density` for the lanes and the `cards`, and `replicas` or `logs` draws the lanes. A wide Partition
-//! scene has its cards in the `corners`, and `wires` along its `wiring`. Otherwise all messages share a `gutter`. A Raft
-//! group has a `timer` in each lane and a `majority` below them.
+//! scene has its cards in the `corners`, and `wires` along its `wiring`. A wide Logs scene has a `fan` of wires, and in a
+//! single column all messages share a `gutter`. A Raft group has a `timer` in each lane and a `majority` below them.
 
 mod cards;
 mod confirmations;
 mod control;
 mod corners;
 mod density;
+mod fan;
 mod gutter;
 mod heading;
 mod lane;
@@ -24,7 +25,6 @@ mod timer;
 mod wires;
 mod wiring;
 
-use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::space;
 use gutter::SharedTrack;
@@ -32,14 +32,11 @@ use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::PartitionView;
 use kraftscope_tutorials::{RecordLabel, Sign};
 use plan::Plan;
-use ports::{NARROW_TOKEN_WIDTH, TOKEN_WIDTH};
+use ports::NARROW_TOKEN_WIDTH;
 use std::rc::Rc;
 
 /// The most partitions that the Logs scene shows.
 const MAX_LANES: usize = 6;
-/// The width of a lane of the Logs scene at most, and of the labels between its track and its cards.
-const MAX_LOG_WIDTH: f64 = 900.0;
-const LABEL_WIDTH: f64 = 84.0;
 
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let rows: Vec<&PartitionView> = scene.stage.subject.partitions(scene.view).take(MAX_LANES).collect();
@@ -50,7 +47,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     match partition {
         _ if canvas.narrow => draw_column(scene, &mut canvas, &plan, &rows),
         Some(row) => corners::draw(scene, &mut canvas, &plan, row),
-        None => draw_wide_logs(scene, &mut canvas, &plan, &rows),
+        None => fan::draw(scene, &mut canvas, &plan, &rows),
     }
     canvas
 }
@@ -59,7 +56,7 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
 fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, rows: &[&PartitionView]) {
     let cards = &plan.cards;
     let mut area = canvas.area;
-    area.cut_left(1.0);
+    area.cut_left(space::HAIR + 1.0);
     // A token may use the margin, and touch the edges of the lanes.
     let x = canvas.picture.width - NARROW_TOKEN_WIDTH / 2.0;
     area.cut_right(NARROW_TOKEN_WIDTH - space::SNUG);
@@ -76,31 +73,7 @@ fn draw_column(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, 
     for (stack, areas) in upper.into_iter().chain([(&cards.consumers, lower)]) {
         ports.extend(stack.draw(scene, canvas, &areas));
     }
-    canvas.tracks = Rc::new(SharedTrack { x, ports, zone: None });
-}
-
-/// The clients at the open end of the logs: the producers at the top, and the consumers at the bottom.
-fn draw_wide_logs(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, plan: &Plan<'_>, rows: &[&PartitionView]) {
-    let cards = &plan.cards;
-    let track_width = TOKEN_WIDTH + space::TIGHT;
-    let width = canvas.area.w.min(MAX_LOG_WIDTH + track_width + LABEL_WIDTH + corners::CARD_WIDTH);
-    let mut area = Rect::around(canvas.area.middle(), width, canvas.area.h);
-    let mut column = area.cut_right(corners::CARD_WIDTH);
-    let zone = area.cut_right(LABEL_WIDTH).cut_left(LABEL_WIDTH - space::TIGHT);
-    let x = area.cut_right(track_width).middle().x;
-    let mut ports = Vec::new();
-    logs::draw(
-        scene,
-        canvas,
-        &mut ports,
-        plan,
-        rows,
-        Rect::around(area.middle(), area.w, plan.lanes_height()),
-    );
-    ports.extend(cards.producers.draw(scene, canvas, &cards.producers.cut_from(&mut column)));
-    let lower = cards.consumers.cut_from(&mut column.cut_bottom(cards.consumers.height()));
-    ports.extend(cards.consumers.draw(scene, canvas, &lower));
-    canvas.tracks = Rc::new(SharedTrack { x, ports, zone: Some(zone) });
+    canvas.tracks = Rc::new(SharedTrack { x, ports });
 }
 
 /// Whether partitions have an ISR, and the lesson has introduced it. A client does not know it.

@@ -4,7 +4,7 @@ use super::cards::Cards;
 use super::corners::{self, Columns};
 use super::density::{self, Density};
 use super::lane::LaneStyle;
-use super::{confirmations, heading, majority, names_epochs, shows_election, shows_isr};
+use super::{confirmations, fan, heading, majority, names_epochs, shows_election, shows_isr};
 use crate::parts::canvas::Scene;
 use crate::parts::{gauges, tier};
 use crate::picture::layout::{Viewport, extent, space};
@@ -69,8 +69,11 @@ impl<'v> Plan<'v> {
             density.pill = 0.0;
         }
         let cards = Cards::new(scene, partition, density);
-        let width =
-            partition.map_or(viewport.content_width(), |row| Columns::measure(scene, row, &cards).lanes);
+        let width = if partition.is_some() {
+            Columns::measure(scene, &cards).lanes
+        } else {
+            viewport.content_width()
+        };
         let has_gauges = rows.iter().flat_map(|row| &row.copies).any(|copy| scene.has_gauges(copy.broker));
         let gauges = if has_gauges { gauges::height(viewport.fonts) + space::HAIR } else { 0.0 };
         if has_gauges {
@@ -117,8 +120,11 @@ impl<'v> Plan<'v> {
     }
 
     pub(super) fn height(&self, scene: &Scene<'_, '_>) -> f64 {
-        let beside = if scene.stage.subject.partition().is_none() { self.cards_height() } else { 0.0 };
-        self.column_height(scene).max(beside)
+        if scene.stage.subject.partition().is_some() || scene.is_narrow() {
+            return self.column_height(scene);
+        }
+        let spread = fan::spread(Viewport::of(scene.stage).content_height());
+        self.column_height(scene).max(self.cards_height()).max(spread)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
-use crate::parts::tracks::{Delivery, LabelArea, Route, Shipment};
+use crate::parts::tracks::{Delivery, LabelArea, Route, Shipment, Way};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::script::Replacement;
@@ -14,8 +14,6 @@ pub(super) const TOKEN_HEIGHT: f64 = 24.0;
 /// The distance between a horizontal wire and its label, and the height of a label with three lines.
 const LABEL_DISTANCE: f64 = TOKEN_HEIGHT / 2.0 + 1.0;
 const MAX_LABEL_HEIGHT: f64 = 60.0;
-/// How far inside a lane a record is level with its wire, so that it passes the labels there.
-const RUN_UP: f64 = 16.0;
 
 /// Something that wires are attached to.
 #[derive(Clone, Copy, Debug)]
@@ -23,13 +21,15 @@ pub(super) struct Port {
     pub(super) place: Place,
     /// Its whole width, and the height over which its wires can spread.
     pub(super) area: Rect,
+    /// The point on its left edge that is level with its figure.
+    pub(super) left: Point,
     /// The first free cell of its log. From there, a record reaches the wire without passing over another.
     pub(super) open_end: Option<Rect>,
 }
 
 impl Port {
-    pub(super) const fn of_card(place: Place, area: Rect) -> Port {
-        Port { place, area, open_end: None }
+    pub(super) fn of_card(place: Place, area: Rect) -> Port {
+        Port { place, area, left: area.at(0.0, 0.5), open_end: None }
     }
 
     /// The cell in which a record starts or ends its journey: its own, unless others are in the way.
@@ -57,29 +57,21 @@ pub(super) fn delivery(
     let receiver = ports[find(canvas, ports, shipment.trip.to)?];
     let to = receiver.terminus(shipment.to_cell);
     let height = from.into_iter().chain(to).map(|cell| cell.h).fold(TOKEN_HEIGHT, f64::min);
+    let length = route.path.length();
     // A flat record goes nearer to a card than the route allows for.
-    let slack = if canvas.narrow { 0.0 } else { (TOKEN_HEIGHT - height) / 2.0 / route.path.length() };
-    let mut points: Vec<Point> = route.path.legs().map(|leg| leg.0).collect();
-    match from {
-        Some(cell) => {
-            points[0].x -= RUN_UP;
-            points.insert(0, cell.middle());
-        }
-        None => points[0] = route.path.at(route.entry - slack),
-    }
-    match to {
-        Some(cell) => points.extend([route.path.end().by(-RUN_UP, 0.0), cell.middle()]),
-        None if receiver.open_end.is_some() && !canvas.narrow => {
-            points.push(route.path.end().by(TOKEN_WIDTH / 2.0, 0.0))
-        }
-        None => points.push(route.path.at(route.exit + slack)),
-    }
+    let slack = if canvas.narrow { 0.0 } else { (TOKEN_HEIGHT - height) / 2.0 / length };
+    let entry = if from.is_some() { 0.0 } else { route.entry - slack };
+    let exit = match to {
+        Some(_) => 1.0,
+        None if receiver.open_end.is_some() && !canvas.narrow => 1.0 - TOKEN_WIDTH / 2.0 / length,
+        None => route.exit + slack,
+    };
+    let [start, end] = [(from, entry), (to, exit)]
+        .map(|(cell, along)| cell.map_or(route.path.at(along), |cell| cell.middle()));
+    let path = Way { start, wire: route.path, part: (entry, exit), end };
     let limit = if canvas.narrow { NARROW_TOKEN_WIDTH } else { TOKEN_WIDTH };
     let width = from.into_iter().chain(to).map(|cell| cell.w + space::SNUG).fold(limit, f64::min);
-    Some(Delivery {
-        path: Curve::bends(&points).into(),
-        size: Some(Rect::around(Point::default(), width, height)),
-    })
+    Some(Delivery { path, size: Some(Rect::around(Point::default(), width, height)) })
 }
 
 /// The part of `zone` just above (`side` is -1) or below (1) a horizontal wire through `focus`.

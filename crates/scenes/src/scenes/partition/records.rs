@@ -5,12 +5,12 @@ use crate::CELLS;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::columns::{self, Columns};
-use crate::parts::{self, hearsay, tier};
-use crate::picture::layout::{Viewport, radius, space, stroke};
+use crate::parts::{self, ground, hearsay, tier};
+use crate::picture::layout::{radius, space};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
 use crate::script::Target;
-use crate::state::partitions::high_watermark;
+use crate::state::partitions::{crowned, high_watermark};
 use crate::text::{fit_number, width_of};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
@@ -20,9 +20,11 @@ const GAP: f64 = space::SNUG;
 /// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.
 const USUAL_PITCH: f64 = 4.9;
 const MIN_PITCH: f64 = 3.68;
-const MIN_COMPACT_PITCH: f64 = 3.45;
+/// The same in a lane that would otherwise show fewer than [`AMPLE_COUNT`].
+const MIN_SHORT_PITCH: f64 = 3.3;
+const AMPLE_COUNT: u64 = 7;
 /// The same for the records of a drawing, which show only their epochs.
-const MIN_DRAWN_PITCH: f64 = 1.9;
+const MIN_DRAWN_PITCH: f64 = 1.86;
 const MIN_NARROW_DRAWN_PITCH: f64 = 2.25;
 /// A lane has narrow records from the start if it would otherwise show fewer than these.
 const USUAL_COUNT: u64 = 6;
@@ -48,9 +50,9 @@ impl Window {
         let fitting = |pitch: f64| ((area.w / (pitch * em)) as u64).clamp(2, u64::from(CELLS));
         let usual = fitting(USUAL_PITCH);
         let needed = (end.0 + 1).saturating_sub(start.0).max(USUAL_COUNT);
-        let min_pitch = if Viewport::of(canvas.stage).is_compact { MIN_COMPACT_PITCH } else { MIN_PITCH };
+        let most = fitting(MIN_PITCH).max(fitting(MIN_SHORT_PITCH).min(AMPLE_COUNT));
         let least = if canvas.narrow { MIN_COUNT } else { MIN_COUNT.min((area.w / SQUEEZED_PITCH) as u64) };
-        let mut count = if needed > usual { fitting(min_pitch).max(least) } else { usual };
+        let mut count = if needed > usual { most.max(least) } else { usual };
         // A phone's low records have their number beside their name.
         if canvas.narrow && canvas.stage.record_label.is_some() {
             count = count.min(MIN_COUNT);
@@ -113,8 +115,6 @@ pub(super) fn ruler(
     if line.h <= 0.0 || !row.copies.iter().any(|copy| hearsay::is_known(&copy.log)) {
         return;
     }
-    // The frame of a highlighted lane needs a little of the line.
-    let line = Rect { h: line.h - stroke::THICK, ..line };
     let place = Place::Partition(row.partition);
     let size = canvas.fonts.small;
     for offset in window.columns.offsets() {
@@ -176,9 +176,15 @@ pub(super) fn draw(
             {
                 hearsay::unknown_records(canvas, replica, area);
             }
+        } else if let Some(value) = lost_value(scene, canvas, row, replica, offset) {
+            let shapes = parts::lost_record(canvas, area, &value);
+            canvas.add(format!("record lost {name} {offset}"), Layer::Record, owner, shapes);
+            canvas.explain_at(replica, offset, |canvas| {
+                canvas.stage.at_offset(offset, [canvas.stage.count("lost", &value)])
+            });
         } else if !tier::placeholder(canvas, replica, log, offset, area) && offset == log.end {
-            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, stroke::THIN);
-            canvas.add(format!("end {name}"), Layer::Record, owner, vec![outline.dashed()]);
+            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Faint, 1.0);
+            canvas.add(format!("end {name}"), Layer::Record, owner, vec![Shape { dashes: "2 5", ..outline }]);
         }
     }
     window.columns.mark_start(canvas, replica, log);
@@ -202,13 +208,32 @@ pub(super) fn draw(
     {
         let start = first.at(0.0, 0.5).by(space::NORMAL, 0.0);
         let text = Shape::text(start, canvas.stage.count("behind", log.end), canvas.fonts.small, Paint::Bad);
-        let ground = parts::body(
+        let ground = ground::shelf(
             text.text_area().unwrap_or_default().grow(space::HAIR),
             scene.health(row.partition, copy),
         );
         canvas.add(format!("behind {name}"), Layer::Front, owner, vec![ground.edged(Paint::None, 0.0), text]);
         canvas.attribute(replica);
     }
+}
+
+/// The acknowledged record that the leader lacks at this offset, until another one takes its place.
+fn lost_value(
+    scene: &Scene<'_, '_>,
+    canvas: &Canvas<'_>,
+    row: &PartitionView,
+    replica: Replica,
+    offset: Offset,
+) -> Option<String> {
+    if crowned(row) != Some(replica.broker)
+        || scene.belief.is_some()
+        || canvas.removed.contains(&(replica, offset))
+    {
+        return None;
+    }
+    let mut losses = scene.machines.iter().flat_map(|machine| &machine.insight.losses);
+    let loss = losses.find(|loss| loss.partition == row.partition && loss.offset == offset)?;
+    Some(scene.stage.words.record(loss.value)).filter(|value| !value.is_empty())
 }
 
 /// Names the epoch above the first visible record of each. A name ends before the next one and the high watermark.

@@ -11,28 +11,26 @@ use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
-use crate::parts::{self, election, gauges, hearsay, split, tier};
-use crate::picture::icons::CROWN;
-use crate::picture::layout::{Viewport, line_height, space, stroke};
+use crate::parts::{self, election, gauges, ground, hearsay, split, tier};
+use crate::picture::layout::{Viewport, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::Target;
-use crate::state::partitions::{crowned, framed};
+use crate::state::partitions::{crowned, framed, high_watermark};
 use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;
-use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
+use kraftscope_core::view::{PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 /// The width of an election's steps. They are above the lanes' heads, clear of the commit's pill.
 const STEPS_WIDTH: f64 = 270.0;
 const ELR: &str = "ELR";
-/// The width of the crown's symbol.
-const CROWN_WIDTH: f64 = 24.0;
 /// The radius of a session ring, as a part of its square. The rest is for the width of its line.
-const RING_RADIUS: f64 = 0.42;
+const RING_RADIUS: f64 = 0.44;
 
 pub(super) fn draw(
     scene: &Scene<'_, '_>,
@@ -59,14 +57,18 @@ pub(super) fn draw(
     for index in 0..row.copies.len() {
         if index == inside.len() {
             area.cut_top(density.frame);
-            outside_heading(scene, canvas, row, area.cut_top(density.outside_heading));
+            let mut line = area.cut_top(density.outside_heading);
+            // A crown can rise into the line.
+            line.cut_left(if canvas.narrow { 0.0 } else { plan.lane.figure_end() });
+            outside_heading(scene, canvas, row, line);
         }
-        lanes.push(plan.lane.arrange(area.cut_top(plan.lane.height), has_epochs));
+        lanes.push(plan.lane.arrange(area.cut_top(plan.lane.height), 0.0, has_epochs));
         area.cut_top(density.gap);
     }
     let Some(first) = lanes.first() else { return };
     let window = window(scene, canvas, row, first);
     Heading { row, density, window, area: heading, in_sync: &lanes[..inside.len()] }.draw(scene, canvas);
+    let last_inside = inside.last().map(|copy| copy.broker);
 
     let mut has_tally_on_record = false;
     let stack: Vec<_> =
@@ -91,18 +93,27 @@ pub(super) fn draw(
         if is_outside(scene, copy) && density.outside_heading <= 0.0 {
             facts.push(Fact::new(canvas.stage.text("outside"), Paint::Bad));
         }
+        // The details end before whatever else is below the shelf.
+        let is_crossed = scene.shows(Sign::HighWatermark) && !is_outside(scene, copy);
+        let mut limit = if is_crossed { window.boundary(high_watermark(row)) } else { lane.shelf.right() };
         match Confirmations::of(scene, row, copy) {
             Some(tally) if plan.lane.tally > 0.0 => {
-                tally.draw_in_lane(canvas, lane, window);
+                limit = limit.min(tally.draw_in_lane(canvas, lane, window).x);
                 has_tally_on_record = true;
             }
             Some(tally) if density.tally_line > 0.0 && crowned(row) == Some(copy.broker) => {
-                tally.draw(canvas, tally_line, None)
+                tally.draw(canvas, tally_line, None);
             }
             Some(_) if scene.belief.is_none() => facts.extend(status::awaited(canvas, copy)),
+            None if last_inside == Some(copy.broker) => {
+                limit = marks::name_sides(scene, canvas, row, lane, window).unwrap_or(limit);
+            }
             _ => {}
         }
-        head(scene, canvas, row, copy, *lane, facts, member);
+        let name = canvas.name(copy.broker);
+        let own =
+            Head { place: copy.broker.into(), name, badge_width: 0.0, facts, limit: limit - space::NORMAL };
+        head(scene, canvas, row, copy, *lane, own, member);
         ports.push(lane.port(copy.broker.into(), window, copy.log.end));
         records::draw(scene, canvas, row, copy, lane, window);
         if let Some(line) = lane.notes {
@@ -199,7 +210,7 @@ fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     });
 }
 
-/// A lane's outline and targets.
+/// A lane's figure, shelf and targets.
 fn body(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
@@ -208,20 +219,25 @@ fn body(
     lane: &Lane,
     facts: &[String],
 ) {
-    let mut shape = parts::body(lane.body, scene.health(row.partition, copy));
-    let mut membership = String::new();
-    if is_eligible(scene, row, copy) {
-        shape = shape.edged(Paint::Lead, stroke::MEDIUM);
-        membership = canvas.stage.text("eligible");
-    } else if crowned(row) == Some(copy.broker)
-        && scene.health(row.partition, copy) == Health::Up
-        && !is_outside(scene, copy)
-    {
-        shape = shape.edged(Paint::Lead, stroke::THIN);
-    } else if is_outside(scene, copy) {
-        membership = canvas.stage.text("outside");
+    let id = copy.broker;
+    let rank = match copy.role {
+        _ if crowned(row) == Some(id) => Rank::Leader,
+        ReplicaRole::Leader => Rank::StaleLeader,
+        _ => Rank::Plain,
+    };
+    Figure::of(scene, id, copy.health).ranked(rank).draw(canvas, id, lane.figure);
+    if rank != Rank::Plain {
+        canvas.landmark(Landmark::Crown(Some(row.partition), id), figure::crown_area(lane.figure));
     }
-    canvas.add(format!("lane {}", copy.broker), Layer::Body, Some(copy.broker), vec![shape]);
+    let shelf = ground::shelf(lane.shelf, scene.health(row.partition, copy));
+    canvas.add(format!("lane {id}"), Layer::Body, Some(id), vec![shelf]);
+    let membership = if is_eligible(scene, row, copy) {
+        canvas.stage.text("eligible")
+    } else if is_outside(scene, copy) {
+        canvas.stage.text("outside")
+    } else {
+        String::new()
+    };
     let end = if scene.is_peer(copy.broker) {
         hearsay::describe_log(canvas, &copy.log)
     } else {
@@ -234,53 +250,33 @@ fn body(
     canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
 }
 
-/// A broker's session or election timer, name and facts, with a crown or the tag of the ELR.
+/// A broker's session or election timer, name and facts, with the tag of the ELR.
 fn head(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
     mut lane: Lane,
-    mut facts: Vec<Fact>,
+    mut head: Head,
     member: Option<Member<'_>>,
 ) {
     let fonts = canvas.fonts;
     let id = copy.broker;
-    let health = scene.health(row.partition, copy);
-    let leads = crowned(row) == Some(id);
-    let has_crown = leads || copy.role == ReplicaRole::Leader;
     let has_tag = is_eligible(scene, row, copy);
     let has_ring = scene.shows(Sign::Sessions) && scene.belief.is_none_or(|belief| belief.has_sessions);
     let ring = if has_ring || member.is_some() { lane.cut_ring(fonts) } else { None };
     if let Some(member) = member {
-        member.add_facts(scene, canvas, ring, &mut facts);
+        member.add_facts(scene, canvas, ring, &mut head.facts);
     }
-    // Without a ring, the sign of a crash or a freeze follows the name.
-    let has_sign = ring.is_none() && copy.health != Health::Up;
-    let badge_width = match (has_tag, has_crown || has_sign) {
-        (true, _) => bold_width_of(ELR, fonts.small) + space::SNUG,
-        (false, true) => line_height(fonts.name),
-        (false, false) => 0.0,
-    };
-    let head = Head { place: id.into(), name: canvas.name(id), badge_width, facts };
+    if has_tag {
+        head.badge_width = bold_width_of(ELR, fonts.small) + space::SNUG;
+    }
     let badge = lane.draw_head(scene, canvas, head).badge;
     if has_tag {
-        let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::Panel).bold().centred();
-        let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Lead);
+        let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::ON_GOLD).bold().centred();
+        let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::GOLD);
         canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
         canvas.landmark(Landmark::Membership(row.partition, id), badge);
-    } else if has_crown {
-        let paint = match health {
-            Health::Up if leads => Paint::Lead,
-            Health::Up => Paint::Bad,
-            Health::Down | Health::Paused => Paint::Faint,
-        };
-        let crown = Shape::icon(CROWN, badge.middle(), badge.w / CROWN_WIDTH, paint);
-        canvas.add(format!("crown {id}"), Layer::Front, Some(id), vec![crown]);
-        canvas.landmark(Landmark::Crown(Some(row.partition), id), badge);
-    } else if has_sign {
-        let shapes = parts::vitals(canvas, id, copy.health, badge.middle(), fonts.name, None);
-        canvas.add(format!("health {id}"), Layer::Front, Some(id), shapes);
     }
     if let Some((member, ring)) = member.zip(ring) {
         member.draw_ring(scene, canvas, ring);

@@ -9,7 +9,6 @@ use crate::parts::election::Step;
 use crate::parts::facts::Fact;
 use crate::parts::tally::Tally;
 use crate::parts::voter::Voter;
-use crate::picture::icons::{CROSS, PAUSE};
 use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
@@ -19,10 +18,8 @@ use kraftscope_core::note::Note;
 use kraftscope_core::view::{Health, QuorumRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
-const RIM: f64 = 5.0;
+const RIM: f64 = 4.0;
 const SMALL_RIM: f64 = 3.5;
-/// The scale of the sign of a crash or a freeze, for each unit of the ring's width.
-const SIGN_SCALE: f64 = 1.0 / 48.0;
 
 /// A replica as a member of its Raft group.
 #[derive(Clone, Copy)]
@@ -93,14 +90,8 @@ impl<'m> Member<'m> {
         let centre = ring.middle();
         let rim = if ring.w > 2.0 * canvas.fonts.small { RIM } else { SMALL_RIM };
         let mut shapes = self.voter.dial(scene, ring, rim);
-        shapes.push(match self.voter.health {
-            Health::Down => Shape::icon(CROSS, centre, ring.w * SIGN_SCALE, Paint::Bad),
-            Health::Paused => Shape::icon(PAUSE, centre, ring.w * SIGN_SCALE, Paint::Quiet),
-            Health::Up => {
-                let epoch = self.epoch_in(canvas, ring).unwrap_or_default();
-                Shape::text(centre, epoch, canvas.fonts.small, Paint::Ink).bold().centred()
-            }
-        });
+        let epoch = self.epoch_in(canvas, ring).unwrap_or_default();
+        shapes.push(Shape::text(centre, epoch, canvas.fonts.small, Paint::Ink).bold().centred());
         canvas.add(format!("election timer {id}"), Layer::Front, Some(id), shapes);
         canvas.explain(id, |canvas| {
             canvas.stage.listed([self.voter.epoch_text(scene), self.voter.describe_timer(scene)])

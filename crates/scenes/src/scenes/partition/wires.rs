@@ -2,20 +2,23 @@
 //! to the keeper of its session.
 
 use super::wiring::Wiring;
-use crate::geometry::{Curve, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::token::ICON;
-use crate::parts::tracks::Route;
-use crate::parts::{clients, links};
+use crate::parts::wires::{self, Current};
+use crate::parts::{self, clients, links};
 use crate::picture::icons::CLOCK;
-use crate::picture::layout::{space, stroke};
+use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Track, Trip};
 use crate::state::{network, servers};
 use crate::wire;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
+
+/// The length of the end of a heartbeat's wire that can be clicked.
+const OWN_PART: f64 = 100.0;
 
 /// Each follower and client with the broker that it sends its requests to.
 pub(super) fn believed_leaders(scene: &Scene<'_, '_>, row: &PartitionView) -> Vec<(NodeId, NodeId)> {
@@ -78,15 +81,22 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
         _ => (to.node(), to.node().is_some_and(|peer| !wire::has_failed(view, peer))),
     };
     let ends = peer.map(|peer| [node.min(peer), node.max(peer)]);
-    let line = Shape::curve(route.path, Paint::Faint, stroke::THIN);
     let is_working = is_served && !wire::has_failed(view, node) && !peer.is_some_and(is_cut);
-    let mut shapes = vec![if is_working { line } else { line.dashed() }];
     let is_slow = |ends: &[NodeId; 2]| {
         view.links.iter().any(|link| link.delay.0 > 0 && ends.contains(&link.from) && ends.contains(&link.to))
     };
-    if let Some(ends) = ends.filter(is_slow) {
-        shapes[0].stroke = (Paint::Lead, stroke::MEDIUM);
-        shapes.push(Shape::icon(CLOCK, links::fault_point(canvas, route, ends), ICON, Paint::Lead));
+    let slow_ends = ends.filter(is_slow);
+    let current = match slow_ends {
+        Some(_) => Current::Slow,
+        None if !is_working => Current::Dead,
+        None if node.is_client() => Current::Directed(parts::tone(node)),
+        None => Current::Plain,
+    };
+    // Records flow to a consumer, although it sends the requests.
+    let is_reader = node.kind() == NodeKind::Consumer;
+    let mut shapes = wires::shapes(if is_reader { route.path.reversed() } else { route.path }, current);
+    if let Some(ends) = slow_ends {
+        shapes.push(Shape::icon(CLOCK, links::fault_point(canvas, route, ends), ICON, Paint::WARNING));
     }
     canvas.add(format!("link {node} {to}"), Layer::Wire, None, shapes);
     canvas.explain(node, |canvas| {
@@ -100,7 +110,7 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
         if !is_working {
             facts.push(stage.text("say.wire.idle"));
         }
-        if ends.as_ref().is_some_and(is_slow) {
+        if slow_ends.is_some() {
             facts.push(stage.text("cluster.link.slow"));
         }
         stage.listed(facts)
@@ -109,20 +119,18 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
     let Some([a, b]) = ends else { return };
     let mut label = canvas.stage.fill("wire", &[("a", canvas.name(a)), ("b", canvas.name(b))]);
     if peer.is_some_and(is_cut) {
-        // The vertical leg of the heartbeats still works for the other brokers.
-        let path = match route.path.legs().next() {
-            Some((port, corner)) if Some(to) == wiring.session_keeper => Curve::bends(&[port, corner]),
-            _ => route.path,
-        };
-        links::draw_cut(canvas, Route { path, ..route }, [a, b]);
-        // The cross is its button.
+        links::draw_cut(canvas, route, [a, b]);
+        // The gap is its button.
         label.clear();
     }
     canvas.target(Hit::Link(a, b), handle, label);
-    // Heartbeats share their vertical leg.
-    if Some(to) != wiring.session_keeper {
-        for (from, to) in route.path.legs() {
-            canvas.target(Hit::Link(a, b), Rect::spanning(from, to).grow(space::TIGHT), String::new());
-        }
+    // Heartbeats run close together until they turn towards their brokers.
+    let own = if Some(to) == wiring.session_keeper {
+        route.path.until(OWN_PART.min(route.path.length()) / route.path.length())
+    } else {
+        route.path
+    };
+    for (from, to) in own.legs() {
+        canvas.target(Hit::Link(a, b), Rect::spanning(from, to).grow(space::TIGHT), String::new());
     }
 }

@@ -1,12 +1,12 @@
 //! The paths of the Partition scene's wires: control on the left, and data at the open end of the logs.
 //!
 //! A path depends only on where its two ends are, so a wire holds still when others come and go. The wires of one
-//! leader do not cross: the nearer a follower, the farther out is its port, and the farther in its vertical leg.
+//! leader are nested arcs: the nearer a follower, the farther out is its port, and the smaller its arc.
 
 use super::ports::{self, Port, TOKEN_HEIGHT, TOKEN_WIDTH};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
-use crate::parts::countdown::{ABOVE_WIRE, BELOW_WIRE};
+use crate::parts::countdown::HEIGHT_AT_WIRE;
 use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
@@ -16,14 +16,16 @@ use kraftscope_core::beats::{Countdown, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 
 /// The greatest distance between two ports of a lane.
-const PORT_PITCH: f64 = 9.0;
-/// The width of the longest title of a timer.
-const MIN_TIMER_WIDTH: f64 = 110.0;
+const PORT_PITCH: f64 = 11.0;
+/// How far the arc between two neighbours reaches, unless many others need the room.
+const LEAST_REACH: f64 = 58.0;
+/// A timer is as wide as its longest title.
+const TIMER_WIDTH: f64 = 104.0;
 
-/// The vertical leg of a card's wires.
+/// The start of a card's wires.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Trunk {
-    /// Where it leaves the card.
+    /// Where it leaves the figure.
     pub(super) start: Point,
     /// Where it has passed the other cards in its corner.
     pub(super) free_from: f64,
@@ -38,8 +40,6 @@ pub(super) struct Wiring {
     /// The room for labels on both sides of the lanes, between the cards.
     pub(super) control_zone: Rect,
     pub(super) data_zone: Rect,
-    /// The distance between the vertical legs of wires between lanes.
-    pub(super) pitch: f64,
     /// The leaders and candidates. Their wires are close together, so faults are at the other end.
     pub(super) hubs: Vec<NodeId>,
     /// Each follower with the broker that it fetches from.
@@ -50,8 +50,8 @@ pub(super) struct Wiring {
 
 #[derive(Clone, Copy)]
 enum Wire {
-    /// From a follower's port to its leader's, with the vertical leg at `x`.
-    Lanes { spoke: Point, hub: Point, x: f64 },
+    /// From a follower's port to its leader's, in an arc that reaches this far.
+    Lanes { spoke: Point, hub: Point, reach: f64 },
     /// From a card to a port of a lane.
     Card { trunk: Trunk, port: Point },
     /// From a card above the lanes to one below them.
@@ -80,8 +80,8 @@ impl Wiring {
                     is_from_hub,
                 ))
             }
-            (Some(trunk), None) => Some((self.to_card(to, trunk), false)),
-            (None, Some(trunk)) => Some((self.to_card(from, trunk), true)),
+            (Some(trunk), None) => Some((self.to_card(to, trunk, from), false)),
+            (None, Some(trunk)) => Some((self.to_card(from, trunk, to), true)),
             (Some(a), Some(b))
                 if !self.is_control(a) || !self.is_control(b) || a.free_from == b.free_from =>
             {
@@ -98,21 +98,30 @@ impl Wiring {
         let distance = spoke.abs_diff(hub);
         let steps = (self.lane_count() - distance) as f64 + 0.5;
         let towards_hub = if hub < spoke { -steps } else { steps };
-        let x = self.data_zone.right() + TOKEN_WIDTH / 2.0 + 1.0 + (distance - 1) as f64 * self.pitch;
-        Wire::Lanes { spoke: self.port(spoke, 1.0, towards_hub), hub: self.port(hub, 1.0, -towards_hub), x }
+        let widest = self.data_zone.w - space::LOOSE;
+        let least = LEAST_REACH.min(2.0 * widest / self.lane_count() as f64);
+        let share = (distance - 1) as f64 / self.lane_count().saturating_sub(2).max(1) as f64;
+        let reach = least + (widest - least) * share;
+        Wire::Lanes { spoke: self.port(spoke, 0.0), hub: self.port(hub, -towards_hub), reach }
     }
 
-    fn to_card(&self, lane: usize, trunk: Trunk) -> Wire {
-        let side = if self.is_control(trunk) { 0.0 } else { 1.0 };
-        let steps = if trunk.start.y < self.ports[lane].area.y { -0.5 } else { 0.5 };
-        Wire::Card { trunk, port: self.port(lane, side, steps) }
+    /// Heartbeats leave from the middle of a lane's ring.
+    fn to_card(&self, lane: usize, trunk: Trunk, card: usize) -> Wire {
+        let towards_card = if trunk.start.y < self.ports[lane].area.y { -1.0 } else { 1.0 };
+        let ring = self.ports[lane].left;
+        let port = match self.session_keeper {
+            _ if !self.is_control(trunk) => self.port(lane, towards_card / 2.0),
+            Some(keeper) if keeper != self.ports[card].place => ring.by(0.0, towards_card * space::NORMAL),
+            _ => ring,
+        };
+        Wire::Card { trunk, port }
     }
 
-    /// The point on a lane's left (0) or right (1) edge that is this many ports below its middle.
-    fn port(&self, lane: usize, side: f64, steps: f64) -> Point {
+    /// The point on a lane's right edge that is this many ports below its middle.
+    fn port(&self, lane: usize, steps: f64) -> Point {
         let area = self.ports[lane].area;
         let pitch = (area.h / (2 * self.lane_count()) as f64).min(PORT_PITCH);
-        area.at(side, 0.5).by(0.0, steps * pitch)
+        area.at(1.0, 0.5).by(0.0, steps * pitch)
     }
 
     fn is_control(&self, trunk: Trunk) -> bool {
@@ -121,21 +130,38 @@ impl Wiring {
 
     /// The piece of a wire that belongs to it alone, and on which it can be clicked.
     pub(super) fn handle(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Rect> {
-        let piece = match self.wire(canvas, trip)?.0 {
-            Wire::Lanes { spoke, x, .. } => {
-                Rect::spanning(spoke.by(SIGN, 0.0), Point::new(x - SIGN, spoke.y))
-            }
-            Wire::Card { trunk, port } if self.is_control(trunk) => {
-                Rect::spanning(port.by(-SIGN, 0.0), self.fault_point(canvas, trip)?)
-            }
-            _ => Rect::around(self.fault_point(canvas, trip)?, 0.0, space::LOOSE),
-        };
-        Some(piece.grow(space::LOOSE))
+        Some(Rect::around(self.fault_point(canvas, trip)?, 0.0, 0.0).grow(space::LOOSE + space::HAIR))
+    }
+
+    /// The areas for the words on an arc: beyond either end, also in two lines, and then beside its apex.
+    fn beside_arc(&self, spoke: Point, hub: Point, reach: f64) -> Vec<LabelArea> {
+        let away = (spoke.y - hub.y).signum();
+        let narrow = Rect { w: self.data_zone.w * 0.6, ..self.data_zone };
+        let mut areas = Vec::new();
+        for zone in [self.data_zone, narrow] {
+            areas.push(ports::beside(zone, spoke, away));
+            areas.extend(
+                [0.0, 1.0, 2.0, 3.0, 4.0]
+                    .map(|steps| ports::beside(zone, hub.by(0.0, -away * steps * PORT_PITCH), -away)),
+            );
+        }
+        let mut outside = self.data_zone;
+        outside.cut_left(reach + TOKEN_WIDTH / 2.0 - space::SNUG);
+        outside.w += TOKEN_WIDTH / 2.0;
+        areas.extend([0.25, 0.75].map(|share| LabelArea { area: outside, focus: spoke.towards(hub, share) }));
+        // A large arc has room inside.
+        let inside = Rect { w: reach - TOKEN_WIDTH, ..self.data_zone };
+        areas.extend(
+            [(spoke, -away), (hub, away)]
+                .map(|(end, side)| ports::beside(inside, end.by(0.0, side * space::WIDE), side)),
+        );
+        areas
     }
 
     /// The room for a client's words just outside its corner, beside its trunk.
     fn at_corner(&self, trunk: Trunk) -> LabelArea {
-        let area = Rect { w: trunk.start.x - TOKEN_WIDTH / 2.0 - 1.0 - self.data_zone.x, ..self.data_zone };
+        let area =
+            Rect { w: trunk.start.x - TOKEN_WIDTH / 2.0 - space::SNUG - self.data_zone.x, ..self.data_zone };
         LabelArea { area, focus: trunk.start }
     }
 }
@@ -144,54 +170,60 @@ impl Tracks for Wiring {
     fn route(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Route> {
         let (wire, is_reversed) = self.wire(canvas, trip)?;
         let hidden = |trunk: Trunk| (trunk.free_from - trunk.start.y).abs();
-        let (mut points, mut margins) = match wire {
-            Wire::Lanes { spoke, hub, x } => {
-                (vec![spoke, Point::new(x, spoke.y), Point::new(x, hub.y), hub], [0.0; 2])
-            }
+        let (mut path, mut margins) = match wire {
+            Wire::Lanes { spoke, hub, reach } => (Curve::bow(spoke, hub, reach), [space::TIGHT; 2]),
             Wire::Card { trunk, port } => {
-                (vec![trunk.start, Point::new(trunk.start.x, port.y), port], [hidden(trunk), 0.0])
+                let corner = Point::new(trunk.start.x, port.y);
+                // A wide turn would cut through the other cards of its corner.
+                let has_room = hidden(trunk) < 0.4 * (port.y - trunk.start.y).abs();
+                let path = if has_room {
+                    Curve::turn(trunk.start, corner, port)
+                } else {
+                    Curve::bends(&[trunk.start, corner, port])
+                };
+                (path, [hidden(trunk) - 1.0, 0.0])
             }
             Wire::Cards { upper, lower } => {
-                (vec![upper.start, Point::new(upper.start.x, lower.start.y)], [hidden(upper), 0.0])
+                (Curve::upright(upper.start, lower.start), [hidden(upper), hidden(lower)])
             }
         };
         if is_reversed {
-            points.reverse();
+            path = path.reversed();
             margins.reverse();
         }
-        let path = Curve::bends(&points);
-        let [entry, exit] = margins.map(|margin| (margin + TOKEN_HEIGHT / 2.0) / path.length());
+        let length = path.length();
+        let [entry, exit] = margins.map(|margin| (margin + TOKEN_HEIGHT / 2.0) / length);
         Some(Route { path, entry, exit: 1.0 - exit })
     }
 
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
+        // A wire bends towards its other end, so the far side has more room.
         let around = |zone, port: Point, towards: f64| {
             let side = (towards - port.y).signum();
-            vec![ports::beside(zone, port, side), ports::beside(zone, port, -side)]
+            vec![ports::beside(zone, port, -side), ports::beside(zone, port, side)]
         };
         match self.wire(canvas, trip).map(|found| found.0) {
             None => Vec::new(),
-            Some(Wire::Lanes { spoke, hub, .. }) => {
-                let mut areas = around(self.data_zone, spoke, hub.y);
-                // The side that faces the leader is nearer to the other wires.
-                areas.reverse();
-                // At the leader, the clients' wires may be in the way.
-                let side = (hub.y - spoke.y).signum();
-                areas.extend([0.0, 1.0, 2.0].map(|ports| {
-                    ports::beside(self.data_zone, hub.by(0.0, side * ports * PORT_PITCH), side)
-                }));
-                areas.push(ports::beside(self.data_zone, hub, -side));
-                areas
-            }
+            Some(Wire::Lanes { spoke, hub, reach }) => self.beside_arc(spoke, hub, reach),
             Some(Wire::Card { trunk, port }) if self.is_control(trunk) => {
-                around(self.control_zone, port, f64::MIN)
+                let mut areas = around(self.control_zone, port, trunk.start.y);
+                let side = (trunk.start.y - port.y).signum();
+                areas.push(ports::beside(self.control_zone, port.by(0.0, side * space::WIDE), side));
+                areas
             }
             Some(Wire::Card { trunk, port }) => {
                 let corner = self.at_corner(trunk);
-                let mut areas = around(corner.area, port, trunk.start.y);
+                let side = (trunk.start.y - port.y).signum();
+                let mut areas: Vec<LabelArea> = [0.0, space::NORMAL, space::WIDE]
+                    .map(|lift| ports::beside(corner.area, port.by(0.0, side * lift), side))
+                    .into();
+                areas.push(ports::beside(corner.area, port, -side));
                 // An acknowledgement is written at the broker that gives it.
                 let is_acknowledgement = trip.to.node().is_some_and(|node| node.kind() == NodeKind::Producer);
                 areas.insert(if is_acknowledgement { areas.len() } else { 0 }, corner);
+                // A label can also be outside the arcs, next to the consumer.
+                let edge = Rect { w: self.data_zone.w + TOKEN_WIDTH, ..self.data_zone };
+                areas.push(ports::beside(edge, port, -side));
                 areas
             }
             Some(Wire::Cards { upper, lower }) => {
@@ -205,14 +237,17 @@ impl Tracks for Wiring {
     }
 
     fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
-        match self.wire(canvas, trip)?.0 {
-            Wire::Lanes { spoke, .. } => Some(Point::new(self.data_zone.right(), spoke.y)),
-            Wire::Card { trunk, port } if self.is_control(trunk) => {
-                Some(Point::new((self.control_zone.x + SIGN).min(self.control_zone.right()), port.y))
+        let (wire, is_reversed) = self.wire(canvas, trip)?;
+        let route = self.route(canvas, trip)?.path;
+        let path = if is_reversed { route.reversed() } else { route };
+        let length = path.length();
+        match wire {
+            Wire::Lanes { .. } => Some(path.at(0.26)),
+            Wire::Card { trunk, .. } if self.is_control(trunk) => {
+                Some(path.at(1.0 - (2.5 * SIGN / length).min(0.4)))
             }
-            Wire::Card { trunk, port } => {
-                let reach = (port.y - trunk.free_from).clamp(-1.5 * SIGN, 1.5 * SIGN);
-                Some(Point::new(trunk.start.x, trunk.free_from + reach))
+            Wire::Card { trunk, .. } => {
+                Some(path.at(((trunk.free_from - trunk.start.y).abs() + 1.5 * SIGN) / length))
             }
             Wire::Cards { .. } => None,
         }
@@ -228,10 +263,24 @@ impl Tracks for Wiring {
             _ => return None,
         };
         ports::find(canvas, &self.ports, countdown.node.into()).filter(|index| *index < self.lane_count())?;
-        let y =
-            self.route(canvas, Trip { from: countdown.node.into(), to, track: Track::Link })?.path.at(0.0).y;
-        Some(Rect { y: y - ABOVE_WIRE, h: ABOVE_WIRE + BELOW_WIRE, ..zone })
-            .filter(|area| area.w >= MIN_TIMER_WIDTH && zone.grow(1.0).encloses(area))
+        let path = self.route(canvas, Trip { from: countdown.node.into(), to, track: Track::Link })?.path;
+        let port = path.at(0.0);
+        // The wire bends towards its other end, so the far side has more room.
+        let away = (port.y - path.end().y).signum();
+        let width = TIMER_WIDTH;
+        let x = if port.x < zone.middle().x {
+            zone.x + space::NORMAL
+        } else {
+            zone.right() - width - space::NORMAL
+        };
+        let middles = [away * space::LOOSE, -away * space::WIDE]
+            .map(|gap| port.y + gap + gap.signum() * HEIGHT_AT_WIRE / 2.0);
+        let is_free = |area: &Rect| {
+            let is_inside = zone.y <= area.y && area.bottom() <= zone.bottom() + space::LOOSE;
+            is_inside && canvas.wires.iter().all(|wire| wire.distance_to(*area) > SIGN / 2.0)
+        };
+        let areas = middles.map(|y| Rect::new(x, y - HEIGHT_AT_WIRE / 2.0, width, HEIGHT_AT_WIRE));
+        areas.into_iter().find(|area| width <= zone.w && is_free(area))
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {

@@ -34,6 +34,9 @@ const STATEMENTS: &[(&[&str], Condition)] = &[
     (&["isr.pending"], |truth, said| {
         truth.broker(owner(said)).fenced && truth.row().isr.contains(owner(said))
     }),
+    (&["isr.listed"], |truth, said| {
+        truth.broker(owner(said)).health == Health::Down && truth.row().isr.contains(owner(said))
+    }),
     (&["isr.short", "row.too-few"], |truth, _| truth.row().isr.len() < truth.row().min_isr),
     (&["diverges", "forfeited"], has_more_than_the_leader),
     (&["hw.lagging", "commit-index.lagging"], |truth, said| {
