@@ -201,8 +201,7 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     let key = cell.record.map(|record| record.key).unwrap_or_default();
     let colour =
         if canvas.by_key && !key.is_empty() { key_paint(key) } else { epoch_paint(canvas, cell.epoch.0) };
-    let outline = if look.committed { Paint::None } else { Paint::Blue };
-    let edge = record_box(area, Paint::None).edged(outline, stroke::THIN);
+    let [_, hatch, edge] = record_body(area, colour, look.committed || cell.removed);
     let (fill, ink, edge) = match (cell.marker, cell.transaction) {
         _ if cell.removed => (Paint::None, Paint::Quiet, edge.edged(Paint::Faint, stroke::MEDIUM).dotted()),
         _ if look.diverged => (colour, Paint::Ink, edge.edged(Paint::Bad, stroke::THICK)),
@@ -230,7 +229,6 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
             .unwrap_or_else(|| record_texts(canvas, area, cell, ink))
             .into()
     };
-    let hatch = record_box(area, Paint::Hatch).faded(f64::from(u8::from(is_hatched)));
     // The stripes are faint, so a blue corner repeats them where the edge shows a divergence or a transaction.
     let has_corner = is_hatched && !matches!(edge.stroke.0, Paint::Blue | Paint::Faint);
     let scale = (area.w.min(area.h) * CORNER_SHARE).min(MAX_CORNER_SCALE);
@@ -257,6 +255,16 @@ pub(crate) fn lost_record(canvas: &Canvas<'_>, area: Rect, value: &str) -> Vec<S
 /// The outline of a record that is gone.
 pub(crate) fn empty_outline(area: Rect) -> Shape {
     Shape { dashes: "5 5", ..record_box(area, Paint::BadBed).edged(Paint::Bad, stroke::THIN) }
+}
+
+/// The ground, the stripes and the edge of a record without its text. Only an uncommitted one shows the last two.
+pub(crate) fn record_body(area: Rect, fill: Paint, is_committed: bool) -> [Shape; 3] {
+    let outline = if is_committed { Paint::None } else { Paint::Blue };
+    [
+        record_box(area, fill),
+        record_box(area, Paint::Hatch).faded(f64::from(u8::from(!is_committed))),
+        record_box(area, Paint::None).edged(outline, stroke::THIN),
+    ]
 }
 
 /// The shape of a record.
