@@ -1,103 +1,101 @@
-//! A bar for each controller, beside the records that it has.
+//! The controllers, each above a bar beside the records that it has.
 
 use super::Context;
+use super::ports::Ports;
 use crate::geometry::{Point, Rect};
 use crate::parts;
 use crate::parts::canvas::Canvas;
-use crate::picture::icons::{CROSS, CROWN, PAUSE};
+use crate::parts::figure::{self, Figure, Rank};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Layer, Paint, Shape};
 use crate::state::metadata::state::{LogReplica, LogStore};
 use crate::state::metadata::wording;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{ControllerView, Health, QuorumRole};
-use std::ops::Range;
 
-/// The part of the panel that the bars take, and the limits for one column.
-const SHARE: f64 = 0.22;
-const MIN_COLUMN: f64 = 14.0;
+/// The part of the shelf that the bars usually take and at most, and the limits for one column.
+const SHARE: f64 = 0.26;
+const MAX_SHARE: f64 = 0.38;
+const MIN_COLUMN: f64 = 28.0;
 const MAX_COLUMN: f64 = 50.0;
-/// From this width, a column has a symbol beside its number.
-const SYMBOL_FROM: f64 = 24.0;
+const MAX_BAR: f64 = 12.0;
 
 pub(super) struct Bars<'b> {
     pub(super) context: &'b Context<'b>,
     pub(super) log: &'b LogStore,
-    pub(super) rows: &'b [(Range<Offset>, Rect)],
+    pub(super) ports: &'b Ports,
     /// The line of a divergent tail, and its controller.
     pub(super) tail: Option<(NodeId, Rect)>,
 }
 
-pub(super) fn width(log: &LogStore, panel: f64) -> f64 {
+pub(super) fn width(log: &LogStore, shelf: f64) -> f64 {
     let count = log.replicas.len() as f64;
-    (panel * SHARE).clamp(count * MIN_COLUMN, count * MAX_COLUMN)
+    (shelf * SHARE).clamp(count * MIN_COLUMN, count * MAX_COLUMN).min(shelf * MAX_SHARE)
+}
+
+fn is_leader(controller: &ControllerView) -> bool {
+    controller.role == QuorumRole::Leader && controller.health != Health::Down
 }
 
 impl Bars<'_> {
-    /// Draws the columns, whose first `header` units hold the numbers. Returns their lower ends.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect, header: f64) -> Vec<(NodeId, Point)> {
-        let controllers = self.log.replicas.iter().zip(&self.context.scene.view.controllers);
+    /// Draws the columns, whose figures are above the shelf. Returns their lower ends.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) -> Vec<(NodeId, Point)> {
+        let scene = self.context.scene;
+        let controllers = self.log.replicas.iter().zip(&scene.view.controllers);
         let mut feet = Vec::new();
         for ((replica, controller), column) in controllers.zip(area.columns(self.log.replicas.len(), 0.0)) {
-            let mut body = column;
-            draw_name(canvas, controller, body.cut_top(header));
-            self.draw_bar(canvas, replica, controller.health, body);
+            let head = Rect { h: self.ports.shelf.y - space::TIGHT - column.y, ..column };
+            let square = figure::below_crown(head.inset(column.w / 20.0, 0.0));
+            let has_successor =
+                scene.view.controllers.iter().any(|it| is_leader(it) && it.epoch > controller.epoch);
+            let rank = match (is_leader(controller), has_successor) {
+                (true, true) => Rank::StaleLeader,
+                (true, false) => Rank::Leader,
+                (false, _) => Rank::Standby,
+            };
+            let square = Rect { y: head.bottom() - square.h, ..square };
+            Figure::of(scene, replica.node, controller.health).ranked(rank).draw(
+                canvas,
+                replica.node,
+                square,
+            );
+            self.draw_bar(canvas, replica, rank, controller.health, column);
             let fault =
                 parts::fault_label(canvas, controller.health).map(|(text, _)| text).unwrap_or_default();
             let extent = self.context.stage.count("meta.log-ends", wording::last(replica.end));
-            canvas.anchor(replica.node, body.inset(1.0, 0.0), &[&fault, &extent]);
-            canvas.target(Hit::Node(replica.node), Rect { h: header, ..column }, String::new());
+            canvas.anchor(replica.node, column, &[&fault, &extent]);
             canvas.alias(replica.node, Place::Controllers);
             feet.push((replica.node, column.at(0.5, 1.0)));
         }
         feet
     }
 
-    fn draw_bar(&self, canvas: &mut Canvas<'_>, replica: &LogReplica, health: Health, body: Rect) {
-        let track = Rect::around(body.middle(), (body.w * 0.42).round(), body.h);
-        let corner = track.w / 3.0;
-        let reached = self.rows.iter().rfind(|(offsets, _)| offsets.start < replica.shared_end).map_or(
-            track.y,
-            |(offsets, row)| {
-                let held = replica.shared_end.min(offsets.end).0 - offsets.start.0;
-                row.y + row.h * held as f64 / (offsets.end.0 - offsets.start.0).max(1) as f64
-            },
-        );
+    fn draw_bar(
+        &self,
+        canvas: &mut Canvas<'_>,
+        replica: &LogReplica,
+        rank: Rank,
+        health: Health,
+        column: Rect,
+    ) {
+        let width = (column.w * 0.32).round().min(MAX_BAR);
+        let top = self.ports.level(Offset(0));
+        let bottom = self.ports.rows.last().map_or(top, |(_, row)| row.bottom());
+        let track = Rect::new(column.middle().x - width / 2.0, top, width, bottom - top);
+        let bar = Rect { h: self.ports.level(replica.shared_end) - top, ..track };
         let paint = if health == Health::Down { Paint::Quiet } else { Paint::Heart };
         let edge = if replica.shared_end < replica.end { Paint::Bad } else { Paint::None };
         let shapes = vec![
-            Shape::rect(Rect::around(track.middle(), stroke::THIN, track.h), 0.0, Paint::Line),
-            Shape::rect(Rect { h: reached - track.y, ..track }, corner, Paint::Panel)
-                .edged(edge, stroke::THICK),
-            Shape::rect(Rect { h: reached - track.y, ..track }, corner, paint).faded(0.5),
+            Shape::rect(track, width / 2.0, Paint::Bed),
+            Shape::rect(bar, width / 2.0, Paint::Panel).edged(edge, stroke::THICK),
+            Shape::rect(bar, width / 2.0, paint).faded(if rank == Rank::Leader { 0.85 } else { 0.45 }),
         ];
         canvas.add(format!("bar {}", replica.node), Layer::Wire, Some(replica.node), shapes);
         if let Some((node, row)) = self.tail.filter(|(node, _)| *node == replica.node) {
             let piece = Rect { y: row.y, h: row.h, ..track }.inset(0.0, space::HAIR);
-            canvas.add(
-                format!("tail {node}"),
-                Layer::Body,
-                Some(node),
-                vec![Shape::rect(piece, corner, Paint::Bad)],
-            );
+            let shape = Shape::rect(piece, width / 2.0, Paint::Bad);
+            canvas.add(format!("tail {node}"), Layer::Body, Some(node), vec![shape]);
         }
     }
-}
-
-fn draw_name(canvas: &mut Canvas<'_>, controller: &ControllerView, cell: Rect) {
-    let (symbol, paint) = match (controller.health, controller.role) {
-        (Health::Down, _) => (Some(CROSS), Paint::Bad),
-        (Health::Paused, _) => (Some(PAUSE), Paint::Quiet),
-        (Health::Up, QuorumRole::Leader) => (Some(CROWN), Paint::Lead),
-        (Health::Up, _) => (None, Paint::Ink),
-    };
-    let symbol = if cell.w >= SYMBOL_FROM { symbol } else { None };
-    let at = cell.at(if symbol.is_some() { 0.28 } else { 0.5 }, 0.5);
-    let mut shapes =
-        vec![Shape::text(at, controller.id.number().to_string(), canvas.fonts.text, paint).bold().centred()];
-    shapes.extend(
-        symbol.map(|symbol| Shape::icon(symbol, cell.at(0.7, 0.5), (cell.w / 6.0).round() / 10.0, paint)),
-    );
-    canvas.add(format!("name {}", controller.id), Layer::Front, Some(controller.id), shapes);
 }

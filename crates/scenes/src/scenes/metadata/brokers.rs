@@ -1,18 +1,22 @@
-//! The brokers' cards, each with the same few values from its own copy of the metadata.
+//! The brokers, each with the same few values from its own copy of the metadata.
 
 use super::plan::{Plan, value_height};
 use super::{Context, emphasise, status};
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::parts;
 use crate::parts::canvas::Canvas;
+use crate::parts::card::cut_figure;
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{Figure, Kind, Rank};
 use crate::parts::slots::Align;
+use crate::picture::icons::CLOCK;
 use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata::entry::Key;
 use crate::state::metadata::state::{BrokerCopy, Store};
 use crate::state::metadata::wording;
 use crate::state::network;
+use crate::state::servers::controller_broker;
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{BrokerView, Health};
@@ -20,9 +24,14 @@ use kraftscope_words::caption::distinct;
 
 /// The width of the names of the values, in ems, if the values leave that much.
 const NAME_EMS: f64 = 6.6;
+/// The least and the greatest size of a figure beside the store.
+const FIGURE: (f64, f64) = (46.0, 54.0);
+/// The most values of a broker, and the greatest height of one.
+const MAX_VALUES: usize = 4;
+const MAX_VALUE_HEIGHT: f64 = 29.0;
 
-/// Draws the cards, and returns their areas.
-pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, plan: &Plan) -> Vec<(NodeId, Rect)> {
+/// Draws the brokers, and returns the points at which their wires end.
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, plan: &Plan) -> Vec<(NodeId, Point)> {
     let title = Shape::text(
         plan.cards_title.at(0.0, 0.5),
         context.stage.text("meta.beliefs"),
@@ -34,17 +43,18 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, plan: &Plan) 
     let cards: Vec<(NodeId, Rect)> =
         choose(context, plan.cards.len()).into_iter().zip(plan.cards.iter().copied()).collect();
     let mut others = Vec::new();
+    let mut sockets = Vec::new();
     for (broker, copy) in context.scene.view.brokers.iter().zip(&context.metadata.copies) {
         let Some(&(_, card)) = cards.iter().find(|card| card.0 == broker.id) else {
             others.push(copy);
             continue;
         };
-        draw_card(context, canvas, broker, copy, card);
+        sockets.push((broker.id, draw_card(context, canvas, broker, copy, card)));
     }
     if !others.is_empty() {
         draw_remainder(context, canvas, &others, plan.remainder);
     }
-    cards
+    sockets
 }
 
 /// The brokers that get a card. Every broker takes most steps, so those do not change the choice.
@@ -93,56 +103,97 @@ fn draw_remainder(context: &Context<'_>, canvas: &mut Canvas<'_>, others: &[&Bro
     canvas.add("more brokers", Layer::Note, None, facts::in_line(&facts, line, canvas.fonts.small));
 }
 
+/// Draws a figure with two lines beside it, above its values. Returns the point at which its wires end.
 fn draw_card(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
     broker: &BrokerView,
     copy: &BrokerCopy,
     card: Rect,
-) {
+) -> Point {
     let node = broker.id;
     let fonts = canvas.fonts;
-    canvas.add(format!("body {node}"), Layer::Body, Some(node), vec![parts::body(card, broker.health)]);
-    let mut inner =
-        if canvas.narrow { card.inset(space::NORMAL, 1.0) } else { card.inset(space::LOOSE, space::HAIR) };
-    let mut top = inner.cut_top(fonts.label_height(1) + if canvas.narrow { 0.0 } else { space::TIGHT });
-    let bottom = inner.cut_bottom(if canvas.narrow {
-        line_height(fonts.small)
+    let label = fonts.label_height(1);
+    let mut values = card;
+    let mut head = if canvas.narrow {
+        values.cut_top(label + line_height(fonts.small))
     } else {
-        fonts.label_height(1) + space::HAIR
-    });
+        values.cut_top((card.h * 0.31).clamp(FIGURE.0, FIGURE.1).round())
+    };
+    let size = if canvas.narrow { head.h - space::SNUG } else { head.h - space::HAIR };
+    let square = cut_figure(&mut head, size);
+    Figure::of(context.scene, node, broker.health).draw(canvas, node, square);
+    let mut top = head.cut_top(if canvas.narrow { label } else { head.h / 2.0 });
     let name = canvas.name(node);
     let at = top.cut_left(bold_width_of(&name, fonts.name) + space::NORMAL).at(0.0, 0.5);
-    let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Ink };
-    canvas.add(
-        format!("name {node}"),
-        Layer::Front,
-        Some(node),
-        vec![Shape::text(at, name, fonts.name, ink).bold()],
-    );
+    let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::BROKER };
+    let name = Shape::text(at, name, fonts.name, ink).bold();
+    canvas.add(format!("name {node}"), Layer::Front, Some(node), vec![name]);
 
-    let height = value_height(canvas.narrow);
-    let keys = context.focus.keys(((inner.h + 0.5) / height) as usize);
-    let heading = status::heading(context, broker, copy);
-    let summary = status::summary(context, copy, &keys);
-    let slot = if canvas.narrow { top } else { bottom };
-    canvas.reserve_slot(node, slot, Align::Right);
-    parts::fault_sign(canvas, node, broker.health, &mut top);
-    let used = facts::in_line(&heading, top, fonts.small).last().and_then(Shape::text_area);
-    top.x += used.map_or(0.0, |used| top.right() - used.right());
-    for (line, area) in [(&heading, top), (&summary, bottom)] {
+    if canvas.narrow {
+        values = Rect { x: head.x, w: head.w, ..values };
+    } else {
+        // Nothing but space separates one broker from the next.
+        values = values.inset(0.0, space::HAIR);
+    }
+    let count = (((values.h + 0.5) / value_height(canvas.narrow)) as usize).min(MAX_VALUES);
+    let height = (values.h / count.max(1) as f64).min(if canvas.narrow {
+        value_height(true)
+    } else {
+        MAX_VALUE_HEIGHT
+    });
+    let keys = context.focus.keys(count);
+    let slot = match copy.image {
+        _ if canvas.narrow => top,
+        Some(_) => Rect { h: label, ..head },
+        None => Rect { y: values.y, h: label, ..head },
+    };
+    canvas.reserve_slot(
+        node,
+        slot,
+        if canvas.narrow || copy.image.is_some() { Align::Right } else { Align::Left },
+    );
+    draw_role(context, canvas, broker, &mut top);
+    let mut heading = status::heading(context, broker, copy);
+    let mut summary = status::summary(context, copy, &keys);
+    let fit = |first: &Fact, second: &Fact, line: Rect| {
+        width_of(&first.text, fonts.small) + space::LOOSE + width_of(&second.text, fonts.small) <= line.w
+    };
+    // A fault moves to the second line rather than abbreviate the broker's position.
+    if let ([fault, position], [lack]) = (&heading[..], &summary[..])
+        && !fit(fault, position, top)
+        && fit(fault, lack, head)
+    {
+        summary.insert(0, heading.remove(0));
+    }
+    for (line, area) in [(&heading, top), (&summary, head)] {
         facts::add(canvas, node.into(), slot, facts::in_line(line, area, fonts.small));
     }
     let mut spoken: Vec<String> = heading.into_iter().chain(summary).map(|fact| fact.text).collect();
+    let first_value = Rect { h: height.min(values.h), ..values };
     if copy.image.is_some() {
-        for (key, row) in keys.iter().zip(inner.rows(keys.len(), height, 0.0)) {
-            spoken.push(draw_value(context, canvas, copy, *key, row));
+        for key in keys {
+            spoken.push(draw_value(context, canvas, copy, key, values.cut_top(height)));
         }
     }
     canvas.anchor(node, card, &spoken.iter().map(String::as_str).collect::<Vec<_>>());
+    if canvas.narrow { first_value.at(1.0, 0.5) } else { square.at(0.0, 0.5) }
 }
 
-/// Draws one value: red and dashed while it is stale, and amber if the beat has changed it. Returns it in words.
+/// A broker that takes itself for the controller has a small controller at the start of `line`, pale if it is deposed.
+fn draw_role(context: &Context<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, line: &mut Rect) {
+    if broker.controller_epoch.is_none() || broker.health == Health::Down {
+        return;
+    }
+    let rank =
+        if controller_broker(context.scene.view) == Some(broker.id) { Rank::Plain } else { Rank::Standby };
+    let square = cut_figure(line, canvas.fonts.text);
+    line.cut_left(space::HAIR);
+    let shapes = Figure::new(Kind::Controller).ranked(rank).shapes(square, canvas.fonts.small);
+    canvas.add(format!("role {}", broker.id), Layer::Front, Some(broker.id), shapes);
+}
+
+/// Draws one value: red with a clock while it is stale, and heavier if the beat has changed it. Returns it in words.
 fn draw_value(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
@@ -161,25 +212,26 @@ fn draw_value(
             .any(|part| part.node == Some(copy.node) && part.partition().map(Key::RaftLeader) == Some(key));
     let is_dimmed = context.focus.dims && !is_new && !has_new_leader && !context.focus.values.contains(&key);
     let is_stale = copy.stale.contains(&key);
-    let (ground, edge, ink) = match (is_stale, is_new || has_new_leader) {
-        (true, _) => (Paint::BadBed, Paint::Bad, Paint::Bad),
-        (false, true) => (Paint::LeadBed, Paint::Lead, Paint::Ink),
-        (false, false) if is_dimmed => (Paint::None, Paint::None, Paint::Ink),
-        (false, false) => (Paint::Bed, Paint::None, Paint::Ink),
-    };
     let name = wording::key(&context.stage, key);
     let value = describe(context, copy, key);
     let mut spoken = format!("{name} {value}");
-    let mut frame = Shape::rect(row.inset(-space::TIGHT, 1.0), space::SNUG, ground).edged(edge, stroke::THIN);
-    if is_stale {
+    let area = row.inset(0.0, row.h / 18.0);
+    let mut text = row.inset(space::NORMAL, 0.0);
+    let clock = Shape::icon(CLOCK, text.at(1.0, 0.5).by(-size / 3.0, 0.0), size / 26.0, Paint::Bad);
+    let (ground, ink) = if is_stale {
         spoken = context.stage.count("say.stale", spoken);
-        frame = frame.dashed();
-    }
-    let mut text = row.inset(space::HAIR, 0.0);
+        text.cut_right(size);
+        (parts::record_box(area, Paint::BadBed), Paint::Bad)
+    } else {
+        (context.tile(area, is_dimmed), Paint::Ink)
+    };
+    let edge = if (is_new || has_new_leader) && !is_stale { context.tone } else { Paint::None };
     let wanted = (width_of(&name, size) + space::NORMAL).max(NAME_EMS * size);
     let label = text.cut_left(wanted.min(text.w - bold_width_of(&value, size) - 1.0).max(0.0));
     let shapes = vec![
-        frame,
+        ground,
+        parts::record_box(area, Paint::None).edged(edge, stroke::THIN),
+        clock.faded(f64::from(u8::from(is_stale))),
         Shape::text(label.at(0.0, 0.5), name, size, Paint::Quiet).fitted(label.w - space::TIGHT),
         emphasise(Shape::text(text.at(0.0, 0.5), value, size, ink), is_dimmed).fitted(text.w),
     ];

@@ -3,14 +3,15 @@
 use super::lines::{self, Content, Heights, Line, Wishes};
 use super::plan::Plan;
 use super::ports::{Concern, Ports};
-use super::{Context, GROUND, bars, draw_title, emphasise, verdict};
+use super::{Context, bars, draw_title, emphasise, verdict};
 use crate::Stage;
 use crate::geometry::{Curve, Point, Rect};
+use crate::parts;
 use crate::parts::canvas::Canvas;
 use crate::parts::facts::{self, Fact};
 use crate::parts::slots::Align;
 use crate::picture::icons::SNAPSHOT;
-use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata::state::{LogReplica, LogStore, Store};
@@ -24,10 +25,13 @@ use kraftscope_words::capital;
 use kraftscope_words::words::Words;
 use std::ops::Range;
 
+const TALL: Heights = Heights { record: 48.0, typed_record: 54.0, fold: 29.0, snapshot: 96.0 };
 const WIDE: Heights = Heights { record: 34.0, typed_record: 46.0, fold: 21.0, snapshot: 82.0 };
 const NARROW: Heights = Heights { record: 24.0, typed_record: 34.0, fold: 16.0, snapshot: 62.0 };
+/// From this height of the store, its lines are [`TALL`].
+const TALL_FROM: f64 = 520.0;
 /// From this width, the header also names the column of offsets.
-const RULER_TITLE_FROM: f64 = 370.0;
+const RULER_TITLE_FROM: f64 = 310.0;
 const TOPIC: &str = "__cluster_metadata";
 
 struct Panel<'p> {
@@ -51,27 +55,36 @@ struct Entry {
 pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStore, plan: &Plan) -> Ports {
     let stage = &context.stage;
     let size = canvas.fonts.small;
-    let (heights, padding, extra) =
-        if canvas.narrow { (NARROW, space::TIGHT, 0.0) } else { (WIDE, space::LOOSE, space::SNUG) };
-    let mut title = plan.store_title;
-    let legend = stage.text("meta.on-controller");
-    let at = title.cut_right(width_of(&legend, size) + 2.0 * padding).middle();
-    canvas.add("bars title", Layer::Note, None, vec![Shape::text(at, legend, size, Paint::Quiet).centred()]);
-    canvas.omit();
-    draw_title(canvas, title, stage.text("metadata-log"), TOPIC, Paint::Quiet);
-
-    let mut inner = plan.store.inset(padding, space::HAIR);
-    let band = canvas.fonts.label_height(1) + extra;
+    let (heights, padding) = match plan.store.h {
+        _ if canvas.narrow => (NARROW, space::TIGHT),
+        TALL_FROM.. => (TALL, space::LOOSE),
+        _ => (WIDE, space::LOOSE),
+    };
+    let margin = padding / 2.0;
+    let band = canvas.fonts.label_height(1);
+    let mut inner = plan.store.inset(padding, 0.0);
     let mut columns = inner.cut_right(bars::width(log, inner.w));
-    inner.cut_right(padding);
+    inner.cut_right(margin);
+    let title = Rect { w: inner.w, x: inner.x, ..plan.store_title };
+    let spare =
+        draw_title(context, canvas, title, stage.text("metadata-log"), &Fact::new(TOPIC, Paint::Quiet));
+    let legend = stage.text("meta.on-controller");
+    if width_of(&legend, size) + space::WIDE <= spare {
+        let legend = Shape::text(title.at(1.0, 0.5), legend, size, Paint::Quiet).aligned(1.0);
+        canvas.add("bars title", Layer::Note, None, vec![legend]);
+        canvas.omit();
+    }
+
     let widest = log.replicas.iter().map(|replica| replica.end.0).fold(10, u64::max);
     let panel = Panel { context, log, ruler: width_of(&format!("{widest}–{widest}"), size) + padding };
-    let header = inner.cut_top(band);
-    panel.draw_header(canvas, header);
+    panel.draw_header(canvas, inner.cut_top(band));
+    inner.cut_top(margin - space::HAIR);
+    let top = inner.cut_top(margin).y;
     // The verdict follows the last line.
-    inner.cut_bottom(band);
+    inner.cut_bottom(band + margin + space::HAIR);
+    let first_line = inner.y;
 
-    // The bars have their final length from the start, so that they do not grow across the wires at their ends.
+    // The controllers' wires are below the final shelf from the start, so that it does not grow across them.
     let final_height = match &context.outcome.store {
         Store::Log(outcome) if !std::ptr::eq(context.outcome, context.metadata) => {
             let lines = visible_lines(context, outcome, heights, inner.h);
@@ -86,21 +99,22 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         rows.push((line.offsets, row));
     }
     panel.draw_compaction(canvas, &rows);
-    panel.draw_watermark(canvas, &rows, columns.right());
+    panel.draw_watermark(canvas, &rows, plan.store);
     let tail = divergent(log).map(|replica| {
         let row = inner.cut_top(heights.typed_record);
         panel.draw_tail(canvas, replica, row);
         (replica.node, row)
     });
-    columns.h = inner.y - columns.y;
-    if !canvas.narrow {
-        columns.h = columns.h.max(band + final_height);
-    }
+    let shelf = Rect { y: top, h: inner.y + margin - top, ..plan.store };
+    columns.y = plan.store_title.y;
+    columns.h = shelf.bottom().max(first_line + final_height + margin) - columns.y;
     let width = if canvas.narrow { columns.right() - inner.x } else { inner.w };
-    verdict::draw(context, canvas, log, Rect { w: width, h: band, ..inner });
-    let voters = bars::Bars { context, log, rows: &rows, tail }.draw(canvas, columns, band);
+    verdict::draw(context, canvas, log, Rect::new(inner.x, shelf.bottom() + space::HAIR, width, band));
     let rows = rows.into_iter().map(|(offsets, row)| (Concern::Records(offsets), row)).collect();
-    Ports { rows, sessions: header, remainder: header, voters }
+    let mut ports =
+        Ports { shelf, rows, remainder: Rect { y: inner.y, h: 0.0, ..shelf }, voters: Vec::new() };
+    ports.voters = bars::Bars { context, log, ports: &ports, tail }.draw(canvas, columns);
+    ports
 }
 
 /// The lines that fit in this height, above a divergent tail.
@@ -157,9 +171,8 @@ impl Panel<'_> {
             Fact::new(stage.count("meta.owner.inactive", &owner), Paint::Bad)
         };
         let fact = fact.or_brief(stage.count("meta.owner", &owner));
-        let slot = line.inset(0.0, (line.h - canvas.fonts.label_height(1)) / 2.0);
-        canvas.reserve_slot(Place::Controllers, slot, Align::Right);
-        facts::add(canvas, Place::Controllers, slot, facts::in_line(&[fact], line, canvas.fonts.small));
+        canvas.reserve_slot(Place::Controllers, line, Align::Right);
+        facts::add(canvas, Place::Controllers, line, facts::in_line(&[fact], line, canvas.fonts.small));
     }
 
     fn draw_line(&self, canvas: &mut Canvas<'_>, line: &Line, row: Rect) {
@@ -251,10 +264,22 @@ impl Panel<'_> {
         let at = row.at(0.0, 0.45);
         let indent = self.ruler + space::NORMAL;
         let shapes = vec![
-            Shape::text(at, wording::offsets(offsets), canvas.fonts.small, Paint::Quiet),
+            self.offsets(canvas, offsets, at),
             Shape::text(at.by(indent, 0.0), text, canvas.fonts.small, Paint::Quiet).fitted(row.w - indent),
         ];
         canvas.add(format!("record fold {}", offsets.start), Layer::Record, None, shapes);
+    }
+
+    /// A line's offsets, flush right in the ruler that starts at this point.
+    fn offsets(&self, canvas: &Canvas<'_>, offsets: &Range<Offset>, start: Point) -> Shape {
+        let gap = if canvas.narrow { space::TIGHT } else { space::LOOSE };
+        Shape::text(
+            start.by(self.ruler - gap, 0.0),
+            wording::offsets(offsets),
+            canvas.fonts.small,
+            Paint::Quiet,
+        )
+        .aligned(1.0)
     }
 
     /// The records that a controller has instead of those in the drawn log.
@@ -295,26 +320,25 @@ impl Panel<'_> {
             spoken.join(&stage.text("say.comma"))
         );
         let ruler = row.cut_left(self.ruler);
-        let area = row.inset(0.0, if canvas.narrow { 1.5 } else { 2.5 });
+        let area = row.inset(0.0, (row.h / 13.0).min(space::TIGHT));
         let text = area.inset(if canvas.narrow { space::TIGHT } else { space::NORMAL }, 0.0);
         let pitch = line_height(fonts.small) - if canvas.narrow { space::HAIR } else { 0.0 };
         let top = text.at(0.0, 0.5).by(0.0, -pitch * subtitle.lines().count() as f64 / 2.0);
         let size = if bold_width_of(&title, fonts.text) <= text.w { fonts.text } else { fonts.small };
-        let (ground, ink) =
-            if edge == Paint::Bad { (Paint::BadBed, Paint::Bad) } else { (GROUND, Paint::Quiet) };
-        let body = if is_dimmed {
-            Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0)
+        let (body, ink) = if edge == Paint::Bad {
+            (parts::record_box(area, Paint::BadBed), Paint::Bad)
         } else {
-            Shape::rect(area, radius::RECORD, ground).faded(if is_committed { 0.6 } else { 0.8 })
+            (self.context.tile(area, is_dimmed), Paint::Quiet)
         };
+        let [_, hatch, mut outline] = parts::record_body(area, Paint::None, is_committed);
+        if edge != Paint::None {
+            outline.stroke = (edge, if canvas.narrow { stroke::THIN } else { stroke::MEDIUM });
+        }
         let mut shapes = vec![
             body,
-            Shape::rect(area, radius::RECORD, Paint::Hatch)
-                .edged(Paint::Faint, 1.0)
-                .faded(f64::from(u8::from(!is_committed))),
-            Shape::rect(area, radius::RECORD, Paint::None)
-                .edged(edge, if canvas.narrow { stroke::THIN } else { stroke::MEDIUM }),
-            Shape::text(ruler.at(0.0, 0.5), wording::offsets(offsets), fonts.small, Paint::Quiet),
+            hatch,
+            outline,
+            self.offsets(canvas, offsets, ruler.at(0.0, 0.5)),
             emphasise(Shape::text(top, wording::abridged(title, text.w, size), size, Paint::Ink), is_dimmed)
                 .fitted(text.w),
         ];
@@ -342,22 +366,21 @@ impl Panel<'_> {
         let is_compacting = self.log.start < outcome.start;
         let opacity = if is_compacting {
             1.0
-        } else if area.h > WIDE.fold {
-            0.4
+        } else if area.h > TALL.fold {
+            0.2
         } else {
             0.0
         };
-        let ground =
-            Shape::rect(area, radius::RECORD, GROUND).edged(Paint::Heart, stroke::THIN).faded(opacity);
+        let ground = parts::record_box(area, self.context.ground).faded(opacity);
         canvas.add("compaction", Layer::Body, None, vec![ground]);
     }
 
     /// The line below the committed records.
-    fn draw_watermark(&self, canvas: &mut Canvas<'_>, rows: &[(Range<Offset>, Rect)], right: f64) {
+    fn draw_watermark(&self, canvas: &mut Canvas<'_>, rows: &[(Range<Offset>, Rect)], store: Rect) {
         let Some((_, row)) = rows.iter().rfind(|(offsets, _)| offsets.start < self.log.committed) else {
             return;
         };
-        let line = Curve::line(row.at(0.0, 1.0), Point::new(right, row.bottom()));
+        let line = Curve::line(Point::new(store.x, row.bottom()), Point::new(store.right(), row.bottom()));
         canvas.add("watermark", Layer::Body, None, vec![Shape::curve(line, Paint::Ink, stroke::MEDIUM)]);
     }
 }

@@ -1,9 +1,10 @@
-//! Divides the stage. The result depends on its size and the number of brokers, so only a crash on a phone moves a card.
+//! Divides the stage. The result depends on its size and the number of brokers, so only a crash on a phone moves a
+//! broker. A *card* is the area of one broker: its figure, its name and its values. It has no frame.
 
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::tracks::Gutter;
-use crate::picture::layout::{Viewport, extent, line_height, space};
+use crate::picture::layout::{USUAL_WIDTH, Viewport, extent, line_height, space};
 use kraftscope_core::view::Health;
 
 /// So many brokers are drawn even if the stage has to scroll.
@@ -13,7 +14,7 @@ const MAX_HEIGHT: f64 = 660.0;
 const STEPS_FROM: f64 = 460.0;
 /// The least height of a card that has a request and a response beside it, and the greatest of any card.
 const MIN_CARD: f64 = 106.0;
-const MAX_CARD: f64 = 160.0;
+const MAX_CARD: f64 = 186.0;
 /// The height of a card with one value on a phone, and the least and usual heights of the store there.
 const NARROW_CARD: f64 = 58.0;
 const MIN_NARROW_STORE: f64 = 150.0;
@@ -21,8 +22,12 @@ const NARROW_STORE: f64 = 200.0;
 /// The height of a card without values on a phone.
 const EMPTY_CARD: f64 = 42.0;
 /// The parts of a wide stage that the cards and the gutter take, with their least widths.
-const CARD_SHARE: (f64, f64) = (0.28, 276.0);
-const GUTTER_SHARE: (f64, f64) = (0.18, 184.0);
+const CARD_SHARE: (f64, f64) = (0.27, 312.0);
+const GUTTER_SHARE: (f64, f64) = (0.2, 176.0);
+/// What the log and the tree do not need of this width also goes to the gutter, where it flattens the wires.
+const AMPLE_LOG: f64 = 630.0;
+const AMPLE_TREE: f64 = 740.0;
+const MAX_GUTTER: f64 = 360.0;
 
 #[derive(Debug, Default)]
 pub(super) struct Plan {
@@ -36,7 +41,7 @@ pub(super) struct Plan {
     pub(super) remainder: Rect,
 }
 
-/// The height of one value in a card.
+/// The least height of one value in a card.
 pub(super) const fn value_height(is_narrow: bool) -> f64 {
     if is_narrow { 18.0 } else { 23.0 }
 }
@@ -68,7 +73,8 @@ impl Plan {
             plan.stack(area, brokers, title, remainder);
             plan.collapse_stopped(scene);
         } else {
-            plan.spread(area, brokers, title, remainder);
+            let store = if scene.view.zookeepers.is_empty() { AMPLE_LOG } else { AMPLE_TREE };
+            plan.spread(area, store, brokers, title, remainder);
         }
         // The rest of a title's height keeps it clear of its box.
         plan.store_title.h = line_height(viewport.fonts.name);
@@ -76,10 +82,11 @@ impl Plan {
         (canvas, plan)
     }
 
-    fn spread(&mut self, mut area: Rect, brokers: usize, title: f64, remainder: f64) {
+    fn spread(&mut self, mut area: Rect, store: f64, brokers: usize, title: f64, remainder: f64) {
         let width = area.w;
         let mut column = area.cut_right((width * CARD_SHARE.0).max(CARD_SHARE.1).round());
-        self.gutter = area.cut_right((width * GUTTER_SHARE.0).max(GUTTER_SHARE.1).round());
+        let least = (width.min(USUAL_WIDTH) * GUTTER_SHARE.0).max(GUTTER_SHARE.1);
+        self.gutter = area.cut_right((area.w - store).clamp(least, MAX_GUTTER).round());
         self.store_title = area.cut_top(title);
         self.store = area;
         self.cards_title = column.cut_top(title);

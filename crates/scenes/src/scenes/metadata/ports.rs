@@ -14,10 +14,9 @@ pub(super) enum Concern {
 
 #[derive(Debug, Default)]
 pub(super) struct Ports {
+    pub(super) shelf: Rect,
     /// From top to bottom.
     pub(super) rows: Vec<(Concern, Rect)>,
-    /// The row for heartbeats and other messages about a broker's session.
-    pub(super) sessions: Rect,
     /// The line that stands for everything without a row.
     pub(super) remainder: Rect,
     /// The lower end of each controller's bar.
@@ -40,6 +39,17 @@ impl Concern {
 }
 
 impl Ports {
+    /// The height at which a log with this end offset ends. Within a fold, it is proportional.
+    pub(super) fn level(&self, end: Offset) -> f64 {
+        let within = |(concern, row): &(Concern, Rect)| {
+            let Concern::Records(offsets) = concern else { return None };
+            let held = end.min(offsets.end).0.checked_sub(offsets.start.0).filter(|held| *held > 0)?;
+            Some(row.y + row.h * held as f64 / (offsets.end.0 - offsets.start.0) as f64)
+        };
+        let top = self.rows.first().map_or(self.remainder.y, |(_, row)| row.y);
+        self.rows.iter().rev().find_map(within).unwrap_or(top)
+    }
+
     /// The area of the rows that show something.
     pub(super) fn area(&self, concern: &Concern) -> Rect {
         let rows = self.rows.iter().filter(|(row, _)| concern.is_in(row)).map(|(_, area)| *area);

@@ -1,11 +1,11 @@
 //! The wires between the store and the brokers, between brokers, and between controllers.
 //!
-//! A broker's wire leaves the middle of its card, with its words above and below it. It then follows a trunk to the row
-//! that its message concerns.
+//! A broker's wire leaves its figure nearly level, with its words above and below it. Close to the store, it curves to
+//! the row that its message concerns. On a phone, the wires share a trunk to the right of everything.
 
 use super::Context;
 use super::plan::Plan;
-use super::ports::Ports;
+use super::ports::{Concern, Ports};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::tracks::{LabelArea, Route, SIGN, Tracks};
@@ -16,25 +16,26 @@ use crate::state::metadata::state::Store;
 use crate::state::network;
 use crate::state::servers::controller_broker;
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::znode::Path;
 
-/// The distance from the store to the trunk, which has room for an arrowhead.
-const TRUNK_OFFSET: f64 = 22.0;
 /// The distance from a wire to its words, which lets a token pass.
 const CLEARANCE: f64 = SIGN / 2.0 + 1.0;
-/// How far a wire between brokers reaches into the gutter.
-const PUSH_DEPTH: f64 = 156.0;
-/// How far below the controllers' bars their messages turn.
-const VOTER_DEPTH: f64 = 20.0;
+/// The further distances that words try if a curve is in their way: the near ones first, even if they have to wrap.
+const DETOURS: [[f64; 3]; 2] = [[0.0, 8.0, 18.0], [30.0, 44.0, 60.0]];
+/// The part of the gutter that words may take, and the part for a second attempt on more lines.
+const LABEL_SHARES: [f64; 2] = [0.86, 0.5];
+/// How far an arc between brokers reaches into the gutter, as a part of the distance between them.
+const PUSH_REACH: f64 = 0.62;
+/// How far below the controllers' bars their messages turn at most.
+const VOTER_DEPTH: f64 = 24.0;
 
 #[derive(Debug)]
 pub(super) struct Routes {
     gutter: Rect,
-    cards: Vec<(NodeId, Rect)>,
+    /// Each broker that is drawn, with the ends of its wire at itself and at the store.
+    brokers: Vec<(NodeId, [Point; 2])>,
     /// The lower end of each controller's bar.
     voters: Vec<(NodeId, Point)>,
-    /// The rows at which the brokers' wires end, and the row for every other broker.
-    ends: Vec<(NodeId, Rect)>,
-    sessions: Rect,
     /// The controller whose log is drawn, or the broker that is the controller.
     controller: Option<NodeId>,
     has_zookeeper: bool,
@@ -46,7 +47,7 @@ impl Routes {
     pub(super) fn new(
         context: &Context<'_>,
         plan: &Plan,
-        cards: Vec<(NodeId, Rect)>,
+        sockets: &[(NodeId, Point)],
         ports: Ports,
     ) -> Routes {
         let view = context.scene.view;
@@ -54,12 +55,19 @@ impl Routes {
             let cut = view.zookeepers.iter().filter(|it| network::is_broken(view, *node, it.id));
             2 * cut.count() > view.zookeepers.len()
         };
+        // Without a message about a row, a wire shows where the broker's log ends, or leads to its registration.
+        let port = |broker: NodeId| {
+            let concern = context.focus.ends.iter().find(|end| end.0 == broker).map(|end| &end.1);
+            let y = match (concern, &context.metadata.store, context.metadata.copy(broker)) {
+                (None, Store::Log(_), Some(copy)) => ports.level(copy.fetched),
+                _ => ports.area(concern.unwrap_or(&Concern::Znode(Path::BrokerIds))).middle().y,
+            };
+            Point::new(plan.gutter.x, y)
+        };
         Routes {
             gutter: plan.gutter,
-            cut_off: cards.iter().map(|(node, _)| *node).filter(is_cut_off).collect(),
-            cards,
-            ends: context.focus.ends.iter().map(|(node, row)| (*node, ports.area(row))).collect(),
-            sessions: ports.sessions,
+            cut_off: sockets.iter().map(|(node, _)| *node).filter(is_cut_off).collect(),
+            brokers: sockets.iter().map(|&(node, socket)| (node, [socket, port(node)])).collect(),
             voters: ports.voters,
             controller: match &context.metadata.store {
                 Store::Log(log) => Some(log.owner),
@@ -67,6 +75,11 @@ impl Routes {
             },
             has_zookeeper: !view.zookeepers.is_empty(),
         }
+    }
+
+    /// The wire from each broker to the store.
+    pub(super) fn standing_wires(&self) -> impl Iterator<Item = (NodeId, Curve)> {
+        self.brokers.iter().map(|&(node, ends)| (node, self.to_store(ends)))
     }
 
     /// Whether cutting this link keeps metadata from one of its ends.
@@ -79,35 +92,21 @@ impl Routes {
         }
     }
 
-    fn card(&self, place: Place) -> Option<Rect> {
-        self.cards.iter().find(|card| Some(card.0) == place.node()).map(|card| card.1)
+    fn ends(&self, place: Place) -> Option<[Point; 2]> {
+        self.brokers.iter().find(|broker| Some(broker.0) == place.node()).map(|broker| broker.1)
     }
 
-    /// The point on the store's edge at which a broker's wire ends.
-    fn port(&self, broker: Place) -> Point {
-        let own = self.ends.iter().find(|end| Some(end.0) == broker.node());
-        Point::new(self.gutter.x, own.map_or(self.sessions, |end| end.1).middle().y)
+    /// The steeper a wire is, the closer to the store it turns, which leaves the brokers' side of the gutter to words.
+    fn to_store(&self, [socket, port]: [Point; 2]) -> Curve {
+        let width = self.gutter.w;
+        let steepness = ((socket.y - port.y).abs() / width).min(1.7);
+        let turn = Point::new(port.x + width * (0.12 - 0.22 * steepness), socket.y);
+        Curve::Smooth([socket, turn, port.by(width * 0.4, 0.0), port])
     }
 
-    fn trunk(&self, trip: Trip) -> f64 {
-        let beside_store = self.gutter.x + TRUNK_OFFSET.min(self.gutter.w - CLEARANCE);
-        if is_store(trip.from) || is_store(trip.to) {
-            beside_store
-        } else {
-            beside_store.max(self.gutter.right() - PUSH_DEPTH)
-        }
-    }
-
-    /// A cut link between two brokers joins the corners of their cards, because their wires to the store still work.
-    fn broken_link(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<[Point; 4]> {
-        if canvas.narrow || trip.track != Track::Link {
-            return None;
-        }
-        let (from, to) = self.card(trip.from).zip(self.card(trip.to))?;
-        let corner = |own: Rect, other: Rect| own.inset(0.0, space::LOOSE).nearest(other.at(0.0, 0.5));
-        let start = corner(from, to);
-        let end = corner(to, from);
-        Some([start, start.by(-space::LOOSE, 0.0), end.by(-space::LOOSE, 0.0), end])
+    /// The position of the phone's trunk.
+    fn trunk(&self) -> f64 {
+        self.gutter.right() - CLEARANCE
     }
 
     fn between_voters(&self, trip: Trip) -> Option<Route> {
@@ -115,7 +114,8 @@ impl Routes {
             self.voters.iter().find(|voter| Some(voter.0) == place.node()).map(|voter| voter.1)
         };
         let (from, to) = foot(trip.from).zip(foot(trip.to))?;
-        Some(Route::along(Curve::bends(&[from, from.by(0.0, VOTER_DEPTH), to.by(0.0, VOTER_DEPTH), to])))
+        let pull = (space::LOOSE + (from.x - to.x).abs() / 6.0).min(VOTER_DEPTH) * 4.0 / 3.0;
+        Some(Route::along(Curve::Smooth([from, from.by(0.0, pull), to.by(0.0, pull), to])))
     }
 }
 
@@ -134,44 +134,56 @@ impl Tracks for Routes {
         {
             return None;
         }
-        if let Some(corners) = self.broken_link(canvas, trip) {
-            return Some(Route::along(Curve::bends(&corners)));
-        }
-        let side = if canvas.narrow { 1.0 } else { 0.0 };
-        let [from, to] = match ends.map(|place| Some(self.card(place)?.at(side, 0.5))) {
-            [Some(from), Some(to)] => [from, to],
-            [Some(from), None] if is_store(trip.to) => [from, self.port(trip.from)],
-            [None, Some(to)] if is_store(trip.from) => [self.port(trip.to), to],
+        let (path, [from, to]) = match ends.map(|place| self.ends(place)) {
+            [Some([from, _]), Some([to, _])] => {
+                let reach = ((from.y - to.y).abs() * PUSH_REACH).min(self.gutter.w - SIGN);
+                (Curve::bow(from, to, -reach), [from, to])
+            }
+            [Some(ends), None] if is_store(trip.to) => (self.to_store(ends), ends),
+            [None, Some(ends)] if is_store(trip.from) => (self.to_store(ends).reversed(), [ends[1], ends[0]]),
             _ if canvas.narrow => return None,
             _ => return self.between_voters(trip),
         };
-        let x = self.trunk(trip);
-        Some(Route::along(Curve::bends(&[from, Point::new(x, from.y), Point::new(x, to.y), to])))
+        let [first, second] = [from, to].map(|end| Point::new(self.trunk(), end.y));
+        Some(Route::along(if canvas.narrow { Curve::bends(&[from, first, second, to]) } else { path }))
     }
 
+    /// A request's words are above its wire and a response's below it, unless a curve leaves no room there.
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
-        let Some(card) = self.card(trip.to).or_else(|| self.card(trip.from)) else { return Vec::new() };
+        let mut areas = Vec::new();
+        let Some([socket, _]) = self.ends(trip.to).or_else(|| self.ends(trip.from)) else { return areas };
         if canvas.narrow {
-            return Vec::new();
+            return areas;
         }
-        let corner = Point::new(self.trunk(trip) + CLEARANCE, card.y);
-        let mut beside = Rect::spanning(corner, card.at(0.0, 1.0)).inset(space::HAIR, -space::HAIR);
-        let focus = beside.middle();
-        let height = beside.h / 2.0 - CLEARANCE;
-        let area =
-            if trip.track == Track::Response { beside.cut_bottom(height) } else { beside.cut_top(height) };
-        vec![LabelArea { area, focus }]
+        let is_push_from_above = self.ends(trip.from).is_some_and(|[sender, _]| sender.y < socket.y);
+        let side = if trip.track == Track::Response || is_push_from_above { 1.0 } else { -1.0 };
+        for (detours, share) in DETOURS.iter().flat_map(|detours| LABEL_SHARES.map(|share| (detours, share)))
+        {
+            // A response chooses first, so it takes its request's side only as a last resort.
+            let may_cross = trip.track != Track::Response || (detours[0] > 0.0 && share < LABEL_SHARES[0]);
+            let offsets = detours.map(|detour| side * (CLEARANCE + detour));
+            for offset in offsets.into_iter().chain(may_cross.then_some(-side * CLEARANCE)) {
+                let focus = socket.by(-space::LOOSE, offset);
+                let height = canvas.fonts.label_height(3).copysign(offset);
+                let corner =
+                    self.gutter.nearest(socket.by(-share * self.gutter.w - space::LOOSE, offset + height));
+                areas.push(LabelArea { area: Rect::spanning(focus, corner), focus });
+            }
+        }
+        areas
     }
 
-    /// The trunk is shared, so a fault is on the leg of the broker that loses its metadata.
+    /// Wires converge near the store and share a trunk on a phone, so a fault is at the broker that loses its metadata.
     fn fault_point(&self, canvas: &Canvas<'_>, trip: Trip) -> Option<Point> {
-        if let Some([_, start, end, _]) = self.broken_link(canvas, trip) {
-            return Some(if trip.from.node() == self.controller { end } else { start });
+        let mut places = [trip.from, trip.to];
+        if trip.from.node() == self.controller {
+            places.reverse();
         }
-        let mut ends = [trip.from, trip.to];
-        ends.sort_by_key(|end| end.node() == self.controller);
-        let card = ends.into_iter().find_map(|end| self.card(end))?;
-        let x = if canvas.narrow { self.trunk(trip) } else { self.gutter.middle().x };
-        Some(Point::new(x, card.middle().y))
+        let ends = places.into_iter().find_map(|place| self.ends(place))?;
+        if canvas.narrow {
+            return Some(Point::new(self.trunk(), ends[0].y));
+        }
+        let path = self.to_store(ends);
+        places.into_iter().any(is_store).then(|| path.at(self.gutter.w * 0.4 / path.length()))
     }
 }

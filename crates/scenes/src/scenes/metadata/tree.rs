@@ -2,13 +2,15 @@
 
 use super::plan::Plan;
 use super::ports::{Concern, Ports};
-use super::{Context, GROUND, draw_title, emphasise, rows};
+use super::{Context, draw_title, emphasise, rows};
 use crate::geometry::{Curve, Point, Rect};
-use crate::parts::canvas::Canvas;
+use crate::parts;
+use crate::parts::canvas::{Anchor, Canvas};
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{self, Figure};
 use crate::parts::slots::Align;
 use crate::picture::icons::HEART;
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata::state::{Store, TreeStore};
@@ -27,11 +29,14 @@ const ROOMY_FROM: f64 = 600.0;
 /// The width of the column of paths, in ems.
 const PATH_EMS: f64 = 11.0;
 const ROOMY_PATH_EMS: f64 = 15.0;
-/// The height of a row on a phone, in a low panel, and otherwise.
+/// The height of a row on a phone, and on a low, a usual and a tall stage.
 const NARROW_ROW: f64 = 24.0;
 const LOW_ROW: f64 = 34.0;
 const ROW: f64 = 42.0;
+const TALL_ROW: f64 = 50.0;
+const MAX_VALUE_HEIGHT: f64 = 34.0;
 const LOW_BELOW: f64 = 380.0;
+const TALL_FROM: f64 = 560.0;
 
 struct Panel<'p> {
     context: &'p Context<'p>,
@@ -47,7 +52,12 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeS
     let serving =
         stage.fill("meta.serving", &[("n", store.serving.to_string()), ("all", servers.to_string())]);
     let tone = if 2 * store.serving > servers { Paint::Quiet } else { Paint::Bad };
-    draw_title(canvas, plan.store_title, stage.text("meta.tree"), &serving, tone);
+    let mut title = plan.store_title.inset(space::TIGHT, 0.0);
+    let name = stage.text("meta.tree");
+    let words =
+        bold_width_of(&name, canvas.fonts.name) + space::WIDE + width_of(&serving, canvas.fonts.small);
+    draw_servers(context, canvas, &mut title, plan.store.y - plan.store_title.y - space::HAIR, words);
+    draw_title(context, canvas, title, name, &Fact::new(serving, tone));
 
     let fonts = canvas.fonts;
     let panel = if plan.store.w >= ROOMY_FROM {
@@ -59,20 +69,22 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeS
             path_width: ROOMY_PATH_EMS * fonts.text,
         }
     } else {
-        Panel { context, store, size: fonts.small, padding: space::TIGHT, path_width: PATH_EMS * fonts.small }
+        let padding = if canvas.narrow { space::TIGHT } else { space::SNUG };
+        Panel { context, store, size: fonts.small, padding, path_width: PATH_EMS * fonts.small }
     };
     let mut inner = plan
         .store
         .inset(panel.padding + space::HAIR, if canvas.narrow { space::HAIR } else { space::NORMAL });
-    let legend = inner.cut_bottom(fonts.label_height(1));
+    let legend_height = inner.cut_bottom(fonts.label_height(1)).h;
     let height = match plan.store.h {
         _ if canvas.narrow => NARROW_ROW,
         ..LOW_BELOW => LOW_ROW,
+        TALL_FROM.. => TALL_ROW,
         _ => ROW,
     };
     let outcome = if let Store::Tree(outcome) = &context.outcome.store { outcome } else { store };
     let mut shown = Vec::new();
-    let mut ports = Ports { remainder: legend, ..Ports::default() };
+    let mut ports = Ports::default();
     // The lower edge of the latest row at each depth.
     let mut parents = [inner.y; 3];
     for path in rows::choose(context, outcome, (inner.h / height) as usize) {
@@ -83,9 +95,34 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeS
             shown.extend(panel.draw_row(canvas, path, row, &mut parents));
         }
     }
-    panel.draw_legend(canvas, legend, &shown);
-    ports.sessions = ports.area(&Concern::Znode(Path::BrokerIds));
+    let margin = plan.store.bottom() - inner.bottom() - legend_height;
+    ports.remainder = inner.cut_top(legend_height);
+    ports.shelf = Rect { h: inner.y + margin - plan.store.y, ..plan.store };
+    panel.draw_legend(canvas, ports.remainder, &shown);
     ports
+}
+
+/// Draws the servers at the start of the title's line, and removes their area from it. One figure stands for them all
+/// if they would not leave the width of its `words`.
+fn draw_servers(context: &Context<'_>, canvas: &mut Canvas<'_>, line: &mut Rect, size: f64, words: f64) {
+    let scene = context.scene;
+    let servers = &scene.view.zookeepers;
+    let pitch = size + space::TIGHT;
+    let has_room = servers.len() as f64 * pitch + words <= line.w;
+    let mut next = || Rect::around(line.cut_left(pitch).middle(), size, size);
+    if has_room {
+        for server in servers {
+            let square = next();
+            Figure::of(scene, server.id, server.health).draw(canvas, server.id, square);
+            canvas.anchors.push(Anchor { place: server.id.into(), area: square });
+            canvas.target(Hit::Node(server.id), square, String::new());
+        }
+    } else {
+        // The title names it, and it is too small for letters.
+        let shapes = Figure::new(figure::Kind::ZooKeeper).shapes(next(), size);
+        canvas.add("ensemble", Layer::Front, None, shapes);
+    }
+    line.cut_left(space::SNUG);
 }
 
 impl Panel<'_> {
@@ -232,26 +269,30 @@ impl Panel<'_> {
 
     /// Draws a value at the start of `row`, and removes its area from that.
     fn draw_value(&self, canvas: &mut Canvas<'_>, path: Path, text: String, row: &mut Rect) -> Rect {
-        let area = row.cut_left(self.value_width(path, &text).min(row.w)).inset(0.0, (row.h / 10.0).round());
+        let margin = (row.h / 10.0).round().max((row.h - MAX_VALUE_HEIGHT) / 2.0);
+        let area = row.cut_left(self.value_width(path, &text).min(row.w)).inset(0.0, margin);
         row.cut_left(space::TIGHT);
         let is_changed = self.facts(path).any(|part| part.changed_znode().is_some());
         let is_dimmed = self.is_dimmed(path);
-        let (ground, ink) = match self.znode(path) {
-            Some(_) if is_dimmed => {
-                (Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0), Paint::Ink)
-            }
+        let (ground, edge, ink) = match self.znode(path) {
             Some(_) => {
-                let edge = if is_changed { Paint::Heart } else { Paint::None };
-                (Shape::rect(area, radius::RECORD, GROUND).edged(edge, stroke::MEDIUM), Paint::Ink)
+                let edge = if is_changed && !is_dimmed { self.context.tone } else { Paint::None };
+                (
+                    self.context.tile(area, is_dimmed),
+                    parts::record_box(area, Paint::None).edged(edge, stroke::MEDIUM),
+                    Paint::Ink,
+                )
             }
             None => (
-                Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Bad, stroke::THIN).dashed(),
+                parts::record_box(area, Paint::BadBed),
+                parts::record_box(area, Paint::None).edged(Paint::Bad, stroke::THIN).dashed(),
                 Paint::Bad,
             ),
         };
         let inner = area.inset(self.padding, 0.0);
         let mut shapes = vec![
             ground,
+            edge,
             emphasise(Shape::text(inner.at(0.0, 0.5), text, self.size, ink), is_dimmed).fitted(inner.w + 1.0),
         ];
         if self.heart_width(path) > 0.0 {
@@ -274,7 +315,7 @@ impl Panel<'_> {
         };
         let latest = self.facts(path).max_by_key(|part| part.at);
         if latest.is_some_and(|part| part.kind == Some(Kind::Watch)) {
-            return Some(fact("meta.fired", String::new(), Paint::Heart));
+            return Some(fact("meta.fired", String::new(), Paint::ZOOKEEPER));
         }
         let is_read = latest.is_some_and(|part| part.kind == Some(Kind::ZnodeRead));
         let Some(znode) = self.znode(path) else {
@@ -290,9 +331,9 @@ impl Panel<'_> {
             }
             Some(Note::ZnodeWriteRefused { .. }) => fact("meta.refused", version.to_string(), Paint::Bad),
             Some(Note::ZnodeChanged { .. }) if version > 0 => {
-                fact("meta.version", format!("{}→{version}", version - 1), Paint::Heart)
+                fact("meta.version", format!("{}→{version}", version - 1), Paint::ZOOKEEPER)
             }
-            Some(Note::ZnodeCreated { .. }) => fact("meta.created", String::new(), Paint::Heart),
+            Some(Note::ZnodeCreated { .. }) => fact("meta.created", String::new(), Paint::ZOOKEEPER),
             _ if watchers.is_empty() && znode.data == Data::Empty => return None,
             _ if watchers.is_empty() => fact("meta.version", version.to_string(), Paint::Quiet),
             _ if watchers == controller_broker(self.context.scene.view).as_slice() => {

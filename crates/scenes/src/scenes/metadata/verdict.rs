@@ -26,10 +26,10 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         (true, _) => ("meta.committed-to", Paint::Ink, Paint::Panel),
         // The leader learns what a follower has only from its next Fetch.
         (false, true) if 2 * holders > voters.clone().count() => {
-            ("meta.unacknowledged", Paint::LeadBed, Paint::Ink)
+            ("meta.unacknowledged", Paint::WARNING_BED, Paint::Ink)
         }
-        (false, true) => ("meta.uncommitted", Paint::LeadBed, Paint::Ink),
-        (false, false) => ("meta.unconfirmed", Paint::LeadBed, Paint::Ink),
+        (false, true) => ("meta.uncommitted", Paint::WARNING_BED, Paint::Ink),
+        (false, false) => ("meta.unconfirmed", Paint::WARNING_BED, Paint::Ink),
     };
 
     let count =
@@ -40,7 +40,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         texts.push(count);
     }
     let text = wording::abridged(texts.join(wording::SEPARATOR), line.w - space::WIDE, size);
-    let area = line.cut_right(bold_width_of(&text, size) + space::WIDE).inset(0.0, space::HAIR);
+    let area = line.cut_right(bold_width_of(&text, size) + space::WIDE);
     let shapes = vec![
         Shape::rect(area, area.h / 2.0, ground),
         Shape::text(area.middle(), text, size, ink).bold().centred(),

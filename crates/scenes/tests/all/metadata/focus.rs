@@ -101,3 +101,29 @@ fn a_snapshot_marks_rows_only_if_it_replaces_them() {
         assert_eq!(picture.items.iter().any(|item| item.key.starts_with("focus")), node == active);
     }
 }
+
+#[test]
+fn a_brokers_wire_ends_where_its_log_does() {
+    let mut history = cluster(Mode::KRaft, 10, CLUSTER);
+    play(&mut history, "run 1s; isolate broker-1; run 1s; create-topic bills on 2,3; run 2s");
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let stage = Stage::new(words, Subject::METADATA, DESKTOP);
+    let picture = stage.still(&Snapshot::of(history.sim(), stage.subject), history.now());
+    let end = |prefix: &str| {
+        let wire = picture.items.iter().find(|item| item.key.starts_with(prefix)).expect(prefix);
+        let Form::Curve(path) = wire.shapes[0].form else { panic!("no wire") };
+        if path.end().x < path.at(0.0).x { path.end().y } else { path.at(0.0).y }
+    };
+    let missed = row(&picture, "Topic bills").area;
+    assert!((row(&picture, "orders-0: ").area.bottom()..missed.y).contains(&end("cut ")));
+    assert!(end("link broker-2") > missed.bottom());
+}
+
+#[test]
+fn only_the_active_controller_wears_a_crown() {
+    let mut history = cluster(Mode::KRaft, 10, CLUSTER);
+    let beats = story(&mut history, "metadata", FAILOVER);
+    let picture = last_frame(&mut history, &beats, Kind::Apply, DESKTOP, Viewer::default());
+    let crowns = picture.items.iter().filter(|item| item.key.starts_with("crown "));
+    assert!(crowns.map(|item| item.owner).eq([history.sim().world().active_controller()]));
+}

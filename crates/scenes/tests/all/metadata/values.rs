@@ -111,7 +111,7 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
             u64::from(znode(sim, Path::parse(path)?)?.stat.version) == *numbers.last()?
         }
         ["more", "brokers"] => {
-            let cards = picture.items.iter().filter(|item| item.key.starts_with("body")).count();
+            let cards = picture.items.iter().filter(|item| item.key.starts_with("figure broker")).count();
             numbers[0] as usize + cards == sim.world().of_kind(NodeKind::Broker).count()
         }
         _ => true,
