@@ -1,16 +1,23 @@
 //! Draws a sequence. Every label has a line of its own, and lifelines are interrupted where they would cross one.
 
 use super::plan::{
-    BADGE, FONT, LINE_HEIGHT, MARGIN, MAX_LABEL_WIDTH, PADDING, Plan, TEXT_HEIGHT, Title, height_of, widest,
+    BADGE, FONT, LINE_HEIGHT, MARGIN, MAX_FIGURES, MAX_LABEL_WIDTH, PADDING, Plan, TEXT_HEIGHT, Title,
+    height_of, widest,
 };
+use super::signs::ArrowLabel;
 use super::{Arrow, Lifeline, Line, Mark, Sequence, legend};
 use crate::geometry::{Curve, Point, Rect};
+use crate::packet::Fate;
+use crate::parts::links;
 use crate::picture::icons::CROSS;
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::layout::{extent, radius, space, stroke};
 use crate::text::{bold_width_of, fit_bold};
 use crate::{Hit, Item, Layer, Paint, Picture, Shape, Target, parts};
+use kraftscope_core::id::NodeKind;
 
 const PILL_HEIGHT: f64 = 22.0;
+/// The opacity of the ground of a mark that is only a step of a node's work.
+const TINT: f64 = 0.13;
 /// The width of the loop of a message within one column.
 const LOOP: f64 = 36.0;
 
@@ -40,7 +47,7 @@ pub enum Spot {
 /// A sequence as a picture, in CSS pixels.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Diagram {
-    /// Its targets are the cards of single nodes. Text is never scaled down, so it can be larger than the stage. If it
+    /// Its targets are the heads of single nodes. Text is never scaled down, so it can be larger than the stage. If it
     /// is wider, as on a phone, show [`Sequence::entries`] instead.
     pub picture: Picture,
     /// The height of the part that should stay in view while the rows scroll. Its items' keys start with `header`.
@@ -85,7 +92,7 @@ impl Sequence {
         let mut painter =
             Painter { sequence: self, plan, options, picture, spots: Vec::new(), labels: Vec::new() };
         painter.remarks();
-        painter.cards();
+        painter.heads();
         painter.headings();
         for row in 0..self.rows.len() {
             painter.gutter(row);
@@ -113,7 +120,7 @@ struct Painter<'a> {
     labels: Vec<Label>,
 }
 
-/// The words of an arrow.
+/// The words of an arrow or of a fault.
 struct Label {
     area: Rect,
     /// The columns that take part. Their lifelines resume directly below it, and all others below the arrow.
@@ -153,27 +160,48 @@ impl Painter<'_> {
         self.add("footnote", Layer::Note, text_lines(&plan.footnote, corner, Paint::Quiet).collect());
     }
 
-    /// A card shows its node's health in the current row, or else at the start.
-    fn cards(&mut self) {
+    /// A figure shows its node's state in the current row, or else at the start.
+    fn heads(&mut self) {
         let sequence = self.sequence;
         let current = self.options.current.and_then(|row| sequence.rows.get(row));
         let values = current.map_or(&sequence.initial, |row| &row.values);
+        let is_hidden = self.options.current.is_some_and(|row| self.options.hides(row));
         let plan = self.plan;
-        let height = height_of(&plan.columns) + space::LOOSE;
-        for (column, title) in self.sequence.columns.iter().zip(&plan.columns) {
-            let (ground, paint) = match column.lifeline(values) {
-                Lifeline::Down => (Paint::Bed, Paint::Bad),
-                Lifeline::Paused => (Paint::Bed, Paint::Quiet),
-                Lifeline::Leading | Lifeline::Up => (Paint::Panel, parts::tone(column.nodes[0])),
-            };
-            let width = (widest(&title.lines) + 4.0 * PADDING).min(title.width - space::NORMAL);
-            let area =
-                Rect::around(Point::new(title.centre(), plan.header.bottom() - height / 2.0), width, height);
-            let top = area.middle().y - title.lines.len() as f64 * TEXT_HEIGHT / 2.0;
-            let mut shapes = vec![Shape::rect(area, PADDING, ground).edged(paint, stroke::THIN)];
+        let size = plan.figure;
+        let top = plan.header.bottom() - height_of(&plan.columns);
+        for (column, title) in sequence.columns.iter().zip(&plan.columns) {
+            let first = column.nodes[0];
+            let count =
+                if first.kind() == NodeKind::ZooKeeper { 1 } else { column.nodes.len().min(MAX_FIGURES) };
+            let figures = Rect::around(
+                Point::new(title.centre(), top - size / 2.0),
+                extent(count, size, space::HAIR),
+                size,
+            );
+            let mut shapes = Vec::new();
+            for (&node, square) in column.nodes.iter().zip(figures.columns(count, space::HAIR)) {
+                let state = match Lifeline::of(node, values) {
+                    // A crown would give the new leader away.
+                    Lifeline::Leading
+                        if is_hidden && Lifeline::of(node, &sequence.initial) != Lifeline::Leading =>
+                    {
+                        Lifeline::Up
+                    }
+                    state => state,
+                };
+                let figure = sequence.figure(node, state);
+                shapes.extend(figure.shapes(square.grow(-1.0), FONT).into_iter().chain(figure.crown(square)));
+            }
+            let paint =
+                if column.lifeline(values) == Lifeline::Down { Paint::Quiet } else { parts::tone(first) };
             shapes.extend(title_lines(title, top, paint).map(Shape::bold));
-            self.add(format!("header {}", column.nodes[0]), Layer::Front, shapes);
+            self.add(format!("header {first}"), Layer::Front, shapes);
             if let [node] = column.nodes[..] {
+                let area = Rect::around(
+                    Point::new(title.centre(), plan.header.middle().y),
+                    widest(&title.lines),
+                    plan.header.h,
+                );
                 self.picture.targets.push(Target { hit: Hit::Node(node), area, label: column.title.clone() });
             }
         }
@@ -185,7 +213,7 @@ impl Painter<'_> {
         let groups = plan
             .groups
             .iter()
-            .flat_map(|group| title_lines(group, plan.header.y, Paint::Ink))
+            .flat_map(|group| title_lines(group, top - height_of(&plan.groups) - space::HAIR, Paint::Ink))
             .map(Shape::bold);
         let headings = plan.headings.iter().flat_map(|heading| title_lines(heading, top, Paint::Quiet));
         self.add("header table", Layer::Front, groups.chain(headings).collect());
@@ -208,7 +236,7 @@ impl Painter<'_> {
                 vec![Shape::rect(area, PADDING, Paint::Bed).faded(0.4)],
             );
         }
-        let (fill, ink) = if is_current { (Paint::Ink, Paint::Panel) } else { (Paint::Bed, Paint::Ink) };
+        let (fill, ink) = if is_current { (Paint::Ink, Paint::Panel) } else { (Paint::None, Paint::Ink) };
         let centre = Point::new(MARGIN + BADGE / 2.0, area.middle().y);
         let shapes = vec![
             Shape::rect(Rect::around(centre, BADGE, BADGE), BADGE / 2.0, fill),
@@ -236,10 +264,14 @@ impl Painter<'_> {
                 fit_bold(&self.sequence.drawn_label(line, self.options.hides(row)), MAX_LABEL_WIDTH, FONT);
             match line {
                 Line::Mark(mark) => {
-                    self.add(format!("pill {row} {index}"), Layer::Label, self.mark(mark, label, slot))
+                    let shapes =
+                        self.fault(mark, &label, slot).unwrap_or_else(|| self.mark(mark, label, slot));
+                    self.add(format!("pill {row} {index}"), Layer::Label, shapes);
                 }
                 Line::Arrow(arrow) => {
-                    let shapes = self.arrow(arrow, label, slot, |index| Spot::Message {
+                    let values = &self.sequence.rows[row].values;
+                    let label = ArrowLabel::new(&label, arrow, values, self.sequence.lang);
+                    let shapes = self.arrow(arrow, &label, slot, |index| Spot::Message {
                         row,
                         index: first_message + index,
                     });
@@ -257,17 +289,40 @@ impl Painter<'_> {
         Rect { x: area.x.min(self.plan.header.right() - width).max(self.plan.header.x), ..area }
     }
 
+    /// A fault's sign on its lifeline, with its label on the side that has room.
+    fn fault(&mut self, mark: &Mark, label: &str, slot: Rect) -> Option<Vec<Shape>> {
+        let column = self.sequence.column_of(mark.node?);
+        let centre = Point::new(self.plan.columns[column].centre(), slot.middle().y + 1.5);
+        let width = bold_width_of(label, FONT);
+        let beside = |side: f64| {
+            Rect::around(
+                centre.by(side * (width / 2.0 + LINE_HEIGHT + space::TIGHT), 0.0),
+                width,
+                TEXT_HEIGHT,
+            )
+        };
+        let side = [1.0, -1.0]
+            .into_iter()
+            .find(|side| self.confined(beside(*side).middle(), width, TEXT_HEIGHT) == beside(*side))?;
+        let mut shapes = self.sequence.sign_of(mark, Rect::around(centre, PILL_HEIGHT, PILL_HEIGHT), side)?;
+        shapes.push(Shape::text(beside(side).middle(), label, FONT, mark.paint).bold().centred());
+        self.labels.push(Label { area: beside(side), columns: Vec::new() });
+        Some(shapes)
+    }
+
+    /// Only a failure, a success or an action of the user is filled, so that they stand out from a distance.
     fn mark(&self, mark: &Mark, label: String, slot: Rect) -> Vec<Shape> {
         let column = mark.node.map(|node| &self.plan.columns[self.sequence.column_of(node)]);
         let centre =
             Point::new(column.map_or(self.plan.header.middle().x, Title::centre), slot.middle().y + 1.5);
-        let (width, fill, ink) = match column {
-            Some(_) => (bold_width_of(&label, FONT) + 2.0 * PADDING, mark.paint, Paint::Panel),
-            None => (self.plan.header.w, Paint::Bed, mark.paint),
-        };
+        let width =
+            if column.is_some() { bold_width_of(&label, FONT) + 2.0 * PADDING } else { self.plan.header.w };
+        let is_filled = column.is_some() && matches!(mark.paint, Paint::Bad | Paint::Ok | Paint::Ink);
+        let (opacity, ink) = if is_filled { (1.0, Paint::Panel) } else { (TINT, mark.paint) };
         let area = self.confined(centre, width, PILL_HEIGHT);
         vec![
-            Shape::rect(area, PILL_HEIGHT / 2.0, fill),
+            Shape::rect(area, PILL_HEIGHT / 2.0, Paint::Panel),
+            Shape::rect(area, PILL_HEIGHT / 2.0, mark.paint).faded(opacity),
             Shape::text(area.middle(), label, FONT, ink).bold().centred(),
         ]
     }
@@ -276,7 +331,7 @@ impl Painter<'_> {
     fn arrow(
         &mut self,
         arrow: &Arrow,
-        label: String,
+        label: &ArrowLabel<'_>,
         slot: Rect,
         spot: impl Fn(usize) -> Spot,
     ) -> Vec<Shape> {
@@ -288,7 +343,8 @@ impl Painter<'_> {
         legs.sort_by_key(|(_, [from, to])| -((to - from).abs() as i32));
         let left = legs.iter().flat_map(|leg| leg.1).fold(f64::MAX, f64::min);
         let right = legs.iter().flat_map(|leg| leg.1).fold(f64::MIN, f64::max);
-        let area = self.label_area(&label, [left, right], legs[0].1[0], slot.y + TEXT_HEIGHT / 2.0 + 1.0);
+        let area =
+            self.label_area(label.width(), [left, right], legs[0].1[0], slot.y + TEXT_HEIGHT / 2.0 + 1.0);
         let columns = self.sequence.legs(arrow).into_iter().flat_map(|(_, ends)| ends).collect();
         self.labels.push(Label { area, columns });
         self.spots.push((spot(0), area));
@@ -309,22 +365,32 @@ impl Painter<'_> {
             let tip = Point::new(to - direction * space::TIGHT, points[points.len() - 1].y);
             shapes.extend(is_shared.then(|| legend::dot(Point::new(from, y), arrow.paint)));
             if from != to || is_loop {
-                shapes.push(match arrow.messages[index].delivery() {
-                    Some(_) => legend::head(tip, direction, arrow.paint),
-                    None => Shape::icon(CROSS, tip.by(-direction * space::TIGHT, 0.0), 0.7, arrow.paint),
-                });
+                match arrow.messages[index].fate {
+                    Fate::Delivered => shapes.push(legend::head(tip, direction, arrow.paint)),
+                    Fate::Refused => {
+                        shapes.push(Shape::icon(
+                            CROSS,
+                            tip.by(-direction * space::TIGHT, 0.0),
+                            0.7,
+                            arrow.paint,
+                        ));
+                    }
+                    Fate::InFlight | Fate::Blocked | Fate::Lost => {
+                        shapes.extend(links::cut_sign(tip.by(-direction * space::NORMAL, 0.0), 0.0));
+                    }
+                }
             }
             let end = if from == to { to + LOOP } else { to };
             let reach = Rect::spanning(Point::new(from, slot.y + 1.0), Point::new(end, slot.bottom()));
             self.spots.push((spot(index), reach));
         }
-        shapes.push(Shape::text(area.middle(), label, FONT, arrow.paint).bold().centred());
+        shapes.extend(label.shapes(area.middle(), arrow.paint));
         shapes
     }
 
     /// A label lies between its sender and the next lifeline if it fits there, and otherwise at the arrow's middle.
-    fn label_area(&self, label: &str, [left, right]: [f64; 2], sender: f64, y: f64) -> Rect {
-        let width = bold_width_of(label, FONT) + space::NORMAL;
+    fn label_area(&self, text_width: f64, [left, right]: [f64; 2], sender: f64, y: f64) -> Rect {
+        let width = text_width + space::NORMAL;
         let mut gaps = self
             .plan
             .columns
@@ -351,9 +417,13 @@ impl Painter<'_> {
                 });
                 shapes.push(Shape::text(centre, self.options.blank(), FONT, Paint::Quiet).centred());
             } else if cell.is_changed {
-                let area = Rect::around(centre, bold_width_of(&cell.text, FONT) + 2.0 * PADDING, LINE_HEIGHT);
-                shapes.push(legend::frame(area));
-                shapes.push(Shape::text(centre, &cell.text, FONT, Paint::Ink).bold().centred());
+                let area = Rect::around(
+                    centre,
+                    bold_width_of(&cell.text, FONT) + 2.0 * PADDING,
+                    LINE_HEIGHT - space::HAIR,
+                );
+                shapes.push(legend::highlight(area));
+                shapes.push(Shape::text(centre, &cell.text, FONT, Paint::Panel).bold().centred());
                 self.spots.push((Spot::Value { row, index }, area));
             } else {
                 shapes.push(Shape::text(centre, &cell.text, FONT, Paint::Quiet).centred());
@@ -366,7 +436,7 @@ impl Painter<'_> {
         let column = &self.sequence.columns[index];
         let mut shapes = Vec::new();
         let mut state = column.lifeline(&self.sequence.initial);
-        let mut top = self.plan.header.bottom();
+        let mut top = self.plan.header.bottom() + space::TIGHT;
         for (number, row) in self.sequence.rows.iter().enumerate() {
             let next = match column.lifeline(&row.values) {
                 // The bar would give the new leader away.

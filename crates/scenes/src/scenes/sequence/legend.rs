@@ -10,8 +10,8 @@ use crate::{Form, Paint, Shape};
 use kraftscope_words::caption::distinct;
 use kraftscope_words::tr;
 
-const SHAFT: f64 = 2.0;
-const LEADER_BAR: f64 = 6.0;
+const SHAFT: f64 = stroke::MEDIUM;
+const LEADER_BAR: f64 = 7.0;
 const DOT: f64 = 11.0;
 
 /// The line of a message.
@@ -22,7 +22,7 @@ pub(super) fn shaft(points: &[Point], is_request: bool, paint: Paint) -> Shape {
 
 /// The end of a delivered message. `direction` is 1 to the right, and -1 to the left.
 pub(super) fn head(tip: Point, direction: f64, paint: Paint) -> Shape {
-    Shape::new(Form::Icon(ARROW, tip, 0.75, 90.0 - 90.0 * direction), paint)
+    Shape::new(Form::Icon(ARROW, tip, 0.85, 90.0 - 90.0 * direction), paint)
 }
 
 /// A sender on an arrow that stands for several messages.
@@ -30,18 +30,18 @@ pub(super) fn dot(centre: Point, paint: Paint) -> Shape {
     Shape::rect(Rect::around(centre, DOT, DOT), DOT / 2.0, paint)
 }
 
-/// The frame of a value that has changed.
-pub(super) fn frame(area: Rect) -> Shape {
-    Shape::rect(area, area.h / 4.0, Paint::LeadBed).edged(Paint::Lead, stroke::THIN)
+/// The ground of a value that has changed.
+pub(super) fn highlight(area: Rect) -> Shape {
+    Shape::rect(area, area.h / 4.0, Paint::Blue)
 }
 
 /// A piece of a lifeline. The states also differ in black and white.
 pub(super) const fn lifeline(curve: Curve, state: Lifeline) -> Shape {
     match state {
-        Lifeline::Leading => Shape::curve(curve, Paint::Lead, LEADER_BAR),
+        Lifeline::Leading => Shape::curve(curve, Paint::GOLD, LEADER_BAR),
         Lifeline::Up => Shape::curve(curve, Paint::Line, stroke::MEDIUM),
-        Lifeline::Paused => Shape::curve(curve, Paint::Quiet, stroke::THIN).dashed(),
-        Lifeline::Down => Shape::curve(curve, Paint::Bad, stroke::MEDIUM).dotted(),
+        Lifeline::Paused => Shape::curve(curve, Paint::Blue, stroke::THIN).dashed(),
+        Lifeline::Down => Shape::curve(curve, Paint::Faint, stroke::MEDIUM).dotted(),
     }
 }
 
@@ -98,7 +98,7 @@ impl Symbol {
                 let area = area.inset(0.0, if state == Lifeline::Leading { space::TIGHT } else { 0.5 });
                 vec![lifeline(Curve::bends(&[area.at(0.5, 0.0), area.at(0.5, 1.0)]), state)]
             }
-            Symbol::Change => vec![frame(area.inset(0.0, space::HAIR))],
+            Symbol::Change => vec![highlight(area.inset(0.0, space::HAIR))],
         }
     }
 }

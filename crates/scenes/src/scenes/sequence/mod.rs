@@ -60,6 +60,7 @@ mod remarks;
 mod rows;
 mod scope;
 mod selection;
+mod signs;
 mod subject;
 mod table;
 mod text;

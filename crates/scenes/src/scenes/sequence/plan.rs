@@ -1,8 +1,9 @@
 //! Measures a sequence, and places its columns and rows. Hiding values or choosing a row moves nothing.
 
-use super::Sequence;
 use super::legend::Legend;
+use super::{Column, Sequence};
 use crate::geometry::Rect;
+use crate::parts::figure::CROWN_RISE;
 use crate::picture::layout::{Fonts, space};
 use crate::text::{bold_width_of, width_of, wrap_bold};
 
@@ -13,10 +14,14 @@ pub(super) const LINE_HEIGHT: f64 = 26.0;
 pub(super) const MARGIN: f64 = space::LOOSE;
 /// The width of a row's number.
 pub(super) const BADGE: f64 = 26.0;
-/// The space on either side of the text in a card, a mark or a cell.
+/// The space on either side of the text in a mark or a cell.
 pub(super) const PADDING: f64 = 9.0;
 /// The least and the most space that a row has around its lines.
-const ROW_PADDING: (f64, f64) = (4.0, 44.0);
+const ROW_PADDING: (f64, f64) = (2.0, 44.0);
+/// The least and the greatest size of the figure at the head of a lifeline.
+const FIGURE: (f64, f64) = (24.0, 44.0);
+/// The most figures that a shared column shows.
+pub(super) const MAX_FIGURES: usize = 3;
 /// The most by which a column of the diagram, and one of the table, grows on a wide stage.
 const MAX_COLUMN_GROWTH: f64 = 220.0;
 const MAX_CELL_GROWTH: f64 = 30.0;
@@ -38,8 +43,10 @@ pub(super) struct Plan {
     pub(super) premise: Vec<String>,
     pub(super) legend: Legend,
     pub(super) footnote: Vec<String>,
-    /// The cards of the nodes. Labels stay between its left and right edges.
+    /// The figures and names of the nodes. Labels stay between its left and right edges.
     pub(super) header: Rect,
+    /// The size of those figures.
+    pub(super) figure: f64,
     pub(super) columns: Vec<Title>,
     pub(super) groups: Vec<Title>,
     pub(super) headings: Vec<Title>,
@@ -105,11 +112,17 @@ impl Plan {
         plan
     }
 
-    fn across(sequence: &Sequence, width: f64, are_cards_compact: bool, is_table_compact: bool) -> Plan {
+    fn across(sequence: &Sequence, width: f64, are_names_compact: bool, is_table_compact: bool) -> Plan {
         let times = sequence.rows.iter().map(|row| width_of(&row.time, FONT)).fold(0.0, f64::max);
         let gutter = MARGIN + BADGE + times + 2.0 * space::NORMAL;
-        let card = |title| Title::new(title, are_cards_compact, PADDING + space::TIGHT);
-        let mut columns: Vec<Title> = sequence.columns.iter().map(|column| card(&column.title)).collect();
+        // A second line would cost more height than it saves width, if it had only a number.
+        let name = |column: &Column| {
+            let is_long = column.nodes.len() > 1 || !column.title.ends_with(|c: char| c.is_ascii_digit());
+            let mut title = Title::new(&column.title, are_names_compact && is_long, space::SNUG);
+            title.width = title.width.max(column.nodes.len().min(MAX_FIGURES) as f64 * FIGURE.1);
+            title
+        };
+        let mut columns: Vec<Title> = sequence.columns.iter().map(name).collect();
         let lines = sequence.rows.iter().flat_map(|row| &row.lines);
         let labels: Vec<String> = lines
             .flat_map(|line| [false, true].map(|is_masked| sequence.drawn_label(line, is_masked)))
@@ -144,13 +157,19 @@ impl Plan {
         self.premise = wrap(&sequence.premise);
         self.legend = Legend::new(sequence, text_width);
         self.footnote = wrap(&sequence.footnote);
-        self.header.y = space::SNUG + self.premise.len() as f64 * (TEXT_HEIGHT + space::TIGHT);
-        self.header.h = (height_of(&self.columns) + space::LOOSE)
-            .max(height_of(&self.groups) + height_of(&self.headings) + space::HAIR);
+        self.header.y = space::HAIR + self.premise.len() as f64 * (TEXT_HEIGHT + space::TIGHT);
         let footer = self.legend.end.y + self.footnote.len() as f64 * TEXT_HEIGHT + space::LOOSE;
-        let mut top = self.header.bottom() + space::TIGHT;
         let lines: usize = sequence.rows.iter().map(|row| row.lines.len()).sum();
-        let spare = (height - top - footer - lines as f64 * LINE_HEIGHT) / sequence.rows.len().max(1) as f64;
+        let count = sequence.rows.len().max(1) as f64;
+        let free = height - self.header.y - space::HAIR - footer - lines as f64 * LINE_HEIGHT;
+        let table = height_of(&self.groups) + height_of(&self.headings) + space::HAIR;
+        // The figures take the table's height, and what the rows can spare.
+        let names = height_of(&self.columns);
+        let heads = table.max(free - count * (ROW_PADDING.0 + space::SNUG)) - names;
+        self.figure = (heads / (1.0 + CROWN_RISE)).floor().clamp(FIGURE.0, FIGURE.1);
+        self.header.h = table.max((self.figure * (1.0 + CROWN_RISE)).floor() + names);
+        let mut top = self.header.bottom() + space::HAIR;
+        let spare = (free - self.header.h) / count;
         // A sequence that must scroll anyway need not be cramped.
         let padding = if spare < ROW_PADDING.0 { space::LOOSE } else { spare.min(ROW_PADDING.1).floor() };
         for row in &sequence.rows {

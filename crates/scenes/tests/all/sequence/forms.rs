@@ -7,7 +7,7 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::sequence::{self, Horizon, MAX_ROWS, Options, Sequence, Spot};
-use kraftscope_scenes::{Paint, Stage, svg};
+use kraftscope_scenes::{Form, GAP, Paint, Stage, svg};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -80,13 +80,9 @@ fn repeats_are_counted_and_a_large_episode_is_folded() {
 fn a_value_stays_text_in_every_form() {
     let history = run(Mode::KRaft, 1, TWO_REPLICAS, "send producer-1 orders-0 - value <b>|*%%{$$; run 1s");
     let sequence = current(&history, PARTITION);
-    assert!(
-        svg::document(&sequence.draw(LAPTOP, Options::default()).picture).contains("Produce &lt;b&gt;|*")
-    );
+    assert!(svg::document(&sequence.draw(LAPTOP, Options::default()).picture).contains(">&lt;b&gt;|*"));
     assert_tells(&sequence, &[r"Produce &lt;b&gt;\|\*%%{\$\$,"]);
-    assert!(
-        [sequence.worksheet(), sequence.answer_key()].iter().all(|html| html.contains("Produce &lt;b&gt;"))
-    );
+    assert!([sequence.worksheet(), sequence.answer_key()].iter().all(|html| html.contains(">&lt;b&gt;|*")));
     assert!(sequence::mermaid(&[sequence]).contains("Produce #60;b#62;#124;#42;#37;#37;#123;#36;#36;,"));
 }
 
@@ -127,6 +123,44 @@ fn a_crashed_broker_stays_beside_its_peers_and_looks_down() {
     let titles: Vec<&str> = sequence.columns.iter().map(|column| column.title.as_str()).collect();
     assert_eq!(titles[..3], ["Producer 1", "Broker 1", "Broker 2"]);
     let picture = sequence.draw(LAPTOP, Options { current: Some(1), ..Options::default() }).picture;
-    let card = picture.items.iter().find(|item| item.key == "header broker-1").unwrap();
-    assert_eq!(card.shapes[0].stroke.0, Paint::Bad);
+    let has_badge = |key: &str| {
+        let items = picture.items.iter().filter(|item| item.key.starts_with(key));
+        let mut shapes = items.flat_map(|item| &item.shapes).filter(|shape| shape.opacity > 0.0);
+        shapes.any(|shape| matches!(shape.form, Form::Arc(..)) && shape.fill == Paint::Bad)
+    };
+    assert_eq!(["header broker-1", "header broker-2", "pill 0"].map(has_badge), [true, false, true]);
+}
+
+#[test]
+fn a_head_does_not_crown_a_leader_that_is_still_hidden() {
+    let sequence = current(&run(Mode::KRaft, 1, BUSY, "crash broker-1"), PARTITION);
+    let is_gold = |hidden_from| {
+        let options = Options { current: Some(sequence.rows.len() - 1), hidden_from, is_worksheet: false };
+        let picture = sequence.draw(LAPTOP, options).picture;
+        let head = picture.items.iter().find(|item| item.key == "header broker-2").unwrap();
+        head.shapes.iter().any(|shape| shape.fill == Paint::GOLD)
+    };
+    assert_eq!([None, Some(1)].map(is_gold), [true, false]);
+}
+
+#[test]
+fn a_record_is_striped_until_it_is_committed() {
+    let genesis = format!("{TWO_REPLICAS}; consumer topics orders");
+    let sequence = current(&run(Mode::KRaft, 1, &genesis, &format!("run 9s; {WRITE}")), PARTITION);
+    let picture = sequence.draw(LAPTOP, Options::default()).picture;
+    let shapes = picture.items.iter().flat_map(|item| &item.shapes);
+    let stripes: Vec<f64> =
+        shapes.filter(|shape| shape.fill == Paint::Hatch).map(|shape| shape.opacity).collect();
+    assert_eq!(stripes, [1.0, 1.0, 0.0]);
+}
+
+#[test]
+fn a_cut_is_a_gap() {
+    let history = run(Mode::KRaft, 1, BUSY, "cut broker-1 broker-2");
+    let episode = *recent(&history, PARTITION, Horizon::Future).last().unwrap();
+    for lang in Lang::ALL {
+        let picture = build(&history, &episode, lang).draw(LAPTOP, Options::default()).picture;
+        let fault = picture.items.iter().find(|item| item.key == "pill 0 0").unwrap();
+        assert!(fault.shapes.iter().any(|shape| matches!(shape.form, Form::Icon(GAP, ..))), "{lang:?}");
+    }
 }
