@@ -12,6 +12,9 @@ pub const DEFS: &str = "<defs><pattern id=\"sc-hatch\" width=\"9\" height=\"9\" 
     patternTransform=\"rotate(45)\"><path class=\"s-panel\" d=\"M4.5 0V9\" stroke-width=\"6\"/></pattern></defs>";
 
 const USUAL_SHAPE_BYTES: usize = 128;
+/// The size of an icon's path, and the greatest opacity of one layer of a glow.
+const ICON_SIZE: f64 = 20.0;
+const MAX_GLOW_OPACITY: f64 = 0.2;
 
 /// The outlines of a square without its top right quarter and of a cross, in fractions of the square's side.
 const NOTCHED: [(f64, f64); 6] = [(0.0, 0.0), (0.5, 0.0), (0.5, 0.5), (1.0, 0.5), (1.0, 1.0), (0.0, 1.0)];
@@ -72,12 +75,7 @@ pub fn thumbnail(picture: &Picture) -> String {
         }
         let mut item = item.clone();
         item.shapes.retain(|shape| !is_text(shape));
-        for shape in item.shapes.iter().filter(|shape| shape.opacity * item.opacity > 0.0) {
-            let area = match shape.form {
-                Form::Box(area, _) => area,
-                Form::Arc(centre, radius, _) => Rect::around(centre, 2.0 * radius, 2.0 * radius),
-                _ => continue,
-            };
+        for area in item.shapes.iter().filter_map(|shape| solid_area(item.layer, shape)) {
             top_left =
                 Point::new(top_left.x.min(area.x + item.shift.x), top_left.y.min(area.y + item.shift.y));
             bottom_right = Point::new(
@@ -91,6 +89,21 @@ pub fn thumbnail(picture: &Picture) -> String {
     let view = [area.x, area.y, area.right() - area.x, area.bottom() - area.y]
         .map(|number| short(number).to_string());
     format!("<svg class=\"sc-svg\" viewBox=\"{}\">{DEFS}{body}</svg>", view.join(" "))
+}
+
+/// The area of a shape, if a thumbnail has to include it. An invisible shape or a glow would only make the rest smaller.
+fn solid_area(layer: Layer, shape: &Shape) -> Option<Rect> {
+    if shape.opacity <= MAX_GLOW_OPACITY || (shape.fill == Paint::None && shape.stroke.0 == Paint::None) {
+        return None;
+    }
+    match shape.form {
+        Form::Box(area, _) => Some(area),
+        Form::Arc(centre, radius, _) => Some(Rect::around(centre, 2.0 * radius, 2.0 * radius)),
+        Form::Icon(_, centre, scale, _) => Some(Rect::around(centre, ICON_SIZE * scale, ICON_SIZE * scale)),
+        // The ends of a wire are at other things, but its middle can be beyond them all.
+        Form::Curve(wire) if layer == Layer::Wire => Some(Rect::around(wire.at(0.5), 0.0, 0.0)),
+        Form::Curve(_) | Form::Squares { .. } | Form::Text { .. } => None,
+    }
 }
 
 /// One item as a `<g>` element.
@@ -285,6 +298,24 @@ const fn name(paint: Paint) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_thumbnail_is_cropped_to_its_figures_but_not_to_glows_or_invisible_shapes() {
+        let centre = Point::new(50.0, 50.0);
+        let around = Rect::around(centre, 90.0, 90.0);
+        let figure = vec![
+            Shape::icon("M0 0", centre, 2.0, Paint::Heart),
+            Shape::text(centre, "3", 15.0, Paint::Panel),
+        ];
+        let others =
+            vec![Shape::rect(around, 9.0, Paint::GOLD).faded(0.2), Shape::rect(around, 0.0, Paint::None)];
+        let items = vec![
+            Item::new("figure", Layer::Front, None, figure),
+            Item::new("mark", Layer::Wire, None, others),
+        ];
+        let markup = thumbnail(&Picture { items, ..Picture::default() });
+        assert!(markup.contains("viewBox=\"22 22 56 56\"") && markup.contains("f-heart"), "{markup}");
+    }
 
     #[test]
     fn a_square_with_a_problem_has_its_own_outline_unless_it_is_tiny() {

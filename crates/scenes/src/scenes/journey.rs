@@ -1,8 +1,10 @@
-//! Small pictures of the stages of a record's journey, with the symbols of the Cluster scene.
+//! Small pictures of the stages of a record's journey, with the figures and records of the scenes.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::picture::icons::{ARROW, CROWN, DOT, RECORD};
-use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
+use crate::parts::figure::{Figure, Kind, Rank};
+use crate::parts::record_body;
+use crate::parts::wires::{self, Current};
+use crate::picture::{Item, Layer, Paint, Picture, Shape};
 use crate::text::fit_number;
 use kraftscope_core::journey::{self, Journey};
 use kraftscope_core::note::Note;
@@ -19,61 +21,58 @@ const TYPE: f64 = 10.0;
 /// One stage of a journey.
 pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
     let (offset, epoch) = journey.place.unwrap_or_default();
-    let cell = |area: Rect, text: String, is_committed: bool| {
-        let outline = if is_committed { Paint::None } else { Paint::Blue };
-        [
-            Shape::rect(area, 3.0, Paint::Record(Palette::default().colour(epoch.0))),
-            Shape::rect(area, 3.0, Paint::Hatch).faded(f64::from(u8::from(!is_committed))),
-            Shape::rect(area, 3.0, Paint::None).edged(outline, 1.5),
-            Shape::text(area.middle(), fit_number(&text, CELL, TYPE), TYPE, Paint::Ink).centred(),
-        ]
-    };
+    let fill = Paint::Record(Palette::default().colour(epoch.0));
+    let mut shapes = Vec::new();
+    let appender = journey.appended().map(|moment| Figure::of_node(moment.node));
+    let leader = appender.unwrap_or(Figure::new(Kind::Broker)).ranked(Rank::Leader);
     // The record after its two predecessors, if the log has it yet.
-    let log = |(icon, paint), line: Rect, has_it: bool, is_committed: bool| {
-        let records = (0..2 + u64::from(has_it)).filter(|place| offset.0 + place >= 2).flat_map(|place| {
-            let text = if line.h > TYPE + 2.0 { (offset.0 + place - 2).to_string() } else { String::new() };
-            cell(Rect { x: LOG + PITCH * place as f64, ..line }, text, is_committed || place < 2)
-        });
-        records
-            .chain([Shape::icon(icon, Point::new(11.0, line.middle().y), 0.55, paint)])
-            .collect::<Vec<Shape>>()
+    let mut log = |broker: Figure, y: f64, height: f64, has_it: bool, is_committed: bool| {
+        let square = Rect::around(Point::new(LOG / 2.0 - 1.0, y + height / 2.0), height, height);
+        let is_large = height > TYPE + 2.0;
+        shapes.extend(broker.shapes(square, TYPE));
+        shapes.extend(broker.crown(square).filter(|_| is_large));
+        for place in (0..2 + u64::from(has_it)).filter(|place| offset.0 + place >= 2) {
+            let area = Rect::new(LOG + PITCH * place as f64, y, CELL, height);
+            shapes.extend(record_body(area, fill, is_committed || place < 2));
+            if is_large {
+                let text = fit_number(&(offset.0 + place - 2).to_string(), CELL, TYPE);
+                shapes.push(Shape::text(area.middle(), text, TYPE, Paint::Ink).centred());
+            }
+        }
     };
-    let arrow = |from: Point, to: Point, paint| {
-        let curve = Curve::bends(&[from, to]);
-        vec![Shape::curve(curve, paint, 1.5), Shape::new(Form::Icon(ARROW, to, 0.55, curve.heading()), paint)]
-    };
-    let leader = (CROWN, Paint::Lead);
-    let line = |y: f64, h: f64| Rect::new(0.0, y, CELL, h);
-    let copies =
-        journey.moments.iter().filter(|moment| matches!(moment.note, Note::RecordsReplicated { .. })).count();
-    let shapes = match stage {
-        journey::Picture::Sent => [
-            vec![Shape::icon(RECORD, Point::new(13.0, 20.0), 0.9, Paint::Producer)],
-            arrow(Point::new(28.0, 20.0), Point::new(61.0, 20.0), Paint::Producer),
-            cell(Rect::new(67.0, 12.0, CELL, 16.0), String::new(), false).to_vec(),
-        ]
-        .concat(),
-        journey::Picture::Appended => log(leader, line(12.0, 16.0), true, false),
-        journey::Picture::Copied => [
-            log(leader, line(1.0, 11.0), true, false),
-            log((DOT, Paint::Ok), line(14.5, 11.0), copies >= 1, false),
-            log((DOT, Paint::Ok), line(28.0, 11.0), copies >= 2, false),
-        ]
-        .concat(),
+    match stage {
+        journey::Picture::Sent => {
+            shapes.extend(Figure::new(Kind::Producer).shapes(Rect::new(1.0, 9.0, 22.0, 22.0), TYPE));
+            shapes
+                .extend(arrow(Curve::line(Point::new(24.0, 20.0), Point::new(63.0, 20.0)), Paint::Producer));
+            shapes.extend(record_body(Rect::new(67.0, 11.0, CELL, 18.0), fill, false));
+        }
+        journey::Picture::Appended => log(leader, 12.0, 18.0, true, false),
+        journey::Picture::Copied => {
+            let is_copy = |moment: &&journey::Moment| matches!(moment.note, Note::RecordsReplicated { .. });
+            let copies = journey.moments.iter().filter(is_copy).count();
+            log(leader, 1.0, 11.0, true, false);
+            log(Figure::new(Kind::Broker), 14.5, 11.0, copies >= 1, false);
+            log(Figure::new(Kind::Broker), 28.0, 11.0, copies >= 2, false);
+        }
         journey::Picture::Committed => {
+            log(leader, 12.0, 18.0, true, true);
             let top = Point::new(LOG + 3.0 * PITCH + 1.0, 7.0);
-            [
-                log(leader, line(12.0, 16.0), true, true),
-                vec![Shape::curve(Curve::line(top, top.by(0.0, 26.0)), Paint::Ink, 2.0)],
-            ]
-            .concat()
+            shapes.push(Shape::curve(Curve::line(top, top.by(0.0, 28.0)), Paint::Ink, 2.0));
         }
         journey::Picture::Read => {
-            let below = Point::new(LOG + 2.5 * PITCH - 1.0, 21.0);
-            [log(leader, line(2.0, 16.0), true, true), arrow(below, below.by(0.0, 16.0), Paint::Consumer)]
-                .concat()
+            shapes.extend(record_body(Rect::new(2.0, 11.0, CELL, 18.0), fill, true));
+            shapes
+                .extend(arrow(Curve::line(Point::new(24.0, 20.0), Point::new(64.0, 20.0)), Paint::Consumer));
+            shapes.extend(Figure::new(Kind::Consumer).shapes(Rect::new(68.0, 9.0, 22.0, 22.0), TYPE));
+            let text = fit_number(&offset.to_string(), CELL, TYPE);
+            shapes.push(Shape::text(Point::new(2.0 + CELL / 2.0, 20.0), text, TYPE, Paint::Ink).centred());
         }
-    };
+    }
     let items = vec![Item::new("journey", Layer::Body, None, shapes)];
     Picture { width: 92.0, height: 40.0, scale: 1.0, items, targets: Vec::new() }
+}
+
+fn arrow(path: Curve, paint: Paint) -> Vec<Shape> {
+    wires::shapes(path, Current::Directed(paint))
 }
