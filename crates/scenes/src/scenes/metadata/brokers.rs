@@ -26,6 +26,8 @@ use kraftscope_words::caption::distinct;
 const NAME_EMS: f64 = 6.6;
 /// The least and the greatest size of a figure beside the store.
 const FIGURE: (f64, f64) = (46.0, 54.0);
+/// The width of a slot, in ems, below which a label may take both lines.
+const MIN_SLOT_EMS: f64 = 15.0;
 /// The most values of a broker, and the greatest height of one.
 const MAX_VALUES: usize = 4;
 const MAX_VALUE_HEIGHT: f64 = 29.0;
@@ -144,6 +146,7 @@ fn draw_card(
     });
     let keys = context.focus.keys(count);
     let slot = match copy.image {
+        _ if canvas.narrow && top.w < MIN_SLOT_EMS * fonts.small => Rect { h: top.h + head.h, ..top },
         _ if canvas.narrow => top,
         Some(_) => Rect { h: label, ..head },
         None => Rect { y: values.y, h: label, ..head },

@@ -108,8 +108,8 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
     let shelf = Rect { y: top, h: inner.y + margin - top, ..plan.store };
     columns.y = plan.store_title.y;
     columns.h = shelf.bottom().max(first_line + final_height + margin) - columns.y;
-    let width = if canvas.narrow { columns.right() - inner.x } else { inner.w };
-    verdict::draw(context, canvas, log, Rect::new(inner.x, shelf.bottom() + space::HAIR, width, band));
+    let width = if canvas.narrow { columns.right() } else { inner.right() } - shelf.x;
+    verdict::draw(context, canvas, log, Rect::new(shelf.x, shelf.bottom() + space::HAIR, width, band));
     let rows = rows.into_iter().map(|(offsets, row)| (Concern::Records(offsets), row)).collect();
     let mut ports =
         Ports { shelf, rows, remainder: Rect { y: inner.y, h: 0.0, ..shelf }, voters: Vec::new() };

@@ -23,7 +23,7 @@ const NARROW_STORE: f64 = 200.0;
 const EMPTY_CARD: f64 = 42.0;
 /// The parts of a wide stage that the cards and the gutter take, with their least widths.
 const CARD_SHARE: (f64, f64) = (0.27, 312.0);
-const GUTTER_SHARE: (f64, f64) = (0.2, 176.0);
+const GUTTER_SHARE: (f64, f64) = (0.19, 160.0);
 /// What the log and the tree do not need of this width also goes to the gutter, where it flattens the wires.
 const AMPLE_LOG: f64 = 630.0;
 const AMPLE_TREE: f64 = 740.0;

@@ -12,7 +12,7 @@ use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::QuorumRole;
 
-pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStore, mut line: Rect) {
+pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStore, line: Rect) {
     // Like the brokers' positions, the committed offset counts empty records.
     let last_committed = log.committed.0.checked_sub(1).map(Offset);
     let Some(latest) = log.changes.last().copied().max(last_committed) else { return };
@@ -40,7 +40,9 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         texts.push(count);
     }
     let text = wording::abridged(texts.join(wording::SEPARATOR), line.w - space::WIDE, size);
-    let area = line.cut_right(bold_width_of(&text, size) + space::WIDE);
+    let width = bold_width_of(&text, size);
+    let padding = (line.w - width).clamp(space::NORMAL, space::WIDE);
+    let area = Rect { x: line.x.max(line.right() - width - padding), w: width + padding, ..line };
     let shapes = vec![
         Shape::rect(area, area.h / 2.0, ground),
         Shape::text(area.middle(), text, size, ink).bold().centred(),
