@@ -67,12 +67,17 @@ fn is_open(canvas: &Canvas<'_>) -> bool {
     canvas.stage.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
 }
 
-/// Where an option's spots are drawn. Neighbours share one area.
+/// Where an option's spots are drawn. Each process has its own letter, and neighbouring records share one.
 fn areas(canvas: &Canvas<'_>, guess: &Guess) -> Vec<Rect> {
     let mut areas: Vec<Rect> = Vec::new();
-    for next in guess.spots.iter().filter_map(|spot| area(canvas, spot)) {
+    for spot in &guess.spots {
+        let Some(next) = area(canvas, spot) else { continue };
+        let is_shared = |last: &Rect| match spot {
+            Spot::Node(_) => *last == next,
+            Spot::Offsets { .. } => last.grow(space::WIDE).overlaps(&next),
+        };
         match areas.last_mut() {
-            Some(last) if last.grow(space::WIDE).overlaps(&next) => *last = last.union(next),
+            Some(last) if is_shared(last) => *last = last.union(next),
             _ => areas.push(next),
         }
     }
