@@ -1,4 +1,4 @@
-//! A network that has split in two: one tear between its sides, instead of a cross on every link.
+//! A network that has split in two: one tear between its sides, instead of a gap in every link.
 
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
@@ -9,12 +9,12 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::view::ClusterView;
 use kraftscope_words::caption::Sides;
 
-/// How far a tear swings in the narrow gap between two cards.
+/// How far a tear swings in the narrow gap between two rows.
 pub(crate) const NARROW_SWING: f64 = 3.0;
 /// The length of one stroke of a tear, in swings.
 const STROKE_LENGTH: f64 = 4.0;
 
-/// The sides among these processes. A process that is cut off from everything has its outline instead.
+/// The sides among these processes. A process that is cut off from everything has its badge instead.
 pub(crate) fn among(view: &ClusterView, nodes: &[NodeId]) -> Option<Sides> {
     let cuts = view.links.iter().filter(|link| link.cut).map(|link| (link.from, link.to));
     let sides = Sides::of(nodes, cuts)?;

@@ -1,12 +1,13 @@
 //! The count of a majority: the votes for a candidate, or the confirmations that a leader collects.
 
 use super::voter::Voter;
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::election::Step;
 use crate::parts::landmarks::Landmark;
+use crate::picture::icons::POSITION;
 use crate::picture::layout::{Fonts, Viewport, extent, space, stroke};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::{Form, Layer, Paint, Shape};
 use crate::script::Answer;
 use crate::state::network;
 use crate::text::{bold_width_of, width_of};
@@ -16,14 +17,19 @@ use kraftscope_core::id::{NodeId, NodeList, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{Health, QuorumRole};
 
-const CHIP_WIDTH: f64 = 56.0;
-const LINE_CHIP_WIDTH: f64 = 44.0;
+const CHIP_WIDTH: f64 = 38.0;
 const MIN_CHIP_WIDTH: f64 = 34.0;
 /// The width of the short title, which shares a line with the chips.
 const TITLE_WIDTH: f64 = 194.0;
 /// The widths of the title and of the narrowest chip of a tally on its voter, in small font sizes.
-const WORD_EMS: f64 = 5.1;
-const CHIP_EMS: f64 = 1.95;
+const WORD_EMS: f64 = 5.5;
+const CHIP_EMS: f64 = 1.85;
+/// A seat of this size has the font of a name.
+const LARGE_SEAT: Point = Point::new(31.0, 26.0);
+/// The width of a seat on a board, for each unit of its height.
+const SEAT_ASPECT: f64 = 1.3;
+const SEAT_GAP: f64 = 3.5;
+const POINTER_SCALE: f64 = 0.8;
 
 /// What the voters say yes to.
 #[derive(Clone, Copy)]
@@ -53,7 +59,7 @@ pub(crate) fn height(viewport: Viewport, count: usize) -> f64 {
     if is_one_line(viewport, count) { line } else { 2.0 * line + space::TIGHT }
 }
 
-/// The least width of a tally in a voter's own card or row.
+/// The least width of a tally beside its voter.
 pub(crate) fn width_on_voter(fonts: Fonts, count: usize) -> f64 {
     WORD_EMS * fonts.small + extent(count, CHIP_EMS * fonts.small, space::HAIR)
 }
@@ -71,8 +77,8 @@ pub(crate) fn draw_side_by_side(canvas: &mut Canvas<'_>, tallies: &[Tally], area
     }
 }
 
-/// A voter's seat in a tally, which is dashed until its answer has arrived. As in the labels, only a binding one is
-/// filled.
+/// A voter's seat in a tally, which is dashed until its answer has arrived. Only a binding yes is filled, so that the
+/// votes that count stand out.
 pub(crate) fn chip(
     canvas: &Canvas<'_>,
     area: Rect,
@@ -80,7 +86,8 @@ pub(crate) fn chip(
     answer: Option<bool>,
     is_binding: bool,
 ) -> [Shape; 2] {
-    let size = canvas.fonts.small;
+    let is_large = area.w >= LARGE_SEAT.x && area.h >= LARGE_SEAT.y;
+    let size = if is_large { canvas.fonts.name } else { canvas.fonts.small };
     let (sign, tone, bed) = match answer {
         Some(true) => ("✓", Paint::Ok, Paint::OkBed),
         Some(false) => ("✕", Paint::Bad, Paint::BadBed),
@@ -90,7 +97,7 @@ pub(crate) fn chip(
     if bold_width_of(&text, size) > area.w {
         text = voter.number().to_string();
     }
-    let is_filled = answer.is_some() && is_binding;
+    let is_filled = answer == Some(true) && is_binding;
     let seat = Shape::rect(area, space::SNUG, if is_filled { tone } else { bed });
     let seat = match answer {
         Some(_) => seat.edged(tone, stroke::THIN),
@@ -203,7 +210,7 @@ impl Tally {
 
     /// The width of the chips on one line with the title.
     fn chips_width(&self, canvas: &Canvas<'_>) -> f64 {
-        extent(self.answers.len(), if canvas.narrow { MIN_CHIP_WIDTH } else { LINE_CHIP_WIDTH }, space::TIGHT)
+        extent(self.answers.len(), if canvas.narrow { MIN_CHIP_WIDTH } else { CHIP_WIDTH }, space::TIGHT)
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, mut area: Rect) {
@@ -231,18 +238,84 @@ impl Tally {
         let mut shapes = vec![Shape::text(heading.middle(), title, size, Paint::Ink).bold().centred()];
         let chips = Rect::around(area.middle(), extent(count, CHIP_WIDTH, space::TIGHT).min(area.w), area.h);
         shapes.extend(self.chips(canvas, chips, space::TIGHT));
-        self.add(canvas, key, shapes);
+        self.add(canvas, key, Layer::Front, shapes);
     }
 
-    /// Draws it in a line of its voter's card or row, where one word is title enough.
-    pub(crate) fn draw_on_voter(&self, canvas: &mut Canvas<'_>, line: Rect) {
-        let key = match (self.question, self.step) {
+    /// Draws it as a board of seats that points at its voter's ring. `align` is the side of `line` that is nearest to
+    /// that ring, or 0.5 below it.
+    pub(crate) fn draw_on_voter(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        line: Rect,
+        ring: Rect,
+        align: f64,
+    ) {
+        let size = canvas.fonts.small;
+        let mut word = canvas.stage.text(match (self.question, self.step) {
             (Question::Election, Step::PreVote) => "tally.word.pre-votes",
             (Question::Election, _) => "tally.word.votes",
             (Question::Entry(_) | Question::Read, _) => "tally.word.copies",
-        };
-        let shapes = self.titled_chips(canvas, line, canvas.stage.text(key), WORD_EMS * canvas.fonts.small);
-        self.add(canvas, format!("tally {}", self.candidate), shapes);
+        });
+        let padding = (line.h / 9.0).floor();
+        let height = line.h - space::TIGHT;
+        let room = |word: &str| line.w - width_of(word, size) - 2.0 * space::NORMAL - padding;
+        if room(&word) < extent(self.seats(), bold_width_of("0✓", size), SEAT_GAP) {
+            word.clear();
+        }
+        let seat_width = (height - 2.0 * padding) * SEAT_ASPECT;
+        let seats_width = extent(self.seats(), seat_width, SEAT_GAP).min(room(&word));
+        let width = line.w - room(&word) + seats_width;
+        let board = Rect::new(line.x + (line.w - width) * align, line.y + space::HAIR, width, height);
+        let tone = if self.granted() >= self.majority() { Paint::Ok } else { Paint::Blue };
+        let tip = if align == 0.5 { board.at(0.5, 0.0).by(0.0, space::HAIR) } else { board.at(align, 0.4) };
+        let mut heading = board.inset(0.0, padding);
+        let seats = heading.cut_right(seats_width + padding).cut_left(seats_width);
+        self.add_landmark(canvas, self.candidate, heading);
+        let mut shapes = vec![
+            Shape::new(Form::Icon(POSITION, tip, POINTER_SCALE, 180.0 * align - 90.0), tone),
+            Shape::rect(board, height / 4.0, Paint::Panel).edged(tone, stroke::THIN),
+            Shape::text(heading.middle(), word, size, Paint::Ink).centred(),
+        ];
+        shapes.extend(self.seats_and_ballots(scene, canvas, seats, ring));
+        // It is below the figure, which hides the ballots that have not been counted.
+        self.add(canvas, format!("tally {}", self.candidate), Layer::Note, shapes);
+    }
+
+    /// The empty seats, the answers in them, and the numbers. An answer that is on its way waits behind the figure in
+    /// `ring`, so that it moves from there into its seat when it is counted.
+    fn seats_and_ballots(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        area: Rect,
+        ring: Rect,
+    ) -> Vec<Shape> {
+        let is_binding = self.step != Step::PreVote;
+        let mut shapes = Vec::new();
+        let mut ballots = Vec::new();
+        let mut numbers = Vec::new();
+        for (&(voter, answer), seat) in self.answers.iter().zip(area.columns(self.seats(), SEAT_GAP)) {
+            self.add_landmark(canvas, if answer.is_some() { voter } else { self.candidate }, seat);
+            let [empty, _] = chip(canvas, seat, voter, None, is_binding);
+            let [ballot, number] = chip(canvas, seat, voter, answer, is_binding);
+            let awaited = scene.script.ballots.iter().find(|ballot| {
+                (ballot.candidate, ballot.voter, ballot.is_pre_vote) == (self.candidate, voter, !is_binding)
+            });
+            ballots.push(match (answer, awaited) {
+                (None, Some(awaited)) => {
+                    let hidden = Rect::around(ring.middle(), ring.w / 3.0, ring.w / 3.0);
+                    let [ballot, _] = chip(canvas, hidden, voter, Some(awaited.is_yes), is_binding);
+                    ballot
+                }
+                (None, None) => ballot.faded(0.0),
+                (Some(_), _) => ballot,
+            });
+            shapes.push(empty);
+            numbers.push(number);
+        }
+        shapes.extend(ballots.into_iter().chain(numbers));
+        shapes
     }
 
     /// Draws it after its voter's number. Without room for the chips, it is a count.
@@ -272,11 +345,16 @@ impl Tally {
                 .unwrap_or_else(|| format!("{name}{}", self.granted()));
             vec![Shape::text(line.middle(), text, size, Paint::Ink).centred()]
         };
-        self.add(canvas, format!("tally {} {:.0} {:.0}", self.candidate, line.x, line.w), shapes);
+        self.add(
+            canvas,
+            format!("tally {} {:.0} {:.0}", self.candidate, line.x, line.w),
+            Layer::Front,
+            shapes,
+        );
     }
 
-    fn add(&self, canvas: &mut Canvas<'_>, key: String, shapes: Vec<Shape>) {
-        canvas.add(key, Layer::Front, Some(self.candidate), shapes);
+    fn add(&self, canvas: &mut Canvas<'_>, key: String, layer: Layer, shapes: Vec<Shape>) {
+        canvas.add(key, layer, Some(self.candidate), shapes);
         canvas.explain(self.candidate, |canvas| {
             let title = self.title(canvas, self.step, &canvas.stage.words.node(self.candidate));
             canvas.stage.answers(title, self.answers.iter().copied())

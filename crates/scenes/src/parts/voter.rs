@@ -2,6 +2,7 @@
 
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::figure::Rank;
 use crate::parts::{self, hearsay};
 use crate::picture::{Paint, Shape};
 use crate::state::{committed, metadata, network};
@@ -163,10 +164,14 @@ impl<'v> Voter<'v> {
         scene.is_peer(self.id) && self.role == QuorumRole::Unattached
     }
 
-    /// Its number. A broker that observes the controllers also has a letter.
-    pub(crate) fn short_name(&self) -> String {
-        let letter = if self.is_observer && self.id.kind() == NodeKind::Broker { "B" } else { "" };
-        format!("{letter}{}", self.id.number())
+    /// The rank of its figure.
+    pub(crate) fn rank(&self) -> Rank {
+        match self.crown() {
+            Some(_) if self.is_outdated => Rank::StaleLeader,
+            Some(_) => Rank::Leader,
+            None if self.id.kind() == NodeKind::Broker => Rank::Plain,
+            None => Rank::Standby,
+        }
     }
 
     /// What ails it, or else its role.

@@ -104,13 +104,13 @@ fn ensembles_of_one_to_seven_servers_render_valid_beats() {
 }
 
 #[test]
-fn an_observer_has_a_card_but_no_place_in_the_tally() {
+fn an_observer_has_a_figure_but_no_seat_in_the_tally() {
     let mut history = cluster(Mode::KRaft, 1, "controllers 4; brokers 1");
     play(&mut history, "remove-voter controller-4; run 5s");
     let script = format!("crash {}; run 5s", controller(&history));
     let pictures = endings(&mut history, &script, Kind::Candidate);
     let picture = showing(&pictures, "observer");
-    assert_eq!(items(picture, "voter").len(), 4);
+    assert_eq!(items(picture, "figure").len(), 4);
     assert!(shows(picture, "A majority is 2 of 3"));
 }
 

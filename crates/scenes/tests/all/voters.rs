@@ -9,7 +9,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::{Form, Hit, Picture, Stage};
+use kraftscope_scenes::{Form, Hit, Paint, Picture, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -22,10 +22,18 @@ fn frame(history: &mut History, beat: &Beat, size: (f64, f64), progress: f64) ->
     Stage::new(words, Subject::Quorum, size).sample(history, beat, [progress].into_iter()).remove(0)
 }
 
-fn card(picture: &Picture, voter: NodeId) -> Rect {
+fn station(picture: &Picture, voter: NodeId) -> Rect {
     let own: Vec<_> = picture.targets.iter().filter(|target| target.hit == Hit::Node(voter)).collect();
     assert_eq!(own.len(), 1, "{voter} appears once");
     own[0].area
+}
+
+/// The area of the first shape of a voter's item.
+fn outline(picture: &Picture, item: &str, voter: NodeId) -> Rect {
+    let Form::Box(area, _) = items(picture, &format!("{item} {voter}"))[0].shapes[0].form else {
+        panic!("{item}")
+    };
+    area
 }
 
 #[test]
@@ -49,7 +57,7 @@ fn each_of_three_rivals_has_a_tally_and_a_refusal_names_the_vote() {
         let picture = frame(&mut history, beat, DESKTOP, 1.0);
         assert_eq!(tally(&picture, NodeId::controller(2)), "votes 1✕ 2✓ 3✕ 4✕ 5✕");
         for item in items(&picture, "tally") {
-            assert!(item.texts().all(|(_, text)| card(&picture, item.owner.unwrap()).encloses(&text)));
+            assert!(item.texts().all(|(_, text)| station(&picture, item.owner.unwrap()).encloses(&text)));
         }
     }
     let mut findings = Findings::default();
@@ -67,7 +75,7 @@ fn the_first_record_travels_to_the_followers_before_a_majority_confirms_it() {
         let leader = controller(&history);
         let [early, last] =
             [0.37, 1.0].map(|progress| frame(&mut history, beats.last().unwrap(), DESKTOP, progress));
-        assert!(card(&early, leader).grow(30.0).contains(items(&early, "parcel")[0].shift));
+        assert!(station(&early, leader).grow(30.0).contains(items(&early, "parcel")[0].shift));
         assert_eq!(tally(&early, leader).matches('✓').count(), 1);
         assert!(tally(&last, leader).starts_with("confirmed"));
         assert_eq!(tally(&last, leader).matches('✓').count(), count / 2 + 1);
@@ -78,7 +86,7 @@ fn the_first_record_travels_to_the_followers_before_a_majority_confirms_it() {
 }
 
 #[test]
-fn a_click_on_a_wire_selects_the_link_between_its_cards() {
+fn a_click_on_a_wire_selects_the_link_between_its_rings() {
     for count in 3..=5 {
         let picture = still(&quorum(count), Subject::Quorum, &[]);
         let wires = items(&picture, "link");
@@ -86,7 +94,10 @@ fn a_click_on_a_wire_selects_the_link_between_its_cards() {
         for wire in wires {
             let Form::Curve(path) = wire.shapes[0].form else { panic!("{wire:?}") };
             let touches = |node| {
-                [path.at(0.0), path.end()].iter().any(|end| card(&picture, node).grow(5.0).contains(*end))
+                let ring = outline(&picture, "dial", node);
+                [path.at(0.0), path.end()]
+                    .iter()
+                    .any(|end| (end.distance(ring.middle()) - ring.w / 2.0).abs() < 5.0)
             };
             let hit = picture.hit(path.at(0.5)).map(|target| target.hit);
             assert!(
@@ -99,10 +110,10 @@ fn a_click_on_a_wire_selects_the_link_between_its_cards() {
 }
 
 #[test]
-fn cards_keep_their_size_while_the_network_is_split_and_the_logs_drift_apart() {
+fn figures_keep_their_size_while_the_network_is_split_and_the_logs_drift_apart() {
     let mut history = quorum(5);
     let voter = NodeId::controller(2);
-    let whole = card(&still(&history, Subject::Quorum, &[]), voter);
+    let whole = outline(&still(&history, Subject::Quorum, &[]), "dial", voter);
     for other in [1, 3, 4] {
         play(
             &mut history,
@@ -110,6 +121,51 @@ fn cards_keep_their_size_while_the_network_is_split_and_the_logs_drift_apart() {
         );
     }
     play(&mut history, "run 20s");
-    let split = card(&still(&history, Subject::Quorum, &[]), voter);
-    assert_eq!((split.w, split.h), (whole.w, whole.h));
+    let split = outline(&still(&history, Subject::Quorum, &[]), "dial", voter);
+    assert!((split.w - whole.w).abs() < 0.01);
+}
+
+#[test]
+fn five_logs_are_one_line_until_they_differ_and_no_voter_moves() {
+    let mut history = quorum(5);
+    let leader = controller(&history);
+    play(&mut history, &format!("run 2200ms; crash {leader}"));
+    let last = history.sim().view(0).controllers[0].log.end.0 - 1;
+    let agreeing = still(&history, Subject::Quorum, &[]);
+    assert!(shows(&agreeing, "All logs agree") && shows(&agreeing, &format!("offset {last}")));
+    assert!(items(&agreeing, "shelf").is_empty() && items(&agreeing, "record").is_empty());
+
+    play(&mut history, "until note ControllerActivated");
+    let differing = still(&history, Subject::Quorum, &[]);
+    assert!(!shows(&differing, "All logs agree"));
+    assert_eq!(items(&differing, "shelf").len(), 5);
+    for voter in (1..=5).map(NodeId::controller) {
+        assert_eq!(station(&agreeing, voter), station(&differing, voter));
+    }
+}
+
+#[test]
+fn a_vote_moves_from_the_candidate_into_its_seat_and_the_winner_is_crowned() {
+    let mut history = quorum(3);
+    let script = format!("crash {}; until note ControllerActivated", controller(&history));
+    let beats = story(&mut history, "quorum", &script);
+    let winner = controller(&history);
+    let [ballot, elected] =
+        [Kind::Ballot, Kind::Elected].map(|kind| beats.iter().rfind(|beat| beat.kind == kind).unwrap());
+    for size in STAGE_SIZES {
+        let votes_in_ring = [0.85, 1.0].map(|progress| {
+            let picture = frame(&mut history, ballot, size, progress);
+            let ring = outline(&picture, "dial", winner);
+            assert!(items(&picture, "crown").is_empty());
+            let shapes = items(&picture, "tally").into_iter().flat_map(|item| &item.shapes);
+            shapes
+                .filter(|shape| {
+                    shape.fill == Paint::Ok
+                        && matches!(shape.form, Form::Box(area, _) if ring.encloses(&area))
+                })
+                .count()
+        });
+        assert_eq!(votes_in_ring, [1, 0], "{size:?}");
+        assert_eq!(items(&frame(&mut history, elected, size, 1.0), &format!("crown {winner}")).len(), 1);
+    }
 }

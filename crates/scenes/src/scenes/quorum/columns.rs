@@ -43,6 +43,8 @@ pub(super) fn choose(required: &[u64], widths: Widths) -> Vec<Column> {
     shown.first_fold = shown.fold;
     shown.record = (shown.record + (widths.total - shown.width()) / count).min(widths.record).floor();
     shown.first_fold = (shown.fold + widths.total - shown.width()).min(shown.record);
+    // A gap between two records is worse than one record less before them.
+    shown.close_folds(widths.total);
     shown.extend_backwards(widths.total);
     shown.close_folds(widths.total);
     while shown.extend_backwards(widths.total) {}

@@ -1,5 +1,6 @@
-//! Names the log, and explains its records as far as there is room.
+//! Names the log, and explains its records as far as there is room, or says that all copies agree.
 
+use super::agreement::Agreement;
 use super::logs::{decision_mark, record_box};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
@@ -7,10 +8,12 @@ use crate::parts::voter::Voter;
 use crate::picture::layout::{line_height, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata;
-use crate::text::{bold_width_of, width_of};
+use crate::text::{bold_width_of, width_of, wrap_bold};
 use kraftscope_core::beats::METADATA_PARTITION;
 use kraftscope_core::id::Offset;
 
+/// The name and its three explanations.
+const ENTRIES: f64 = 4.0;
 const SWATCH_WIDTH: f64 = 26.0;
 /// The width from which epochs get their longer explanation.
 const AMPLE_WIDTH: f64 = 400.0;
@@ -19,16 +22,19 @@ const AMPLE_WIDTH: f64 = 400.0;
 struct Lines {
     rest: Vec<Rect>,
     is_from_right: bool,
+    /// Whether each entry has a line of its own.
+    is_list: bool,
 }
 
 impl Lines {
     /// Takes room from the first line that has it.
     fn take(&mut self, width: f64) -> Option<Rect> {
         let line = self.rest.iter_mut().find(|line| line.w >= width)?;
+        let taken = if self.is_list { line.w } else { width + space::LOOSE };
         Some(if self.is_from_right {
-            line.cut_right(width + space::LOOSE).cut_right(width)
+            line.cut_right(taken).cut_right(width)
         } else {
-            line.cut_left(width + space::LOOSE).cut_left(width)
+            line.cut_left(taken).cut_left(width)
         })
     }
 }
@@ -38,6 +44,7 @@ pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     voters: &[Voter<'_>],
+    agreement: Option<Agreement>,
     area: Rect,
     align: f64,
 ) {
@@ -45,8 +52,11 @@ pub(super) fn draw(
     let size = canvas.fonts.small;
     let epoch = voters.iter().filter_map(Voter::last_record).max().map_or(1, |last| last.epoch);
     let count = (area.h / line_height(size)).floor();
-    let mut lines =
-        Lines { rest: area.rows(count as usize, area.h / count, 0.0).collect(), is_from_right: align > 0.0 };
+    let mut lines = Lines {
+        rest: area.rows(count as usize, area.h / count, 0.0).collect(),
+        is_from_right: align > 0.0,
+        is_list: count >= ENTRIES,
+    };
     let partition = stage.subject.partition();
     let title =
         partition.map_or_else(|| stage.text("metadata-log"), |partition| stage.words.partition(partition));
@@ -61,17 +71,28 @@ pub(super) fn draw(
         shapes.push(Shape::text(key.at(1.0, 0.5), text, size, Paint::Quiet).aligned(1.0));
         Some(key.cut_left(sign).middle())
     };
-    let swatch = explain(stage.text("uncommitted"), SWATCH_WIDTH + space::NORMAL);
-    let key = if area.w >= AMPLE_WIDTH { "quorum.legend" } else { "quorum.legend.short" };
-    explain(stage.count(key, epoch), 0.0);
-    if partition.is_none() {
-        let mark = explain(stage.text("meta.decision"), space::WIDE);
-        shapes.extend(mark.map(decision_mark));
+    if let Some(agreement) = agreement {
+        for line in wrap_bold(&agreement.sentence(scene), area.w, size) {
+            explain(line, 0.0);
+        }
+    } else {
+        let swatch = explain(stage.text("uncommitted"), SWATCH_WIDTH + space::NORMAL);
+        let key = if area.w >= AMPLE_WIDTH { "quorum.legend" } else { "quorum.legend.short" };
+        explain(stage.count(key, epoch), 0.0);
+        if partition.is_none() {
+            let mark = explain(stage.text("meta.decision"), space::WIDE);
+            shapes.extend(mark.map(decision_mark));
+        }
+        if let Some(at) = swatch {
+            shapes.extend(record_box(
+                Rect::around(at, SWATCH_WIDTH, size),
+                canvas.palette.colour(epoch),
+                false,
+            ));
+        }
     }
-    if let Some(at) = swatch {
-        shapes.extend(record_box(Rect::around(at, SWATCH_WIDTH, size), canvas.palette.colour(epoch), false));
-    }
-    canvas.add("legend", Layer::Note, None, shapes);
+    // Its texts fade when it changes its subject, instead of sliding over each other.
+    canvas.add(if agreement.is_some() { "legend agreement" } else { "legend" }, Layer::Note, None, shapes);
     canvas.omit();
 }
 

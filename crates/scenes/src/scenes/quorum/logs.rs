@@ -2,11 +2,12 @@
 
 use super::columns::{self, Column, Widths};
 use super::notes::Focus;
+use super::station::Station;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
-use crate::parts::{self, Look, hearsay};
+use crate::parts::{self, Look, ground, hearsay};
 use crate::picture::layout::{radius, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
@@ -18,8 +19,9 @@ use kraftscope_words::caption::distinct;
 
 /// The width of a record's column, in small font sizes.
 const RECORD_WIDTH: f64 = 3.5;
-/// Records get narrower for this many to fit.
+/// Records get narrower for this many to fit. On a wide stage, they leave room for a range of offsets such as `0–33`.
 const MIN_COLUMNS: f64 = 7.0;
+const RANGE_WIDTH: f64 = 2.55;
 /// Three dots, and their width.
 const DOTS: &str = "M-6-1h2v2h-2zM-1-1h2v2h-2zM4-1h2v2h-2z";
 const DOTS_WIDTH: f64 = 12.0;
@@ -31,9 +33,10 @@ pub(super) struct Logs<'l> {
 }
 
 impl Logs<'_> {
-    /// Draws each voter's log in its line, and the offsets in each ruler, which may belong to one voter.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, rulers: &[(Option<NodeId>, Rect)], lines: &[Rect]) {
-        let Some(first_line) = lines.first() else { return };
+    /// Draws each voter's log on its shelf. The offsets are below each shelf, or else in a `shared_ruler`.
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, stations: &[Station], shared_ruler: Option<Rect>) {
+        let shelves: Vec<Rect> = stations.iter().filter_map(|station| station.shelf(self.scene)).collect();
+        let Some(first_line) = shelves.first().copied().map(on_shelf) else { return };
         // After a truncation, the framing still has the records that it removed.
         let framing = if self.scene.is_after { self.scene.framing } else { self.scene.view };
         let earlier = voter::all(framing, self.scene.stage.subject.partition());
@@ -42,21 +45,31 @@ impl Logs<'_> {
         let padding = if is_drawn(self.scene) { space::SNUG } else { space::LOOSE };
         let min_record = bold_width_of(&format!("e{newest}"), size).ceil() + padding;
         let unknown_width = if self.scene.belief.is_some() { space::WIDE } else { 0.0 };
+        let range_width = if canvas.narrow { 0.0 } else { RANGE_WIDTH * size };
         let widths = Widths {
             total: first_line.w - unknown_width,
-            record: (first_line.w / MIN_COLUMNS).min(RECORD_WIDTH * size).max(min_record),
+            record: (first_line.w / MIN_COLUMNS).clamp(range_width, RECORD_WIDTH * size).max(min_record),
             min_record,
         };
         let columns = columns::choose(&self.required_offsets(&earlier), widths);
-        for &(owner, ruler) in rulers {
-            // A card numbers only the records that it has, or has just lost.
-            let own = self.voters.iter().chain(&earlier).filter(|voter| Some(voter.id) == owner);
-            let end = own.map(|voter| voter.log.end.0).max().unwrap_or(u64::MAX);
-            let count = columns.partition_point(|column| column.offsets.start < end);
-            draw_ruler(canvas, &columns[..count], owner, ruler);
+        if let Some(ruler) = shared_ruler {
+            draw_ruler(canvas, &columns, None, Rect { x: first_line.x, ..ruler });
         }
-        for (voter, &line) in self.voters.iter().zip(lines) {
+        for ((voter, station), shelf) in self.voters.iter().zip(stations).zip(shelves) {
+            canvas.add(
+                format!("shelf {}", voter.id),
+                Layer::Body,
+                Some(voter.id),
+                vec![ground::shelf(shelf, voter.health)],
+            );
+            let line = on_shelf(shelf);
             let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
+            if let Some(ruler) = station.ruler {
+                // A shelf numbers only the records that it has, or has just lost.
+                let end = voter.log.end.max(former.log.end).0;
+                let count = columns.partition_point(|column| column.offsets.start < end);
+                draw_ruler(canvas, &columns[..count], Some(voter.id), Rect { x: line.x, ..ruler });
+            }
             for column in &columns {
                 self.draw_column(canvas, voter, former, column, column.within(line));
             }
@@ -65,8 +78,8 @@ impl Logs<'_> {
                 let x = last.map_or(line.x, |column| column.within(line).right());
                 hearsay::unknown_records(canvas, voter.id, Rect { x, w: unknown_width, ..line });
             } else if voter.log.end.0 == 0 && former.log.end.0 == 0 {
-                let text =
-                    Shape::text(line.at(0.0, 0.5), canvas.stage.text("quorum.empty"), size, Paint::Quiet);
+                let text = Shape::text(line.middle(), canvas.stage.text("quorum.empty"), size, Paint::Quiet)
+                    .centred();
                 canvas.add(format!("empty {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
             }
         }
@@ -158,11 +171,15 @@ impl Logs<'_> {
             canvas.target(Hit::Record(partition, id, cell.offset), area, label);
         }
         if self.focus.records.contains(&(id, offset)) {
-            let frame = Shape::rect(area.grow(1.0), radius::RECORD, Paint::None)
-                .edged(self.focus.tone, stroke::THICK);
+            let frame = Shape::rect(area, radius::RECORD, Paint::None).edged(self.focus.tone, stroke::THICK);
             canvas.add(format!("focus {id} {offset}"), Layer::Marker, Some(id), vec![frame]);
         }
     }
+}
+
+/// The line of the records on a shelf.
+fn on_shelf(shelf: Rect) -> Rect {
+    shelf.inset(space::HAIR + 1.0, space::TIGHT)
 }
 
 /// Whether the logs start from a drawing, and are shown whole.

@@ -1,12 +1,12 @@
 //! The Quorum scene: a Raft election among the KRaft controllers, or in kafkaraft mode among a partition's replicas.
 //!
-//! Each voter appears once, with its timer, its vote and the end of its log. Three to five voters are `cards` with a
-//! wire between each two. Other quorums, drawn logs and small stages get a `table` of rows. The choice depends on
-//! nothing that an election changes: logs that drift apart are folded.
+//! Each voter appears once, as a `station` with its timer, its vote and the end of its log. Three to five voters sit in
+//! a `circle` with a wire between each two. Other quorums, drawn logs and small stages get a `table` of rows. The
+//! choice depends on nothing that an election changes: logs that drift apart are folded.
 
-mod cards;
+mod agreement;
+mod circle;
 mod columns;
-mod face;
 mod legend;
 mod logs;
 mod notes;
@@ -14,6 +14,7 @@ mod overlap;
 mod plan;
 mod seating;
 mod sides;
+mod station;
 mod table;
 mod votes;
 mod wires;
@@ -24,7 +25,7 @@ use crate::parts::voter;
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let voters = voter::all(scene.view, scene.stage.subject.partition());
     match seating::arrange(scene, voters.len()) {
-        Some((canvas, seating)) => cards::draw(scene, canvas, voters, &seating),
+        Some((canvas, seating)) => circle::draw(scene, canvas, voters, &seating),
         None => table::draw(scene, voters),
     }
 }

@@ -76,14 +76,15 @@ impl Focus {
     }
 
     /// Draws the longest wording that fits the lines of `area`.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect, align: f64) {
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, area: Rect) {
         let Some(shortest) = self.wordings.last() else { return };
         let size = canvas.fonts.small;
         let count = (area.h / line_height(size)) as usize;
         let mut wrapped = self.wordings.iter().map(|text| wrap_bold(text, area.w, size));
         let texts = wrapped.find(|texts| texts.len() <= count).unwrap_or_else(|| vec![shortest.clone()]);
-        let shapes = texts.into_iter().zip(area.rows(count, line_height(size), 0.0)).map(|(text, line)| {
-            Shape::text(line.at(align, 0.5), text, size, self.tone).bold().aligned(align).fitted(line.w)
+        let lines = area.rows(texts.len().min(count), line_height(size), 0.0);
+        let shapes = texts.into_iter().zip(lines).map(|(text, line)| {
+            Shape::text(line.middle(), text, size, self.tone).bold().centred().fitted(line.w)
         });
         canvas.add("note", Layer::Note, None, shapes.collect());
     }

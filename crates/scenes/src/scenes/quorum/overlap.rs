@@ -3,11 +3,11 @@
 //!
 //! Source: the Raft paper, section 5.4.1.
 
-use crate::geometry::Rect;
+use super::station::Station;
+use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::links;
 use crate::parts::voter::Voter;
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape};
 use crate::text::bold_width_of;
@@ -17,7 +17,6 @@ const HOLDERS: Paint = Paint::Ok;
 const ELECTORS: Paint = Paint::Blue;
 /// The opacity of a majority's area. Where both lie, it is darker.
 const TINT: f64 = 0.16;
-const BAND_WIDTH: f64 = 84.0;
 /// The height from which the diagram has a title, in small font sizes, and the title's part of the height.
 const MIN_TITLED_HEIGHT: f64 = 3.0;
 const TITLE_SHARE: f64 = 0.4;
@@ -85,19 +84,21 @@ impl Overlap {
         }
     }
 
-    /// Tints the ground around the cards of each majority, and between them if they are two.
-    pub(super) fn surround_cards(&self, canvas: &mut Canvas<'_>) {
+    /// Tints the ground around the rings of each majority, and between them.
+    pub(super) fn surround(&self, canvas: &mut Canvas<'_>, voters: &[Voter<'_>], stations: &[Station]) {
         for (key, members, paint, margin) in [
             ("overlap holders", &self.holders, HOLDERS, space::NORMAL),
             ("overlap electors", &self.electors, ELECTORS, space::SNUG),
         ] {
-            let cards = members.iter().filter_map(|member| canvas.own(*member));
-            let mut shapes: Vec<Shape> =
-                cards.map(|card| Shape::rect(card.area.grow(margin), radius::CARD + margin, paint)).collect();
-            if let [a, b] = members[..]
-                && let Some(route) = links::route(canvas, a, b)
-            {
-                shapes.push(Shape::curve(route.path, paint, BAND_WIDTH));
+            let seated = voters.iter().zip(stations).filter(|(voter, _)| members.contains(&voter.id));
+            let rings: Vec<Rect> = seated.map(|(_, station)| station.ring.grow(margin)).collect();
+            let mut shapes = Vec::new();
+            for (index, ring) in rings.iter().enumerate() {
+                shapes.push(Shape::rect(*ring, ring.w / 2.0, paint));
+                let band = |other: &Rect| {
+                    Shape::curve(Curve::bends(&[ring.middle(), other.middle()]), paint, ring.w)
+                };
+                shapes.extend(rings[..index].iter().map(band));
             }
             canvas.picture.items.push(Item::new(key, Layer::Ground, None, shapes).faded(TINT));
         }

@@ -11,9 +11,11 @@ use kraftscope_tutorials::Sign;
 use std::ops::Range;
 
 /// The heights of a row. On a narrow stage, its log has a line of its own.
-const WIDE_ROW: Range<f64> = 40.0..76.0;
-const NARROW_ROW: Range<f64> = 55.0..84.0;
-const WIDE_GUTTER: f64 = 64.0;
+const WIDE_ROW: Range<f64> = 42.0..78.0;
+const NARROW_ROW: Range<f64> = 57.0..80.0;
+const WIDE_GUTTER: f64 = 48.0;
+/// The greatest width of rows without logs.
+const BARE_WIDTH: f64 = 760.0;
 
 pub(super) struct Plan {
     pub(super) phases: Option<Rect>,
@@ -31,7 +33,7 @@ pub(super) struct Plan {
 pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize, split: Option<usize>) -> (Canvas<'a>, Plan) {
     let viewport = Viewport::of(scene.stage);
     let heights = if viewport.is_narrow { NARROW_ROW } else { WIDE_ROW };
-    let gap = space::TIGHT;
+    let gap = space::HAIR;
     let line = line_height(viewport.fonts.small) + space::HAIR;
     let log_line = if scene.shows(Sign::MetadataLog) { line } else { 0.0 };
     let tally_height = tally::height(viewport, count);
@@ -54,7 +56,10 @@ pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize, split: Option<usi
     let phases = has_phases.then(|| area.cut_top(strip + gap).cut_top(strip));
     let tally = area.cut_bottom(tally_height);
     let note = has_note.then(|| area.cut_bottom(log_line).inset(space::TIGHT, 0.0));
-    let gutter = area.cut_right(if viewport.is_narrow { Gutter::MIN_WIDTH } else { WIDE_GUTTER });
+    if !scene.shows(Sign::MetadataLog) {
+        area = Rect::around(area.middle(), area.w.min(BARE_WIDTH), area.h);
+    }
+    let gutter = area.cut_left(if viewport.is_narrow { Gutter::MIN_WIDTH } else { WIDE_GUTTER });
     let ruler = area.cut_top(log_line);
     let mut rows = Vec::new();
     for index in 0..count {

@@ -2,9 +2,10 @@
 
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::ground::{self, Membership};
 use crate::parts::split;
 use crate::parts::voter::Voter;
-use crate::picture::layout::{line_height, radius, space};
+use crate::picture::layout::space;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::id::NodeId;
@@ -30,13 +31,13 @@ pub(super) fn sort(scene: &Scene<'_, '_>, voters: &mut [Voter<'_>]) -> Option<Si
     Some(sides)
 }
 
-/// Seats a side of two in the lowest cards, and returns the line of the tear above them. One voter against three or
-/// four keeps its seat, and has a cross on each wire.
-pub(super) fn divide_cards(
+/// Seats a side of two lowest, and returns the line of the tear, which is level with `divide`. One voter against
+/// three or four keeps its seat, and has a gap in each wire.
+pub(super) fn divide_circle(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     voters: &mut [Voter<'_>],
-    cards: &[Rect],
+    divide: Rect,
 ) -> Option<Rect> {
     let sides = of(scene, voters)?;
     let pair = [&sides.larger, &sides.smaller].into_iter().find(|side| side.len() == 2)?;
@@ -47,10 +48,9 @@ pub(super) fn divide_cards(
         std::mem::swap(up, down);
     }
     canvas.sides = Some(sides);
-    let height = line_height(canvas.fonts.small);
     let mut below = canvas.area.grow(space::TIGHT);
-    let above = below.cut_top(cards[count - 1].bottom().midpoint(cards[count].y) - height / 2.0 - below.y);
-    let line = below.cut_top(height).inset(space::TIGHT, 0.0);
+    let above = below.cut_top(divide.y + space::HAIR - below.y);
+    let line = below.cut_top(divide.h - space::TIGHT).inset(space::TIGHT, 0.0);
     let [first, second] = Share::both(voters, count);
     canvas.add("side grounds", Layer::Ground, None, vec![first.ground(above), second.ground(below)]);
     draw_tear(canvas, voters, count, line);
@@ -65,7 +65,9 @@ pub(super) fn draw_tear(canvas: &mut Canvas<'_>, voters: &[Voter<'_>], count: us
         let width = bold_width_of(&text, size) + space::SNUG;
         let area = if index == 0 { line.cut_left(width) } else { line.cut_right(width) };
         let title = Shape::text(area.middle(), text, size, share.ink()).bold().centred();
-        canvas.add(format!("side {index}"), Layer::Note, None, vec![title]);
+        // On a phone, a long title reaches a wire.
+        let ground = Shape::rect(title.text_area().unwrap_or_default(), 0.0, Paint::Paper);
+        canvas.add(format!("side {index}"), Layer::Note, None, vec![ground, title]);
     }
     if line.w > 0.0 {
         split::tear(canvas, line.at(0.0, 0.5), line.at(1.0, 0.5), space::TIGHT);
@@ -88,8 +90,8 @@ impl Share {
         if self.is_majority() { Paint::Ok } else { Paint::Bad }
     }
 
-    const fn ground(self, area: Rect) -> Shape {
-        Shape::rect(area, radius::CARD, if self.is_majority() { Paint::OkBed } else { Paint::Bed })
+    fn ground(self, area: Rect) -> Shape {
+        ground::area(area, if self.is_majority() { Membership::InSync } else { Membership::Location })
     }
 
     /// `2 of 5: no majority`.

@@ -1,5 +1,6 @@
 //! Each voter's part in the election: a tally if it asks for votes, or else its own vote.
 
+use super::station;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::tally::{self, Question, Tally};
@@ -19,16 +20,17 @@ impl Votes {
         Votes(voters.iter().filter_map(tally).collect())
     }
 
-    /// Draws a voter's tally or vote in a line of its card or row.
+    /// Draws a voter's tally in its `line`, or else its vote in `words`.
     pub(super) fn draw_own(
         &self,
         scene: &Scene<'_, '_>,
         canvas: &mut Canvas<'_>,
         voter: &Voter<'_>,
-        line: Rect,
+        ring: Rect,
+        [line, words]: [Rect; 2],
     ) {
         if let Some(tally) = self.0.iter().find(|tally| tally.candidate == voter.id) {
-            return tally.draw_on_voter(canvas, line);
+            return tally.draw_on_voter(scene, canvas, line, ring, station::alignment(ring, line));
         }
         let is_electing = voter.leader.is_none() && voter.health == Health::Up && !voter.is_observer;
         let text = match voter.voted {
@@ -41,7 +43,7 @@ impl Votes {
             None => return,
         };
         let paint = if is_electing && voter.voted.is_some() { Paint::Ok } else { Paint::Quiet };
-        let text = Shape::text(line.at(0.0, 0.5), text, canvas.fonts.small, paint);
+        let text = station::towards(ring, words, text, canvas.fonts.small, paint);
         canvas.add(format!("vote {}", voter.id), Layer::Front, Some(voter.id), vec![text]);
     }
 

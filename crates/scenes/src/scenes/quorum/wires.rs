@@ -1,14 +1,14 @@
-//! The wires between the cards. A follower's wire to the voter that it takes for the leader is darker than the others.
+//! The wires between the rings. A follower's wire to the voter that it takes for the leader is darker than the others.
 
 use super::logs;
-use super::seating::{Port, Seating};
+use super::station::Station;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::beside::Clearing;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::token;
 use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
 use crate::parts::voter::Voter;
-use crate::picture::layout::{space, stroke};
+use crate::parts::wires::{self, Current};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Load, Message, Track, Trip};
 use crate::state::network;
@@ -19,16 +19,15 @@ use std::rc::Rc;
 /// The tokens, around the origin.
 const RECORD: Rect = Rect::new(-18.0, -13.0, 36.0, 26.0);
 const DISC: Rect = Rect::new(-SIGN / 2.0, -SIGN / 2.0, SIGN, SIGN);
-/// How far opposite messages keep to their right, and how far that may move a port.
+/// How far opposite messages keep to their right.
 const LANE: f64 = 14.5;
-const MAX_PORT_SHIFT: f64 = 20.0;
 /// The side of the squares that make a wire a target.
 const TARGET: f64 = 24.0;
 
 #[derive(Debug)]
 struct Wire {
     ends: [NodeId; 2],
-    ports: [Port; 2],
+    rings: [Rect; 2],
     /// Whether the beat sends messages both ways that are not a request and its response.
     is_two_way: bool,
     token: Rect,
@@ -47,22 +46,25 @@ pub(super) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     voters: &[Voter<'_>],
-    seating: &Seating,
+    stations: &[Station],
     obstacles: Vec<Rect>,
     tear: Option<f64>,
 ) {
     let mut all = Vec::new();
-    for ports in seating.wires() {
-        let ends = ports.map(|port| &voters[port.seat]);
-        let wire = Wire::new(scene, ends.map(|voter| voter.id), ports);
-        wire.draw(scene, canvas, ends);
-        all.push(wire);
+    for second in 0..stations.len() {
+        for first in 0..second {
+            let seats = [first, second];
+            let ends = seats.map(|seat| &voters[seat]);
+            let wire = Wire::new(scene, ends.map(|voter| voter.id), seats.map(|seat| stations[seat].ring));
+            wire.draw(scene, canvas, ends, seats, stations.len() > 3);
+            all.push(wire);
+        }
     }
     canvas.tracks = Rc::new(Wires { all, clearing: Clearing { bounds: canvas.area, obstacles }, tear });
 }
 
 impl Wire {
-    fn new(scene: &Scene<'_, '_>, [a, b]: [NodeId; 2], ports: [Port; 2]) -> Wire {
+    fn new(scene: &Scene<'_, '_>, [a, b]: [NodeId; 2], rings: [Rect; 2]) -> Wire {
         let sent = |from, to| {
             let messages = scene.script.messages.iter();
             messages.filter(move |message| {
@@ -74,35 +76,36 @@ impl Wire {
         let has_record = sent(a, b).chain(sent(b, a)).any(|message| message.load().is_some());
         Wire {
             ends: [a, b],
-            ports,
+            rings,
             is_two_way: sent(a, b).any(is_opposed),
             token: if has_record { RECORD } else { DISC },
         }
     }
 
-    fn draw(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, [a, b]: [&Voter<'_>; 2]) {
-        let [from, to] = self.ports.map(|port| port.at);
+    fn draw(
+        &self,
+        scene: &Scene<'_, '_>,
+        canvas: &mut Canvas<'_>,
+        [a, b]: [&Voter<'_>; 2],
+        seats: [usize; 2],
+        is_crowded: bool,
+    ) {
         let follows = |voter: &Voter<'_>, leader: &Voter<'_>| {
             let is_follower = matches!(voter.role, QuorumRole::Follower | QuorumRole::Observer);
             is_follower && voter.health != Health::Down && voter.leader == Some(leader.id)
         };
         let is_used = follows(a, b) || follows(b, a);
-        let path = Curve::bends(&[from, to]);
-        let paint = if is_used { Paint::Quiet } else { Paint::Line };
-        let mut line = Shape::curve(path, paint, stroke::THIN);
+        let path = Curve::bends(&between(self.rings, 0.0));
         let is_cut = network::is_broken(scene.view, a.id, b.id);
-        if is_cut || a.health == Health::Down || b.health == Health::Down {
-            line = line.dashed();
+        let is_dead = is_cut || a.health == Health::Down || b.health == Health::Down;
+        let mut shapes = wires::shapes(path, if is_dead { Current::Dead } else { Current::Plain });
+        if !is_used && (is_crowded || !is_dead) {
+            shapes[0].stroke.0 = Paint::Line;
         }
         // It stays in place when the voters change their seats.
-        canvas.add(
-            format!("link {} {}", self.ports[0].seat, self.ports[1].seat),
-            Layer::Wire,
-            None,
-            vec![line],
-        );
+        canvas.add(format!("link {} {}", seats[0], seats[1]), Layer::Wire, None, shapes);
         // During an election, the words of five voters need the room above idle wires.
-        if is_used && scene.script.messages.is_empty() {
+        if !is_crowded || (is_used && scene.script.messages.is_empty()) {
             canvas.wires.push(path);
         }
         self.add_targets(canvas, path, is_used && !is_cut);
@@ -138,24 +141,20 @@ impl Wires {
 impl Tracks for Wires {
     fn route(&self, _: &Canvas<'_>, trip: Trip) -> Option<Route> {
         let wire = self.find(trip)?;
-        let mut ports = wire.ports;
-        if trip.from.node() != Some(wire.ends[0]) {
-            ports.reverse();
+        let lane = if wire.is_two_way && trip.track != Track::Link { LANE } else { 0.0 };
+        // Both directions need exactly the same ends, because that is how a response finds its request's wire.
+        let is_forward = trip.from.node() == Some(wire.ends[0]);
+        let mut ends = between(wire.rings, if is_forward { lane } else { -lane });
+        if !is_forward {
+            ends.reverse();
         }
-        let [from, to] = if wire.is_two_way && trip.track != Track::Link {
-            lane(ports)
-        } else {
-            ports.map(|port| port.at)
-        };
-        // The fraction of the wire in which the token would reach over the edge of a card.
-        let margin = |port: Port| {
-            let part =
-                if port.is_lateral { wire.token.w / (to.x - from.x) } else { wire.token.h / (to.y - from.y) };
-            (part.abs() / 2.0).min(0.4)
-        };
-        let tear = self.tear.map(|y| (y - from.y) / (to.y - from.y));
-        let exit = tear.filter(|along| (0.0..1.0).contains(along)).unwrap_or(1.0 - margin(ports[1]));
-        Some(Route { path: Curve::bends(&[from, to]), entry: margin(ports[0]).min(exit), exit })
+        let path = Curve::bends(&ends);
+        // The fraction of the wire in which the token would reach into a ring.
+        let margin = (wire.token.w / 2.0 / path.length()).min(0.4);
+        let start = path.at(0.0).y;
+        let tear = self.tear.map(|y| (y - start) / (path.end().y - start));
+        let exit = tear.filter(|along| (0.0..1.0).contains(along)).unwrap_or(1.0 - margin);
+        Some(Route { path, entry: margin.min(exit), exit })
     }
 
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
@@ -169,7 +168,7 @@ impl Tracks for Wires {
         true
     }
 
-    /// A record travels from edge to edge, because within a card it would cover text.
+    /// A record travels from ring to ring, because on its way to a shelf it would cover text.
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
         let Route { path, entry, exit } = self.route(canvas, shipment.trip)?;
         Some(Delivery { path: Curve::bends(&[path.at(entry), path.at(exit)]).into(), size: Some(RECORD) })
@@ -187,16 +186,15 @@ impl Tracks for Wires {
     }
 }
 
-/// The ends of a line to the right of a wire. They stay on the edges of their cards.
-fn lane(ports: [Port; 2]) -> [Point; 2] {
-    let [from, to] = ports.map(|port| port.at);
-    let shift = |extent: f64| (LANE * from.distance(to) / extent).clamp(-MAX_PORT_SHIFT, MAX_PORT_SHIFT);
-    ports.map(|port| {
-        let at = if port.is_lateral {
-            port.at.by(0.0, shift(to.x - from.x))
-        } else {
-            port.at.by(shift(from.y - to.y), 0.0)
-        };
-        port.card.grow(space::TIGHT).nearest(at)
-    })
+/// The ends of a line from the edge of one ring to that of another, this far to the right of their centres.
+fn between([from, to]: [Rect; 2], lane: f64) -> [Point; 2] {
+    let distance = from.middle().distance(to.middle());
+    let heading = to.middle().by(-from.middle().x, -from.middle().y);
+    let inset = ((from.w / 2.0).powi(2) - lane * lane).sqrt() / distance;
+    let at = |along| {
+        from.middle()
+            .towards(to.middle(), along)
+            .by(-heading.y * lane / distance, heading.x * lane / distance)
+    };
+    [at(inset), at(1.0 - inset)]
 }

@@ -1,15 +1,15 @@
-//! One row for each broker, with its session, its claim to be the controller and its slot.
+//! One row for each broker, with its session, its figure, its claim to be the controller and its slot.
 
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::figure::{Figure, Kind};
 use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
-use crate::parts::{self, sites};
-use crate::picture::icons::DOT;
-use crate::picture::layout::{Viewport, line_height, space, stroke};
+use crate::parts::{self, card, sites};
+use crate::picture::layout::{Viewport, line_height, space};
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::network;
-use crate::text::{bold_width_of, width_of};
+use crate::text::width_of;
 use kraftscope_core::view::{BrokerView, EnsembleView, Health};
 use kraftscope_core::znode::Path;
 use std::ops::Range;
@@ -17,35 +17,36 @@ use std::ops::Range;
 /// The sizes of a row.
 struct Density {
     heights: Range<f64>,
-    padding: f64,
+    figure: f64,
     session_radius: f64,
     slot_width: f64,
-    sign_scale: f64,
 }
 
-const WIDE: Density = Density {
-    heights: 48.0..84.0,
-    padding: space::LOOSE,
-    session_radius: 16.0,
-    slot_width: 216.0,
-    sign_scale: 0.9,
-};
-const NARROW: Density = Density {
-    heights: 34.0..60.0,
-    padding: space::SNUG,
-    session_radius: 11.0,
-    slot_width: 184.0,
-    sign_scale: 0.65,
-};
-/// Below `TIGHT_BELOW`, a slot has two short lines.
+const WIDE: Density = Density { heights: 48.0..112.0, figure: 60.0, session_radius: 16.0, slot_width: 216.0 };
+const NARROW: Density =
+    Density { heights: 34.0..60.0, figure: 34.0, session_radius: 10.0, slot_width: 184.0 };
+/// A slot has two short lines below `MEDIUM_BELOW`.
+const MEDIUM: Density = Density { slot_width: 150.0, ..WIDE };
+const MEDIUM_BELOW: f64 = 1100.0;
+/// The same in a column below `TIGHT_BELOW`, and on a phone that is tall enough for that.
 const TIGHT: Density = Density { heights: 42.0..64.0, slot_width: 128.0, ..NARROW };
 const TIGHT_BELOW: f64 = 380.0;
-const SIGN_WIDTH: f64 = 28.0;
+const PHONE_BELOW: f64 = 430.0;
+const TALL_FROM: f64 = 270.0;
+/// From this height, a wide row has its slot below the status instead of beside it.
+const STACKED_FROM: f64 = 96.0;
+/// The width of such a row, and of any other wide one without its slot.
+const STACKED_WIDTH: f64 = 360.0;
+const INLINE_WIDTH: f64 = 304.0;
+/// The size of the controller's hexagon, as a part of its broker's figure.
+const ROLE_SHARE: f64 = 0.42;
 
 fn density(viewport: Viewport) -> Density {
     match viewport.is_narrow {
         true if viewport.width < TIGHT_BELOW => TIGHT,
+        true if viewport.width < PHONE_BELOW && viewport.content_height() >= TALL_FROM => TIGHT,
         true => NARROW,
+        false if viewport.width < MEDIUM_BELOW => MEDIUM,
         false => WIDE,
     }
 }
@@ -53,6 +54,18 @@ fn density(viewport: Viewport) -> Density {
 pub(super) fn row_heights(scene: &Scene<'_, '_>) -> Range<f64> {
     let heights = density(Viewport::of(scene.stage)).heights;
     heights.start + site_height(scene)..heights.end
+}
+
+pub(super) fn wide_row_width(scene: &Scene<'_, '_>, height: f64) -> f64 {
+    if is_stacked(scene, height) {
+        STACKED_WIDTH
+    } else {
+        INLINE_WIDTH + density(Viewport::of(scene.stage)).slot_width
+    }
+}
+
+fn is_stacked(scene: &Scene<'_, '_>, height: f64) -> bool {
+    height >= STACKED_FROM && scene.view.sites.is_empty()
 }
 
 /// The height of the line below the slot that names a broker's site.
@@ -88,46 +101,56 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, broker: &Brok
     let density = density(Viewport::of(scene.stage));
     let (wordings, paint) = status(scene, canvas, broker);
     canvas.anchor(id, area, &[&wordings[0]]);
-    let mut inner = area.inset(density.padding, space::HAIR);
-    let mut slot = inner.cut_right(density.slot_width);
-    sites::tag(canvas, scene.view, id, &mut slot.cut_bottom(site_height(scene)));
-    canvas.reserve_slot(id, slot, Align::Right);
-    if let Some(age) = scene.age(id) {
-        let text = Shape::text(slot.at(1.0, 0.5), age.wording(slot.w, fonts.small), fonts.small, age.paint);
-        canvas.add_idle(id, vec![text.aligned(1.0)]);
-    }
+    let mut inner = area.inset(0.0, space::HAIR);
     let heart = inner.cut_left(2.0 * density.session_radius + space::TIGHT).middle();
-    inner.cut_left(density.padding);
+    inner.cut_left(space::HAIR);
+    let square = card::cut_figure(&mut inner, density.figure.min(area.h - space::SNUG));
+    // The badge and the hexagon reach beyond the figure.
+    inner.cut_left(square.w / 10.0);
+    Figure::of(scene, id, broker.health).draw(canvas, id, square);
+    let mut slot = if is_stacked(scene, area.h) {
+        let y = inner.middle().y + line_height(fonts.name) + space::HAIR;
+        Rect { y, h: fonts.label_height(1), ..inner }
+    } else {
+        inner.cut_right(density.slot_width)
+    };
+    sites::tag(canvas, scene.view, id, &mut slot.cut_bottom(site_height(scene)));
+    canvas.reserve_slot(id, slot, Align::Left);
+    if let Some(age) = scene.age(id) {
+        let text = Shape::text(slot.at(0.0, 0.5), age.wording(slot.w, fonts.small), fonts.small, age.paint);
+        canvas.add_idle(id, vec![text]);
+    }
     let line = line_height(fonts.name).min(inner.h / 2.0);
     let mut lines = Rect::around(inner.middle(), inner.w, 2.0 * line);
-    let mut title = lines.cut_top(line);
-    let name = canvas.name(id);
-    let name_area = title.cut_left(bold_width_of(&name, fonts.name) + space::HAIR);
+    let title = lines.cut_top(line);
     let status = wordings.into_iter().find(|text| width_of(text, fonts.small) <= lines.w).unwrap_or_default();
-    let is_up = broker.health == Health::Up;
-    let mut body = parts::body(area, broker.health);
-    if is_up && broker.controller_epoch.is_some() && !is_stale(scene, broker) {
-        body = body.edged(Paint::Heart, stroke::MEDIUM);
-    }
+    let ink = if broker.health == Health::Up { Paint::Ink } else { Paint::Quiet };
     let mut shapes = vec![
-        body,
-        Shape::text(name_area.at(0.0, 0.5), name, fonts.name, if is_up { Paint::Ink } else { Paint::Quiet })
-            .bold(),
+        Shape::text(title.at(0.0, 0.5), canvas.name(id), fonts.name, ink).bold(),
         Shape::text(lines.at(0.0, 0.5), status, fonts.small, paint),
-        Shape::arc(heart, density.session_radius, 1.0, Paint::Line, stroke::THICK),
+        // The wire ends at this ring, so it stays without a session.
+        Shape::arc(heart, density.session_radius, 1.0, Paint::Line, 1.0),
     ];
     let is_registered = scene.view.ensemble.iter().any(|ensemble| ensemble.znode(Path::Broker(id)).is_some());
     let session = if is_registered { parts::session_left(scene, id) } else { None };
     shapes.extend(parts::vitals(canvas, id, broker.health, heart, density.session_radius, session));
     canvas.add(format!("broker {id}"), Layer::Body, Some(id), shapes);
-    // The controller has the Cluster scene's dot. A crown would say that it leads a log.
-    let sign = title.cut_left(SIGN_WIDTH * density.sign_scale);
     if broker.controller_epoch.is_some() {
-        let paint = if is_up && !is_stale(scene, broker) { Paint::Heart } else { Paint::Faint };
-        canvas.landmark(Landmark::Crown(None, id), sign);
-        let dot = Shape::icon(DOT, sign.middle(), density.sign_scale, paint);
-        canvas.add(format!("controller sign {id}"), Layer::Marker, Some(id), vec![dot]);
+        draw_role(scene, canvas, broker, square);
     }
+}
+
+/// A small hexagon on the corner of the controller's figure. A crown would say that it leads a log.
+fn draw_role(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, broker: &BrokerView, square: Rect) {
+    let size = square.w * ROLE_SHARE;
+    let sign = Rect::around(square.at(0.94, 0.9), size, size);
+    let is_idle = broker.health != Health::Up || is_stale(scene, broker);
+    let mut shapes = Figure { is_idle, ..Figure::new(Kind::Controller) }.shapes(sign, canvas.fonts.small);
+    if !is_idle {
+        shapes[0].stroke.0 = Paint::Paper;
+    }
+    canvas.landmark(Landmark::Crown(None, broker.id), sign);
+    canvas.add(format!("controller sign {}", broker.id), Layer::Front, Some(broker.id), shapes);
 }
 
 /// Whether it acts as the controller although it has lost `/controller`.

@@ -21,12 +21,11 @@ use kraftscope_core::znode::Path;
 use kraftscope_tutorials::Sign;
 use std::rc::Rc;
 
-const MAX_WIDTH: f64 = 1180.0;
-/// The parts of a wide stage that the ensemble and the tracks take.
-const PANEL_SHARE: f64 = 0.38;
+const MAX_WIDTH: f64 = 1120.0;
+/// The parts of a wide stage that the ensemble and the tracks take. The tracks also get what a row does not need.
+const PANEL_SHARE: f64 = 0.36;
 const FAN_SHARE: f64 = 0.13;
-/// The tracks and their labels also get what a row does not need.
-const ROW_WIDTH: f64 = 490.0;
+const MIN_PANEL_WIDTH: f64 = 350.0;
 /// So many brokers are drawn even if the stage has to scroll, and no more than `MAX_ROWS` on any stage.
 const MIN_ROWS: usize = 4;
 const MAX_ROWS: usize = 8;
@@ -99,24 +98,23 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
     let tracks;
     let panel_area;
     if viewport.is_narrow {
-        tracks = area.cut_right(Gutter::MIN_WIDTH);
+        tracks = area.cut_left(Gutter::MIN_WIDTH);
         panel_area = area.cut_top(above_list).cut_top(panel.height());
     } else {
         let width = area.w;
-        let column = area.cut_left(width * PANEL_SHARE);
+        let column = area.cut_left((width * PANEL_SHARE).max(MIN_PANEL_WIDTH));
         panel_area = Rect::around(column.middle(), column.w, panel.height());
-        tracks = area.cut_left((area.w - ROW_WIDTH).max(width * FAN_SHARE));
+        tracks = area.cut_left((area.w - brokers::wide_row_width(scene, list.row)).max(width * FAN_SHARE));
     }
     let shown = brokers::choose(scene, list.count);
-    let znode =
-        canvas.attribute_all(Place::ZooKeeper, |canvas| panel.draw(scene, canvas, panel_area, &shown));
+    canvas.attribute_all(Place::ZooKeeper, |canvas| panel.draw(scene, canvas, panel_area, &shown));
     if shown.len() < total {
         let text = canvas.stage.count("zookeeper.more", total - shown.len());
         let text =
             Shape::text(area.cut_bottom(list.remainder).middle(), text, canvas.fonts.small, Paint::Quiet);
         canvas.add("more brokers", Layer::Note, None, vec![text.centred()]);
     }
-    let mut ports = vec![(Place::ZooKeeper, Rect { x: panel_area.x, w: panel_area.w, ..znode })];
+    let mut ports = vec![(Place::ZooKeeper, panel_area.inset(0.0, panel_area.h / 4.0))];
     for (broker, row) in shown.iter().zip(area.rows(list.count, list.row, list.gap)) {
         brokers::draw(scene, &mut canvas, broker, row);
         ports.push((broker.id.into(), row));
@@ -130,7 +128,11 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
         }
         canvas.tracks = Rc::new(gutter);
     } else {
-        canvas.tracks = Rc::new(fan::Fan { area: tracks, ports });
+        let fan = fan::Fan { area: tracks, ports };
+        for broker in shown {
+            fan.draw_wire(scene, &mut canvas, broker);
+        }
+        canvas.tracks = Rc::new(fan);
     }
     canvas
 }
