@@ -11,7 +11,7 @@ use crate::picture::layout::{Fonts, line_height, space};
 use crate::picture::place::Place;
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::state::network;
-use crate::text::{bold_width_of, fit_bold};
+use crate::text::{bold_width_of, fit_bold, width_of};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;
@@ -104,11 +104,11 @@ impl CardForm {
             let size = if lines < 2 { SMALL_FIGURE } else { card.figure_size.min(area.h - space::LOOSE) };
             let column = if card.is_mirrored { inner.cut_right(size) } else { inner.cut_left(size) };
             let figure = Rect { y: column.y + space::NORMAL, h: size, ..column };
-            // The caret of a setting reaches into the gap.
+            // A badge or the caret of a setting reaches into the gap.
             if card.is_mirrored {
                 inner.cut_right(space::NORMAL + space::HAIR);
             } else {
-                inner.cut_left(space::NORMAL);
+                inner.cut_left(space::LOOSE);
             }
             let slot = inner.inset(0.0, space::HAIR).cut_bottom(fonts.label_height(lines.min(2)));
             inner.cut_top(space::TIGHT);
@@ -229,7 +229,10 @@ impl Card {
         let mut texts = if let CardForm::Low(_) = form {
             // A site's tag has taken the place beside the name.
             let beside = if scene.view.sites.is_empty() {
-                Rect { w: areas.title.w - space::LOOSE, ..areas.title }
+                let room = areas.title.w - space::LOOSE;
+                let needed = facts.first().map_or(0.0, |fact| width_of(&fact.text, fonts.small)).min(room);
+                let gap = if self.is_mirrored { room - needed } else { space::LOOSE };
+                Rect { x: areas.title.x + gap, w: needed, ..areas.title }
             } else {
                 Rect::default()
             };

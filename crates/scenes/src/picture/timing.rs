@@ -18,7 +18,7 @@ pub const fn motion_millis(beat: &Beat) -> f64 {
         Kind::Crash if loses_records(beat) => 2600.0,
         // Their change has several steps, which follow a message.
         Kind::Truncate => 3000.0,
-        Kind::Commit | Kind::Leader => 2200.0,
+        Kind::Commit | Kind::Leader | Kind::Ballot => 2200.0,
         Kind::Fence | Kind::Isr => 1800.0,
         Kind::Crash => 1500.0,
         Kind::Wait | Kind::Idle | Kind::Replicate | Kind::Reject | Kind::PreVote | Kind::ReadCheck => 2000.0,

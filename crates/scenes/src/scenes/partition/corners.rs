@@ -30,7 +30,7 @@ const DRAWN_SLIM_BELOW: f64 = 1200.0;
 /// The least width of a low card, in which every label fits on one line.
 pub(super) const CARD_WIDTH: f64 = 252.0;
 /// The width in which the controller has its leader and its ISR on one line.
-const CONTROL_CARD_WIDTH: f64 = 272.0;
+const CONTROL_CARD_WIDTH: f64 = 276.0;
 /// The distance between the wires of two cards.
 const STEP: f64 = 23.0;
 const PASSING: f64 = 12.0;
