@@ -22,6 +22,7 @@ pub(crate) mod links;
 pub(crate) mod meaning;
 mod numbered;
 pub(crate) mod phases;
+pub(crate) mod portrait;
 pub(crate) mod sites;
 pub(crate) mod slots;
 pub(crate) mod small_record;
