@@ -2,7 +2,7 @@
 
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::Canvas;
-use crate::picture::layout::{line_height, radius, space, stroke};
+use crate::picture::layout::{line_height, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::width_of;
@@ -68,7 +68,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, now: Time, lag: u64) {
     let fonts = canvas.fonts;
     let values: Vec<u64> = steps(canvas.stage.viewer.lag, now).chain([lag]).collect();
     let top = values.iter().copied().max().unwrap_or(0).max(LEAST_TOP);
-    let mut plot = area.inset(space::LOOSE, space::TIGHT);
+    let mut plot = area.inset(space::NORMAL, space::HAIR);
     let title = plot.cut_top(line_height(fonts.name) + space::NORMAL);
     let mut times = plot.cut_bottom(line_height(fonts.small) + space::SNUG);
     let scale = plot.cut_left(width_of(&top.to_string(), fonts.small) + space::SNUG);
@@ -77,7 +77,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, now: Time, lag: u64) {
     let paint = if lag > 0 { Paint::Bad } else { Paint::Ok };
     let small = |at: Point, text: String| Shape::text(at, text, fonts.small, Paint::Quiet);
     let mut shapes = vec![
-        Shape::rect(area, radius::CARD, Paint::Panel).edged(Paint::Line, stroke::THIN),
         Shape::text(title.at(0.0, 0.5), canvas.stage.count("lag.total", lag), fonts.name, paint)
             .bold()
             .fitted(title.w),
@@ -85,9 +84,10 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, area: Rect, now: Time, lag: u64) {
         small(times.at(0.0, 0.5), canvas.stage.count("lag.ago", WINDOW.0 / Span::secs(1).0)),
         small(times.at(1.0, 0.5), canvas.stage.text("lag.now")).aligned(1.0),
         Shape::curve(Curve::line(plot.at(0.0, 0.0), plot.at(1.0, 0.0)), Paint::Line, 1.0).dashed(),
-        Shape::curve(Curve::line(plot.at(0.0, 1.0), plot.at(1.0, 1.0)), Paint::Faint, 1.0),
+        Shape::curve(Curve::line(plot.at(0.0, 1.0), plot.at(1.0, 1.0)), Paint::Faint, stroke::THIN),
     ];
     for step in 1..values.len() {
+        let paint = if values[step - 1] + values[step] > 0 { Paint::Bad } else { Paint::Ok };
         shapes.push(Shape::curve(Curve::bends(&[point(step - 1), point(step)]), paint, stroke::MEDIUM));
     }
     shapes.push(Shape::rect(Rect::around(point(values.len() - 1), DOT, DOT), DOT / 2.0, paint));

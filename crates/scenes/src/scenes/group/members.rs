@@ -1,21 +1,29 @@
-//! The coordinator, the group's frame with its members, and the consumers outside it.
+//! The coordinator, the group's area with its members, and the consumers outside it.
 
-use super::layout::{Density, Layout};
+use super::layout::{Areas, GroupAreas, Layout};
 use super::state::{self, Group};
 use super::tracks::GroupTracks;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::card::Card;
+use crate::parts::card::{self, Card};
 use crate::parts::facts::Fact;
+use crate::parts::figure::{Figure, Kind};
+use crate::parts::ground::{self, Membership};
+use crate::parts::slots::Align;
+use crate::parts::wires::Current;
 use crate::parts::{self, clients};
-use crate::picture::layout::{radius, space, stroke};
+use crate::picture::layout::{radius, space};
 use crate::picture::place::Place;
-use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::state::network;
+use crate::picture::{Form, Hit, Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::client::membership::Phase;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{ConsumerView, GroupMemberView, Health};
+
+/// The height of the bar below a member that is processing a batch.
+const BAR_HEIGHT: f64 = 4.0;
+/// The width of the sign between two phases.
+const CHEVRON_WIDTH: f64 = 16.0;
 
 /// A step of a rebalance, and the states of the group that belong to it.
 struct Step {
@@ -37,33 +45,24 @@ pub(super) fn draw(
     canvas: &mut Canvas<'_>,
     group: &Group<'_>,
     layout: &Layout,
-    mut column: Rect,
+    areas: &Areas,
     tracks: &mut GroupTracks,
 ) {
-    let Density { member: height, gap, .. } = layout.density;
-    let top = column.cut_top(layout.card_height(column.w));
-    coordinator(scene, canvas, group, layout, top);
-    if let Some(broker) = group.coordinator {
-        tracks.connect_coordinator(broker.id, top);
-    }
-    column.cut_top(gap);
-
+    coordinator(scene, canvas, group, layout, areas.coordinator, tracks);
     let (members, outsiders): (Vec<&ConsumerView>, Vec<_>) =
         group.consumers.iter().partition(|consumer| group.contains(consumer));
-    let margin = if canvas.narrow { stroke::THICK } else { space::NORMAL };
-    let mut inner = column.inset(margin, 0.0);
-    let title = inner.cut_top(layout.title_height()).inset(space::SNUG, 0.0);
-    if let Some(height) = layout.phases_height() {
-        phases(canvas, group, inner.cut_top(height).cut_top(canvas.fonts.label_height(1)));
+    area(canvas, group, &layout.group(areas.members, members.len()));
+    for (index, consumer) in members.iter().chain(&outsiders).enumerate() {
+        let body = layout.consumer(areas.members, index, index < members.len());
+        let (disc, ring) = member(scene, canvas, group, layout, consumer, body);
+        tracks.connect_member(consumer.id, disc, ring);
     }
-    let inside = inner.cut_top(members.len() as f64 * (height + gap));
-    frame(canvas, group, Rect { h: inside.bottom() - column.y, ..column }, title);
-    inner.cut_top(2.0 * gap);
-    for (consumers, mut area) in [(members, inside), (outsiders, inner)] {
-        for consumer in consumers {
-            let body = area.cut_top(height + gap).cut_top(height);
-            member(scene, canvas, group, layout, consumer, body);
-            tracks.connect_member(consumer.id, body);
+    let has_coordinator = group.coordinator.is_some_and(|broker| broker.health == Health::Up);
+    // A phone has no room for wires that stay.
+    for consumer in members {
+        if !canvas.narrow && group.member(consumer).is_some() {
+            let is_live = has_coordinator && state::is_running(scene, consumer);
+            tracks.draw_session(canvas, consumer.id, if is_live { Current::Plain } else { Current::Dead });
         }
     }
 }
@@ -73,48 +72,50 @@ fn coordinator(
     canvas: &mut Canvas<'_>,
     group: &Group<'_>,
     layout: &Layout,
-    area: Rect,
+    body: Rect,
+    tracks: &mut GroupTracks,
 ) {
     let Some(broker) = group.coordinator else {
-        let shapes = vec![
-            Shape::rect(area, radius::CARD, Paint::None).edged(Paint::Faint, stroke::THIN).dashed(),
-            Shape::text(
-                area.middle(),
-                canvas.stage.text("group.no-coordinator"),
-                canvas.fonts.small,
-                Paint::Quiet,
-            )
-            .centred(),
-        ];
+        let size = canvas.fonts.small;
+        let figure = layout.header(body, 0.0).figure;
+        let mut shapes = Figure { is_idle: true, ..Figure::new(Kind::Broker) }.shapes(figure, size);
+        let end = figure.at(0.0, 0.5).by(-space::NORMAL, 0.0);
+        shapes.push(
+            Shape::text(end, canvas.stage.text("group.no-coordinator"), size, Paint::Quiet).aligned(1.0),
+        );
         return canvas.add("no coordinator", Layer::Front, None, shapes);
     };
     let mut card = Card::new(broker.id, broker.health, canvas.name(broker.id), parts::tone(broker.id));
     card.facts.push(Fact::new(canvas.stage.text("group.coordinator"), Paint::Ink));
-    if layout.phases_height().is_none() {
+    if !layout.has_phases() {
         let current = steps(group).iter().find(|step| step.states.contains(&group.state()));
         card.facts.extend(current.map(|step| Fact::new(canvas.stage.text(step.key), Paint::Quiet)));
     }
-    layout.draw_card(scene, canvas, card, area);
+    tracks.connect_coordinator(broker.id, super::header(scene, canvas, layout, card, body));
 }
 
-fn frame(canvas: &mut Canvas<'_>, group: &Group<'_>, area: Rect, line: Rect) {
-    let (ground, tone) = match group.state() {
-        "Stable" => (Paint::OkBed, Paint::Ok),
+/// The group's area with its name and phases. It changes its colour for as long as a rebalance lasts.
+fn area(canvas: &mut Canvas<'_>, group: &Group<'_>, areas: &GroupAreas) {
+    let mut usual = ground::area(areas.ground, Membership::Group);
+    if canvas.narrow {
+        usual.form = Form::Box(areas.ground, radius::SHELF);
+    }
+    let (fill, tone) = match group.state() {
+        "Stable" => (usual.fill, Paint::Consumer),
         _ if group.is_empty() => (Paint::Bed, Paint::Quiet),
-        _ => (Paint::LeadBed, Paint::Lead),
+        _ => (Paint::WARNING_BED, Paint::WARNING),
     };
-    canvas.add(
-        "group",
-        Layer::Ground,
-        None,
-        vec![Shape::rect(area, radius::CARD, ground).edged(tone, stroke::THIN)],
-    );
-    let size = canvas.fonts.text;
+    canvas.add("group", Layer::Ground, None, vec![Shape { fill, stroke: (tone, usual.stroke.1), ..usual }]);
+    let line = areas.title;
+    let size = if canvas.narrow { canvas.fonts.text } else { canvas.fonts.name };
     let title = canvas.stage.count("group", group.name);
     let text = if bold_width_of(&title, size) <= line.w { &title } else { group.name.as_str() };
-    let name = Shape::text(line.at(0.0, 0.5), text, size, tone).bold().fitted(line.w);
+    let name = Shape::text(line.at(0.0, 0.55), text, size, tone).bold().fitted(line.w);
     canvas.add("group name", Layer::Front, None, vec![name]);
     canvas.target(Hit::Group(group.name), line.grow(space::HAIR), title);
+    if let Some(line) = areas.phases {
+        phases(canvas, group, line, tone);
+    }
 }
 
 fn steps(group: &Group<'_>) -> &'static [Step] {
@@ -122,7 +123,7 @@ fn steps(group: &Group<'_>) -> &'static [Step] {
 }
 
 /// The steps of a rebalance. The narrow layout has only the current one.
-fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
+fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect, tone: Paint) {
     let size = canvas.fonts.small;
     let lacks_coordinator = group.coordinator.is_some_and(|broker| broker.health == Health::Down);
     if lacks_coordinator || group.is_empty() {
@@ -131,9 +132,10 @@ fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
         } else {
             ("group.empty", Paint::Quiet)
         };
-        let text = Shape::text(line.inset(space::SNUG, 0.0).at(0.0, 0.5), canvas.stage.text(key), size, ink);
+        let text = Shape::text(line.at(0.0, 0.5), canvas.stage.text(key), size, ink);
         return canvas.add("no phase", Layer::Front, None, vec![text]);
     }
+    line.cut_left(-space::TIGHT);
     for (index, step) in steps(group).iter().enumerate() {
         let is_current = step.states.contains(&group.state());
         if canvas.narrow && !is_current {
@@ -141,13 +143,15 @@ fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
         }
         let mut shapes = Vec::new();
         if index > 0 && !canvas.narrow {
-            shapes.push(Shape::text(line.cut_left(space::WIDE).middle(), "›", size, Paint::Quiet).centred());
+            shapes
+                .push(Shape::text(line.cut_left(CHEVRON_WIDTH).middle(), "›", size, Paint::Quiet).centred());
         }
         let text = canvas.stage.text(step.key);
         let area = line.cut_left(bold_width_of(&text, size) + 2.0 * space::NORMAL);
         let ink = if is_current { Paint::Panel } else { Paint::Quiet };
-        shapes.push(Shape::rect(area, radius::RECORD, if is_current { Paint::Ink } else { Paint::Panel }));
-        shapes.push(Shape::text(area.middle(), text, size, ink).bold().centred());
+        shapes.push(Shape::rect(area, area.h / 2.0, tone).faded(f64::from(u8::from(is_current))));
+        let name = Shape::text(area.middle(), text, size, ink).centred();
+        shapes.push(if is_current { name.bold() } else { name });
         canvas.add(format!("phase {index} {}", step.key), Layer::Front, None, shapes);
         canvas.omit();
         if is_current {
@@ -157,6 +161,7 @@ fn phases(canvas: &mut Canvas<'_>, group: &Group<'_>, mut line: Rect) {
     }
 }
 
+/// Draws a consumer, and returns the squares of its disc and its session ring.
 fn member(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
@@ -164,10 +169,10 @@ fn member(
     layout: &Layout,
     consumer: &ConsumerView,
     body: Rect,
-) {
+) -> (Rect, Rect) {
     let id = consumer.id;
     let mut card = clients::client(scene, canvas, id, consumer.health);
-    if card.facts.is_empty() && consumer.health == Health::Up && !network::is_isolated(scene.view, id) {
+    if card.facts.is_empty() && state::is_running(scene, consumer) {
         card.facts.push(activity(canvas, group, consumer));
     }
     // It includes the partitions that the consumer had earlier.
@@ -175,11 +180,19 @@ fn member(
         .or_brief(canvas.stage.count("has-read", consumer.consumed));
     card.facts.extend(clients::since_start(scene, canvas, consumer, total));
     let (areas, ring) = layout.member(body);
+    let disc = areas.figure;
+    if let Some((fraction, paint)) = card.progress.take() {
+        let above = if canvas.narrow { areas.slot.inset(space::NORMAL, space::TIGHT) } else { disc };
+        let track = Rect { y: above.bottom() + space::TIGHT, h: BAR_HEIGHT, ..above };
+        card::bar(canvas, id.into(), track, fraction, paint);
+    }
     card.draw_in(scene, canvas, body, areas);
+    canvas.align_last_slot(Align::BottomLeft);
     let (health, _) = parts::condition(canvas, Some(id), consumer.health);
     let session = group.member(consumer).map(|member| session_left(member, scene.time));
     let shapes = parts::vitals(canvas, id, health, ring.middle(), ring.w / 2.0, session);
     canvas.add(format!("session {id}"), Layer::Front, Some(id), shapes);
+    (disc, ring)
 }
 
 /// What a running consumer is doing.
@@ -191,7 +204,7 @@ fn activity(canvas: &Canvas<'_>, group: &Group<'_>, consumer: &ConsumerView) -> 
         return Fact::new(canvas.stage.text("member.outside"), Paint::Quiet);
     }
     if matches!(state::phase(consumer), Some(Phase::Joining | Phase::Syncing)) {
-        return Fact::new(canvas.stage.text("member.waiting"), Paint::Lead);
+        return Fact::new(canvas.stage.text("member.waiting"), Paint::WARNING);
     }
     let owned = consumer.membership.as_ref().map_or(&[][..], |membership| &membership.owned);
     let paint = if owned.is_empty() { Paint::Quiet } else { Paint::Consumer };

@@ -1,9 +1,9 @@
 //! The Group scene: partitions with their committed offset and lag, the members, and their coordinator.
 //!
 //! ```text
-//! producer  ──┐    coordinator <─┐
-//! partition <─┘ ╭─ member ───────┤
-//! partition ────╯  member ───────┘
+//!     producer ●       coordinator ■─╮
+//! partition <──╯                     │
+//! partition ─────> ● member        ♥─╯
 //! ```
 
 pub(crate) mod lag;
@@ -14,8 +14,11 @@ mod record;
 mod state;
 mod tracks;
 
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::clients;
+use crate::parts::card::Card;
+use crate::parts::slots::Align;
+use crate::parts::{clients, portrait};
 use crate::picture::place::Place;
 use kraftscope_core::id::Text;
 use layout::Layout;
@@ -28,18 +31,17 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
     let layout = Layout::choose(scene, &group);
     let mut canvas = Canvas::new(scene, layout.height());
     let areas = layout.arrange(canvas.area);
-    let mut tracks = GroupTracks::new(areas.assignments, areas.gutter);
+    let mut tracks = GroupTracks::new(areas.gutter, layout.has_ruler());
 
     if let Some(producer) = group.producer {
         let card = clients::producer(scene, &canvas, producer);
-        layout.draw_card(scene, &mut canvas, card, areas.producer);
-        tracks.connect_producer(producer.id, areas.producer);
+        tracks.connect_producer(producer.id, header(scene, &mut canvas, &layout, card, areas.producer));
     }
-    members::draw(scene, &mut canvas, &group, &layout, areas.members, &mut tracks);
+    members::draw(scene, &mut canvas, &group, &layout, &areas, &mut tracks);
     for (row, area) in group.rows.iter().zip(layout.rows(areas.partitions)) {
         partitions::draw(scene, &mut canvas, row, area);
-        tracks.connect_partition(&canvas, row, area.port());
-        // The arrow of a partition that is given up takes the place of its line.
+        tracks.connect_partition(&canvas, row, area.shelf);
+        // The arrow of a partition that is given up takes the place of its wire.
         let place = Place::Partition(row.view.partition);
         if !scene.is_after || scene.script.messages.iter().all(|message| message.trip.to != place) {
             tracks.draw_assignment(&mut canvas, row);
@@ -52,4 +54,12 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, name: Text) -> Canvas<'a> {
     }
     canvas.tracks = Rc::new(tracks);
     canvas
+}
+
+/// Draws the producer or the coordinator, and returns the square of its figure.
+fn header(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, layout: &Layout, card: Card, body: Rect) -> Rect {
+    let areas = layout.header(body, portrait::title_width(scene, canvas, &card));
+    let figure = areas.figure;
+    portrait::draw(scene, canvas, card, body, areas, Align::Right);
+    figure
 }

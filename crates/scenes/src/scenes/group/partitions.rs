@@ -1,4 +1,5 @@
-//! A partition's row: its latest offsets, the group's committed offset, and the lag up to the high watermark.
+//! A partition's row: its latest records on a shelf, the bookmark of the group's committed offset,
+//! and the lag up to the high watermark.
 
 use super::layout::{RowAreas, SlotPosition};
 use super::record::{Record, Status};
@@ -8,32 +9,38 @@ use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::columns::{self, Columns};
 use crate::parts::facts::{self, Fact};
 use crate::parts::slots::Align;
-use crate::parts::{self, Look, card};
+use crate::parts::{self, Look, card, ground};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::{network, partitions};
-use crate::text::{bold_width_of, fit_partition, width_of};
+use crate::text::{bold_width_of, fit_number, fit_partition, width_of};
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{Health, ReplicaView};
 use kraftscope_tutorials::Sign;
 
 /// The least distance from one record to the next.
-const WIDE_PITCH: f64 = 52.0;
+const WIDE_PITCH: f64 = 58.0;
 const NARROW_PITCH: f64 = 34.0;
+const MAX_RECORDS: u64 = 12;
+/// A ribbon with a notch at its lower end.
+const BOOKMARK: &str = "M-7-11H7V13L0 7-7 13Z";
+/// The space that a bookmark needs on either side of its middle.
+const BOOKMARK_REACH: f64 = 12.0;
 
 /// The offsets that a row shows.
 #[derive(Clone, Copy)]
 struct Ruler {
     area: Rect,
+    shelf: Rect,
     columns: Columns,
 }
 
 impl Ruler {
-    fn ending_at(end: Offset, records: Rect, min_pitch: f64) -> Ruler {
-        let area = records.inset(-space::HAIR, 0.0);
-        let count = ((area.w / min_pitch) as u64).clamp(2, crate::CELLS.into());
-        Ruler { area, columns: Columns::new(end.0.saturating_sub(count), count) }
+    fn ending_at(end: Offset, areas: RowAreas, min_pitch: f64) -> Ruler {
+        let area = areas.records.inset(-space::HAIR, 0.0);
+        let count = ((area.w / min_pitch) as u64).clamp(2, MAX_RECORDS);
+        Ruler { area, shelf: areas.shelf, columns: Columns::new(end.0.saturating_sub(count), count) }
     }
 
     /// Whether an offset has scrolled out of view.
@@ -48,18 +55,14 @@ impl Ruler {
     }
 
     fn cell(self, offset: Offset) -> Rect {
-        Rect { x: self.x(offset), w: self.area.w / self.columns.count() as f64, ..self.area }
-            .inset(stroke::MEDIUM, 0.0)
+        let pitch = self.area.w / self.columns.count() as f64;
+        Rect { x: self.x(offset), w: pitch, ..self.area }.inset(stroke::THICK.min(pitch / 19.0), 0.0)
     }
 
-    /// A line before an offset, from this fraction of the row's height down.
-    fn marker(self, offset: Offset, top: f64, paint: Paint) -> Shape {
-        let line = Rect { x: self.x(offset), ..self.area };
-        Shape::curve(
-            Curve::line(line.at(0.0, top), line.at(0.0, 1.0).by(0.0, space::HAIR)),
-            paint,
-            stroke::THICK,
-        )
+    /// A line before an offset, between these fractions of the shelf's height.
+    fn marker(self, offset: Offset, top: f64, bottom: f64, paint: Paint) -> Shape {
+        let line = Rect { x: self.x(offset), ..self.shelf };
+        Shape::curve(Curve::line(line.at(0.0, top), line.at(0.0, bottom)), paint, stroke::THICK)
     }
 }
 
@@ -67,8 +70,8 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     let partition = row.view.partition;
     let place = Place::Partition(partition);
     let health = row.view.shown().map_or(Health::Up, |copy| scene.health(partition, copy));
-    canvas.add(format!("row {place}"), Layer::Body, None, vec![parts::body(areas.body, health)]);
-    card::anchor(canvas, place, areas.body, &[]);
+    canvas.add(format!("row {place}"), Layer::Body, None, vec![ground::shelf(areas.shelf, health)]);
+    card::anchor(canvas, place, areas.shelf, &[]);
     canvas.reserve_slot(place, areas.slot, Align::Right);
     for copy in &row.view.copies {
         canvas.alias(Place::replica(partition, copy.broker), place);
@@ -76,10 +79,9 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     title(scene, canvas, row, areas);
     let Some(copy) = row.view.shown() else { return };
     let end = partitions::framed(scene.framing, row.view).shown().unwrap_or(copy).log.end;
-    let mut ruler =
-        Ruler::ending_at(end, areas.records, if canvas.narrow { NARROW_PITCH } else { WIDE_PITCH });
+    let mut ruler = Ruler::ending_at(end, areas, if canvas.narrow { NARROW_PITCH } else { WIDE_PITCH });
     ruler.columns = ruler.columns.with_pin(scene, partition);
-    records(scene, canvas, row, copy, ruler);
+    records(scene, canvas, row, copy, ruler, areas.ruler);
     markers(scene, canvas, row, ruler);
 
     let texts = progress(canvas, row, ruler, areas.progress);
@@ -96,11 +98,15 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
             end,
             canvas.stage.count(wording, row.skipped.end.0 - row.skipped.start.0),
             canvas.fonts.small,
-            Paint::Lead,
+            Paint::WARNING,
         );
         canvas.add_idle(place, vec![key.aligned(1.0)]);
     } else if scene.shows(Sign::HighWatermark) {
-        canvas.add_idle(place, legend(canvas, partitions::high_watermark(row.view), areas.slot));
+        let hw = partitions::high_watermark(row.view);
+        let is_above = areas.slot_position == SlotPosition::BesideTitle && areas.ruler.is_some();
+        let shapes =
+            if is_above { flag(canvas, hw, ruler, areas.slot) } else { legend(canvas, hw, areas.slot) };
+        canvas.add_idle(place, shapes);
     }
 }
 
@@ -109,13 +115,18 @@ fn title(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, areas: R
     let partition = row.view.partition;
     let place = Place::Partition(partition);
     let mut line = areas.title;
+    let mut room = line.w;
     if areas.slot_position == SlotPosition::BesideTitle {
+        room -= areas.slot.w;
         line = line.cut_top(areas.slot.h);
-        line.cut_right(areas.slot.w);
+        // While the slot is empty, it has the legend or the number of skipped records.
+        if scene.shows(Sign::HighWatermark) || !row.skipped.is_empty() {
+            line.cut_right(areas.slot.w);
+        }
     }
     let size = if canvas.narrow { canvas.fonts.text } else { canvas.fonts.name };
     let name = canvas.stage.words.partition(partition);
-    let text = fit_partition(&name, line.w, size);
+    let text = fit_partition(&name, room, size);
     let area = line.cut_left(bold_width_of(&text, size) + space::NORMAL);
     canvas.target(Hit::Partition(partition), areas.body, name);
     canvas.add(
@@ -145,7 +156,14 @@ fn location(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, copy: &ReplicaView) -> F
         .or_brief(broker)
 }
 
-fn records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, copy: &ReplicaView, ruler: Ruler) {
+fn records(
+    scene: &Scene<'_, '_>,
+    canvas: &mut Canvas<'_>,
+    row: &Row<'_>,
+    copy: &ReplicaView,
+    ruler: Ruler,
+    numbers: Option<Rect>,
+) {
     let replica = Replica { partition: row.view.partition, broker: copy.broker };
     let place = Place::Partition(replica.partition);
     if copy.log.start.0 < ruler.columns.first {
@@ -155,6 +173,13 @@ fn records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, copy: 
     for offset in ruler.columns.offsets() {
         let area = ruler.cell(offset);
         canvas.cells.push(Cell { replica, offset, area });
+        if let Some(line) = numbers.filter(|_| offset <= copy.log.end) {
+            let size = canvas.fonts.small;
+            let at = Point::new(area.middle().x, line.middle().y - 1.0);
+            let number = Shape::text(at, fit_number(&offset.to_string(), area.w, size), size, Paint::Quiet);
+            canvas.add(format!("offset {place} {offset}"), Layer::Note, None, vec![number.centred()]);
+            canvas.omit();
+        }
         if canvas.removed.contains(&(replica, offset)) {
             continue;
         }
@@ -167,10 +192,11 @@ fn records(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, copy: 
                 diverged: false,
             };
             let record = Record { offset, cell, look, status: Status::of(row, offset) };
-            canvas.add(key, Layer::Record, Some(copy.broker), record.shapes(canvas, area));
+            canvas.add(key, Layer::Record, Some(copy.broker), record.shapes(canvas, area, numbers.is_some()));
             canvas.explain_at(place, offset, |canvas| record.describe(canvas));
-        } else {
-            let outline = Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, 1.0).dashed();
+        } else if offset <= copy.log.end {
+            let outline =
+                Shape::rect(area, radius::RECORD, Paint::None).edged(Paint::Line, stroke::THIN).dashed();
             canvas.add(key, Layer::Record, Some(copy.broker), vec![outline]);
         }
     }
@@ -195,60 +221,85 @@ pub(crate) fn partition_parcel(
     ]
 }
 
-/// The lines of the high watermark and the committed offset, and the bracket between them.
+/// The line of the high watermark, the bookmark of the committed offset, and the lag between them.
 fn markers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>, ruler: Ruler) {
     let place = Place::Partition(row.view.partition);
     let hw = partitions::high_watermark(row.view);
     let shows_hw = scene.shows(Sign::HighWatermark);
     if shows_hw {
-        canvas.add(format!("hw {place}"), Layer::Note, None, vec![ruler.marker(hw, 0.0, Paint::Ink)]);
+        // Where the two meet, the line ends above the bookmark.
+        let bottom = if row.committed == Some(hw) { 0.6 } else { 1.0 };
+        canvas.add(
+            format!("hw {place}"),
+            Layer::Trail,
+            None,
+            vec![ruler.marker(hw, 0.0, bottom, Paint::Ink)],
+        );
         canvas.explain(place, |canvas| canvas.stage.count("hw", hw));
     }
     if let Some(committed) = row.committed {
-        // Where the two lines meet, each has one half.
-        let top = if shows_hw && committed == hw { 0.5 } else { 0.0 };
         let opacity = if ruler.is_past(committed) { 0.0 } else { 1.0 };
-        let line = ruler.marker(committed, top, Paint::Consumer).faded(opacity);
-        canvas.add(format!("committed {place}"), Layer::Marker, None, vec![line]);
+        let (scale, drop) = if canvas.narrow { (0.55, space::HAIR) } else { (1.0, space::NORMAL) };
+        let at = Point::new(ruler.x(committed), ruler.shelf.bottom() + drop);
+        let shapes = [
+            ruler.marker(committed, 0.0, 1.0, Paint::Consumer),
+            Shape::icon(BOOKMARK, at, scale, Paint::Consumer),
+        ];
+        canvas.add(
+            format!("committed {place}"),
+            Layer::Marker,
+            None,
+            shapes.map(|shape| shape.faded(opacity)).into(),
+        );
     }
     let from = row.committed.unwrap_or(row.position);
     if row.lag > 0 && hw.0 > ruler.columns.first {
-        let y = ruler.area.bottom() + space::TIGHT;
-        let left = Point::new(ruler.x(from) + space::TIGHT, y);
-        let right = Point::new(ruler.x(hw) - space::TIGHT, y);
-        // A bracket that starts out of view is open there.
-        let start =
-            if ruler.is_past(from) { left.by(-space::TIGHT, 0.0) } else { left.by(0.0, -space::TIGHT) };
-        let bracket = Curve::bends(&[start, left, right, right.by(0.0, -space::TIGHT)]);
+        let y = ruler.shelf.bottom();
+        let span = Curve::line(Point::new(ruler.x(from), y), Point::new(ruler.x(hw), y));
         canvas.add(
             format!("lag {place}"),
-            Layer::Marker,
+            Layer::Note,
             None,
-            vec![Shape::curve(bracket, Paint::Bad, stroke::THIN)],
+            vec![Shape::curve(span, Paint::Bad, stroke::THICK)],
         );
     }
 }
 
-/// The committed offset and the lag in words, each as near to its marker as the other allows.
+/// The committed offset in words next to its bookmark, and the lag below the records that it counts.
 fn progress(canvas: &Canvas<'_>, row: &Row<'_>, ruler: Ruler, mut area: Rect) -> Vec<Shape> {
     let size = canvas.fonts.small;
-    let mut line = area.cut_bottom(line_height(size));
+    let mut after = area.cut_bottom(line_height(size) + if canvas.narrow { 0.0 } else { space::HAIR });
     let from = ruler.x(row.committed.unwrap_or(row.position));
     let lag = if row.lag > 0 { canvas.stage.count("lag", row.lag) } else { String::new() };
-    let lag_width = bold_width_of(&lag, size);
+    let lag_width = if row.lag > 0 { bold_width_of(&lag, size) } else { -space::NORMAL };
+    let (end, gap) = if canvas.narrow {
+        // The bookmark is small there, and the words can pass below it.
+        let room = after.w - lag_width - space::NORMAL;
+        let text = row.committed.and_then(|offset| committed_text(canvas, offset, ruler, room));
+        ((from - after.x).min(room).max(bold_width_of(&text.unwrap_or_default(), size)), space::NORMAL)
+    } else if row.committed.is_some_and(|offset| ruler.is_past(offset)) {
+        (0.0, 0.0)
+    } else {
+        (from - BOOKMARK_REACH - after.x, 2.0 * BOOKMARK_REACH)
+    };
+    let mut before = after.cut_left(end);
+    after.cut_left(gap);
+    let lag_area =
+        (lag_width > after.w + 1.0).then(|| before.cut_right(lag_width + space::NORMAL).cut_right(lag_width));
+    let available = before.w.max(after.w - lag_width - space::NORMAL);
     let mut texts = Vec::new();
-    let available = if row.lag > 0 { line.w - lag_width - space::NORMAL } else { line.w };
     if let Some(text) = row.committed.and_then(|offset| committed_text(canvas, offset, ruler, available)) {
         let width = bold_width_of(&text, size);
-        line.cut_left((from - line.x).clamp(width, available) - width);
-        texts.push(
-            Shape::text(line.cut_left(width + space::NORMAL).at(0.0, 0.5), text, size, Paint::Consumer)
-                .bold(),
-        );
+        let area =
+            if width <= before.w { before.cut_right(width) } else { after.cut_left(width + space::NORMAL) };
+        texts.push(Shape::text(area.at(0.0, 0.5), text, size, Paint::Consumer).bold());
     }
     if row.lag > 0 {
         let centre = f64::midpoint(from, ruler.x(partitions::high_watermark(row.view)));
-        let at = line.inset(lag_width / 2.0, 0.0).nearest(Point::new(centre, line.middle().y));
+        let at = lag_area
+            .unwrap_or(after)
+            .inset(lag_width / 2.0, 0.0)
+            .nearest(Point::new(centre, after.middle().y));
         texts.push(Shape::text(at, lag, size, Paint::Bad).bold().centred());
     }
     texts
@@ -264,6 +315,21 @@ fn committed_text(canvas: &Canvas<'_>, offset: Offset, ruler: Ruler, width: f64)
     ];
     let mut texts = wordings.into_iter().map(|wording| format!("{arrow}{wording}"));
     texts.find(|text| bold_width_of(text, canvas.fonts.small) <= width)
+}
+
+/// The high watermark's name, at the top of its line if that is below the slot. Above a ruler, a sample of the line
+/// would seem to mark an offset.
+fn flag(canvas: &Canvas<'_>, hw: Offset, ruler: Ruler, slot: Rect) -> Vec<Shape> {
+    let size = canvas.fonts.small;
+    let text = canvas.stage.count("hw", hw);
+    let x = ruler.x(hw);
+    let is_attached = x - space::SNUG - width_of(&text, size) >= slot.x;
+    let end = Point::new(if is_attached { x - space::SNUG } else { slot.right() }, slot.middle().y);
+    let pole = Curve::line(Point::new(x, ruler.shelf.y), Point::new(x, slot.y + space::TIGHT));
+    vec![
+        Shape::curve(pole, Paint::Ink, stroke::THIN).faded(f64::from(u8::from(is_attached))),
+        Shape::text(end, text, size, Paint::Ink).aligned(1.0),
+    ]
 }
 
 /// A sample of the high watermark's line, with its name.

@@ -13,7 +13,7 @@ use kraftscope_core::view::CellView;
 use kraftscope_tutorials::Sign;
 
 /// A record that was read is paler, but not grey: grey is dead.
-const READ_OPACITY: f64 = 0.4;
+const READ_OPACITY: f64 = 0.45;
 
 pub(super) struct Record<'r> {
     pub(super) offset: Offset,
@@ -43,19 +43,22 @@ impl Status {
 }
 
 impl Record<'_> {
-    pub(super) fn shapes(&self, canvas: &Canvas<'_>, area: Rect) -> Vec<Shape> {
+    /// Below a ruler, it needs no offset of its own.
+    pub(super) fn shapes(&self, canvas: &Canvas<'_>, area: Rect, has_ruler: bool) -> Vec<Shape> {
         let layer = |paint| Shape::rect(area, radius::RECORD, paint);
         let colour = if self.look.offline { Paint::Line } else { Paint::Record(0) };
         let (ground, ink) = match self.status {
             Status::Unread => (layer(colour), Paint::Ink),
             Status::Read => (layer(colour).faded(READ_OPACITY), Paint::Quiet),
-            Status::Skipped => (layer(Paint::LeadBed), Paint::Lead),
+            Status::Skipped => (layer(Paint::WARNING_BED), Paint::WARNING),
         };
         let is_unread = self.status == Status::Unread;
         let outline = layer(Paint::Hatch).edged(Paint::Blue, stroke::THIN);
         let hatch = outline.faded(f64::from(u8::from(self.is_hatched(canvas))));
-        let [number, name] = self.texts(canvas, area, ink);
-        vec![ground, hatch, if is_unread { number.bold() } else { number }, name]
+        let [first, second] =
+            if has_ruler { self.name(canvas, area, ink) } else { self.texts(canvas, area, ink) };
+        let is_bold = is_unread && first.clone().bold().text_area().is_some_and(|text| text.w < area.w);
+        vec![ground, hatch, if is_bold { first.bold() } else { first }, second]
     }
 
     pub(super) fn describe(&self, canvas: &Canvas<'_>) -> String {
@@ -74,6 +77,16 @@ impl Record<'_> {
         self.status == Status::Unread
             && !self.look.committed
             && !canvas.stage.hidden.contains(&Sign::HighWatermark)
+    }
+
+    /// Its name in other scenes, and an empty text in place of a second line.
+    fn name(&self, canvas: &Canvas<'_>, area: Rect, ink: Paint) -> [Shape; 2] {
+        let fonts = canvas.fonts;
+        let name = self.cell.map(|cell| record_name(canvas.stage, cell)).unwrap_or_default();
+        let size =
+            if width_of(&name, fonts.text) + space::TIGHT <= area.w { fonts.text } else { fonts.small };
+        [fit_number(&name, area.w, size), String::new()]
+            .map(|text| Shape::text(area.middle(), text, size, ink).centred().fitted(area.w))
     }
 
     /// The offset, which is what a group commits, and below it the record's name in other scenes, if that fits.

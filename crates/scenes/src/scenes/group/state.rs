@@ -35,6 +35,8 @@ pub(super) struct Row<'v> {
     pub(super) assignee: Option<NodeId>,
     /// Whether the owner is reading it, however slowly.
     pub(super) is_read: bool,
+    /// Whether the owner runs and has a network, even if it does not poll.
+    pub(super) is_owner_running: bool,
     pub(super) committed: Option<Offset>,
     /// The first unread offset.
     pub(super) position: Offset,
@@ -156,6 +158,7 @@ impl<'v> Row<'v> {
             owner: owner.map(|owner| owner.id),
             assignee,
             is_read: owner.is_some_and(|owner| is_reading(scene, owner)),
+            is_owner_running: owner.is_some_and(|owner| is_running(scene, owner)),
             committed,
             position,
             skipped: skipped.find(|entry| entry.0 == partition).map(|entry| entry.1).unwrap_or_default(),
@@ -170,5 +173,10 @@ fn offset_in(offsets: &[(TopicPartition, Offset)], partition: TopicPartition) ->
 
 fn is_reading(scene: &Scene<'_, '_>, consumer: &ConsumerView) -> bool {
     let is_blocked = consumer.busy_since.is_some() && !clients::is_processing(scene, consumer.id);
-    consumer.health == Health::Up && !is_blocked && !network::is_isolated(scene.view, consumer.id)
+    is_running(scene, consumer) && !is_blocked
+}
+
+/// Whether a consumer runs and has a network.
+pub(super) fn is_running(scene: &Scene<'_, '_>, consumer: &ConsumerView) -> bool {
+    consumer.health == Health::Up && !network::is_isolated(scene.view, consumer.id)
 }
