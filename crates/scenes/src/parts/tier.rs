@@ -1,10 +1,13 @@
-//! The remote tier of a partition: the state of the object store, and a box for each remote segment.
+//! The remote tier of a partition: the object store's figure, and a shelf with a box for each remote segment.
+//!
+//! Its name and state are below the shelf, so that segments can arrive from above.
 
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{Figure, Kind};
 use crate::parts::slots::Align;
-use crate::parts::{self, card};
+use crate::parts::{self, card, ground};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Records, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -13,14 +16,13 @@ use crate::text::bold_width_of;
 use kraftscope_core::id::Offset;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{
-    ClusterView, LogView, PartitionView, RemoteSegmentView, SegmentState, StoreCondition,
+    ClusterView, Health, LogView, PartitionView, RemoteSegmentView, SegmentState, StoreCondition,
 };
 use kraftscope_tutorials::Sign;
 
 /// The symbol for the remote tier.
 pub(crate) const CLOUD: &str = "M-7 7A5 5 0 0 1-7-3A7 7 0 0 1 6-3A5 5 0 0 1 7 7Z";
-/// The width of that symbol, and the height of a record in which it has its full size.
-const CLOUD_WIDTH: f64 = 24.0;
+/// The height of a record in which that symbol has its full size.
 const CLOUD_CELL_HEIGHT: f64 = 40.0;
 /// The least width of a segment's box with its offsets only, and with its state too.
 const BRIEF_BOX_WIDTH: f64 = 52.0;
@@ -37,7 +39,7 @@ pub(crate) struct SegmentBox {
     pub(crate) area: Rect,
 }
 
-/// The height of the tier: a line with its name and slot, above the segments.
+/// The height of the tier: the segments, above a line with its name and slot.
 pub(crate) const fn height(narrow: bool) -> f64 {
     if narrow { 52.0 } else { 76.0 }
 }
@@ -61,7 +63,7 @@ pub(crate) const fn problem(view: &ClusterView) -> Option<(&'static str, Paint)>
     match view.object_store {
         Some(StoreCondition::Down) => Some(("tier.store.down", Paint::Bad)),
         Some(StoreCondition::Hanging) => Some(("tier.store.hanging", Paint::Bad)),
-        Some(StoreCondition::Slow(_)) => Some(("tier.store.slow", Paint::Lead)),
+        Some(StoreCondition::Slow(_)) => Some(("tier.store.slow", Paint::WARNING)),
         _ => None,
     }
 }
@@ -160,14 +162,8 @@ pub(crate) fn placeholder(
 pub(crate) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect) {
     let Some(segments) = &row.remote else { return };
     let area = Rect { h: height(canvas.narrow), ..area };
-    let mut inner = area.inset(space::SNUG, space::HAIR);
-    let line = inner.cut_top(canvas.fonts.label_height(1) + space::HAIR);
-    inner.cut_bottom(if canvas.narrow { space::HAIR } else { space::TIGHT });
-
     let framed = partitions::framed(scene.framing, row).remote.as_ref().unwrap_or(segments);
-    let end = framed.iter().chain(segments).map(|segment| segment.end).max().unwrap_or_default();
-    let range_width = bold_width_of(&format!("{end}–{end}"), canvas.fonts.small) + space::LOOSE;
-    let width = range_width.max(if canvas.narrow { BRIEF_BOX_WIDTH } else { BOX_WIDTH });
+    let (mut inner, width) = boxes_area(scene, canvas, row, area);
     let has_epochs = scene.shows(Sign::Epochs) && framed.iter().any(|segment| segment.epoch.0 > 0);
     let fitting = ((inner.w + space::SNUG) / (width + space::SNUG)) as usize;
     for mut entry in boxes(scene.view, row, segments.len().max(framed.len()).saturating_sub(fitting.max(1))) {
@@ -176,37 +172,62 @@ pub(crate) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
         segment(canvas, entry, has_epochs);
         canvas.remote.push(entry);
     }
-    heading(scene, canvas, row, area, line);
+    store(scene, canvas, row, area);
 }
 
-/// The part of the tier's `area` below its heading.
-pub(crate) fn segment_row(canvas: &Canvas<'_>, mut area: Rect) -> Rect {
-    area.cut_top(canvas.fonts.label_height(1) + space::HAIR);
-    area
+/// The part of the tier's `area` above its name: the figure and the shelf.
+pub(crate) fn segment_row(canvas: &Canvas<'_>, area: Rect) -> Rect {
+    Rect { h: height(canvas.narrow) - canvas.fonts.label_height(1) - space::HAIR, ..area }
 }
 
-/// The tier's body in `area`, and its name, state and slot in `line`.
-fn heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect, mut line: Rect) {
+/// The square of the store's figure, and its shelf.
+fn figure_and_shelf(canvas: &Canvas<'_>, area: Rect) -> (Rect, Rect) {
+    let mut shelf = segment_row(canvas, area);
+    let size = shelf.h - space::HAIR;
+    (card::cut_figure(&mut shelf, size), shelf)
+}
+
+/// The part of the shelf that boxes can use, and the width of each.
+fn boxes_area(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, area: Rect) -> (Rect, f64) {
+    let segments =
+        [row, partitions::framed(scene.framing, row)].into_iter().flat_map(|row| row.remote.iter().flatten());
+    let end = segments.map(|segment| segment.end).max().unwrap_or_default();
+    let range_width = bold_width_of(&format!("{end}–{end}"), canvas.fonts.small) + space::LOOSE;
+    let (least, padding) =
+        if canvas.narrow { (BRIEF_BOX_WIDTH, stroke::THICK) } else { (BOX_WIDTH, space::TIGHT) };
+    (figure_and_shelf(canvas, area).1.inset(space::SNUG, padding), range_width.max(least))
+}
+
+/// Where the next segment will be in the tier that was drawn in `area`.
+pub(crate) fn next_box(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, area: Rect) -> Rect {
+    let (inner, width) = boxes_area(scene, canvas, row, area);
+    let last = canvas.remote.last().map(|segment| segment.area);
+    let next = Rect { x: last.map_or(inner.x, |last| last.right() + space::SNUG), w: width, ..inner };
+    last.filter(|_| next.right() > inner.right()).unwrap_or(next)
+}
+
+/// The store's figure and shelf, and below them its name, state and slot.
+fn store(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, area: Rect) {
     let fonts = canvas.fonts;
     let is_stuck = canvas.remote.iter().any(|segment| segment.state == "stuck");
     let is_down = scene.view.object_store == Some(StoreCondition::Down);
     let problem =
-        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::Lead)) } else { problem(scene.view) };
+        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::WARNING)) } else { problem(scene.view) };
     let (key, ink) = problem.unwrap_or(("tier.store", Paint::Quiet));
-    let tone = if problem.is_some() { ink } else { Paint::Blue };
     let name = canvas.stage.text("tier");
     canvas.target(Hit::Store, area, canvas.stage.listed([name.clone(), canvas.stage.text(key)]));
     card::anchor(canvas, Place::Store, area, &[]);
-    let body = Shape::rect(area, radius::CARD, Paint::Panel).edged(tone, stroke::THIN);
-    canvas.add("tier", Layer::Body, None, vec![body]);
-    let cloud =
-        Shape::icon(CLOUD, line.cut_left(CLOUD_WIDTH).middle(), line_height(fonts.text) / CLOUD_WIDTH, tone);
+    let health = if is_down { Health::Down } else { Health::Up };
+    let (square, shelf) = figure_and_shelf(canvas, area);
+    Figure { health, ..Figure::new(Kind::Store) }.draw(canvas, Place::Store, square);
+    canvas.add("tier", Layer::Body, None, vec![ground::shelf(shelf, health)]);
+    let mut line = { area }.cut_bottom(fonts.label_height(1));
     let start = line.cut_left(bold_width_of(&name, fonts.text) + space::NORMAL).at(0.0, 0.5);
     canvas.add(
         "tier name",
         Layer::Front,
         None,
-        vec![cloud, Shape::text(start, name, fonts.text, Paint::Ink).bold()],
+        vec![Shape::text(start, name, fonts.text, Paint::Ink).bold()],
     );
     canvas.attribute(Place::Store);
 
@@ -233,7 +254,7 @@ fn segment(canvas: &mut Canvas<'_>, entry: SegmentBox, has_epochs: bool) {
     let body = |fill, edge| Shape::rect(area, radius::RECORD, fill).edged(edge, stroke::THIN);
     let colour = parts::epoch_paint(canvas, first.epoch.0);
     let (body, ink) = match state {
-        "uploaded" => (body(colour, Paint::Blue), Paint::Ink),
+        "uploaded" => (body(colour, Paint::None), Paint::Ink),
         "uploading" => (body(Paint::Panel, Paint::Blue).dashed(), Paint::Blue),
         "stuck" => (body(Paint::BadBed, Paint::Bad).dashed(), Paint::Bad),
         "diverged" => (body(colour, Paint::Bad), Paint::Bad),

@@ -73,7 +73,7 @@ impl Grid {
         self.index(offset) / self.columns
     }
 
-    /// An offset's share of its segment's frame.
+    /// An offset's share of its segment's area.
     pub(super) fn column(self, offset: Offset) -> Rect {
         let pitch = self.area.w / self.columns as f64;
         let x = self.area.x + (self.index(offset) % self.columns) as f64 * pitch;
@@ -81,9 +81,23 @@ impl Grid {
         Rect::new(x, y, pitch, self.lines.height() - self.lines.below)
     }
 
+    /// The shelf of each line. Without segments, the offsets are above it.
+    pub(super) fn shelves(self) -> impl Iterator<Item = Rect> {
+        (0..self.lines.count).map(move |line| {
+            let mut shelf =
+                Rect { w: self.area.w, ..self.column(Offset(self.first.0 + line * self.columns)) };
+            if self.lines.name == 0.0 {
+                shelf.cut_top(self.lines.offsets - self.lines.padding);
+            }
+            shelf
+        })
+    }
+
     /// The area of an offset's number.
     pub(super) fn number(self, offset: Offset) -> Rect {
-        self.column(offset).cut_top(self.lines.name + self.lines.offsets).cut_bottom(self.lines.offsets)
+        let Lines { name, offsets, padding, .. } = self.lines;
+        let above_shelf = if name == 0.0 { padding } else { 0.0 };
+        self.column(offset).cut_top(name + offsets - above_shelf).cut_bottom(offsets - above_shelf)
     }
 
     pub(super) fn cell(self, offset: Offset) -> Rect {

@@ -1,4 +1,4 @@
-//! The broker's body, and what is above its records: the title, the slot, the gauges and the flags.
+//! What is above the records: the broker's figure, the title, the slot, the gauges and the flags.
 
 use super::Log;
 use super::grid::Grid;
@@ -6,12 +6,13 @@ use super::layout::LogAreas;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
+use crate::parts::figure::{Figure, Kind, Rank};
 use crate::parts::slots::Align;
-use crate::parts::{self, card, gauges, sites};
+use crate::parts::{card, gauges, sites};
 use crate::picture::layout::{radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Layer, Paint, Shape};
-use crate::state::network;
+use crate::state::{network, partitions};
 use crate::text::{bold_width_of, fit_bold};
 
 pub(super) fn draw(
@@ -24,13 +25,9 @@ pub(super) fn draw(
     let Replica { partition, broker } = log.replica();
     let words = canvas.stage.words;
     let fonts = canvas.fonts;
-    canvas.add(
-        "log",
-        Layer::Ground,
-        Some(broker),
-        vec![parts::body(areas.body, scene.health(partition, log.copy))],
-    );
-    canvas.reserve_slot(broker, areas.slot, Align::Right);
+    let rank = if partitions::crowned(log.row) == Some(broker) { Rank::Leader } else { Rank::Plain };
+    Figure::of(scene, broker, log.copy.health).ranked(rank).draw(canvas, broker, areas.figure);
+    canvas.reserve_slot(broker, areas.slot, if canvas.narrow { Align::Right } else { Align::Left });
     canvas.alias(Place::Partition(partition), broker);
     gauges::draw(scene, canvas, partition, broker, areas.gauges);
 
@@ -48,9 +45,9 @@ pub(super) fn draw(
     if !canvas.narrow {
         flags(canvas, log, grid, areas.flags);
     } else if log.copy.log.clean_until.is_some() {
-        let area = line.cut_right(flag_width(canvas, "cleaner"));
-        flag(canvas, "cleaner", area, Paint::Bad, None);
-        card::anchor(canvas, Place::Cleaner, area, &[]);
+        let room = line.w - bold_width_of(&title, fonts.name) - space::NORMAL;
+        let width = line.h + flag_width(canvas, "cleaner");
+        cleaner(canvas, line.cut_right(if width <= room { width } else { line.h }), None);
     }
     let title = fit_bold(&title, line.w, fonts.name);
     let area = line.cut_left(bold_width_of(&title, fonts.name) + space::NORMAL);
@@ -58,9 +55,6 @@ pub(super) fn draw(
     let title = Shape::text(area.at(0.0, 0.5), title, fonts.name, Paint::Ink).bold();
     canvas.add("title", Layer::Front, Some(broker), vec![title]);
 
-    if line.w >= fonts.name {
-        parts::fault_sign(canvas, broker, log.copy.health, &mut line);
-    }
     line.cut_right(space::TIGHT);
     let mut facts = [status, details(canvas, log, grid)].concat();
     facts.extend(sites::tag_or_fact(canvas, scene.view, broker, &mut line));
@@ -97,7 +91,7 @@ fn details(canvas: &Canvas<'_>, log: Log<'_>, grid: Grid) -> Vec<Fact> {
     if let Some(stable) = log.last_stable()
         && (canvas.narrow || !grid.contains(stable))
     {
-        facts.push(Fact::new(format!("{} {stable}", canvas.stage.text("lso")), Paint::Lead));
+        facts.push(Fact::new(format!("{} {stable}", canvas.stage.text("lso")), Paint::WARNING));
     }
     let start = log.copy.log.start;
     if grid.first > start {
@@ -108,20 +102,21 @@ fn details(canvas: &Canvas<'_>, log: Log<'_>, grid: Grid) -> Vec<Fact> {
 
 /// The cleaner at the end of what it has been through, and the last stable offset, which it never passes.
 fn flags(canvas: &mut Canvas<'_>, log: Log<'_>, grid: Grid, mut area: Rect) {
-    let mut line = area.cut_top(canvas.fonts.label_height(1));
+    area.cut_bottom(space::SNUG);
+    let mut line = area;
     let stable = log.last_stable().filter(|stable| grid.contains(*stable));
     let stable_width = stable.map_or(0.0, |_| flag_width(canvas, "lso"));
     if let Some(until) = log.copy.log.clean_until {
         let foot = grid.column(until.max(log.copy.log.start)).at(0.0, 0.0);
-        let area = cut_above(&mut line, foot, flag_width(canvas, "cleaner"), stable_width);
-        flag(canvas, "cleaner", area, Paint::Bad, Some(foot));
+        let width = line.h + flag_width(canvas, "cleaner");
+        let middle = foot.by((width - line.h) / 2.0, 0.0);
+        cleaner(canvas, cut_above(&mut line, middle, width, stable_width), Some(foot));
         canvas
             .explain(Place::Scene, |canvas| canvas.stage.count("say.cleaner", until.max(log.copy.log.start)));
-        card::anchor(canvas, Place::Cleaner, area, &[]);
     }
     if let Some(stable) = stable {
         let foot = grid.column(stable).at(0.0, 0.0);
-        flag(canvas, "lso", cut_above(&mut line, foot, stable_width, 0.0), Paint::Lead, Some(foot));
+        stable_flag(canvas, cut_above(&mut line, foot, stable_width, 0.0), foot);
     }
 }
 
@@ -135,11 +130,31 @@ fn flag_width(canvas: &Canvas<'_>, key: &str) -> f64 {
     bold_width_of(&canvas.stage.text(key), canvas.fonts.small) + 2.0 * space::NORMAL
 }
 
-fn flag(canvas: &mut Canvas<'_>, key: &str, area: Rect, tone: Paint, foot: Option<Point>) {
-    let stem = foot.map(|foot| Curve::line(area.inset(radius::RECORD, 0.0).nearest(foot), foot));
-    let mut shapes = Vec::from_iter(stem.map(|stem| Shape::curve(stem, tone, stroke::THICK)));
-    shapes.push(Shape::rect(area, radius::RECORD, Paint::Panel).edged(tone, stroke::THIN));
-    shapes
-        .push(Shape::text(area.middle(), canvas.stage.text(key), canvas.fonts.small, tone).bold().centred());
-    canvas.add(format!("{key} flag"), Layer::Note, None, shapes);
+/// The cleaner's figure at the start of `area`, and its name if there is room.
+fn cleaner(canvas: &mut Canvas<'_>, mut area: Rect, foot: Option<Point>) {
+    card::anchor(canvas, Place::Cleaner, area, &[]);
+    let size = area.h;
+    let square = card::cut_figure(&mut area, size);
+    Figure::new(Kind::Cleaner).draw(canvas, Place::Cleaner, square);
+    let stem = foot.map(|foot| Curve::upright(square.at(0.5, 1.0), foot));
+    let mut shapes = Vec::from_iter(stem.map(|stem| Shape::curve(stem, Paint::BROKER, stroke::MEDIUM)));
+    if area.w > 0.0 {
+        let name =
+            Shape::text(area.at(0.0, 0.5), canvas.stage.text("cleaner"), canvas.fonts.small, Paint::BROKER);
+        shapes.push(name.bold());
+    }
+    canvas.add("cleaner flag", Layer::Note, None, shapes);
+}
+
+fn stable_flag(canvas: &mut Canvas<'_>, area: Rect, foot: Point) {
+    let area = Rect::around(area.middle(), area.w, area.h.min(canvas.fonts.label_height(1)));
+    let stem = Curve::line(area.inset(radius::RECORD, 0.0).nearest(foot), foot);
+    let shapes = vec![
+        Shape::curve(stem, Paint::WARNING, stroke::THICK),
+        Shape::rect(area, radius::RECORD, Paint::WARNING),
+        Shape::text(area.middle(), canvas.stage.text("lso"), canvas.fonts.small, Paint::Panel)
+            .bold()
+            .centred(),
+    ];
+    canvas.add("lso flag", Layer::Note, None, shapes);
 }

@@ -1,17 +1,27 @@
 //! The sizes of the scene's parts, and their areas.
 //!
 //! The wide layout has the clients below the log, with the remote tier or the reader's table between them. The narrow
-//! one is a column next to a gutter. In both, all small print is above the records, so arrows reach them from below.
+//! one is a column next to a gutter. In both, all small print is above the records, so wires reach them from below.
 
 use super::grid::Lines;
 use super::{Log, table};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
-use crate::parts::card::{CardForm, TALL_WIDTH};
-use crate::parts::{gauges, tier};
+use crate::parts::card::{self, CardForm};
+use crate::parts::{figure, gauges, tier};
 use crate::picture::layout::{Viewport, line_height, space};
 use crate::state::partitions;
 use kraftscope_tutorials::Sign;
+
+/// How a client is arranged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ClientForm {
+    /// A large disc above its words.
+    Portrait,
+    /// A disc next to its name, this many lines of facts, and a slot that shows further facts while it is empty.
+    Beside(usize),
+    Row(CardForm),
+}
 
 #[derive(Clone, Copy, Debug)]
 struct Density {
@@ -19,46 +29,64 @@ struct Density {
     lines: u64,
     /// The least height of a record. Records grow into the height that is left.
     record: f64,
-    cards: CardForm,
+    clients: ClientForm,
     gap: f64,
     has_table: bool,
 }
 
-const WIDE: [Density; 2] = [
-    Density { lines: 1, record: 100.0, cards: CardForm::Tall(2), gap: space::NORMAL, has_table: true },
-    Density { lines: 1, record: 48.0, cards: CardForm::Tall(1), gap: space::TIGHT, has_table: true },
+const WIDE: [Density; 4] = [
+    Density { lines: 1, record: 112.0, clients: ClientForm::Portrait, gap: space::LOOSE, has_table: true },
+    Density { lines: 1, record: 100.0, clients: ClientForm::Beside(2), gap: space::NORMAL, has_table: true },
+    Density { lines: 1, record: 96.0, clients: ClientForm::Beside(2), gap: space::HAIR, has_table: true },
+    Density { lines: 1, record: 48.0, clients: ClientForm::Beside(1), gap: space::HAIR, has_table: true },
 ];
+const ONE_LINE: ClientForm = ClientForm::Row(CardForm::OneLine);
 const NARROW: [Density; 5] = [
-    Density { lines: 2, record: 44.0, cards: CardForm::TwoLines, gap: space::TIGHT, has_table: true },
-    Density { lines: 2, record: 36.0, cards: CardForm::OneLine, gap: space::TIGHT, has_table: true },
-    Density { lines: 2, record: 34.0, cards: CardForm::OneLine, gap: 1.0, has_table: false },
-    Density { lines: 1, record: 36.0, cards: CardForm::OneLine, gap: space::HAIR, has_table: true },
-    Density { lines: 1, record: 34.0, cards: CardForm::OneLine, gap: space::HAIR, has_table: false },
+    Density {
+        lines: 2,
+        record: 44.0,
+        clients: ClientForm::Row(CardForm::TwoLines),
+        gap: space::TIGHT,
+        has_table: true,
+    },
+    Density { lines: 2, record: 36.0, clients: ONE_LINE, gap: space::TIGHT, has_table: true },
+    Density { lines: 2, record: 34.0, clients: ONE_LINE, gap: 1.0, has_table: false },
+    Density { lines: 1, record: 36.0, clients: ONE_LINE, gap: space::HAIR, has_table: true },
+    Density { lines: 1, record: 34.0, clients: ONE_LINE, gap: space::HAIR, has_table: false },
 ];
 
 /// The sizes that depend only on whether the layout is wide or narrow.
 struct Sizes {
     min_pitch: f64,
     max_record: f64,
-    /// Between a record and its segment's frame.
+    /// Between a record and the edge of its shelf.
     padding: f64,
     /// The track below each line of a compacted log.
     arrows: f64,
 }
 
-const WIDE_SIZES: Sizes = Sizes { min_pitch: 68.0, max_record: 116.0, padding: space::SNUG, arrows: 28.0 };
+const WIDE_SIZES: Sizes = Sizes { min_pitch: 68.0, max_record: 132.0, padding: space::SNUG, arrows: 28.0 };
 const NARROW_SIZES: Sizes = Sizes { min_pitch: 48.0, max_record: 76.0, padding: space::HAIR, arrows: 12.0 };
 
 /// The slot's share of the title's line in the wide layout. The cleaner can have three labels.
 const SLOT_SHARE: f64 = 0.54;
-/// The height of the track between the log and the clients.
-pub(super) const BUS_HEIGHT: f64 = 46.0;
-/// The height of the strip below the bus that has the messages' words, on a stage with room to spare.
-const WORDS_HEIGHT: f64 = 30.0;
+/// The least and the greatest height of the wires between the log and the clients.
+const MIN_TRACK_HEIGHT: f64 = 44.0;
+const MAX_TRACK_HEIGHT: f64 = 130.0;
+/// The diameter of a client's disc above its words, and the least and greatest one next to them.
+const PORTRAIT_DISC: f64 = 64.0;
+const MIN_DISC: f64 = 28.0;
+const MAX_DISC: f64 = 52.0;
+/// How far a disc rises above the name next to it. A record that arrives at the disc stays clear of the name.
+const DISC_RISE: f64 = 16.0;
+/// The width of a client's words.
+const WORDS_WIDTH: f64 = 170.0;
+/// The width that the tier or the table should have.
+const MIDDLE_WIDTH: f64 = 440.0;
 /// The width of the narrow layout's gutter, through which a record travels with its name.
 const GUTTER_WIDTH: f64 = 36.0;
 /// The space between the clients and what is between them.
-const AISLE: f64 = 32.0;
+const AISLE: f64 = 16.0;
 /// The least width at which the tier or the table has two clients on either side.
 const FOUR_CLIENTS_WIDTH: f64 = 1300.0;
 /// From this width, a narrow layout has all records on one line.
@@ -75,13 +103,12 @@ pub(super) struct Layout {
     is_tiered: bool,
     has_gauges: bool,
     has_flags: bool,
-    /// Whether messages have their words beside their wires.
-    has_words: bool,
+    track_height: f64,
 }
 
 pub(super) struct Areas {
     pub(super) log: LogAreas,
-    /// The bus below the log, or the gutter next to it.
+    /// The strip below the log, or the gutter next to it.
     pub(super) track: Rect,
     pub(super) producers: Vec<Rect>,
     pub(super) consumers: Vec<Rect>,
@@ -91,6 +118,7 @@ pub(super) struct Areas {
 
 pub(super) struct LogAreas {
     pub(super) body: Rect,
+    pub(super) figure: Rect,
     pub(super) title: Rect,
     pub(super) slot: Rect,
     pub(super) gauges: Rect,
@@ -124,30 +152,34 @@ impl Layout {
             is_tiered,
             has_gauges: copies.iter().any(|copy| scene.has_gauges(copy.broker)),
             has_flags: !viewport.is_narrow && (is_compacted || has_transactions),
-            has_words: false,
+            track_height: MIN_TRACK_HEIGHT,
         };
         for density in densities {
             layout.density = *density;
-            let mut spare = viewport.content_height() - layout.height();
-            if !viewport.is_narrow && density.record + spare >= WIDE[0].record + WORDS_HEIGHT {
-                layout.has_words = true;
-                spare = viewport.content_height() - layout.height();
-            }
+            let spare = viewport.content_height() - layout.height();
             if spare >= 0.0 {
-                let record = density.record + (spare / layout.lines().count as f64).floor();
-                layout.density.record = record.min(layout.sizes().max_record);
+                layout.fill(spare);
                 break;
             }
         }
         layout
     }
 
+    /// Gives spare height to the records, and what they do not need to the wires.
+    fn fill(&mut self, spare: f64) {
+        let is_shared = !self.viewport.is_narrow && self.density.record >= WIDE[2].record;
+        let share = if is_shared { 3.0 } else { self.lines().count as f64 };
+        self.density.record = (self.density.record + (spare / share).floor()).min(self.sizes().max_record);
+        let rest = (self.viewport.content_height() - self.height()).floor();
+        self.track_height = (self.track_height + rest).min(MAX_TRACK_HEIGHT);
+    }
+
     const fn sizes(&self) -> Sizes {
         if self.viewport.is_narrow { NARROW_SIZES } else { WIDE_SIZES }
     }
 
-    pub(super) const fn cards(&self) -> CardForm {
-        self.density.cards
+    pub(super) const fn clients(&self) -> ClientForm {
+        self.density.clients
     }
 
     pub(super) fn lines(&self) -> Lines {
@@ -157,7 +189,7 @@ impl Layout {
             count: if self.viewport.content_width() >= ONE_LINE_WIDTH { 1 } else { self.density.lines },
             min_pitch: sizes.min_pitch,
             name: if self.has_segments { text } else { 0.0 },
-            offsets: text,
+            offsets: if self.has_segments { text } else { text + sizes.padding },
             record: self.density.record,
             padding: sizes.padding,
             below: if self.is_compacted { sizes.arrows } else { self.density.gap },
@@ -166,7 +198,12 @@ impl Layout {
 
     fn title_height(&self) -> f64 {
         let fonts = self.viewport.fonts;
-        fonts.label_height(1) + if self.viewport.is_narrow { line_height(fonts.name) } else { space::TIGHT }
+        let rest = if self.viewport.is_narrow {
+            line_height(fonts.name)
+        } else {
+            space::NORMAL + 3.0 * self.density.gap
+        };
+        fonts.label_height(1) + rest
     }
 
     fn gauges_height(&self) -> f64 {
@@ -174,13 +211,17 @@ impl Layout {
     }
 
     fn flags_height(&self) -> f64 {
-        if self.has_flags { self.viewport.fonts.label_height(1) + space::SNUG } else { 0.0 }
+        if self.has_flags {
+            self.viewport.fonts.label_height(1) + space::TIGHT + self.density.gap
+        } else {
+            0.0
+        }
     }
 
     fn log_height(&self) -> f64 {
         let lines = self.lines();
         let heading = self.title_height() + self.gauges_height() + self.flags_height();
-        heading + lines.count as f64 * lines.height() + 2.0 * self.density.gap
+        heading + lines.count as f64 * lines.height() + self.density.gap
     }
 
     fn tier_height(&self) -> Option<f64> {
@@ -191,12 +232,39 @@ impl Layout {
         (self.is_compacted && self.density.has_table).then(|| table::height(self.viewport))
     }
 
-    fn track_height(&self) -> f64 {
-        BUS_HEIGHT + if self.has_words { WORDS_HEIGHT } else { 0.0 }
+    fn card_height(&self) -> f64 {
+        let fonts = self.viewport.fonts;
+        let words = |lines: usize| line_height(fonts.name) + fonts.label_height(lines + 2) + space::HAIR;
+        match self.clients() {
+            ClientForm::Portrait => PORTRAIT_DISC + space::SNUG + words(2),
+            ClientForm::Beside(lines) => DISC_RISE + words(lines),
+            ClientForm::Row(form) => form.height(fonts),
+        }
     }
 
-    fn card_height(&self) -> f64 {
-        self.cards().height(self.viewport.fonts)
+    fn client_width(&self) -> f64 {
+        if self.clients() == ClientForm::Portrait {
+            return WORDS_WIDTH + space::LOOSE;
+        }
+        let middle = if self.is_tiered || self.is_compacted { MIDDLE_WIDTH } else { 0.0 };
+        let share =
+            (self.viewport.content_width() - middle) / (self.producers + self.consumers).max(1) as f64;
+        WORDS_WIDTH + (share - WORDS_WIDTH - space::LOOSE).clamp(MIN_DISC, MAX_DISC) + space::NORMAL
+    }
+
+    /// The areas of a client in the wide layout.
+    pub(super) fn client(&self, mut body: Rect) -> card::Areas {
+        let fonts = self.viewport.fonts;
+        let figure = if self.clients() == ClientForm::Portrait {
+            let top = body.cut_top(PORTRAIT_DISC + space::SNUG).cut_top(PORTRAIT_DISC);
+            Rect::around(top.middle(), PORTRAIT_DISC, PORTRAIT_DISC)
+        } else {
+            let left = body.cut_left(body.w - WORDS_WIDTH);
+            body.cut_top(DISC_RISE);
+            Rect { w: left.w - space::NORMAL, h: left.w - space::NORMAL, ..left }
+        };
+        let title = body.cut_top(line_height(fonts.name));
+        card::Areas { figure, title, facts: body, slot: { body }.cut_bottom(fonts.label_height(2)) }
     }
 
     pub(super) fn height(&self) -> f64 {
@@ -206,7 +274,7 @@ impl Layout {
         if self.viewport.is_narrow {
             self.log_height() + extras + (self.producers + self.consumers) as f64 * (self.card_height() + gap)
         } else {
-            self.log_height() + self.track_height() + self.card_height().max(extras - gap)
+            self.log_height() + self.track_height + self.card_height().max(extras - gap)
         }
     }
 
@@ -226,24 +294,30 @@ impl Layout {
 
     fn arrange_wide(&self, mut area: Rect) -> Areas {
         let log = self.arrange_log(area.cut_top(self.log_height()));
-        let track = area.cut_top(self.track_height());
+        let track = area.cut_top(self.track_height);
         area.h = self.card_height();
-        let pitch = TALL_WIDTH + space::LOOSE;
-        let producers = (0..self.producers).map(|_| area.cut_left(pitch).cut_left(TALL_WIDTH)).collect();
+        let width = self.client_width();
+        let pitch = (width + space::LOOSE).min(area.w / (self.producers + self.consumers).max(1) as f64);
+        let producers = (0..self.producers).map(|_| area.cut_left(pitch).cut_left(width)).collect();
         let mut right = area.cut_right(self.consumers as f64 * pitch);
-        let consumers = (0..self.consumers).map(|_| right.cut_left(pitch).cut_right(TALL_WIDTH)).collect();
+        let consumers = (0..self.consumers).map(|_| right.cut_left(pitch).cut_right(width)).collect();
         let mut middle = area.inset(AISLE, 0.0);
         let mut next = |height: f64| middle.cut_top(height + self.density.gap).cut_top(height);
-        // Both aisles are to the right of the tier, where segments enter and leave it.
-        let tier = self.tier_height().map(&mut next).map(|tier| Rect { x: area.x, ..tier });
+        let tier = self.tier_height().map(&mut next);
         Areas { log, track, producers, consumers, tier, table: self.table_height().map(next) }
     }
 
     fn arrange_log(&self, body: Rect) -> LogAreas {
         let fonts = self.viewport.fonts;
-        let mut inner = body.inset(self.sizes().padding + space::HAIR, 0.0);
-        let mut title =
-            inner.cut_top(self.title_height() + 2.0 * self.density.gap).inset(space::TIGHT, self.density.gap);
+        let mut inner = body;
+        let mut title = inner.cut_top(self.title_height()).inset(space::HAIR, 0.0);
+        inner.cut_top(self.density.gap);
+        let figure = figure::below_crown(title.cut_left((title.h * 0.75).round()));
+        title.cut_left(if self.viewport.is_narrow { space::TIGHT } else { space::LOOSE });
+        if !self.viewport.is_narrow {
+            let height = fonts.label_height(1) + space::TIGHT;
+            title = Rect { y: figure.middle().y - height / 2.0, h: height, ..title };
+        }
         let slot = if self.viewport.is_narrow {
             title.cut_bottom(fonts.label_height(1))
         } else {
@@ -251,6 +325,6 @@ impl Layout {
         };
         let gauges = inner.cut_top(self.gauges_height()).cut_top(gauges::height(fonts));
         let flags = inner.cut_top(self.flags_height());
-        LogAreas { body, title, slot, gauges, flags, records: inner }
+        LogAreas { body, figure, title, slot, gauges, flags, records: inner }
     }
 }

@@ -1,5 +1,6 @@
 //! The Log scene: one replica, large, with its segments, their sizes and ages, and what a reader of it ends up with.
 
+mod clients;
 mod grid;
 mod heading;
 mod layout;
@@ -9,8 +10,8 @@ mod table;
 mod tracks;
 
 use crate::parts::canvas::{Canvas, Scene};
-use crate::parts::{self, clients, tier};
-use crate::picture::place::{Place, Replica};
+use crate::parts::{self, tier};
+use crate::picture::place::Replica;
 use crate::state::partitions;
 use grid::Grid;
 use kraftscope_core::id::{Offset, TopicPartition};
@@ -52,35 +53,22 @@ pub(crate) fn draw<'a>(scene: &Scene<'a, '_>, partition: TopicPartition) -> Canv
     let areas = layout.arrange(canvas.area);
     let framed = partitions::framed(scene.framing, log.row).shown().unwrap_or(log.copy);
     let grid = Grid::fitting(&framed.log, areas.log.records, layout.lines());
-    let mut tracks = LogTracks::new(scene, log.replica(), grid, &areas);
+    let mut tracks = LogTracks::new(scene, log, grid, &areas);
 
     heading::draw(scene, &mut canvas, log, grid, &areas.log);
+    segments::shelves(scene, &mut canvas, log, grid);
     if layout.has_segments {
         segments::draw(scene, &mut canvas, log, grid);
     }
     records::draw(scene, &mut canvas, log, grid, layout.has_segments);
     if let Some(area) = areas.tier {
         tier::draw(scene, &mut canvas, log.row, area);
-        tracks.connect(Place::Store, area);
+        tracks.connect_store(tier::segment_row(&canvas, area), tier::next_box(scene, &canvas, log.row, area));
     }
     if let Some(area) = areas.table {
         table::draw(&mut canvas, &log.copy.log, area);
     }
-    let producers = scene.pick(scene.view.producers.iter(), |producer| producer.id, areas.producers.len());
-    for (producer, area) in producers.into_iter().zip(areas.producers) {
-        clients::producer(scene, &canvas, producer).draw(scene, &mut canvas, area, layout.cards());
-        tracks.connect(producer.id.into(), area);
-    }
-    let consumers = scene.pick(scene.consumers(), |consumer| consumer.id, areas.consumers.len());
-    for (consumer, area) in consumers.into_iter().zip(areas.consumers) {
-        clients::consumer(scene, &canvas, consumer, Some(partition)).draw(
-            scene,
-            &mut canvas,
-            area,
-            layout.cards(),
-        );
-        tracks.connect(consumer.id.into(), area);
-    }
+    clients::draw(scene, &mut canvas, log, &layout, &areas, &mut tracks);
     canvas.tracks = Rc::new(tracks);
     canvas
 }

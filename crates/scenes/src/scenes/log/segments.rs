@@ -1,16 +1,19 @@
-//! The frames around the segments, with their states, sizes and ages.
+//! The shelves of the log, and the areas of its segments with their states, sizes and ages.
 
 use super::Log;
 use super::grid::Grid;
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
-use crate::picture::layout::{radius, space, stroke};
-use crate::picture::{Layer, Paint, Shape};
+use crate::parts::ground::{self, Membership};
+use crate::picture::layout::{radius, space};
+use crate::picture::{Form, Layer, Paint, Shape};
 use crate::text::width_of;
 use kraftscope_core::id::Offset;
 use kraftscope_core::time::{Span, Timestamp};
 use kraftscope_core::view::SegmentView;
 
+/// The opacity of a segment's ground, which at full strength is hard to tell from a record.
+const TINT: f64 = 0.55;
 /// A timestamp counts as being in the future if it is at least this far ahead.
 const MIN_FUTURE: Span = Span::secs(2);
 
@@ -38,7 +41,13 @@ impl Age {
     }
 }
 
-/// Frames each segment, in as many pieces as it has lines.
+pub(super) fn shelves(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>, grid: Grid) {
+    let health = scene.health(log.row.partition, log.copy);
+    let shapes = grid.shelves().map(|shelf| ground::shelf(shelf, health)).collect();
+    canvas.add("log", Layer::Ground, Some(log.copy.broker), shapes);
+}
+
+/// Draws each segment as a tinted stretch of the shelf, in as many pieces as it has lines.
 pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>, grid: Grid) {
     let size = canvas.fonts.small;
     for segment in &log.copy.log.segments {
@@ -51,7 +60,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
             .newest
             .map(|newest| Age::of(scene, newest))
             .filter(|age| age.is_future || !segment.active);
-        let edge = if segment.active { Paint::Ink } else { Paint::Faint };
+        let edge = if segment.active { Paint::BROKER } else { Paint::Faint };
         let ink = match &age {
             Some(age) if age.is_future => Paint::Bad,
             _ if segment.active => Paint::Ink,
@@ -66,10 +75,14 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
                 grid.column(piece[0]).at(0.0, 0.0),
                 grid.column(piece[piece.len() - 1]).at(1.0, 1.0),
             );
-            let frame = Shape::rect(columns.inset(stroke::THIN, 0.0), radius::RECORD, Paint::None)
-                .edged(edge, stroke::THIN);
+            let stretch = columns.inset(1.0, 0.0);
+            let mut area = ground::area(stretch, Membership::Location);
+            area.form = Form::Box(stretch, if canvas.narrow { radius::RECORD } else { radius::SHELF });
+            let outline = Shape { fill: Paint::None, stroke: (edge, area.stroke.1), ..area.clone() };
             let key = format!("segment {} {}", segment.base, grid.line(piece[0]));
-            let line = columns.inset(grid.lines.padding + space::HAIR, stroke::THIN).cut_top(grid.lines.name);
+            let line = columns
+                .inset(grid.lines.padding + space::HAIR, grid.lines.padding / 2.0)
+                .cut_top(grid.lines.name);
             if let Some(name) = names.iter().find(|name| width_of(name, size) <= line.w + space::HAIR) {
                 canvas.add(
                     format!("{key} name"),
@@ -79,7 +92,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
                 );
                 canvas.explain_at(log.replica(), segment.base, describe);
             }
-            canvas.add(key, Layer::Body, None, vec![frame]);
+            canvas.add(key, Layer::Ground, None, vec![area.faded(TINT), outline]);
             canvas.explain_at(log.replica(), segment.base, describe);
         }
     }

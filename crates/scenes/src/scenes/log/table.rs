@@ -12,7 +12,7 @@ use kraftscope_core::view::{CellView, LogView};
 
 const MAX_KEYS: usize = 4;
 /// The width of the table and of its keys in the wide layout.
-const WIDTH: f64 = 380.0;
+const WIDTH: f64 = 290.0;
 const KEY_WIDTH: f64 = 90.0;
 
 /// The height of the title and the entries, which are side by side in the narrow layout.
@@ -88,12 +88,11 @@ fn entry(canvas: &mut Canvas<'_>, cell: &CellView, area: Rect) {
     let size = canvas.fonts.small;
     let mut line = area;
     let chip = line.cut_left(key_width(canvas, cell));
-    line = line.inset(space::TIGHT, 0.0);
+    line = line.inset(if canvas.narrow { space::TIGHT } else { space::NORMAL }, 0.0);
     let offset = if canvas.narrow { String::new() } else { canvas.stage.count("offset-n", cell.offset) };
     let offset_area = line.cut_right(width_of(&offset, size));
     let ink = if cell.tombstone { Paint::Quiet } else { Paint::Ink };
     let shapes = vec![
-        Shape::rect(area, radius::RECORD, Paint::Panel).edged(Paint::Line, 1.0),
         Shape::rect(chip, radius::RECORD, parts::key_paint(key(cell))),
         Shape::text(chip.middle(), key(cell).as_str(), size, Paint::Ink).bold().centred().fitted(chip.w),
         Shape::text(line.at(0.0, 0.5), value(canvas, cell), size, ink).fitted(line.w),
