@@ -2,7 +2,7 @@
 
 use crate::checks::{STAGE_SIZES, texts};
 use crate::runs::{SMALL, cluster, play, story};
-use kraftscope_core::beats::{Beat, Kind};
+use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
@@ -42,6 +42,79 @@ fn has_arrow(picture: &Picture, from: Rect, to: Rect) -> bool {
 fn is_parcel_at(picture: &Picture, name: &str) -> bool {
     let parcel = picture.items.iter().find(|item| item.key.starts_with("parcel")).expect("a parcel");
     crate::checks::touches(parcel, target(picture, name))
+}
+
+/// The item whose key starts like this.
+fn item<'p>(picture: &'p Picture, key: &str) -> &'p Item {
+    picture.items.iter().find(|item| item.key.starts_with(key)).expect(key)
+}
+
+/// The area of that item's first shape.
+fn area(picture: &Picture, key: &str) -> Rect {
+    let Form::Box(area, _) = item(picture, key).shapes[0].form else { panic!("{key} has no box") };
+    area
+}
+
+/// Whether a wire runs between the edges of these areas, with an arrowhead at the second.
+fn is_directed(wire: &Item, from: Rect, to: Rect) -> bool {
+    let Form::Curve(path @ Curve::Smooth(_)) = wire.shapes[0].form else { return false };
+    from.grow(2.0).contains(path.at(0.0)) && to.grow(2.0).contains(path.end()) && wire.shapes[1].opacity > 0.0
+}
+
+/// The picture of the present moment, on each stage.
+fn stills(history: &History, scene: &str) -> [Picture; 3] {
+    let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
+    let subject = Subject::parse(scene, words.topics).expect("a scene");
+    let snapshot = Snapshot::of(history.sim(), subject);
+    STAGE_SIZES.map(|size| Stage::new(words, subject, size).still(&snapshot, history.now()))
+}
+
+#[test]
+fn an_assignment_points_from_the_shelf_to_the_disc_only_while_its_owner_reads() {
+    let mut history = group();
+    for (script, is_read) in [("run 1s", true), ("crash consumer-1; run 1s", false)] {
+        play(&mut history, script);
+        for picture in stills(&history, GROUP) {
+            let [shelf, disc] = ["row", "figure consumer-1"].map(|key| area(&picture, key));
+            assert_eq!(is_directed(item(&picture, "assignment"), shelf, disc), is_read);
+        }
+    }
+}
+
+#[test]
+fn only_a_member_is_inside_the_area_of_its_group() {
+    let mut history = group();
+    for (script, is_member) in [("run 1s", true), ("shutdown consumer-1; run 2s", false)] {
+        play(&mut history, script);
+        for picture in stills(&history, GROUP) {
+            let [group, disc] = ["group", "figure consumer-1"].map(|key| area(&picture, key));
+            assert_eq!([group.encloses(&disc), group.overlaps(&disc)], [is_member; 2]);
+        }
+    }
+}
+
+#[test]
+fn the_bookmark_hangs_from_the_shelf_after_the_last_record_that_was_read() {
+    let mut history = group();
+    play(&mut history, "send producer-1 orders-0 - value tea; run 6s");
+    for picture in stills(&history, GROUP) {
+        let Form::Icon(_, at, ..) = item(&picture, "committed").shapes[1].form else { panic!("no bookmark") };
+        assert!(at.y > area(&picture, "row").bottom());
+        assert!((area(&picture, "record 0-0 0").right()..area(&picture, "record 0-0 1").x).contains(&at.x));
+    }
+}
+
+#[test]
+fn the_clients_of_a_wide_log_are_wired_to_their_next_offsets() {
+    let mut history = group();
+    play(&mut history, "send producer-1 orders-0 - value tea; run 1s");
+    for picture in &stills(&history, "log orders-0")[..2] {
+        let [shelf, next, producer, consumer] =
+            ["log", "end 1", "figure producer-1", "figure consumer-1"].map(|key| area(picture, key));
+        let column = Rect { x: next.x, w: next.w, ..shelf };
+        assert!(is_directed(item(picture, "link producer-1"), producer, column));
+        assert!(is_directed(item(picture, "link consumer-1"), column, consumer));
+    }
 }
 
 #[test]
