@@ -151,7 +151,7 @@ impl Card {
     /// Draws it with its anchor, target and slot. The caller connects it to a track.
     pub(crate) fn draw(self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: Rect, form: CardForm) {
         let title_width = bold_width_of(&self.title, canvas.fonts.text).min(area.w - PADDING - space::LOOSE);
-        let button_width = if self.sender(scene).is_some() { controls::send_width(canvas) } else { 0.0 };
+        let button_width = self.button_width(scene, canvas);
         let areas = form.arrange(&self, area, canvas.fonts, title_width + button_width);
         self.fill(scene, canvas, area, areas, form);
     }
@@ -177,6 +177,23 @@ impl Card {
         }
     }
 
+    /// What ails its process, and then its own facts.
+    pub(super) fn all_facts(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> Vec<Fact> {
+        let node = self.place.node();
+        let (_, fault) = parts::condition(canvas, node, self.health);
+        let mut facts = Vec::from_iter(fault.map(Fact::from));
+        if node.is_some_and(|node| network::is_isolated(scene.view, node)) {
+            facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
+        }
+        facts.extend_from_slice(&self.facts);
+        facts
+    }
+
+    /// The width of its button *Send*, which is zero if it has none.
+    pub(super) fn button_width(&self, scene: &Scene<'_, '_>, canvas: &Canvas<'_>) -> f64 {
+        if self.sender(scene).is_some() { controls::send_width(canvas) } else { 0.0 }
+    }
+
     /// Its producer, if it has the button *Send*.
     fn sender(&self, scene: &Scene<'_, '_>) -> Option<NodeId> {
         self.place.node().filter(|node| scene.insight(*node).has_send_button && !scene.stage.viewer.is_pane)
@@ -196,7 +213,6 @@ impl Card {
         let size = if is_tall { fonts.name } else { fonts.text };
         let title = fit_bold(&self.title, areas.title.w, size);
         let title_width = bold_width_of(&title, size);
-        let (_, fault) = parts::condition(canvas, node, self.health);
         self.figure(scene).draw(canvas, self.place, areas.figure);
         let name = if self.is_mirrored {
             areas.title.cut_right(title_width)
@@ -217,11 +233,7 @@ impl Card {
             }
         }
 
-        let mut facts = Vec::from_iter(fault.map(Fact::from));
-        if node.is_some_and(|node| network::is_isolated(scene.view, node)) {
-            facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
-        }
-        facts.extend_from_slice(&self.facts);
+        let mut facts = self.all_facts(scene, canvas);
         if let Place::Node(node) = self.place {
             let line = if form == CardForm::TwoLines { &mut areas.facts } else { &mut areas.title };
             facts.extend(sites::tag_or_fact(canvas, scene.view, node, line));

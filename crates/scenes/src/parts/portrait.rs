@@ -1,15 +1,12 @@
 //! A card whose words are centred below its figure, or end next to it, so that a wire can reach the figure.
 
-use crate::controls;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card::{Areas, Card};
-use crate::parts::facts::{self, Fact};
+use crate::parts::facts;
+use crate::parts::sites;
 use crate::parts::slots::Align;
-use crate::parts::{self, sites};
-use crate::picture::Paint;
 use crate::picture::layout::{line_height, space};
-use crate::state::network;
 use crate::text::bold_width_of;
 
 /// Draws a card with its words centred, or else aligned to the right. Facts that share one line start at its right end,
@@ -28,11 +25,7 @@ pub(crate) fn draw(
     areas.title.cut_left(spare * share);
     areas.title.cut_right(spare * (1.0 - share));
 
-    let mut facts = Vec::from_iter(parts::condition(canvas, Some(node), card.health).1.map(Fact::from));
-    if network::is_isolated(scene.view, node) {
-        facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
-    }
-    facts.extend_from_slice(&card.facts);
+    let mut facts = card.all_facts(scene, canvas);
     facts.extend(sites::fact(canvas, scene.view, node));
     let Areas { facts: lines, slot, .. } = areas;
     card.draw_in(scene, canvas, body, Areas { facts: Rect::default(), ..areas });
@@ -55,9 +48,7 @@ pub(crate) fn draw(
 
 /// The width of a card's name and of its button *Send*, if it has one.
 pub(crate) fn title_width(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, card: &Card) -> f64 {
-    let is_sender = card.place.node().is_some_and(|node| scene.insight(node).has_send_button);
-    let button = if is_sender && !scene.stage.viewer.is_pane { controls::send_width(canvas) } else { 0.0 };
-    bold_width_of(&card.title, canvas.fonts.name) + button + space::HAIR
+    bold_width_of(&card.title, canvas.fonts.name) + card.button_width(scene, canvas) + space::HAIR
 }
 
 impl Canvas<'_> {

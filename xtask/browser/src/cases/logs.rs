@@ -50,10 +50,10 @@ fn commits(page: &mut Page) -> Result<()> {
     page.click("do-begin")?;
     page.run("kraftscope.act('send producer-1 orders-0 - 2'); kraftscope.until('hw orders-0 = 2')", &[])?;
     page.wait_until(&format!(
-        "{TEXTS}.includes('in a transaction') && document.querySelector('.sc-svg .f-lead-bed')"
+        "{TEXTS}.includes('in a transaction') && document.querySelector('.sc-svg .f-warning-bed')"
     ))?;
     page.right_click_css(&client)?;
     page.click("do-commit")?;
     page.run("kraftscope.until('consumed = 2'); kraftscope.until('time >= 2s')", &[])?;
-    page.wait_until("document.querySelectorAll('.sc-svg [data-node] > rect.f-ok').length === 3 && !document.querySelector('.sc-svg .f-lead-bed')")
+    page.wait_until("document.querySelectorAll('.sc-svg [data-node] > rect.f-ok').length === 3 && !document.querySelector('.sc-svg .f-warning-bed')")
 }
