@@ -132,7 +132,10 @@ impl Way {
     pub(crate) fn nearest(&self, point: Point) -> f64 {
         let (entry, exit) = self.part;
         let [first, middle, last] = self.lengths();
-        let along = (self.wire.nearest(point).min(exit) - entry).max(0.0);
+        // A curve is measured along straight legs, so `at` misses the point by a few pixels. This corrects for that.
+        let estimate = self.wire.nearest(point);
+        let fraction = 2.0 * estimate - self.wire.nearest(self.wire.at(estimate));
+        let along = (fraction.min(exit) - entry).max(0.0);
         (first + self.wire.length() * along) / (first + middle + last).max(1.0)
     }
 }
