@@ -19,7 +19,7 @@ use std::ops::Range;
 pub(crate) struct Insight {
     /// What a controller believes about the scene's partition.
     pub(crate) leadership: Option<Leadership>,
-    /// The leader of that partition in a producer's metadata.
+    /// The leader of that partition in a producer's metadata. In the Cluster scene, it is the first partition's.
     pub(crate) cached_leader: Option<NodeId>,
     /// How many records a producer with `acks=0` has created. It has no acknowledgements to count.
     pub(crate) created: u32,
@@ -119,7 +119,9 @@ impl Insight {
                 ..Insight::default()
             },
             Some(Process::Producer(producer)) => Insight {
-                cached_leader: partition.and_then(|partition| producer.network.metadata.leader(partition)),
+                cached_leader: partition
+                    .or((subject == Subject::Cluster).then(TopicPartition::default))
+                    .and_then(|partition| producer.network.metadata.leader(partition)),
                 created: if producer.acks == Acks::Zero { producer.next_value } else { 0 },
                 waiting_value: first_open(producer).map(|serial| sim.value_of(slot.id, serial)),
                 lacks_idempotence: producer.acks == Acks::All
