@@ -1,8 +1,8 @@
 //! A broker's limits as a strip of gauges: disks that fill, queues that grow, and log recovery.
 
 use crate::geometry::Rect;
-use crate::parts;
 use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::{self, ground};
 use crate::picture::icons::CROSS;
 use crate::picture::layout::{Fonts, line_height, space};
 use crate::picture::{GAUGE_KEY, Layer, Paint, Shape};
@@ -97,7 +97,7 @@ impl Gauge {
     }
 
     fn urgency(&self) -> (bool, bool, bool) {
-        (self.paint == Paint::Bad, self.paint == Paint::Lead, self.is_relevant)
+        (self.paint == Paint::Bad, self.paint == Paint::WARNING, self.is_relevant)
     }
 
     /// Its dial in `area`. The number of shapes never changes, so that a bar fills and a queue grows smoothly.
@@ -144,7 +144,7 @@ fn directory(canvas: &Canvas<'_>, machine: &Machine, index: usize, dir: &Directo
     };
     let (paint, brief) = match percent {
         Some(percent) if !has_failed && !dir.is_offline => {
-            (if percent < NEARLY_FULL { Paint::Blue } else { Paint::Lead }, format!("{percent}%"))
+            (if percent < NEARLY_FULL { Paint::Blue } else { Paint::WARNING }, format!("{percent}%"))
         }
         _ => (if has_failed || dir.is_offline { Paint::Bad } else { Paint::Blue }, state.clone()),
     };
@@ -176,7 +176,7 @@ fn queue(canvas: &Canvas<'_>, limit: Limit, icon: &'static str, value: u64, wait
     let (paint, texts) = match length {
         0 => (Paint::Blue, [speed, String::new(), value]),
         _ => (
-            if length < LONG_QUEUE { Paint::Lead } else { Paint::Bad },
+            if length < LONG_QUEUE { Paint::WARNING } else { Paint::Bad },
             [canvas.stage.count("gauge.wait", &wait), speed, wait.replace(' ', "")],
         ),
     };
@@ -202,7 +202,7 @@ fn recovery(canvas: &Canvas<'_>, machine: &Machine, speed: u64, now: Time) -> Ga
     let done = 1.0 - parts::remaining(since, end, now);
     let percent = format!("{}%", (done * 100.0) as u32);
     let left = canvas.stage.count("gauge.left", canvas.stage.words.span(rounded(end.since(now))));
-    Gauge::new(canvas, name, Dial::Bar(done, false), Paint::Lead, [percent.clone(), left, percent])
+    Gauge::new(canvas, name, Dial::Bar(done, false), Paint::WARNING, [percent.clone(), left, percent])
 }
 
 /// The gauges of a broker, for the scene of one of its partitions or of all.
@@ -262,12 +262,12 @@ pub(crate) fn fault_label(
     health: Health,
 ) -> Option<(String, Paint)> {
     match scene.machine(broker) {
-        Some(machine) if machine.task.is_some() => Some((canvas.stage.text("recovering"), Paint::Lead)),
+        Some(machine) if machine.task.is_some() => Some((canvas.stage.text("recovering"), Paint::WARNING)),
         Some(machine) if health == Health::Up && machine.is_offline(partition) => {
             Some((canvas.stage.text("replica-offline"), Paint::Bad))
         }
         _ if health == Health::Down && scene.insight(broker).is_starting => {
-            Some((canvas.stage.text("starting"), Paint::Lead))
+            Some((canvas.stage.text("starting"), Paint::WARNING))
         }
         _ => parts::broker_label(canvas, broker, health),
     }
@@ -309,11 +309,11 @@ pub(crate) fn draw(
     let key = format!("{}-{} {}", partition.topic.0, partition.partition, broker);
     let owner = Some(broker);
     // The strip is opaque, so that records and the high watermark pass behind its text.
-    // It has the colour of its lane, because a visible strip would look like the empty part of a bar.
+    // It has the colour of its shelf, because a visible strip would look like the empty part of a bar.
     let row = scene.view.partitions.iter().find(|row| row.partition == partition);
     let copy = row.and_then(|row| row.copies.iter().find(|copy| copy.broker == broker));
     let health = copy.map_or(Health::Up, |copy| scene.health(partition, copy));
-    let strip = parts::body(area, health).edged(Paint::None, 0.0);
+    let strip = ground::shelf(area, health).edged(Paint::None, 0.0);
     canvas.add(format!("strip {key}"), Layer::Front, owner, vec![strip]);
     let width = (area.w / gauges.len() as f64).min(WIDEST);
     for (place, gauge) in gauges.iter().enumerate() {

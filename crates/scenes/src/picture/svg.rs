@@ -32,6 +32,8 @@ const CROSSED: [(f64, f64); 12] = [
     (0.25, 0.5),
     (0.0, 0.25),
 ];
+/// A hollow cross would be a blot, so it is two thin lines that meet in the middle.
+const THIN_CROSS: [(f64, f64); 6] = [(0.0, 0.0), (1.0, 1.0), (0.5, 0.5), (1.0, 0.0), (0.0, 1.0), (0.5, 0.5)];
 /// A smaller square stays whole, because any other outline would only make it fainter.
 const MIN_SHAPED_SIDE: f64 = 5.0;
 
@@ -154,7 +156,7 @@ fn write_shape(out: &mut String, shape: &Shape) {
         Form::Curve(curve) => write!(out, "<path d=\"{}\"", path(curve)),
         Form::Squares { count: 0, .. } => return,
         &Form::Squares { corner, pitch, columns, first, count } => {
-            write!(out, "<path d=\"{}\"", squares(corner, pitch, columns, first..first + count, shape.fill))
+            write!(out, "<path d=\"{}\"", squares(corner, pitch, columns, first..first + count, shape))
         }
         Form::Icon(path, at, scale, turn) => write!(
             out,
@@ -206,12 +208,25 @@ fn path(curve: &Curve) -> String {
     format!("{data}L{}", pair(curve.end()))
 }
 
-/// The path data of these places in a grid of squares.
-fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>, fill: Paint) -> String {
-    let side = pitch - (pitch * 0.16).clamp(0.5, 3.0);
-    let outline: &[(f64, f64)] = match fill {
-        Paint::Amber if side >= MIN_SHAPED_SIDE => &NOTCHED,
-        Paint::Bad if side >= MIN_SHAPED_SIDE => &CROSSED,
+fn square_side(pitch: f64) -> f64 {
+    pitch - (pitch * 0.16).clamp(0.5, 3.0)
+}
+
+/// Whether squares at this distance are large enough to differ in their outlines, or to be hollow.
+pub(crate) fn are_squares_shaped(pitch: f64) -> bool {
+    square_side(pitch) >= MIN_SHAPED_SIDE
+}
+
+/// The path data of these places in a grid of squares. The line of a hollow square stays inside its place.
+fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>, shape: &Shape) -> String {
+    let (edge, line) = shape.stroke;
+    let side = square_side(pitch) - line;
+    let corner = corner.by(line / 2.0, line / 2.0);
+    let outline: &[(f64, f64)] = match (shape.fill, edge) {
+        _ if !are_squares_shaped(pitch) => &[],
+        (Paint::Amber, _) | (_, Paint::Amber) => &NOTCHED,
+        (Paint::Bad, _) => &CROSSED,
+        (_, Paint::Bad) => &THIN_CROSS,
         _ => &[],
     };
     let square = |place: u32| {
@@ -299,6 +314,19 @@ const fn name(paint: Paint) -> &'static str {
 mod tests {
     use super::*;
 
+    fn square(pitch: f64, shape: &Shape) -> String {
+        squares(Point::default(), pitch, 1, 0..1, shape)
+    }
+
+    #[test]
+    fn a_hollow_square_shows_the_same_problems_within_its_place() {
+        let hollow = |edge| square(23.0, &Shape::rect(Rect::default(), 0.0, Paint::None).edged(edge, 2.0));
+        assert_eq!(
+            [Paint::Ok, Paint::Amber, Paint::Bad].map(hollow),
+            ["M1 1h18v18h-18z", "M1 1 10 1 10 10 19 10 19 19 1 19z", "M1 1 19 19 10 10 19 1 1 19 10 10z"]
+        );
+    }
+
     #[test]
     fn a_thumbnail_is_cropped_to_its_figures_but_not_to_glows_or_invisible_shapes() {
         let centre = Point::new(50.0, 50.0);
@@ -320,7 +348,8 @@ mod tests {
     #[test]
     fn a_square_with_a_problem_has_its_own_outline_unless_it_is_tiny() {
         let outlines = |pitch| {
-            [Paint::Ok, Paint::Amber, Paint::Bad].map(|fill| squares(Point::default(), pitch, 1, 0..1, fill))
+            [Paint::Ok, Paint::Amber, Paint::Bad]
+                .map(|fill| square(pitch, &Shape::rect(Rect::default(), 0.0, fill)))
         };
         assert_eq!(
             outlines(23.0),

@@ -8,7 +8,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
-use kraftscope_scenes::{Hit, Picture, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{Form, GAP, Hit, Paint, Picture, Snapshot, Stage, Viewer};
 use kraftscope_tutorials::{Lesson, Sign};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -231,6 +231,33 @@ fn a_phone_explains_its_squares_and_weak_acks() {
 }
 
 #[test]
+fn the_square_of_a_follower_is_hollow() {
+    let history = cluster(Mode::KRaft, 1, "brokers 12; topic orders partitions 24 replicas 3");
+    let picture = still(&history, DESKTOP, Viewer::default());
+    let count = |fill: Paint, edge: Paint| -> u32 {
+        let tiles = picture.items.iter().filter(|item| item.key.starts_with("squares"));
+        let runs = tiles.flat_map(|item| &item.shapes).filter(|run| (run.fill, run.stroke.0) == (fill, edge));
+        runs.map(|run| if let Form::Squares { count, .. } = run.form { count } else { 0 }).sum()
+    };
+    assert_eq!((count(Paint::Ok, Paint::None), count(Paint::None, Paint::Ok)), (24, 48));
+    assert_shows(&picture, &["solid square: leader", "hollow square: follower"]);
+}
+
+#[test]
+fn an_isolated_process_has_a_badge_at_every_density() {
+    for brokers in [3, 6, 64] {
+        let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("brokers 3", &format!("brokers {brokers}")));
+        play(&mut history, "isolate broker-2; isolate controller-2; isolate producer-1");
+        let picture = still(&history, DESKTOP, Viewer::default());
+        let figures = picture.items.iter().filter(|item| item.key.starts_with("figure"));
+        let badged =
+            figures.filter(|item| item.shapes.iter().any(|it| matches!(it.form, Form::Icon(GAP, ..))));
+        let keys: Vec<&str> = badged.map(|item| item.key.as_str()).collect();
+        assert_eq!(keys, ["figure controller-2", "figure broker-2", "figure producer-1"], "{brokers}");
+    }
+}
+
+#[test]
 fn a_producer_counts_its_lost_records() {
     let mut history = cluster(Mode::KRaft, 1, &SMALL.replace("replicas 3", "replicas 1"));
     play(&mut history, "send producer-1 orders-0 - 1; run 100ms; crash broker-1 unflushed");
@@ -301,9 +328,9 @@ fn a_faulty_link_does_not_follow_the_heartbeats() {
                 .flat_map(|curve| (0..200).map(move |step| curve.at(f64::from(step) / 200.0)))
                 .collect::<Vec<_>>()
         };
-        let wires = [points("lane "), points("trunk ")].concat();
+        let wires = points("lane ");
         let links = points("cut ");
-        assert_eq!((wires.len(), links.len()), (800, 600));
+        assert_eq!((wires.len(), links.len()), (600, 600));
         // A link may cross a wire.
         let shared = links.iter().filter(|point| wires.iter().any(|wire| wire.distance(**point) < 2.0));
         assert!(shared.count() < 30, "{size:?}");

@@ -133,7 +133,7 @@ fn a_site_shows_its_links_its_power_and_the_records_that_only_it_has() {
 }
 
 #[test]
-fn a_power_failure_has_one_label_and_frames_every_process_of_the_site() {
+fn a_power_failure_has_one_label_and_lights_every_process_of_the_site() {
     let mut history = cluster(Mode::KRaft, 1, TWO_AND_A_HALF);
     let beats = story(&mut history, "cluster", "crash site:west unflushed");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };

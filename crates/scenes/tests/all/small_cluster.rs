@@ -6,7 +6,8 @@ use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Hit, Item, Picture, Snapshot, Stage};
+use kraftscope_scenes::geometry::Curve;
+use kraftscope_scenes::{Form, Hit, Item, Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -27,6 +28,59 @@ fn frame(history: &mut History, beat: &Beat, size: (f64, f64), progress: f64) ->
 fn texts_of<'p>(picture: &'p Picture, prefix: &str) -> Vec<&'p str> {
     let items = picture.painted().into_iter().filter(|item| item.key.starts_with(prefix));
     items.flat_map(Item::texts).map(|(text, _)| text).collect()
+}
+
+/// The keys of the items that have this prefix, without it.
+fn keys<'p>(picture: &'p Picture, prefix: &str) -> Vec<&'p str> {
+    picture.items.iter().filter_map(|item| item.key.strip_prefix(prefix)).collect()
+}
+
+#[test]
+fn the_crown_is_on_the_broker_with_one_partition_and_on_the_replica_with_more() {
+    for (partitions, crowns) in [(1, &["broker-1"][..]), (2, &["broker-1/0-0", "broker-2/0-1"])] {
+        let genesis = SMALL.replace("partitions 1", &format!("partitions {partitions}"));
+        let picture = still(&cluster(Mode::KRaft, 1, &genesis), Subject::Cluster, LAPTOP);
+        assert_eq!(keys(&picture, "crown "), crowns);
+    }
+}
+
+#[test]
+fn the_wires_of_records_move_to_a_new_leader() {
+    let mut history = cluster(Mode::KRaft, 1, SMALL);
+    play(&mut history, "send producer-1 orders-0 - 1; run 1s");
+    assert_eq!(
+        keys(&still(&history, Subject::Cluster, LAPTOP), "flow "),
+        [
+            "broker-1/0-0 broker-2/0-0",
+            "broker-1/0-0 broker-3/0-0",
+            "producer-1 broker-1/0-0",
+            "broker-1/0-0 consumer-1"
+        ]
+    );
+    play(&mut history, "crash broker-1; send producer-1 orders-0 - 1; run 20s");
+    assert_eq!(
+        keys(&still(&history, Subject::Cluster, LAPTOP), "flow "),
+        ["broker-2/0-0 broker-3/0-0", "producer-1 broker-2/0-0", "broker-2/0-0 consumer-1"]
+    );
+}
+
+#[test]
+fn a_heartbeat_wire_is_a_curve_from_a_ring_to_the_active_controller() {
+    let history = cluster(Mode::KRaft, 1, SMALL);
+    let active = history.sim().view(0).controllers.iter().find(|server| server.active).unwrap().id;
+    for size in [LAPTOP, (924.0, 424.0), PHONE] {
+        let picture = still(&history, Subject::Cluster, size);
+        let wires = Vec::from_iter(picture.items.iter().filter(|item| item.key.starts_with("lane ")));
+        assert_eq!(wires.len(), 3);
+        for wire in wires {
+            let Form::Curve(Curve::Smooth([start, .., end])) = wire.shapes[0].form else {
+                panic!("{wire:?}")
+            };
+            let hits = |at| picture.targets.iter().filter(move |target| target.area.grow(2.0).contains(at));
+            assert!(hits(start).any(|it| matches!(it.hit, Hit::Timer(node, _) if Some(node) == wire.owner)));
+            assert!(hits(end).any(|it| it.hit == Hit::Node(active)), "{size:?}");
+        }
+    }
 }
 
 #[test]

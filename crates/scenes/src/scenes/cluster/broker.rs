@@ -1,51 +1,58 @@
-//! A broker as the header of a column or as a tile: its session, its name, its status and its limits.
+//! A broker as the header of a column or as a tile: its figure, its session, its name, its status and its limits.
 
+use super::header::{Header, ring_size};
 use super::legend::Entry;
 use super::phrase::{Phrase, advance, align_right};
+use super::replica::Role;
 use super::state::State;
 use super::{Drawing, LINE, NAME, describe, links, slot, squares};
-use crate::geometry::{Point, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
+use crate::parts::card::cut_figure;
+use crate::parts::figure::Rank;
 use crate::parts::slots::Align;
-use crate::parts::{self, gauges, sites};
+use crate::parts::{self, gauges, ground, sites};
+use crate::picture::icons::HEXAGON;
 use crate::picture::layout::{Fonts, space, stroke};
 use crate::picture::{GAUGE_KEY, Hit, Layer, Paint, Shape};
 use crate::state::servers;
-use crate::text::bold_width_of;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{BrokerPhase, BrokerView, Health};
 
-/// The height of a header, and what a gauge adds to it.
-const HEADER: f64 = 50.0;
+/// The height that a gauge adds to a header.
 const GAUGE: f64 = 2.0 * LINE + space::SNUG;
-/// From this width a header has a large ring beside its two lines.
-const WIDE_HEADER: f64 = 184.0;
-/// The radii of session rings.
-const LARGE_RING: f64 = 15.0;
-const RING: f64 = 8.5;
-const SMALL_RING: f64 = 7.0;
+/// From this size, a figure has a large name.
+const LARGE_FIGURE: f64 = 40.0;
+/// The sizes of the figure in a tile, and in a small one.
+const TILE_FIGURE: f64 = 25.0;
+const SMALL_TILE_FIGURE: f64 = 22.0;
+/// The scale of the controller's hexagon on a broker, for each unit of the figure's size and at least.
+const HEXAGON_SHARE: f64 = 0.02;
+const MIN_HEXAGON_SCALE: f64 = 0.55;
 const MIN_DIAL_WIDTH: f64 = 28.0;
 const MAX_DIAL_WIDTH: f64 = 96.0;
 const DIAL_HEIGHT: f64 = 12.0;
 /// The height of the line with a tile's name, and the same in a small tile.
 pub(super) const TILE_TITLE: f64 = 30.0;
-const SMALL_TILE_TITLE: f64 = 24.0;
+const SMALL_TILE_TITLE: f64 = 26.0;
 /// A tile that is narrower or lower than this is small.
 const USUAL_TILE_WIDTH: f64 = 116.0;
 const USUAL_TILE_HEIGHT: f64 = 64.0;
 /// The least width of a tile's status.
 const MIN_STATUS_WIDTH: f64 = 70.0;
 
-/// What all tiles keep free below their names.
+/// What all tiles have in common.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct TileContent {
     pub(super) squares_height: f64,
     pub(super) slot_height: Option<f64>,
+    /// Whether a wire can reach each tile.
+    pub(super) has_port: bool,
 }
 
-pub(super) fn header_height(state: &State<'_>) -> f64 {
+pub(super) fn gauge_height(state: &State<'_>) -> f64 {
     let has_gauges = state.view.brokers.iter().any(|broker| state.scene.has_gauges(broker.id));
-    HEADER + if has_gauges { GAUGE } else { 0.0 }
+    if has_gauges { GAUGE } else { 0.0 }
 }
 
 /// A time with a fixed number of decimals, so that its width holds still while it counts.
@@ -57,9 +64,9 @@ fn seconds(span: Span) -> String {
 fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
     let is_recovering = state.scene.machine(broker.id).is_some_and(|machine| machine.task.is_some());
     let cause = match (broker.health, broker.phase) {
-        _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::Lead)),
+        _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::WARNING)),
         (Health::Down, BrokerPhase::Starting) => {
-            return Some(Phrase::new([canvas.stage.text("cluster.starting")], Paint::Lead));
+            return Some(Phrase::new([canvas.stage.text("cluster.starting")], Paint::WARNING));
         }
         (Health::Down, _) => Some(canvas.stage.text("down")),
         (Health::Paused, _) => Some(canvas.stage.text("frozen")),
@@ -86,7 +93,7 @@ fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Optio
         _ if servers::is_shutting_down(broker) => {
             return Some(Phrase::new(
                 [canvas.stage.text("cluster.stopping"), canvas.stage.text("cluster.stopping.short")],
-                Paint::Lead,
+                Paint::WARNING,
             ));
         }
         _ if state.stale_leaders.contains(&broker.id) => {
@@ -127,19 +134,19 @@ fn status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase
     phrase
 }
 
-/// Makes the broker a target, and returns its frame.
-fn body(
+/// Draws the broker's figure in `square`, and makes `area` its target.
+fn figure(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
     broker: &BrokerView,
     status: &Phrase,
-    area: Rect,
-) -> Shape {
+    [area, square]: [Rect; 2],
+) {
+    let mut rank = if drawing.crowns_brokers { rank(state, broker) } else { Rank::Plain };
     // A dense layout may have no room to say that a running broker is fenced.
-    let is_dashed = broker.fenced && broker.health == Health::Up && !drawing.frame.is_spacious;
-    // A highlight hides the dashed edge.
-    if is_dashed && !state.scene.script.frames(broker.id.into()) {
-        drawing.legend.note(Entry::Dashed(match state.view.ensemble {
+    if rank == Rank::Plain && broker.fenced && broker.health == Health::Up && !drawing.frame.is_spacious {
+        rank = Rank::Standby;
+        drawing.legend.note(Entry::Fenced(match state.view.ensemble {
             Some(_) => "legend.no-session",
             // A Raft group elects its leader whatever the controller thinks.
             None if state.is_raft() => "fenced",
@@ -149,66 +156,69 @@ fn body(
     let gauges = gauges::describe(state.scene, &drawing.canvas, None, broker.id);
     let description = describe::broker(&drawing.canvas, broker, &[status.whole(), &gauges]);
     drawing.target(broker.id, Hit::Node(broker.id), area, description);
-    let frame = parts::body(area, broker.health);
-    match broker.health {
-        _ if is_dashed => frame.edged(Paint::Bad, stroke::THIN).dashed(),
-        _ if state.is_isolated(broker.id) => frame.edged(Paint::Bad, stroke::THIN),
-        Health::Up if broker.controller_epoch.is_some() => frame.edged(Paint::Heart, stroke::MEDIUM),
-        _ => frame,
+    let canvas = &mut drawing.canvas;
+    state.figure(broker.id, broker.health).ranked(rank).draw(canvas, broker.id, square);
+    if broker.health == Health::Up && broker.controller_epoch.is_some() {
+        let scale = (square.w * HEXAGON_SHARE).max(MIN_HEXAGON_SCALE);
+        // The other corners have the badge, a question's letter and the words.
+        let centre = square.at(0.0, 0.0);
+        let mark =
+            Shape::icon(HEXAGON, centre, scale, Paint::Heart).edged(Paint::Paper, stroke::THIN / scale);
+        canvas.add(format!("controller {}", broker.id), Layer::Front, Some(broker.id), vec![mark]);
     }
 }
 
-/// Removes a ring and the gap after it from the start of `line`, and returns the ring's centre.
-fn cut_ring(line: &mut Rect, radius: f64) -> Point {
-    let centre = line.cut_left(2.0 * radius + space::HAIR).middle();
-    line.cut_left(radius / 2.0 + 1.0);
-    centre
+/// The rank of a broker's replica in the only row.
+fn rank(state: &State<'_>, broker: &BrokerView) -> Rank {
+    let row = &state.rows[0];
+    let copy = row.view.copies.iter().find(|copy| copy.broker == broker.id);
+    copy.map_or(Rank::Plain, |copy| Role::of(state, row, copy).rank())
 }
 
-fn ring(
-    state: &State<'_>,
-    canvas: &mut Canvas<'_>,
-    broker: &BrokerView,
-    centre: Point,
-    radius: f64,
-) -> Vec<Shape> {
+fn ring(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, square: Rect) -> Vec<Shape> {
     // While no controller keeps the sessions, a ring is empty although its session has not expired.
     let without_session = if broker.fenced { 0.0 } else { f64::EPSILON };
     let left = parts::session_left(state.scene, broker.id).unwrap_or(without_session);
-    parts::vitals(canvas, broker.id, broker.health, centre, radius, Some(left))
+    parts::vitals(canvas, broker.id, broker.health, square.middle(), square.w / 2.0 - 1.0, Some(left))
 }
 
-/// The broker's name, which is removed from the start of `line`.
+/// The broker's name, which is removed from the start of `line`. Without room for it, the figure has the number.
 fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect, size: f64) -> Shape {
-    let name = Phrase::new([canvas.name(broker.id), broker.id.number().to_string()], Paint::Ink)
-        .heading(*line, size);
+    let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Ink };
+    let name = Phrase::new([canvas.name(broker.id)], ink).optional().heading(*line, size);
     advance(line, &name, space::NORMAL);
     name
 }
 
-/// The header of a column, with a port above its ring.
-pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &BrokerView, area: Rect) {
+/// The header of a column, with a port on its ring.
+pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &BrokerView, mut area: Rect) {
+    let gauge_area = area.cut_bottom(gauge_height(state));
+    let header = Header::arrange(area, state.rows.len() == 1);
     let status = status(state, &drawing.canvas, broker);
-    let mut shapes = vec![body(state, drawing, broker, &status, area)];
+    drawing.crowns_brokers = header.is_crowned;
+    let body = Rect { h: header.body.h + gauge_area.h, ..header.body };
+    figure(state, drawing, broker, &status, [body, header.figure]);
+    drawing.grid.ports.push((broker.id, header.ring.at(0.5, 0.0)));
     let canvas = &mut drawing.canvas;
-    let mut rest = area.inset(space::SNUG, 0.0);
-    rest.cut_left(space::HAIR);
-    let mut lines = rest.cut_top(HEADER).inset(0.0, space::TIGHT);
-    let large_ring = (area.w >= WIDE_HEADER).then(|| cut_ring(&mut lines, LARGE_RING));
-    let mut title = lines.cut_top(LINE + space::HAIR);
-    let centre = large_ring.unwrap_or_else(|| cut_ring(&mut title, RING));
-    drawing.grid.ports.push((broker.id, Point::new(centre.x, area.y)));
-    shapes.extend(ring(state, canvas, broker, centre, if large_ring.is_some() { LARGE_RING } else { RING }));
-    let size = if drawing.frame.is_spacious { Fonts::WIDE.name } else { NAME };
-    shapes.push(name(canvas, broker, &mut title, size));
-    if let Some(rack) = sites::other_rack(state.view, broker.id) {
+    let mut shapes = ring(state, canvas, broker, header.ring);
+    let rack = sites::other_rack(state.view, broker.id);
+    let place = |text: Shape, line: Rect| {
+        if header.is_centred { text.moved_to(line.middle()).centred() } else { text }
+    };
+    let mut title = header.name;
+    let size = if header.figure.w >= LARGE_FIGURE { Fonts::WIDE.name } else { NAME };
+    let name = name(canvas, broker, &mut title, size);
+    if let Some(rack) = rack {
         let texts = [rack.to_string(), sites::short(state.view, rack)]
             .map(|name| canvas.stage.count("site.rack", name));
-        shapes.push(align_right(Phrase::new(texts, Paint::Lead).optional().regular(title), title));
+        shapes
+            .extend([name, align_right(Phrase::new(texts, Paint::WARNING).optional().regular(title), title)]);
+    } else {
+        shapes.push(place(name, header.name));
     }
-    shapes.push(status.status(lines.cut_top(LINE)));
+    shapes.push(place(status.status(header.status), header.status));
     canvas.add(format!("broker {}", broker.id), Layer::Body, Some(broker.id), shapes);
-    gauge(state, canvas, broker, rest);
+    gauge(state, canvas, broker, gauge_area.inset(header.ring.x.min(header.status.x) - area.x, 0.0));
 }
 
 fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut area: Rect) {
@@ -239,7 +249,7 @@ fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut ar
 fn tile_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let status = status(state, canvas, broker);
     match gauges::most_urgent(state.scene, canvas, broker.id) {
-        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::Lead) => {
+        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::WARNING) => {
             Phrase::new(gauge.texts, gauge.paint)
         }
         _ => status,
@@ -255,17 +265,22 @@ pub(super) fn tile(
     content: TileContent,
 ) -> Rect {
     let status = tile_status(state, &drawing.canvas, broker).optional();
-    let mut shapes = vec![body(state, drawing, broker, &status, area)];
     let is_small = area.w < USUAL_TILE_WIDTH || area.h < USUAL_TILE_HEIGHT;
-    let radius = if is_small { SMALL_RING } else { RING };
+    let size = if is_small { SMALL_TILE_FIGURE } else { TILE_FIGURE };
     let mut rest = area.inset(if is_small { space::TIGHT } else { space::NORMAL }, 0.0);
     let mut title = rest.cut_top(if is_small { SMALL_TILE_TITLE.min(area.h) } else { TILE_TITLE });
-    let mut after_ring = title;
-    let centre = cut_ring(&mut after_ring, radius);
-    if after_ring.w >= bold_width_of(&broker.id.number().to_string(), NAME) {
-        shapes.extend(ring(state, &mut drawing.canvas, broker, centre, radius));
-        title = after_ring;
+    let mut shapes = Vec::new();
+    let diameter = ring_size(size);
+    let mut port = title.at(0.0, 0.5).by(size / 2.0, -size / 2.0);
+    if title.w >= diameter + size {
+        let square = cut_figure(&mut title, diameter);
+        shapes = ring(state, &mut drawing.canvas, broker, square);
+        port = square.at(0.5, 0.0);
     }
+    drawing.grid.ports.extend(content.has_port.then_some((broker.id, port)));
+    figure(state, drawing, broker, &status, [area, cut_figure(&mut title, size)]);
+    let shelf = ground::shelf(area, broker.health);
+    drawing.canvas.add(format!("tile {}", broker.id), Layer::Ground, Some(broker.id), vec![shelf]);
     shapes.push(name(&drawing.canvas, broker, &mut title, NAME));
     rest.cut_bottom(space::TIGHT);
     let slot = content.slot_height.map(|height| rest.cut_bottom(height));

@@ -1,26 +1,46 @@
-//! The card of a producer or a consumer.
+//! A producer or a consumer: its disc, its name and its counts.
 
-use super::phrase::{Phrase, advance};
+use super::phrase::{Phrase, advance, align_right};
 use super::state::{Row, State};
 use super::{Drawing, LINE, SMALL, describe, links};
 use crate::controls::{self, CARET_WIDTH};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
+use crate::parts::card::cut_figure;
 use crate::parts::clients::{bar, holdup, idempotence, waiting_text};
+use crate::parts::figure::Figure;
 use crate::parts::{self, sites};
 use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::high_watermark;
 use crate::text::width_of;
 use kraftscope_core::config::Acks;
-use kraftscope_core::id::NodeId;
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
 use kraftscope_tutorials::Sign;
 
 /// From this number of lines, a producer has one for `acks`.
 pub(super) const LINES_WITH_ACKS: usize = 3;
 
-/// What a card shows.
+/// The sizes of a disc above the name, beside two lines, and on the line of the name.
+pub(super) const LARGE_DISC: f64 = 52.0;
+const DISC: f64 = 34.0;
+const SMALL_DISC: f64 = 22.0;
+/// From this width, a client below the rows has its disc beside both lines.
+const DISC_BESIDE_FROM: f64 = 200.0;
+
+/// Where a client's disc is. Its wire must not cross the words.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Pose {
+    /// Above the words, which are centred.
+    Stacked,
+    /// At the end of the name's line that faces the rows.
+    BesideRows,
+    /// Before the words.
+    BelowRows,
+}
+
+/// What a client shows.
 struct Card {
     health: Health,
     name: String,
@@ -29,24 +49,58 @@ struct Card {
     description: String,
 }
 
-/// How much a card shows.
+/// How much a client shows, and where.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Detail {
     /// The number of lines below the name.
     pub(super) lines: usize,
     pub(super) names_site: bool,
+    pub(super) pose: Pose,
 }
 
-/// The height of a card with this many lines below its name.
-pub(super) const fn height(lines: usize) -> f64 {
-    (lines + 1) as f64 * LINE + 2.0 * space::TIGHT
+/// The height of a client with this many lines below its name.
+pub(super) fn height(lines: usize, pose: Pose) -> f64 {
+    (lines + 1) as f64 * LINE + 2.0 * space::TIGHT + if pose == Pose::Stacked { LARGE_DISC } else { 0.0 }
 }
 
-pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, area: Rect, mut detail: Detail) {
+/// Returns the square of the disc, the line of the name, and the area of the other lines.
+fn arrange(id: NodeId, mut area: Rect, pose: Pose) -> [Rect; 3] {
+    let mut disc = None;
+    if pose == Pose::Stacked {
+        disc = Some(Rect::around(area.cut_top(LARGE_DISC).middle(), LARGE_DISC, LARGE_DISC));
+    } else if pose == Pose::BelowRows && area.w >= DISC_BESIDE_FROM {
+        disc = Some(Rect { y: area.y, ..cut_figure(&mut area, DISC) });
+    }
+    let mut rest = area.inset(space::HAIR, space::TIGHT);
+    let mut title = rest.cut_top(LINE);
+    let disc = disc.unwrap_or_else(|| {
+        let square = if pose == Pose::BesideRows && id.kind() == NodeKind::Producer {
+            Rect::around(
+                title.cut_right(SMALL_DISC + space::TIGHT).middle().by(space::TIGHT, 0.0),
+                SMALL_DISC,
+                SMALL_DISC,
+            )
+        } else {
+            cut_figure(&mut title, SMALL_DISC)
+        };
+        Rect { y: area.y, ..square }
+    });
+    [disc, title, rest]
+}
+
+/// Returns the square of its disc.
+pub(super) fn draw(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    id: NodeId,
+    area: Rect,
+    mut detail: Detail,
+) -> Rect {
+    let [disc, mut title, mut rest] = arrange(id, area, detail.pose);
     let view = state.view;
     let canvas = &mut drawing.canvas;
     let has_button = state.scene.insight(id).has_send_button;
-    // In a low card, the button shares the only line.
+    // In a low client, the button shares the only line.
     let has_button_line = has_button && detail.lines > 1;
     if has_button_line {
         detail.lines -= 1;
@@ -58,7 +112,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
         .map(|client| producer(state, canvas, client, detail));
     let consumer =
         view.consumers.iter().find(|client| client.id == id).map(|client| consumer(state, canvas, client));
-    let Some(mut card) = producer.or(consumer) else { return };
+    let Some(mut card) = producer.or(consumer) else { return disc };
     if state.scene.is_peer(id) {
         card.lines = vec![Phrase::contact(state.scene, id)];
         card.description = describe::client(canvas, canvas.name(id), &card.lines, &[]);
@@ -71,28 +125,44 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     }
     names.push(card.name);
     let paint = if card.health == Health::Up { parts::tone(id) } else { Paint::Quiet };
-    let mut rest = area.grow(-space::TIGHT);
-    rest.cut_left(space::TIGHT);
-    let mut title = rest.cut_top(LINE);
-    let name = Phrase::new(names, paint).title(title);
-    advance(&mut title, &name, space::NORMAL);
-    let mut shapes = vec![parts::body(area, parts::condition(canvas, Some(id), card.health).0), name];
+    let figure = Figure::of(state.scene, id, card.health);
+    Figure { is_isolated: state.is_isolated(id), ..figure }.draw(canvas, id, disc);
+    let is_stacked = detail.pose == Pose::Stacked;
+    let is_mirrored = detail.pose == Pose::BesideRows && id.kind() == NodeKind::Producer;
+    let place = |text: Shape, line: Rect| match detail.pose {
+        Pose::Stacked => text.moved_to(line.middle()).centred(),
+        _ if is_mirrored => align_right(text, line),
+        Pose::BesideRows | Pose::BelowRows => text,
+    };
+    let name = place(Phrase::new(names, paint).title(title), title);
+    // Only a name that starts its line leaves room for `acks`.
+    advance(&mut title, &name, if is_stacked || is_mirrored { area.w } else { space::NORMAL });
+    let mut shapes = vec![name];
     if let Some(client) = view.producers.iter().find(|client| client.id == id)
         && !state.scene.is_peer(id)
     {
         shapes.extend(add_acks(state, client, &mut card.lines, title, detail));
     }
     if has_button_line {
-        controls::draw_send(canvas, id, &mut rest.cut_bottom(LINE));
+        let mut line = rest.cut_bottom(LINE);
+        if is_stacked {
+            let width = controls::send_width(canvas);
+            line = Rect::around(line.middle().by(-space::HAIR, space::HAIR), width, LINE + space::HAIR);
+        }
+        controls::draw_send(canvas, id, &mut line);
     } else if has_button {
         controls::draw_send(canvas, id, &mut rest);
     }
     card.lines.resize(detail.lines, Phrase::new([], Paint::Quiet));
-    shapes.extend(card.lines.iter().map(|line| line.status(rest.cut_top(LINE))));
+    for phrase in &card.lines {
+        let line = rest.cut_top(LINE);
+        shapes.push(place(phrase.status(line), line));
+    }
     canvas.add(id.to_string(), Layer::Body, Some(id), shapes);
     let held = holdup(state.scene, canvas, id, card.health);
     bar(canvas, id, area, held.as_ref());
     drawing.target(id, Hit::Node(id), area, card.description);
+    disc
 }
 
 /// Shows `acks` on its own line, or else returns it for the rest of the `title` line. Without room for either, a weak
@@ -199,7 +269,7 @@ fn consumer(state: &State<'_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Ca
                     lines.push(Phrase::new([read], Paint::Ink));
                     lines.push(Phrase::new(
                         [canvas.stage.count("has-skipped.long", count), skipped],
-                        Paint::Lead,
+                        Paint::WARNING,
                     ));
                 }
             }

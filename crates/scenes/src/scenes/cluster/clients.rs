@@ -1,6 +1,6 @@
 //! Producers left of the rows and consumers right of them or, if width is short, both below them.
 
-use super::client::{self, Detail};
+use super::client::{self, Detail, Pose};
 use super::frame::{Frame, Slots};
 use super::grid::ClientPort;
 use super::phrase::Phrase;
@@ -17,7 +17,7 @@ use kraftscope_words::caption::distinct;
 /// The width of a card beside the rows, and the least and the greatest below them.
 const WIDTH_BESIDE: f64 = 144.0;
 const MIN_WIDTH: f64 = slot::TWO_LINES + 1.0;
-const MAX_WIDTH: f64 = slot::ONE_LINE + space::TIGHT;
+const MAX_WIDTH: f64 = 252.0;
 /// The lines below the name of a card beside the rows.
 const USUAL_LINES: usize = 2;
 const GAP: f64 = space::NORMAL;
@@ -29,6 +29,8 @@ const COUNT_WIDTH: f64 = 36.0;
 /// Where the clients are, relative to the rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Placement {
+    /// The only producer is left of the only row's name. It is level with the gutter, so it needs no bus.
+    Level,
     /// The only producer is above the names of the rows, which leaves more width for the logs.
     Corner,
     Beside,
@@ -41,7 +43,19 @@ struct Client {
     group: Option<Text>,
 }
 
-/// Cards side by side below the rows.
+/// The space for the clients on one side of the rows.
+#[derive(Clone, Copy)]
+struct Column {
+    area: Rect,
+    /// The x of their bus.
+    bus: f64,
+    /// The y of the disc of a client that is alone.
+    level: Option<f64>,
+    /// The most lines below a name.
+    max_lines: usize,
+}
+
+/// Clients side by side below the rows.
 struct Shelf {
     clients: Vec<Client>,
     /// The x and the width of all cards.
@@ -82,7 +96,9 @@ fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client
 pub(super) fn area_between(state: &State<'_>, frame: Frame, placement: Placement) -> Rect {
     let width = frame.spacing.bus + if placement == Placement::Below { 0.0 } else { WIDTH_BESIDE };
     let mut area = frame.content();
-    if placement != Placement::Corner {
+    if placement == Placement::Level {
+        area.cut_left(WIDTH_BESIDE);
+    } else if placement != Placement::Corner {
         area.cut_left(if state.view.producers.is_empty() { space::LOOSE } else { width });
     }
     area.cut_right(if state.view.consumers.is_empty() { space::LOOSE } else { width });
@@ -162,7 +178,9 @@ pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect, sites: &
     let has_groups = state.view.consumers.iter().any(|client| client.group.is_some());
     let caption = if has_groups { CAPTION } else { 0.0 };
     let heights = shelves.iter().flat_map(Shelf::cards).map(|(_, card)| {
-        frame.spacing.gutter + client::height(1) + slot::overhang(slot::height(frame, card.w)).max(caption)
+        frame.spacing.gutter
+            + client::height(1, Pose::BelowRows)
+            + slot::overhang(slot::height(frame, card.w)).max(caption)
     });
     heights.fold(0.0, f64::max) + space::HAIR
 }
@@ -171,16 +189,16 @@ pub(super) fn height_below(state: &State<'_>, frame: Frame, rows: Rect, sites: &
 pub(super) fn draw_below(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, sites: &[Rect]) {
     let frame = drawing.frame;
     let in_sites = shelves_in_sites(state, frame, rows, sites);
-    let detail = Detail { lines: 1, names_site: in_sites.is_none() };
+    let detail = Detail { lines: 1, names_site: in_sites.is_none(), pose: Pose::BelowRows };
     for mut shelf in in_sites.unwrap_or_else(|| shelves_by_kind(state, frame, rows)) {
         shelf.area.y = rows.bottom() + frame.spacing.gutter;
-        shelf.area.h = client::height(detail.lines);
+        shelf.area.h = client::height(detail.lines, detail.pose);
         for (Client { id, group }, card) in shelf.cards() {
             let bus = shelf.site_bus.unwrap_or(bus(frame, rows, id));
-            draw_card(state, drawing, id, ClientPort { card, bus, is_below: true }, detail);
+            draw_client(state, drawing, id, card, bus, detail);
             if let Some(group) = group {
                 let line = Rect { y: card.bottom() + space::HAIR, h: CAPTION, ..card };
-                let name = group_name(state, &mut drawing.canvas, group, line);
+                let name = group_name(state, &mut drawing.canvas, group, line, detail.pose);
                 drawing.canvas.add_idle(id, vec![name]);
             }
         }
@@ -197,7 +215,7 @@ pub(super) fn min_height_beside(state: &State<'_>, frame: Frame) -> f64 {
     sides(state)
         .iter()
         .zip([producer_lines(state), USUAL_LINES])
-        .map(|(side, lines)| column_height(frame, side, side.len().min(1), lines))
+        .map(|(side, lines)| column_height(frame, side, side.len().min(1), lines, Pose::BesideRows))
         .fold(0.0, f64::max)
 }
 
@@ -217,65 +235,90 @@ fn gap_beside(frame: Frame) -> f64 {
 }
 
 /// The height of any `count` of these clients, one below the other.
-fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize) -> f64 {
+fn column_height(frame: Frame, all: &[Client], count: usize, lines: usize, pose: Pose) -> f64 {
     let groups = distinct(all.iter().filter_map(|client| client.group)).len();
     let captions = groups.min(count) + usize::from(count < all.len());
-    count as f64 * (client::height(lines) + gap_beside(frame)) + captions as f64 * CAPTION
+    count as f64 * (client::height(lines, pose) + gap_beside(frame)) + captions as f64 * CAPTION
 }
 
-pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect) {
-    let left = Rect { x: rows.x - drawing.frame.spacing.bus - WIDTH_BESIDE, w: WIDTH_BESIDE, ..rows };
-    draw_in_corner(state, drawing, rows, left);
+/// A client that has its side to itself has its disc at the height `level`, if there is one.
+pub(super) fn draw_beside(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, level: Option<f64>) {
+    let gap = if level.is_some() { 0.0 } else { drawing.frame.spacing.bus };
+    let left = Rect { x: rows.x - gap - WIDTH_BESIDE, w: WIDTH_BESIDE, ..rows };
+    draw_sides(state, drawing, [left, rows], level);
 }
 
-/// Draws the producers in `corner`, and the consumers right of the rows.
-pub(super) fn draw_in_corner(state: &State<'_>, drawing: &mut Drawing<'_>, rows: Rect, corner: Rect) {
+/// Draws the producers in the area `left`, and the consumers right of the `rows`.
+pub(super) fn draw_sides(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    [left, rows]: [Rect; 2],
+    level: Option<f64>,
+) {
     let [producers, consumers] = sides(state);
     let bus = drawing.frame.spacing.bus;
     // A transaction or a real client's reply takes another line.
     let has_more =
         state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
-    let lines = producer_lines(state) + usize::from(has_more);
-    draw_column(state, drawing, producers, corner.right() + bus / 2.0, corner, lines);
-    let right = Rect { x: rows.right() + bus, w: WIDTH_BESIDE, ..rows };
-    draw_column(state, drawing, consumers, right.x - bus / 2.0, right, USUAL_LINES);
+    let max_lines = producer_lines(state) + usize::from(has_more);
+    draw_column(
+        state,
+        drawing,
+        producers,
+        Column { area: left, bus: left.right() + bus / 2.0, level, max_lines },
+    );
+    let area = Rect { x: rows.right() + bus, w: WIDTH_BESIDE, y: left.y, h: rows.bottom() - left.y };
+    draw_column(
+        state,
+        drawing,
+        consumers,
+        Column { area, bus: area.x - bus / 2.0, level, max_lines: USUAL_LINES },
+    );
 }
 
-fn draw_column(
-    state: &State<'_>,
-    drawing: &mut Drawing<'_>,
-    all: Vec<Client>,
-    bus: f64,
-    area: Rect,
-    max_lines: usize,
-) {
+fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, column: Column) {
+    let Column { area, bus, level, max_lines } = column;
     let frame = drawing.frame;
-    let height = |count, lines| column_height(frame, &all, count, lines);
+    // A large disc never takes the place of a client or of a fact.
+    let has_room = column_height(frame, &all, all.len(), max_lines, Pose::Stacked) <= area.h;
+    let pose = if has_room { Pose::Stacked } else { Pose::BesideRows };
+    let height = |count, lines| column_height(frame, &all, count, lines, pose);
     let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
     let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);
     let mut rest = Rect::around(area.middle(), area.w, height(count, lines));
     if frame.is_spacious {
         rest.y = area.y;
     }
+    if let (Some(level), [only]) = (level, &all[..]) {
+        let top = level - client::LARGE_DISC / 2.0 - if only.group.is_some() { CAPTION } else { 0.0 };
+        rest.y = top.min(frame.content().bottom() - rest.h);
+    }
     draw_omitted(&mut drawing.canvas, all.len() - count, rest.cut_bottom(CAPTION));
     for members in pick(state, all, count).chunk_by(|a, b| a.group == b.group) {
         if let Some(group) = members[0].group {
-            let name = group_name(state, &mut drawing.canvas, group, rest.cut_top(CAPTION));
+            let line = rest.cut_top(CAPTION);
+            let name = group_name(state, &mut drawing.canvas, group, line, pose);
             drawing.canvas.add(format!("group {group}"), Layer::Body, None, vec![name]);
         }
         for member in members {
-            let card = rest.cut_top(client::height(lines));
+            let card = rest.cut_top(client::height(lines, pose));
             rest.cut_top(gap_beside(frame));
-            let port = ClientPort { card, bus, is_below: false };
-            draw_card(state, drawing, member.id, port, Detail { lines, names_site: true });
+            draw_client(state, drawing, member.id, card, bus, Detail { lines, names_site: true, pose });
         }
     }
 }
 
-fn draw_card(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, port: ClientPort, detail: Detail) {
-    client::draw(state, drawing, id, port.card, detail);
-    slot::hang(drawing, id, port.card, slot::height(drawing.frame, port.card.w));
-    drawing.grid.clients.push((id, port));
+fn draw_client(
+    state: &State<'_>,
+    drawing: &mut Drawing<'_>,
+    id: NodeId,
+    area: Rect,
+    bus: f64,
+    detail: Detail,
+) {
+    let disc = client::draw(state, drawing, id, area, detail);
+    slot::hang(drawing, id, area, slot::height(drawing.frame, area.w));
+    drawing.grid.clients.push((id, ClientPort { disc, bus, is_below: detail.pose == Pose::BelowRows }));
 }
 
 /// Says how many clients are left out.
@@ -289,7 +332,7 @@ fn draw_omitted(canvas: &mut Canvas<'_>, count: usize, mut line: Rect) {
 }
 
 /// A group's name, which is a target where it first appears.
-fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, mut line: Rect) -> Shape {
+fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, line: Rect, pose: Pose) -> Shape {
     let mut phrase = Phrase::new([canvas.stage.count("group", name), name.to_string()], Paint::Consumer);
     if describe::coordinated(state.view, name)
         .is_some_and(|group| !["Stable", "Empty"].contains(&group.state))
@@ -300,10 +343,12 @@ fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, mut line: 
                 &[("node", title.clone()), ("label", canvas.stage.text("cluster.rebalancing"))],
             )
         };
-        phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::Lead);
+        phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::WARNING);
     }
-    line.cut_left(space::TIGHT);
-    let text = phrase.regular(line);
+    let mut text = phrase.regular(line.inset(space::HAIR, 0.0));
+    if pose == Pose::Stacked {
+        text = text.moved_to(line.middle()).centred();
+    }
     if canvas.picture.targets.iter().all(|target| target.hit != Hit::Group(name)) {
         let area = text.text_area().unwrap_or(line).grow(space::TIGHT);
         canvas.target(Hit::Group(name), area, describe::group(canvas, state.view, name));

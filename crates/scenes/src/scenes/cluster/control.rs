@@ -1,23 +1,26 @@
 //! The band at the top: the KRaft controllers, or the ZooKeeper servers and their znodes.
 
 use super::frame::{Frame, Slots};
-use super::phrase::{Phrase, advance};
+use super::phrase::{Phrase, advance, align_right};
 use super::state::State;
-use super::{Drawing, FONTS, LINE, describe, rack, server};
+use super::{Drawing, FONTS, LINE, describe, server};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
+use crate::parts::ground::{self, Membership};
 use crate::parts::hearsay;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
 use crate::picture::place::Place;
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Hit, Layer, Paint};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{EnsembleView, Health};
 use kraftscope_core::znode::Path;
 
 const PADDING: f64 = space::TIGHT;
-const MAX_SERVER_WIDTH: f64 = 420.0;
-const OPACITY: f64 = 0.11;
+const MAX_SERVER_WIDTH: f64 = 216.0;
+/// The space at both ends of a band that is no wider than its servers, and the least width of one with znodes.
+const END: f64 = space::LOOSE;
+const ZNODES_WIDTH: f64 = 700.0;
 
 /// The measured band. Its rectangles have their final x and width.
 #[derive(Debug)]
@@ -33,7 +36,13 @@ pub(super) struct Band {
 
 impl Band {
     /// `sites` has the columns of each site, if the cluster has any.
-    pub(super) fn measure(state: &State<'_>, frame: Frame, area: Rect, title: Rect, sites: &[Rect]) -> Band {
+    pub(super) fn measure(
+        state: &State<'_>,
+        frame: Frame,
+        mut area: Rect,
+        mut title: Rect,
+        sites: &[Rect],
+    ) -> Band {
         let mut servers = Vec::new();
         let mut spread = |mut nodes: Vec<NodeId>, span: Rect| {
             if let Some(sides) = state.sorted_sides() {
@@ -58,6 +67,13 @@ impl Band {
             servers[left].1.cut_right(space::SNUG);
             servers[left + 1].1.cut_left(space::SNUG);
         }
+        if !state.has_sites() {
+            let min_width = if state.view.ensemble.is_some() { ZNODES_WIDTH } else { 0.0 };
+            let width = (extent(servers.len(), MAX_SERVER_WIDTH, PADDING) + 2.0 * END).max(min_width);
+            let spare = (area.w - width).max(0.0) / 2.0;
+            area = area.inset(spare, 0.0);
+            title.x += spare;
+        }
         let server_height = servers.iter().map(|(_, card)| server::height(frame, card.w)).fold(0.0, f64::max);
         // Where height is scarcest, the servers' own names do for a title.
         let needs_title =
@@ -70,7 +86,7 @@ impl Band {
         self.heading_height + self.server_height + 2.0 * PADDING
     }
 
-    /// The cards of the servers in a band that starts at `top`, from left to right.
+    /// The areas of the servers in a band that starts at `top`, from left to right.
     pub(super) fn cards(&self, top: f64) -> Vec<(NodeId, Rect)> {
         let y = top + PADDING + self.heading_height;
         self.servers.iter().map(|(node, card)| (*node, Rect { y, h: self.server_height, ..*card })).collect()
@@ -78,13 +94,13 @@ impl Band {
 
     pub(super) fn draw(&self, state: &State<'_>, drawing: &mut Drawing<'_>, top: f64) {
         let area = Rect { y: top, h: self.height(), ..self.area };
-        let mut shapes = Vec::new();
-        if self.heading_height > 0.0 {
-            // The edges of the sites' panels pass behind the heading.
-            shapes.push(Shape::rect(area, rack::RADIUS, Paint::Paper));
+        // The sites say where their servers are. A heading needs a ground across them.
+        if !state.has_sites() || self.heading_height > 0.0 {
+            let membership =
+                if state.view.ensemble.is_some() { Membership::Location } else { Membership::Controllers };
+            drawing.canvas.add("band", Layer::Ground, None, vec![ground::area(area, membership)]);
         }
-        shapes.push(Shape::rect(area, rack::RADIUS, Paint::Heart).faded(OPACITY));
-        drawing.canvas.add("band", Layer::Ground, None, shapes);
+        drawing.grid.band = area.x + space::WIDE..area.right() - space::WIDE;
         drawing
             .anchor(if state.view.ensemble.is_some() { Place::ZooKeeper } else { Place::Controllers }, area);
         let mut heading = area.inset(space::LOOSE, space::HAIR).cut_top(LINE);
@@ -103,8 +119,10 @@ impl Band {
         {
             draw_znodes(state, &mut drawing.canvas, ensemble, heading);
         }
+        let figure_size =
+            self.servers.iter().map(|(_, card)| server::figure_size(card.w)).fold(f64::MAX, f64::min);
         for (node, card) in self.cards(top) {
-            server::draw(state, drawing, node, card);
+            server::draw(state, drawing, node, card, figure_size);
         }
     }
 }
@@ -131,9 +149,11 @@ fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
             Paint::Bad,
         ),
     };
-    let name =
-        if view.ensemble.is_some() { "ZooKeeper".to_owned() } else { canvas.stage.text("controllers") };
-    [Phrase::new([name], Paint::Heart), majority]
+    let name = match view.ensemble {
+        Some(_) => Phrase::new(["ZooKeeper".to_owned()], Paint::ZOOKEEPER),
+        None => Phrase::new([canvas.stage.text("controllers")], Paint::Heart),
+    };
+    [name, majority]
 }
 
 fn title_beside(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect) {
@@ -144,13 +164,15 @@ fn title_beside(state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect) {
     // ZooKeeper also acts as a whole, and its label is below its name.
     if state.view.ensemble.is_some() && drawing.frame.slots != Slots::None {
         let slot = Rect { y: area.y + 2.0 * LINE, h: FONTS.label_height(2), ..area };
-        canvas.reserve_slot(Place::ZooKeeper, slot, Align::Left);
+        canvas.reserve_slot(Place::ZooKeeper, slot, Align::Right);
         area.h = 2.0 * LINE;
     }
     let height = if majority.texts.is_empty() { LINE } else { 2.0 * LINE };
     let mut lines = Rect::around(area.middle(), area.w, height);
-    let name = name.title(lines.cut_top(LINE));
-    canvas.add("band title", Layer::Body, None, vec![name, majority.status(lines.cut_top(LINE))]);
+    let first = lines.cut_top(LINE);
+    let second = lines.cut_top(LINE);
+    let shapes = vec![align_right(name.title(first), first), align_right(majority.status(second), second)];
+    canvas.add("band title", Layer::Body, None, shapes);
 }
 
 /// The controller's znode, the brokers', and with details those that ask for work.
@@ -169,7 +191,7 @@ fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Ve
     let owner = match ensemble.controller() {
         // The race for the znode is shown when its winner learns of it.
         Some(owner) if is_unaware(owner) => {
-            Phrase::new([canvas.stage.text("cluster.contested")], Paint::Lead)
+            Phrase::new([canvas.stage.text("cluster.contested")], Paint::WARNING)
         }
         Some(owner) => Phrase::new([canvas.stage.words.node(owner)], Paint::Heart),
         None if state.scene.belief.is_some() => Phrase::new([hearsay::UNKNOWN.to_owned()], Paint::Heart),

@@ -4,12 +4,13 @@
 //! A client reaches both over a vertical bus. Each of these has one track for requests and one for responses.
 //! In a spacious layout, a request and its response use one wire in turn.
 
+use super::curves;
 use super::frame::Frame;
-use super::words::Riser;
-use crate::geometry::{Curve, Point, Rect};
+use super::words::Landing;
+use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::stranded;
-use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks};
+use crate::parts::tracks::{Delivery, LabelArea, Route, SIGN, Shipment, Tracks, Way};
 use crate::picture::layout::space;
 use crate::picture::place::{Place, Replica};
 use crate::script::{Load, Track, Trip};
@@ -18,26 +19,33 @@ use std::ops::Range;
 
 /// The least height of the lane.
 pub(super) const LANE: f64 = 30.0;
-/// From the edge of a card to the nearest track, so that a sign does not touch the card.
+/// From a port to the nearest track, so that a sign on the track touches nothing.
 const CLEARANCE: f64 = SIGN / 2.0 + 1.0;
-/// From a card's port for requests to its port for responses.
+/// From a replica's port for requests to its port for responses.
 const PORT_GAP: f64 = SIGN + space::TIGHT;
 
 /// The size of a travelling record with its name.
 const TOKEN_WIDTH: f64 = 44.0;
 const TOKEN_HEIGHT: f64 = 26.0;
-/// The greatest distance from a client's card at which a record starts or stops.
+/// The greatest distance from a client at which a record starts or stops.
 const MAX_STOP: f64 = 19.0;
 
-/// Where a faulty link leaves a broker's top edge for the right and for the left, as fractions of its width. A link that
-/// passes other brokers encloses those between neighbours.
-const NEAR_LINK_PORTS: [f64; 2] = [0.92, 0.56];
-const FAR_LINK_PORTS: [f64; 2] = [0.84, 0.72];
+/// Where a wire leaves the top of a broker's figure for the right and for the left, as fractions of its width. The
+/// crown is between them.
+const SHOULDERS: [f64; 2] = [0.84, 0.16];
+/// The heights of a faulty link above a neighbour's figure, and above one that is farther away.
+const NEAR_LINK: f64 = 19.0;
+const FAR_LINK: f64 = 30.0;
+/// The least height of an arc with words under it.
+const MIN_ARC: f64 = 50.0;
+/// The height of an arc that another one encloses, as a part of that one's.
+const INNER_ARC: f64 = 0.6;
 
 /// How a client is connected.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ClientPort {
-    pub(super) card: Rect,
+    /// The square of its figure.
+    pub(super) disc: Rect,
     /// The x of its bus.
     pub(super) bus: f64,
     /// Whether it is below the rows, and reaches its bus over a gutter of its own.
@@ -50,20 +58,26 @@ pub(super) struct Grid {
     frame: Frame,
     /// The bottom edge of the control plane, if there is a lane below it.
     pub(super) lane_top: Option<f64>,
-    /// From there to the first track.
+    /// The top edge of the columns.
+    pub(super) lane_bottom: f64,
+    /// From the control plane to the first track.
     pub(super) lane_margin: f64,
     /// Whether the buses extend up to the lane.
     pub(super) has_long_buses: bool,
     /// The height of the gutter above a row.
     pub(super) gutter: f64,
-    /// From the left edge of the first column to the right edge of the last.
+    /// From the left edge of the first column to the right edge of the last. Labels stay within them.
     pub(super) columns: Range<f64>,
+    /// The same for the straight part of the control plane's bottom edge.
+    pub(super) band: Range<f64>,
     /// The active controller.
     pub(super) active: Option<NodeId>,
-    /// The ports of servers and brokers on the lane.
+    /// The ports of servers and brokers on the lane. A broker's is at its session ring.
     pub(super) ports: Vec<(NodeId, Point)>,
     /// The ports of the replicas that show their records.
     pub(super) replicas: Vec<(Replica, Point)>,
+    /// The leaders among them, in a spacious layout.
+    pub(super) leaders: Vec<Replica>,
     pub(super) clients: Vec<(NodeId, ClientPort)>,
     /// The record that each trip of the beat carries. Its arrow points at that record.
     loads: Vec<(Trip, Offset)>,
@@ -111,47 +125,51 @@ impl Grid {
         Grid {
             frame,
             lane_top: None,
+            lane_bottom: 0.0,
             lane_margin: space::NORMAL,
             has_long_buses: false,
             gutter: frame.spacing.gutter,
             columns: 0.0..0.0,
+            band: 0.0..0.0,
             active: None,
             ports: Vec::new(),
             replicas: Vec::new(),
+            leaders: Vec::new(),
             clients: Vec::new(),
             loads: loads.chain(stranded::loads(scene.view)).collect(),
             trips: script.messages.iter().map(|message| (message.trip, message.is_lost)).collect(),
         }
     }
 
-    /// The line from a port to the lane or, if there is no active controller, on to the control plane.
-    pub(super) fn riser(&self, node: NodeId) -> Option<Curve> {
-        let Junction { port, y } = self.on_lane(node, Track::Request)?;
-        let top = if self.active.is_some() { y } else { self.lane_top? };
-        Some(Curve::bends(&[port, Point::new(port.x, top)]))
+    /// The y of the track in a spacious gutter above a replica with this top edge.
+    pub(super) fn track_above(&self, top: f64) -> f64 {
+        top - self.gutter + TOKEN_HEIGHT / 2.0 + 1.0
     }
 
-    fn on_lane(&self, node: NodeId, track: Track) -> Option<Junction> {
-        let port = find(&self.ports, node)?.by(shift(track, PORT_GAP), 0.0);
-        Some(Junction { port, y: self.lane_top? + self.lane_margin + shift(track, space::NORMAL) })
+    /// Heartbeats end at a broker's ring, and the other track at the side of its figure that faces `other`.
+    fn on_lane(&self, canvas: &Canvas<'_>, node: NodeId, other: Place, track: Track) -> Option<Junction> {
+        let port = find(&self.ports, node)?;
+        let y = self.lane_top? + self.lane_margin;
+        if track == Track::Request {
+            return Some(Junction { port, y });
+        }
+        let y = y + space::NORMAL;
+        if node.kind() != NodeKind::Broker {
+            return Some(Junction { port, y });
+        }
+        let figure = canvas.figure(node.into())?;
+        let peer = canvas.figure(other.node().map_or(other, Place::Node));
+        let distance = peer.map_or(0.0, |peer| peer.x - figure.x);
+        let port = figure.at(SHOULDERS[usize::from(distance < 0.0)], 0.0);
+        if track == Track::Response {
+            return Some(Junction { port, y });
+        }
+        // A link to a peer or a client stays below the heartbeats, which it does not affect.
+        let is_far = !is_broker(other) || distance.abs() > 1.5 * canvas.own(node)?.area.w;
+        Some(Junction { port, y: y.max(port.y - if is_far { FAR_LINK } else { NEAR_LINK }) })
     }
 
-    /// Where a broker's link to a peer or a client is drawn: below the heartbeats, which it does not affect.
-    fn below_lane(&self, canvas: &Canvas<'_>, broker: NodeId, other: NodeId) -> Option<Junction> {
-        let highest = self.on_lane(broker, Track::Response)?;
-        let card = canvas.own(broker)?.area;
-        let distance = canvas.own(other)?.area.x - card.x;
-        let is_far = other.is_client() || distance.abs() > 2.0 * card.w;
-        let (ports, height) = if is_far {
-            (FAR_LINK_PORTS, CLEARANCE + space::WIDE)
-        } else {
-            (NEAR_LINK_PORTS, CLEARANCE + space::TIGHT)
-        };
-        let port = Point::new(card.x + card.w * ports[usize::from(distance < 0.0)], highest.port.y);
-        Some(Junction { port, y: highest.y.max(port.y - height) })
-    }
-
-    /// The junction of a port on a card's top edge with the gutter above it.
+    /// The junction of a port on a top edge with the gutter above it.
     fn above(&self, port: Point, track: Track) -> Junction {
         let y = port.y - CLEARANCE - shift(track, self.frame.spacing.gutter - 2.0 * CLEARANCE);
         Junction { port: port.by(shift(track, PORT_GAP), 0.0), y }
@@ -162,10 +180,7 @@ impl Grid {
         if self.frame.is_spacious {
             let cell = self.load_on_wire(trip).and_then(|offset| canvas.cell(replica, offset));
             let x = cell.map_or(port.x, |cell| cell.middle().x);
-            return Some(Junction {
-                port: Point::new(x, port.y),
-                y: port.y - self.gutter + TOKEN_HEIGHT / 2.0 + 1.0,
-            });
+            return Some(Junction { port: Point::new(x, port.y), y: port.y - self.height_of(trip) });
         }
         let Some(offset) = find(&self.loads, trip) else { return Some(self.above(port, trip.track)) };
         // A record is larger than a sign, so it always takes the outer track.
@@ -176,9 +191,23 @@ impl Grid {
         Some(junction)
     }
 
-    /// The record that a trip carries, or that answers it.
+    /// How far a wire rises in a spacious gutter. Those of clients are the highest, and the arcs of followers nest.
+    fn height_of(&self, trip: Trip) -> f64 {
+        let highest = -self.track_above(0.0);
+        let (Place::Replica(from), Place::Replica(to)) = (trip.from, trip.to) else { return highest };
+        let (leader, follower) = if self.leaders.contains(&to) { (to, from) } else { (from, to) };
+        let x = |replica| find(&self.replicas, replica).unwrap_or_default().x;
+        let is_enclosed = self.replicas.iter().any(|(other, port)| {
+            other.partition == leader.partition && (port.x - x(follower)) * (x(follower) - x(leader)) > 0.0
+        });
+        (highest - space::WIDE).max(MIN_ARC) * if is_enclosed { INNER_ARC } else { 1.0 }
+    }
+
+    /// The record that travels between the ends of a trip, in either direction.
     fn load_on_wire(&self, trip: Trip) -> Option<Offset> {
-        find(&self.loads, trip).or_else(|| find(&self.loads, response_to(trip)))
+        let is_same =
+            |other: Trip| [(other.from, other.to), (other.to, other.from)].contains(&(trip.from, trip.to));
+        self.loads.iter().find(|load| is_same(load.0)).map(|load| load.1)
     }
 
     /// The track of a trip in the lane and at a client. A spacious layout has one wire between two places.
@@ -199,11 +228,12 @@ impl Grid {
 
     /// The corners from a client to the horizontal track at `y`.
     fn via_bus(&self, client: NodeId, y: f64, track: Track) -> Option<Vec<Point>> {
-        let ClientPort { card, bus, is_below } = find(&self.clients, client)?;
+        let ClientPort { disc, bus, is_below } = find(&self.clients, client)?;
         let mut points = if is_below {
-            self.above(card.at(0.5, 0.0), track).points()
+            let port = disc.at(0.5, 0.0);
+            Junction { port, ..self.above(port, track) }.points()
         } else {
-            vec![card.nearest(Point::new(bus, card.middle().y + shift(track, space::LOOSE)))]
+            vec![disc.nearest(Point::new(bus, disc.middle().y))]
         };
         let start = *points.last()?;
         points.extend([Point::new(bus, start.y), Point::new(bus, y)]);
@@ -213,16 +243,13 @@ impl Grid {
     /// The corners from one end of a trip to the horizontal track that it shares with the `other` end.
     fn half(&self, canvas: &Canvas<'_>, end: Place, other: Place, trip: Trip) -> Option<Vec<Point>> {
         let track = self.track(trip);
-        let on_lane = |place: Place| match track {
-            Track::Link => {
-                self.below_lane(canvas, place.node()?, if place == end { other } else { end }.node()?)
-            }
-            track => self.on_lane(place.node()?, track),
-        };
+        let on_lane =
+            |place: Place| self.on_lane(canvas, place.node()?, if place == end { other } else { end }, track);
         let is_client = |place: Place| place.node().is_some_and(|node| node.is_client());
         let to_band = || {
             let Junction { port, y } = on_lane(other)?;
-            Some(Junction { port: Point::new(port.x, self.lane_top?), y })
+            let x = port.x.max(self.band.start).min(self.band.end);
+            Some(Junction { port: Point::new(x, self.lane_top?), y })
         };
         let junction = match (end, other) {
             (Place::Node(client), Place::Replica(replica)) if client.is_client() => {
@@ -264,9 +291,7 @@ impl Tracks for Grid {
         if !self.frame.is_spacious && find(&self.loads, response_to(trip)).is_some() {
             return None;
         }
-        let path = Curve::bends(&self.corners(canvas, trip)?);
-        let share = |leg: (Point, Point)| leg.0.distance(leg.1).min(SIGN) / path.length();
-        Some(Route { path, entry: share(path.legs().next()?), exit: 1.0 - share(path.legs().last()?) })
+        Some(curves::route(curves::through(&self.corners(canvas, trip)?)))
     }
 
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
@@ -274,7 +299,7 @@ impl Tracks for Grid {
         if !self.frame.is_spacious || self.trips.contains(&(trip, true)) {
             return Vec::new();
         }
-        let Some(mut corners) = self.corners(canvas, trip) else { return Vec::new() };
+        let Some(Route { path, .. }) = self.route(canvas, trip) else { return Vec::new() };
         // Wires part only at the brokers that they do not share.
         let uses =
             |end: Place| self.trips.iter().filter(|(other, _)| other.from == end || other.to == end).count();
@@ -282,31 +307,39 @@ impl Tracks for Grid {
         let Some(end) = ends.into_iter().filter(|end| is_broker(*end)).min_by_key(|end| uses(*end)) else {
             return Vec::new();
         };
-        if end == trip.to {
-            corners.reverse();
-        }
-        let width = if self.load_on_wire(trip).is_some() { TOKEN_WIDTH } else { SIGN + space::TIGHT };
-        let riser =
-            Riser { port: corners[0], corner: corners[1], turns_left: corners[2].x < corners[1].x, width };
-        let [inner, outer] = riser.label_areas(&self.columns);
-        // The outer side of one replica's wire is the inner side of the next one's.
-        if ends.iter().all(|end| end.partition().is_some()) { vec![inner] } else { vec![inner, outer] }
+        let wire = if end == trip.to { path.reversed() } else { path };
+        let is_in_gutter =
+            ends.iter().all(|end| end.partition().is_some() || end.node().is_some_and(NodeId::is_client));
+        let port = wire.at(0.0);
+        let (top, bottom) = match self.lane_top {
+            Some(top) if !is_in_gutter => (top, self.lane_bottom),
+            _ => (port.y - self.gutter, port.y),
+        };
+        let strip = Rect::spanning(Point::new(self.columns.start, top), Point::new(self.columns.end, bottom));
+        let token = match self.load_on_wire(trip) {
+            Some(_) => Rect::around(Point::default(), TOKEN_WIDTH, TOKEN_HEIGHT),
+            None => Rect::around(Point::default(), SIGN + space::TIGHT, SIGN),
+        };
+        Landing { wire, strip, token }.label_areas(canvas.fonts.label_height(1))
     }
 
     fn delivery(&self, canvas: &Canvas<'_>, shipment: Shipment) -> Option<Delivery> {
-        let mut points = self.corners(canvas, shipment.trip)?;
-        // Outside a log, a record stops on the track, so that it does not cover a card's text.
-        let last = points.len() - 1;
-        let stop =
-            |port: Point, corner: Point| port.towards(corner, (MAX_STOP / port.distance(corner)).min(1.0));
-        points[0] = shipment.from_cell.map_or(stop(points[0], points[1]), |cell| cell.middle());
-        points[last] = shipment.to_cell.map_or(stop(points[last], points[last - 1]), |cell| cell.middle());
+        let Route { path: wire, entry, exit } =
+            curves::route(curves::through(&self.corners(canvas, shipment.trip)?));
+        // Outside a log, a record stops on the wire, so that it covers no text.
+        let stop = MAX_STOP / wire.length().max(1.0);
+        let part = (
+            if shipment.from_cell.is_some() { 0.0 } else { entry.min(stop) },
+            if shipment.to_cell.is_some() { 1.0 } else { exit.max(1.0 - stop) },
+        );
+        let start = shipment.from_cell.map_or(wire.at(part.0), |cell| cell.middle());
+        let end = shipment.to_cell.map_or(wire.at(part.1), |cell| cell.middle());
         let max_width = self.frame.spacing.bus - space::TIGHT;
         let max_height = if self.frame.is_spacious { TOKEN_HEIGHT } else { 2.0 * CLEARANCE };
         let size =
             |cell: Rect| Rect::around(Point::default(), cell.w.min(max_width), max_width.min(max_height));
         Some(Delivery {
-            path: Curve::bends(&points).into(),
+            path: Way { start, wire, part, end },
             size: shipment.to_cell.or(shipment.from_cell).map(size),
         })
     }

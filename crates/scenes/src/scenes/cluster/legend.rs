@@ -1,9 +1,9 @@
 //! The line below the picture that explains its signs.
 
-use super::SMALL;
-use super::squares::FOLLOWER_OPACITY;
+use super::{SMALL, replica, squares};
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, NARROW_BELOW};
+use crate::parts::figure::{Figure, Kind, Rank};
 use crate::picture::icons::{CROWN, DOT, HEART};
 use crate::picture::layout::{space, stroke};
 use crate::picture::{Form, Layer, Paint, Shape};
@@ -34,14 +34,14 @@ pub(super) enum Entry {
     Uncommitted(Paint),
     /// A record that the leader's log does not have.
     Diverged(Paint),
-    /// The frame of a replica outside the ISR.
+    /// The shelf of a replica outside the ISR.
     OutOfSync,
     Watermark,
     /// The records that have scrolled out of view.
     Earlier,
     NoOp,
-    /// The frame of a broker that the control plane has excluded, and the key of its meaning.
-    Dashed(&'static str),
+    /// The hollow figure of a broker that the control plane has excluded, and the key of its meaning.
+    Fenced(&'static str),
     /// A record in another colour than the first.
     Epoch(Paint),
     /// The square of a leader or a follower in a tile.
@@ -55,7 +55,7 @@ pub(super) enum Entry {
 impl Entry {
     const fn key(self) -> &'static str {
         match self {
-            Entry::Icon(.., key) | Entry::Dashed(key) | Entry::Problem(_, key) => key,
+            Entry::Icon(.., key) | Entry::Fenced(key) | Entry::Problem(_, key) => key,
             Entry::Record(_) => "legend.record",
             Entry::Uncommitted(_) => "uncommitted",
             Entry::Diverged(_) => "legend.diverged",
@@ -82,7 +82,7 @@ impl Entry {
             Entry::Epoch(_) => (6, 1),
             Entry::Earlier => (6, 2),
             Entry::NoOp => (7, 0),
-            Entry::Icon(..) | Entry::Dashed(_) | Entry::Diverged(_) | Entry::Problem(..) => (8, 0),
+            Entry::Icon(..) | Entry::Fenced(_) | Entry::Diverged(_) | Entry::Problem(..) => (8, 0),
             Entry::OutOfSync => (8, 1),
         }
     }
@@ -90,36 +90,35 @@ impl Entry {
     fn sign(self, at: Point) -> Vec<Shape> {
         let cell = |paint| Shape::rect(Rect::around(at, RECORD, RECORD), space::TIGHT, paint);
         let letter = |text: &str| Shape::text(at, text, SMALL, Paint::Quiet).centred();
+        let square = |paint, leads| {
+            let corner = Rect::around(at, SQUARE, SQUARE).at(0.0, 0.0);
+            let form = Form::Squares { corner, pitch: SQUARE + space::HAIR, columns: 1, first: 0, count: 1 };
+            vec![squares::shape(form, paint, leads)]
+        };
         match self {
-            Entry::Icon(icon, paint, _) => vec![Shape::icon(icon, at, ICON_SCALE, paint)],
+            Entry::Icon(icon, paint, _) => vec![replica::sign(icon, paint, at, ICON_SCALE)],
             Entry::Record(colour) => vec![cell(colour), letter("n")],
             Entry::Watermark => vec![Shape::rect(Rect::around(at, stroke::MEDIUM, RECORD), 0.0, Paint::Ink)],
             Entry::Uncommitted(colour) => {
                 vec![cell(colour), cell(Paint::Hatch).edged(Paint::Blue, stroke::THIN)]
             }
-            Entry::Dashed(_) => vec![cell(Paint::None).edged(Paint::Bad, stroke::THIN).dashed()],
+            Entry::Fenced(_) => Figure::new(Kind::Broker)
+                .ranked(Rank::Standby)
+                .shapes(Rect::around(at, RECORD, RECORD), SMALL),
             Entry::Diverged(colour) => {
                 vec![cell(colour).edged(Paint::Bad, stroke::MEDIUM), letter("n")]
             }
             Entry::OutOfSync => {
-                let frame = Rect::around(at, RECORD + space::TIGHT, SQUARE);
-                vec![Shape::rect(frame, space::TIGHT, Paint::None).edged(Paint::Bad, stroke::THIN)]
+                let shelf = Rect::around(at, RECORD + space::TIGHT, SQUARE);
+                vec![replica::outside_isr(Shape::rect(shelf, space::TIGHT, Paint::None))]
             }
             Entry::Earlier => parts::ellipsis(at),
             Entry::NoOp => vec![cell(Paint::Bed), letter("–")],
             Entry::Epoch(colour) => {
                 vec![cell(colour), super::log::epoch_corner(Rect::around(at, RECORD, RECORD))]
             }
-            Entry::Square { leads } => {
-                let square = Shape::rect(Rect::around(at, SQUARE, SQUARE), space::HAIR, Paint::Ok);
-                vec![square.faded(if leads { 1.0 } else { FOLLOWER_OPACITY })]
-            }
-            Entry::Problem(paint, _) => {
-                let corner = Rect::around(at, SQUARE, SQUARE).at(0.0, 0.0);
-                let form =
-                    Form::Squares { corner, pitch: SQUARE + space::HAIR, columns: 1, first: 0, count: 1 };
-                vec![Shape::new(form, paint)]
-            }
+            Entry::Square { leads } => square(Paint::Ok, leads),
+            Entry::Problem(paint, _) => square(paint, true),
         }
     }
 

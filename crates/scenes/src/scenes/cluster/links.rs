@@ -1,13 +1,14 @@
 //! The wires of the brokers' heartbeats, and links that are cut, slow or lossy.
 
-use super::Drawing;
 use super::phrase::Phrase;
 use super::state::State;
-use crate::geometry::{Curve, Point, Rect};
+use super::{Drawing, flow};
+use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::Canvas;
 use crate::parts::links::cut_sign;
 use crate::parts::tracks::{Route, SIGN, Tracks};
-use crate::picture::layout::{space, stroke};
+use crate::parts::wires::{self, Current};
+use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Track, Trip};
@@ -17,6 +18,8 @@ use kraftscope_core::view::{Health, LinkView};
 
 const WIRE_WIDTH: f64 = 2.0;
 const WIRE_OPACITY: f64 = 0.5;
+/// The fraction of a wire at which it is cut, if its middle is near other wires.
+const SIGN_PLACE: f64 = 0.3;
 /// More lines than this would hide each other, so the processes name their links in words alone.
 const MAX_LINES: usize = 3;
 
@@ -39,7 +42,7 @@ pub(super) fn fault_of(state: &State<'_>, canvas: &Canvas<'_>, node: NodeId) -> 
     let link = faults(state).filter(is_own).min_by_key(|link| !link.cut)?;
     let (kind, paint) = match state.is_cut(link.from, link.to) {
         true => ("cut", Paint::Bad),
-        false => (if link.loss > 0 { "lossy" } else { "slow" }, Paint::Lead),
+        false => (if link.loss > 0 { "lossy" } else { "slow" }, Paint::WARNING),
     };
     let brief = canvas.stage.text(&format!("cluster.link.{kind}"));
     let is_only = faults(state).filter(is_own).all(|fault| other(fault) == other(link));
@@ -54,8 +57,8 @@ pub(super) fn wire(path: Curve, paint: Paint) -> Shape {
     Shape::curve(path, paint, WIRE_WIDTH).dotted().faded(WIRE_OPACITY)
 }
 
-const fn standing_wire(path: Curve) -> Shape {
-    Shape::curve(path, Paint::Faint, stroke::THIN)
+fn heartbeat(broker: NodeId) -> Trip {
+    Trip { from: broker.into(), to: Place::Controllers, track: Track::Request }
 }
 
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
@@ -64,7 +67,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
         draw_heartbeat_wires(state, drawing);
     }
     if drawing.frame.is_spacious {
-        draw_unlit_wires(state, drawing);
+        flow::draw(state, drawing);
     }
     if state.view.links.is_empty() {
         return;
@@ -72,11 +75,13 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
     let Drawing { canvas, grid, .. } = drawing;
     let brokers = state.view.brokers.iter().map(|broker| broker.id);
     let silenced: Vec<NodeId> = brokers.filter(|broker| state.is_cut_from_control(*broker)).collect();
-    // The tear of a split network says the same as these crosses.
+    // The tear of a split network says the same as these gaps.
     if state.sides.is_none() {
         for &broker in &silenced {
-            if let Some((server, path)) = grid.active.or(state.servers().next()).zip(grid.riser(broker)) {
-                draw_fault(canvas, [broker, server], path, path.at(0.5), true);
+            let route = grid.route(canvas, heartbeat(broker));
+            if let Some((server, route)) = grid.active.or(state.servers().next()).zip(route) {
+                // Nearer to the controller, the wires of all brokers are close together.
+                draw_fault(canvas, [broker, server], route.path, route.entry.max(SIGN_PLACE), true);
             }
         }
     }
@@ -104,35 +109,25 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>) {
         let [from, to] = if b.is_client() { [b, a] } else { ends };
         if let Some(Route { path, .. }) = grid.route(canvas, Trip { from: from.into(), to: to.into(), track })
         {
-            // Halfway between two brokers, the sign would be on the wire of a third.
-            let sign = match path.legs().last() {
-                Some((corner, _)) if track == Track::Link => corner,
-                _ => path.at(0.5),
+            let sign = match path {
+                Curve::Bends(_) => path.legs().last().map_or(0.5, |(corner, _)| path.nearest(corner)),
+                // Halfway between two brokers, the sign would be above a third.
+                Curve::Smooth(_) if track == Track::Link => 1.0 - SIGN_PLACE,
+                Curve::Smooth(_) => 0.5,
             };
             draw_fault(canvas, ends, path, sign, state.is_cut(a, b));
         }
     }
 }
 
-/// The wires of the beat's messages, so that a label has its wire before the token gets there.
-fn draw_unlit_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
-    let Drawing { canvas, grid, .. } = drawing;
-    for (index, message) in state.scene.script.messages.iter().enumerate() {
-        if !message.is_lost
-            && !message.is_delayed
-            && (state.scene.is_after || !message.phase.is_outgoing())
-            && let Some(route) = grid.route(canvas, message.trip)
-        {
-            canvas.add(format!("unlit {index}"), Layer::Wire, None, vec![standing_wire(route.path)]);
-        }
-    }
-}
-
-fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, sign: Point, is_cut: bool) {
+/// `along` is the fraction of the path at which it has its sign.
+fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, along: f64, is_cut: bool) {
+    let before = path.until(along);
+    let sign = before.end();
     let mut shapes =
-        vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::Lead }, WIRE_WIDTH).dashed()];
+        vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::WARNING }, WIRE_WIDTH).dashed()];
     if is_cut {
-        shapes.extend(cut_sign(sign, 0.0));
+        shapes.extend(cut_sign(sign, before.heading()));
     }
     canvas.wires.push(path);
     canvas.add(format!("cut {a} {b}"), Layer::Marker, None, shapes);
@@ -149,34 +144,24 @@ fn has_session_keeper(state: &State<'_>, drawing: &Drawing<'_>) -> bool {
     drawing.grid.active.is_some() || servers::has_majority(state.view)
 }
 
-/// A wire from each running broker, and the trunk that joins them and leads to the active controller.
+/// A wire from each broker's ring to the keeper of its session. That of a crashed broker lasts as long as the session.
 fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
     let Drawing { canvas, grid, .. } = drawing;
-    let mut joints = Vec::new();
-    for broker in state.view.brokers.iter().filter(|broker| broker.health == Health::Up) {
-        let lacks_session = broker.fenced && state.view.ensemble.is_some();
+    for broker in &state.view.brokers {
+        let is_up = broker.health == Health::Up;
+        let lacks_session = broker.fenced && (!is_up || state.view.ensemble.is_some());
         let is_torn = grid.active.is_some_and(|active| state.is_torn(active, broker.id));
         if !lacks_session
             && !is_torn
-            && let Some(riser) = grid.riser(broker.id)
+            && let Some(Route { path, .. }) = grid.route(canvas, heartbeat(broker.id))
         {
-            joints.push(riser.end().x);
-            canvas.wires.push(riser);
-            canvas.add(
-                format!("lane {}", broker.id),
-                Layer::Wire,
-                Some(broker.id),
-                vec![standing_wire(riser)],
-            );
+            canvas.wires.push(path);
+            // The gap in a cut wire is drawn with its fault.
+            if state.sides.is_some() || !state.is_cut_from_control(broker.id) {
+                let shapes = wires::shapes(path, if is_up { Current::Plain } else { Current::Dead });
+                let key = format!("lane {} {:.0}", broker.id, path.end().x);
+                canvas.add(key, Layer::Wire, Some(broker.id), shapes);
+            }
         }
-    }
-    if !joints.is_empty()
-        && let Some(riser) = grid.active.and_then(|active| grid.riser(active))
-    {
-        let Point { x, y } = riser.end();
-        let left = Point::new(joints.iter().copied().fold(x, f64::min), y);
-        let right = Point::new(joints.iter().copied().fold(x, f64::max), y);
-        let shapes = [Curve::line(left, right), riser].map(standing_wire);
-        canvas.add(format!("trunk {x}"), Layer::Wire, None, shapes.into());
     }
 }

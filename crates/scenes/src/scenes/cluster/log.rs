@@ -127,19 +127,21 @@ impl<'v> Window<'v> {
             self.framed.shown().map_or(0, |leader| leader.log.end.0.saturating_sub(copy.log.end.0));
         if is_behind && self.columns.first > 0 && distance > 0 {
             let texts = [canvas.stage.count("row.behind", distance), canvas.stage.text("row.behind.short")];
-            return Some(Phrase::new(texts, if copy.in_isr { Paint::Lead } else { Paint::Bad }));
+            return Some(Phrase::new(texts, if copy.in_isr { Paint::WARNING } else { Paint::Bad }));
         }
         let is_empty = own_end + self.columns.first == 0 || self.end == self.start;
         is_empty.then(|| Phrase::new([canvas.stage.text("row.empty")], Paint::Quiet))
     }
 }
 
+/// Draws the records in `log`, and their offsets on a ruler that starts at `ruler_top`.
 pub(super) fn draw(
     state: &State<'_>,
     drawing: &mut Drawing<'_>,
     row: &Row<'_>,
     copy: &ReplicaView,
     log: Rect,
+    ruler_top: Option<f64>,
 ) {
     let Drawing { canvas, legend, frame, .. } = drawing;
     let broker = copy.broker;
@@ -150,8 +152,10 @@ pub(super) fn draw(
     for offset in window.columns.offsets() {
         let area = window.cell(log, offset);
         canvas.cells.push(Cell { replica, offset, area });
-        if frame.is_spacious && (offset < copy.log.end || canvas.removed.contains(&(replica, offset))) {
-            draw_offset(canvas, Cell { replica, offset, area });
+        if let Some(y) = ruler_top
+            && (offset < copy.log.end || canvas.removed.contains(&(replica, offset)))
+        {
+            draw_offset(canvas, Cell { replica, offset, area: Rect { y, h: RULER, ..area } });
         }
         if canvas.removed.contains(&(replica, offset)) {
             has_removed = true;
@@ -211,8 +215,9 @@ pub(super) fn draw(
     if is_wanted && is_in_window && has_watermark(row, copy) {
         legend.note(Entry::Watermark);
         let next = window.cell(log, hw).grow(RECORD_GAP / 2.0);
-        let line =
-            Shape::curve(Curve::line(next.at(0.0, 0.0), next.at(0.0, 1.0)), Paint::Ink, stroke::MEDIUM);
+        let top = next.at(0.0, 0.0);
+        let bottom = ruler_top.map_or(next.bottom(), |y| y + RULER - space::TIGHT);
+        let line = Shape::curve(Curve::line(top, top.by(0.0, bottom - top.y)), Paint::Ink, stroke::MEDIUM);
         canvas.landmark(Landmark::HighWatermark(replica.partition), Rect { w: 0.0, ..next });
         canvas.add(format!("hw {}", row.place()), Layer::Marker, Some(broker), vec![line]);
     }
@@ -230,7 +235,7 @@ pub(super) fn has_watermark(row: &Row<'_>, copy: &ReplicaView) -> bool {
 
 fn draw_offset(canvas: &mut Canvas<'_>, Cell { replica, offset, area }: Cell) {
     let number = fit_number(&offset.to_string(), area.w - space::TIGHT, SMALL);
-    let centre = area.at(0.5, 1.0).by(0.0, RULER / 2.0 + 1.0);
+    let centre = area.middle().by(0.0, 1.0);
     let text = Shape::text(centre, number, SMALL, Paint::Quiet).centred();
     canvas.add(
         format!("offset {} {offset}", Place::from(replica)),

@@ -10,12 +10,14 @@ use super::phrase::Phrase;
 use super::row::{self, Columns, Heights};
 use super::spacious;
 use super::state::State;
-use super::{Drawing, LINE, NAME, broker, clients, grid, rack, sites, slot, tear};
+use super::{Drawing, LINE, NAME, broker, clients, grid, header, rack, sites, slot, tear};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
-use crate::picture::layout::{extent, space};
+use crate::parts::ground::{self, Membership};
+use crate::picture::layout::{extent, radius, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::bold_width_of;
+use kraftscope_core::view::Health;
 
 /// With more brokers or partitions, tiles show more at a glance.
 const MAX_COLUMNS: usize = 8;
@@ -23,15 +25,20 @@ const MAX_ROWS: usize = 64;
 const COLUMN_WIDTH: Flexible = Flexible { min: 108.0, max: 400.0 };
 /// Clients are beside the rows only if that leaves this much for each column.
 const WIDE_COLUMN: f64 = 132.0;
+/// The producer leaves its corner only if that leaves this much for each column.
+const LEVEL_COLUMN: f64 = 215.0;
 const NAME_WIDTH: Flexible = Flexible { min: row::NAME_WIDTH, max: 200.0 };
-const LANE: Flexible = Flexible { min: grid::LANE, max: 60.0 };
+const LANE: Flexible = Flexible { min: grid::LANE, max: 72.0 };
+/// The height of a corner in which a producer has its large disc and all its lines.
+const CORNER_HEIGHT: f64 = 218.0;
 /// The distance between thin rows.
 const THIN_PITCH: Flexible = Flexible { min: 25.0, max: 34.0 };
 /// The space above the thin rows, which has their title.
 const THIN_TITLE: f64 = LINE + space::SNUG;
 /// The space in a column below its last row.
 const COLUMN_END: Flexible = Flexible { min: 2.0, max: 10.0 };
-const COLUMN_OPACITY: f64 = 0.55;
+/// The column of a broker that is down is paler than its grey shelves.
+const DOWN_OPACITY: f64 = 0.55;
 
 /// The choices that decide how much space a matrix needs.
 #[derive(Clone, Copy, Debug)]
@@ -61,7 +68,9 @@ impl Matrix {
         }
         let beside = if state.view.producers.len() == 1 { Placement::Corner } else { Placement::Beside };
         let densities = Frame::spacious(state.scene.stage).flat_map(|frame| {
-            [beside, Placement::Below].map(|clients| Density { frame, is_thin: false, clients })
+            let level = (beside == Placement::Corner && state.rows.len() == 1).then_some(Placement::Level);
+            let placements = level.into_iter().chain([beside, Placement::Below]);
+            placements.map(move |clients| Density { frame, is_thin: false, clients })
         });
         Matrix::first_of(state, densities)
     }
@@ -110,7 +119,7 @@ impl Matrix {
         let indent = match clients {
             Placement::Corner => name_width + frame.spacing.bus - space::SNUG,
             _ if state.has_sites() && !frame.is_narrow => name_width + sites::INDENT,
-            Placement::Beside | Placement::Below => name_width,
+            Placement::Level | Placement::Beside | Placement::Below => name_width,
         };
         let group_gap = if state.has_sites() { spacing.site_gap } else { spacing.rack_gap };
         let group_width = |count: usize, column: f64| match count {
@@ -126,6 +135,7 @@ impl Matrix {
         let share = (available.w - table_width(0.0)) / state.view.brokers.len() as f64;
         let column = share.min(COLUMN_WIDTH.max).floor();
         let min_column = match frame.slots {
+            _ if clients == Placement::Level => LEVEL_COLUMN,
             _ if frame.is_spacious => spacious::MIN_WIDTH,
             Slots::Replicas | Slots::Processes => slot::TWO_LINES - spacing.column_gap + space::HAIR,
             Slots::None => COLUMN_WIDTH.min,
@@ -172,9 +182,13 @@ impl Matrix {
         }
     }
 
+    fn header_height(&self, state: &State<'_>, stretch: f64) -> f64 {
+        header::height(self.columns.brokers[0].1.w, stretch) + broker::gauge_height(state)
+    }
+
     /// The height of the brokers' headers with their slots.
-    fn headers_height(&self, state: &State<'_>) -> f64 {
-        let height = broker::header_height(state) + slot::overhang(self.broker_slot());
+    fn headers_height(&self, state: &State<'_>, stretch: f64) -> f64 {
+        let height = self.header_height(state, stretch) + slot::overhang(self.broker_slot());
         height.max(sites::round_trips_height(state, self.density.frame))
     }
 
@@ -187,13 +201,13 @@ impl Matrix {
             count * open
         };
         let title = if state.has_racks() || state.has_sites() { rack::TITLE } else { 0.0 };
-        self.headers_height(state) + rows + COLUMN_END.at(stretch) + title
+        self.headers_height(state, stretch) + rows + COLUMN_END.at(stretch) + title
     }
 
     fn height(&self, state: &State<'_>, stretch: f64) -> f64 {
         let above = sites::title_height(state) + self.band.height() + self.lane_height(stretch);
         let below = match self.density.clients {
-            Placement::Corner | Placement::Beside => space::TIGHT,
+            Placement::Level | Placement::Corner | Placement::Beside => space::TIGHT,
             Placement::Below => clients::height_below(state, self.density.frame, self.table, &self.groups),
         };
         above + self.columns_height(state, stretch) + below
@@ -214,13 +228,15 @@ impl Matrix {
         if drawing.frame.is_spacious {
             drawing.grid.lane_margin += ((self.lane_height(stretch) - spacious::LANE.min) / 3.0).floor();
         }
+        drawing.grid.lane_bottom = table.y;
         drawing.grid.has_long_buses = true;
-        drawing.grid.columns = self.groups[0].x..table.right();
+        let is_level = self.density.clients == Placement::Level;
+        drawing.grid.columns = if is_level { table.x } else { self.groups[0].x }..table.right();
         let has_clients_inside = clients::fit_sites(state, drawing.frame, table, &self.groups);
         let bottom = if has_clients_inside { whole.bottom() } else { table.bottom() };
         sites::draw(state, &mut drawing, &self.groups, sites::Levels { band, brokers: table, bottom });
         self.band.draw(state, &mut drawing, band.y);
-        self.draw_columns(state, &mut drawing, table);
+        self.draw_columns(state, &mut drawing, table, stretch);
         self.draw_rows(state, &mut drawing, table, stretch);
         if let Some(sides) = state.sorted_sides() {
             let columns = self
@@ -230,26 +246,29 @@ impl Matrix {
                 .map(|(id, column)| (*id, Rect { y: table.y, h: table.h, ..*column }));
             tear::draw(&mut drawing, sides, &self.band.cards(band.y), &columns.collect::<Vec<_>>());
         }
+        let first_row = Heights::of(drawing.frame, stretch, None).above_replicas();
+        let shelf_top = table.y + self.headers_height(state, stretch) + first_row;
         match self.density.clients {
-            Placement::Corner => {
-                let first_row = Heights::of(drawing.frame, stretch, None).above_replicas();
-                let corner = Rect {
-                    w: self.columns.name_width - space::SNUG,
-                    h: self.headers_height(state) + first_row,
-                    ..table
-                };
-                clients::draw_in_corner(state, &mut drawing, table, corner);
+            Placement::Level => {
+                let level = drawing.grid.track_above(shelf_top);
+                clients::draw_beside(state, &mut drawing, table, Some(level));
             }
-            Placement::Beside => clients::draw_beside(state, &mut drawing, table),
+            Placement::Corner => {
+                // A low corner extends into the lane, up to ZooKeeper's slot.
+                let top = (band.bottom() + space::LOOSE).max(shelf_top - CORNER_HEIGHT).min(table.y);
+                let corner = Rect::new(table.x, top, self.columns.name_width - space::SNUG, shelf_top - top);
+                clients::draw_sides(state, &mut drawing, [corner, table], None);
+            }
+            Placement::Beside => clients::draw_beside(state, &mut drawing, table, None),
             Placement::Below => clients::draw_below(state, &mut drawing, table, &self.groups),
         }
         drawing
     }
 
     /// Draws the racks and the columns with their headers.
-    fn draw_columns(&self, state: &State<'_>, drawing: &mut Drawing<'_>, table: Rect) {
+    fn draw_columns(&self, state: &State<'_>, drawing: &mut Drawing<'_>, table: Rect, stretch: f64) {
         let spacing = drawing.frame.spacing;
-        let header_height = broker::header_height(state);
+        let header_height = self.header_height(state, stretch);
         for ((rack, brokers), group) in state.racks.iter().zip(&self.groups) {
             let group = Rect { y: table.y, h: table.h, ..*group };
             if let Some(rack) = rack {
@@ -259,8 +278,7 @@ impl Matrix {
             }
             for (broker, column) in brokers.iter().zip(group.columns(brokers.len(), spacing.column_gap)) {
                 if rack.is_none() && !state.has_sites() {
-                    let area = column.grow(spacing.column_gap / 2.0 - space::HAIR);
-                    let ground = Shape::rect(area, rack::RADIUS, Paint::Bed).faded(COLUMN_OPACITY);
+                    let ground = column_ground(drawing.frame, column, broker.health);
                     drawing.canvas.add(
                         format!("column {}", broker.id),
                         Layer::Ground,
@@ -285,7 +303,7 @@ impl Matrix {
     }
 
     fn draw_rows(&self, state: &State<'_>, drawing: &mut Drawing<'_>, mut area: Rect, stretch: f64) {
-        area.cut_top(self.headers_height(state));
+        area.cut_top(self.headers_height(state, stretch));
         let heights = Heights::of(drawing.frame, stretch, self.replica_slot());
         let open_rows =
             if self.density.is_thin { Vec::from_iter(state.open()) } else { Vec::from_iter(&state.rows) };
@@ -307,4 +325,19 @@ impl Matrix {
             row::thin(state, drawing, thin, &self.columns, area.cut_top(THIN_PITCH.at(stretch)));
         }
     }
+}
+
+/// The tint behind a broker and its replicas. Its outline is faint, because every wire between replicas crosses it.
+fn column_ground(frame: Frame, column: Rect, health: Health) -> Shape {
+    let ground = if frame.is_spacious {
+        ground::area(column, Membership::Location).edged(Paint::Line, 1.0)
+    } else {
+        // A dense shelf is as wide as its column, so the tint extends into the gaps.
+        Shape::rect(
+            column.grow(frame.spacing.column_gap / 2.0 - space::HAIR),
+            radius::SHELF,
+            Paint::BROKER_BED,
+        )
+    };
+    if health == Health::Down { Shape { fill: Paint::Bed, ..ground }.faded(DOWN_OPACITY) } else { ground }
 }

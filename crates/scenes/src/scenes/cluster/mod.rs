@@ -2,7 +2,8 @@
 //!
 //! `matrix` draws brokers as columns and partitions as rows. If that does not fit, `tiles` draws each broker as a tile
 //! with one square per replica. Both reserve a `slot` for each process that is large enough for one, and keep tracks
-//! free for messages, which `grid` routes along. In both, `sites` puts the sites of a stretched cluster side by side.
+//! free for messages, which `grid` routes along as `curves`. In both, `sites` puts the sites of a stretched cluster
+//! side by side.
 //!
 //! The **Cluster scene** takes the first density that fits: `spacious` rows with named records and no legend, rows with
 //! numbered records, thin rows with the current one open, or one tile per broker with a square for each replica.
@@ -15,9 +16,12 @@ mod broker;
 mod client;
 mod clients;
 mod control;
+mod curves;
 pub(crate) mod describe;
+mod flow;
 mod frame;
 mod grid;
+mod header;
 mod legend;
 mod links;
 mod log;
@@ -67,6 +71,8 @@ struct Drawing<'a> {
     canvas: Canvas<'a>,
     grid: Grid,
     legend: Legend,
+    /// Whether a broker's figure wears the crown of the only partition, instead of its replica.
+    crowns_brokers: bool,
 }
 
 /// Draws the scene at the first density that fits.
@@ -94,7 +100,13 @@ impl<'a> Drawing<'a> {
         canvas.narrow = frame.is_narrow;
         canvas.fonts = FONTS;
         canvas.has_small_records = !frame.is_spacious;
-        Drawing { frame, canvas, grid: Grid::new(frame, scene), legend: Legend::default() }
+        Drawing {
+            frame,
+            canvas,
+            grid: Grid::new(frame, scene),
+            legend: Legend::default(),
+            crowns_brokers: false,
+        }
     }
 
     /// Lets a beat frame this area when it is about `place`.

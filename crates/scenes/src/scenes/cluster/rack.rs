@@ -1,26 +1,20 @@
-//! The enclosure around the brokers of a rack.
+//! The area around the brokers of a rack.
 
 use super::phrase::Phrase;
 use super::state::State;
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::picture::layout::{space, stroke};
+use crate::parts::ground::{self, Membership};
+use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::view::{BrokerView, Health};
 
 /// The height of the line with a rack's name.
 pub(super) const TITLE: f64 = 24.0;
-/// The radius of anything that encloses cards.
-pub(super) const RADIUS: f64 = 15.0;
-const OPACITY: f64 = 0.6;
 
 /// The ground of a rack or a site.
 pub(super) fn enclosure(area: Rect, has_failed: bool) -> Shape {
-    if has_failed {
-        Shape::rect(area, RADIUS, Paint::BadBed).edged(Paint::Bad, stroke::THIN).dashed()
-    } else {
-        Shape::rect(area, RADIUS, Paint::Bed).edged(Paint::Faint, 1.0).faded(OPACITY)
-    }
+    ground::area(area, if has_failed { Membership::Failed } else { Membership::Location })
 }
 
 /// Draws an enclosure in `area`, with its name on the line `title`.
@@ -51,5 +45,6 @@ pub(super) fn draw(state: &State<'_>, canvas: &mut Canvas<'_>, rack: char, area:
         text.text_area().unwrap_or(title).grow(space::TIGHT),
         name.whole().to_owned(),
     );
-    canvas.add(format!("rack {rack}"), Layer::Ground, None, vec![enclosure(area, failure.is_some()), text]);
+    canvas.add(format!("rack {rack}"), Layer::Ground, None, vec![enclosure(area, failure.is_some())]);
+    canvas.add(format!("rack {rack} name"), Layer::Body, None, vec![text]);
 }

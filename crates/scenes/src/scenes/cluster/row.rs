@@ -155,16 +155,22 @@ fn minimum(state: &State<'_>, row: &Row<'_>) -> Option<Phrase> {
 /// The `minimum` is below the status, level with the slots of the replicas.
 fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Option<Phrase>) {
     let mut lines = Rect::around(area.middle(), area.w, 2.0 * LINE);
+    // The name is level with a spacious shelf, which is above its words.
+    if drawing.frame.is_spacious {
+        lines.y = area.y + space::HAIR;
+    }
     add_target(drawing, row, lines.grow(space::HAIR));
-    lines.cut_left(NAME_PADDING);
-    let name = name(&drawing.canvas, row, lines.cut_top(LINE));
-    drawing.canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
-    drawing.canvas.attribute(row.place());
+    lines.cut_right(space::TIGHT);
+    let canvas = &mut drawing.canvas;
+    let first = lines.cut_top(LINE);
+    let name = align_right(name(canvas, row, first), first);
+    canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
+    canvas.attribute(row.place());
     lines.cut_top(space::HAIR);
-    status_slot(&mut drawing.canvas, row, lines);
+    status_slot(canvas, row, lines, Align::Right);
     if let Some(minimum) = minimum {
-        let line = Rect { y: lines.bottom() + space::TIGHT, h: LINE, ..lines };
-        drawing.canvas.add("minimum", Layer::Body, None, vec![minimum.regular(line)]);
+        let line = Rect { y: lines.bottom() + space::TIGHT, h: LINE, w: lines.w - CARET_WIDTH, ..lines };
+        canvas.add("minimum", Layer::Body, None, vec![align_right(minimum.regular(line), line)]);
     }
 }
 
@@ -182,7 +188,7 @@ fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Op
     canvas.add(format!("rule {}", row.place()), Layer::Ground, None, vec![ground, rule]);
     canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
     canvas.attribute(row.place());
-    status_slot(canvas, row, line);
+    status_slot(canvas, row, line, Align::Left);
     if let Some(minimum) = minimum {
         let status = status(canvas, row).bold(line);
         advance(&mut line, &status, space::LOOSE);
@@ -194,14 +200,15 @@ fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Op
 }
 
 /// A partition's labels are news about its status, so they take its place.
-fn status_slot(canvas: &mut Canvas<'_>, row: &Row<'_>, line: Rect) {
-    canvas.reserve_slot(row.place(), Rect::around(line.middle(), line.w, FONTS.label_height(1)), Align::Left);
-    canvas.add_idle(row.place(), vec![status(canvas, row).bold(line)]);
+fn status_slot(canvas: &mut Canvas<'_>, row: &Row<'_>, line: Rect, align: Align) {
+    canvas.reserve_slot(row.place(), Rect::around(line.middle(), line.w, FONTS.label_height(1)), align);
+    let text = status(canvas, row).bold(line);
+    canvas.add_idle(row.place(), vec![if align == Align::Right { align_right(text, line) } else { text }]);
 }
 
 /// The band behind an open row that the beat is about. It has no edge, which would look like one more track.
 pub(super) fn highlight(drawing: &mut Drawing<'_>, row: &Row<'_>, mut area: Rect, heights: Heights) {
-    // A spacious gutter is level with the producer's card.
+    // A spacious gutter is level with the producer.
     area.cut_top(if drawing.frame.is_spacious {
         heights.above_replicas() - space::LOOSE
     } else {
@@ -209,7 +216,7 @@ pub(super) fn highlight(drawing: &mut Drawing<'_>, row: &Row<'_>, mut area: Rect
     });
     area.y += if drawing.frame.is_narrow { 0.0 } else { space::TIGHT };
     let area = area.inset(-drawing.frame.spacing.padding, 0.0);
-    let band = Shape::rect(area, radius::CARD, Paint::Record(0)).faded(HIGHLIGHT_OPACITY);
+    let band = Shape::rect(area, radius::SHELF, Paint::Record(0)).faded(HIGHLIGHT_OPACITY);
     drawing.canvas.add(format!("highlight {}", row.place()), Layer::Wire, None, vec![band]);
 }
 

@@ -1,15 +1,15 @@
-//! The card of a controller or a ZooKeeper server.
+//! A controller or a ZooKeeper server: its figure, and beside that its name and its status, or else its label.
 
-use super::frame::Frame;
-use super::phrase::{Phrase, advance};
-use super::replica::BROKEN;
+use super::frame::{Frame, Slots};
+use super::phrase::Phrase;
 use super::state::State;
-use super::{Drawing, LINE, describe, links, slot};
-use crate::geometry::{Point, Rect};
+use super::{Drawing, FONTS, LINE, describe, links, slot};
+use crate::geometry::Rect;
 use crate::parts;
 use crate::parts::canvas::Canvas;
+use crate::parts::card::cut_figure;
+use crate::parts::figure::Rank;
 use crate::parts::slots::Align;
-use crate::picture::icons::{CROSS, PAUSE};
 use crate::picture::layout::{space, stroke};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::NodeId;
@@ -17,20 +17,39 @@ use kraftscope_core::node::Timer;
 use kraftscope_core::view::{ClusterView, ControllerView, Health, QuorumRole, TimerView, ZooKeeperView};
 use kraftscope_tutorials::Sign;
 
-/// The width of a card that has its full name.
+/// The width of a server that has its full name.
 pub(super) const NAME_WIDTH: f64 = 108.0;
-/// The width of the sign before the name, and the sizes of its parts.
-const SIGN_WIDTH: f64 = 22.0;
-const SIGN_SCALE: f64 = 0.65;
-const DOT: f64 = 9.0;
-const TIMER_RADIUS: f64 = 7.5;
-/// The space between a card's edge and its slot.
+/// The sizes of a figure. Each is used from this width of its server.
+const FIGURES: [(f64, f64); 4] = [(200.0, 44.0), (148.0, 36.0), (100.0, 27.0), (0.0, 22.0)];
+/// The radius of the timer on a figure's lower right corner.
+const TIMER_RADIUS: f64 = 6.0;
 const PADDING: f64 = space::HAIR;
-const TITLE: f64 = LINE + space::HAIR;
+/// The height of a server with two lines of words, and in a spacious layout on a stage of at least this height.
+const HEIGHT: f64 = 2.0 * LINE + space::SNUG;
+const SPACIOUS_HEIGHT: f64 = 54.0;
+const TALL_STAGE: f64 = 520.0;
 
-/// The height of a card of this width.
+pub(super) fn figure_size(width: f64) -> f64 {
+    FIGURES.iter().find(|(from, _)| width >= *from).map_or(0.0, |(_, size)| *size)
+}
+
+/// Whether a label needs three lines, because the figure leaves it so little of this width.
+fn is_tall(frame: Frame, width: f64) -> bool {
+    let inside = width - 2.0 * PADDING;
+    slot::height(frame, inside).is_some() && inside - 1.2 * figure_size(width) < slot::TWO_LINES
+}
+
+/// The height of a server of this width.
 pub(super) fn height(frame: Frame, width: f64) -> f64 {
-    TITLE + slot::height(frame, width - 2.0 * PADDING).map_or(LINE, |slot| slot + space::HAIR) + 2.0 * PADDING
+    if is_tall(frame, width) {
+        FONTS.label_height(3) + 2.0 * PADDING
+    } else if frame.is_spacious && frame.height >= TALL_STAGE {
+        SPACIOUS_HEIGHT
+    } else if frame.slots == Slots::None {
+        HEIGHT
+    } else {
+        FONTS.label_height(2) + 2.0 * PADDING
+    }
 }
 
 /// A controller or a ZooKeeper server.
@@ -43,6 +62,8 @@ struct Server {
     claims_epoch: bool,
     /// Whether it is the active controller.
     is_active: bool,
+    /// Whether its figure is solid, as that of the active controller or of ZooKeeper's leader is.
+    is_solid: bool,
     description: String,
 }
 
@@ -68,13 +89,14 @@ fn controller(canvas: &Canvas<'_>, view: &ClusterView, server: &ControllerView) 
         epoch: canvas.stage.count("epoch", server.epoch),
         claims_epoch: server.active || matches!(server.role, QuorumRole::Leader | QuorumRole::Candidate),
         is_active: server.active && !is_stale,
+        is_solid: server.active,
         description,
     }
 }
 
 fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
     let status = match server.role {
-        QuorumRole::Leader => Phrase::new([canvas.stage.text("leader")], Paint::Heart),
+        QuorumRole::Leader => Phrase::new([canvas.stage.text("leader")], Paint::ZOOKEEPER),
         QuorumRole::Follower => Phrase::new([canvas.stage.text("follower")], Paint::Quiet),
         _ => Phrase::new([canvas.stage.text("cluster.voting")], Paint::Blue),
     };
@@ -86,6 +108,7 @@ fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
         epoch: canvas.stage.count("epoch", server.epoch),
         claims_epoch: false,
         is_active: false,
+        is_solid: server.role == QuorumRole::Leader,
         description,
     }
 }
@@ -109,6 +132,7 @@ fn as_peer(state: &State<'_>, canvas: &Canvas<'_>, server: &mut Server, has_epoc
     server.description =
         canvas.stage.fill("named", &[("node", canvas.name(server.id)), ("label", status.whole().to_owned())]);
     server.claims_epoch = false;
+    server.is_solid = server.is_active;
     server.status = status;
 }
 
@@ -129,13 +153,10 @@ fn timer(view: &ClusterView, node: NodeId) -> Option<&TimerView> {
 /// A server's problem, or else its role.
 fn status(state: &State<'_>, canvas: &Canvas<'_>, server: &Server, has_epoch_line: bool) -> Phrase {
     if let Some((text, _)) = parts::fault_label(canvas, server.health) {
-        return Phrase::new([text, "✕".to_owned()], Paint::Bad);
+        return Phrase::new([text], Paint::Bad);
     }
     if state.is_isolated(server.id) {
-        return Phrase::new(
-            [canvas.stage.text("no-network"), canvas.stage.text("row.cut-off"), "✕".to_owned()],
-            Paint::Bad,
-        );
+        return Phrase::new([canvas.stage.text("no-network"), canvas.stage.text("row.cut-off")], Paint::Bad);
     }
     match links::fault_of(state, canvas, server.id) {
         Some(fault) if server.status.paint == Paint::Quiet => fault,
@@ -150,7 +171,7 @@ fn status(state: &State<'_>, canvas: &Canvas<'_>, server: &Server, has_epoch_lin
     }
 }
 
-pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, area: Rect) {
+pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, area: Rect, figure_size: f64) {
     let view = state.view;
     let canvas = &drawing.canvas;
     let controller =
@@ -158,74 +179,68 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     let zookeeper =
         view.zookeepers.iter().find(|server| server.id == id).map(|server| zookeeper(canvas, server));
     let Some(mut server) = controller.or(zookeeper) else { return };
-    let has_epoch_line = area.h >= TITLE + 2.0 * LINE;
+    let has_epoch_line = area.h >= 3.0 * LINE;
     if state.scene.is_peer(id) {
         as_peer(state, canvas, &mut server, has_epoch_line);
     }
 
     let status = status(state, canvas, &server, has_epoch_line).optional();
     drawing.target(id, Hit::Node(id), area, server.description.clone());
-    drawing.grid.ports.push((id, area.at(0.5, 1.0).by(-space::LOOSE, 0.0)));
     if server.is_active {
         drawing.grid.active = Some(id);
     }
-    let mut shapes = vec![body(state, &server, area)];
-    let mut inside = area.grow(-PADDING);
-    let mut title = inside.cut_top(TITLE).inset(space::TIGHT, 0.0).cut_bottom(LINE);
-    if area.w >= NAME_WIDTH + SIGN_WIDTH {
-        let centre = title.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
-        shapes.extend(sign(state, &mut drawing.canvas, &server, centre));
+    let canvas = &mut drawing.canvas;
+    let inside = area.grow(-PADDING);
+    let mut beside = inside;
+    let mut square = cut_figure(&mut beside, figure_size.min(inside.h));
+    let count = if has_epoch_line { 3.0 } else { 2.0 };
+    let mut lines = Rect::around(beside.middle(), beside.w, count * LINE);
+    let mut title = lines.cut_top(LINE);
+    // A wire from a small figure would cross the words if they reached below it.
+    square.y = square.y.max(lines.bottom() - square.h);
+    if square.y >= title.bottom() {
+        title = Rect { y: title.y, h: LINE, ..inside.inset(space::TIGHT, 0.0) };
     }
-    let mut lines = Rect { y: inside.y, h: inside.h, ..title };
-    let line = lines.cut_top(lines.h.min(TITLE));
+    let rank = if server.is_solid { Rank::Plain } else { Rank::Standby };
+    state.figure(id, server.health).ranked(rank).draw(canvas, id, square);
+    drawing.grid.ports.push((id, square.at(0.5, 1.0)));
+    draw_timer(state, canvas, &server, square);
+
     let ink = if server.health == Health::Up { Paint::Ink } else { Paint::Quiet };
-    let name = Phrase::new([drawing.canvas.name(id), id.number().to_string()], ink).bold(title);
-    advance(&mut title, &name, space::NORMAL);
-    shapes.push(name);
     let is_bold = status.paint != Paint::Quiet && area.w >= NAME_WIDTH;
-    let mut texts = vec![if is_bold { status.bold(line) } else { status.regular(line) }];
+    let line = lines.cut_top(LINE);
+    let mut texts = vec![
+        Phrase::new([canvas.name(id)], ink).optional().bold(title),
+        if is_bold { status.bold(line) } else { status.regular(line) },
+    ];
     if has_epoch_line && state.scene.shows(Sign::Epochs) {
-        texts.push(Phrase::new([server.epoch], Paint::Quiet).optional().regular(lines.cut_top(LINE)));
+        texts.push(Phrase::new([server.epoch], Paint::Quiet).optional().regular(lines));
     }
     if slot::height(drawing.frame, inside.w).is_some() {
-        drawing.canvas.reserve_slot(id, inside, Align::Centre);
-        drawing.canvas.add_idle(id, texts);
-        slot::keep_problem(state, drawing, id, &status, title);
+        canvas.reserve_slot(id, beside, Align::Left);
+        canvas.add_idle(id, texts);
     } else {
-        shapes.extend(texts);
-    }
-    drawing.canvas.add(format!("server {id}"), Layer::Body, Some(id), shapes);
-}
-
-fn body(state: &State<'_>, server: &Server, area: Rect) -> Shape {
-    let body = parts::body(area, server.health);
-    if state.is_isolated(server.id) {
-        body.edged(Paint::Bad, stroke::THIN)
-    } else if server.is_active && server.health == Health::Up {
-        body.edged(Paint::Heart, stroke::MEDIUM)
-    } else {
-        body
+        canvas.add(format!("server {id}"), Layer::Body, Some(id), texts);
     }
 }
 
-/// The sign of a server's health and, with details, its timer.
-fn sign(state: &State<'_>, canvas: &mut Canvas<'_>, server: &Server, centre: Point) -> [Shape; 2] {
-    let mut left = 0.0;
+/// With details, a server's timer is a small ring on its figure.
+fn draw_timer(state: &State<'_>, canvas: &mut Canvas<'_>, server: &Server, figure: Rect) {
     if server.health == Health::Up
         && state.has_details()
         && let Some(timer) = timer(state.view, server.id)
     {
-        left = parts::remaining(timer.armed_at, timer.due, state.scene.time);
-        let area = Rect::around(centre, SIGN_WIDTH, SIGN_WIDTH).grow(space::HAIR);
+        let left = parts::remaining(timer.armed_at, timer.due, state.scene.time);
+        let centre = figure.at(0.92, 0.86);
+        let area = Rect::around(centre, 2.0 * TIMER_RADIUS, 2.0 * TIMER_RADIUS);
         canvas.target(Hit::Timer(server.id, timer.timer), area, describe::timer(canvas, timer));
+        let shapes = vec![
+            Shape {
+                fill: Paint::Paper,
+                ..Shape::arc(centre, TIMER_RADIUS, 1.0, Paint::Line, stroke::MEDIUM)
+            },
+            Shape::arc(centre, TIMER_RADIUS, left, Paint::Blue, stroke::MEDIUM),
+        ];
+        canvas.add(format!("timer {}", server.id), Layer::Front, Some(server.id), shapes);
     }
-    let dot = |paint| Shape::rect(Rect::around(centre, DOT, DOT), DOT / 2.0, paint);
-    let sign = match server.health {
-        Health::Up if state.is_isolated(server.id) => Shape::icon(BROKEN, centre, SIGN_SCALE, Paint::Bad),
-        Health::Up if server.is_active => dot(Paint::Heart),
-        Health::Up => dot(Paint::Faint),
-        Health::Paused => Shape::icon(PAUSE, centre, SIGN_SCALE, Paint::Quiet),
-        Health::Down => Shape::icon(CROSS, centre, SIGN_SCALE, Paint::Bad),
-    };
-    [Shape::arc(centre, TIMER_RADIUS, left, Paint::Blue, stroke::MEDIUM), sign]
 }

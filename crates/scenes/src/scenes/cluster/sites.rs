@@ -1,4 +1,4 @@
-//! The panel around the servers and clients of each site, and the round trips between sites.
+//! The area around the servers and clients of each site, and the round trips between sites.
 
 use super::frame::Frame;
 use super::phrase::{Phrase, advance, align_right};
@@ -21,7 +21,7 @@ pub(super) const INDENT: f64 = space::WIDE;
 /// The most round trips that are listed.
 const MAX_TRIPS: usize = 3;
 
-/// The heights at which all panels have their parts.
+/// The heights at which all sites have their parts.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Levels {
     /// The control plane, which is below the sites' names.
@@ -129,7 +129,7 @@ fn remark(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
         }
         None => Vec::new(),
     };
-    Phrase { texts, paint: if site.powered { Paint::Lead } else { Paint::Bad } }
+    Phrase { texts, paint: if site.powered { Paint::WARNING } else { Paint::Bad } }
 }
 
 /// For each site, whether it is on the smaller side of a split network. `None` unless the split runs between sites.
@@ -143,7 +143,7 @@ fn sides_of_sites(state: &State<'_>) -> Option<Vec<bool>> {
     state.view.sites.iter().map(side).collect()
 }
 
-/// Draws a panel around the columns of each site. A cut between neighbours is a tear if it splits the network, and
+/// Draws an area around the columns of each site. A cut between neighbours is a tear if it splits the network, and
 /// otherwise a wall.
 pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, columns: &[Rect], levels: Levels) {
     let sites = &state.view.sites;
@@ -194,7 +194,10 @@ fn draw_panel(
 ) {
     let Drawing { canvas, frame, .. } = drawing;
     let has_failed = !site.powered || is_down(state.view, site);
-    let panel = rack::enclosure(area.inset(-frame.spacing.site_padding, 0.0), has_failed);
+    let mut panel = area.inset(-frame.spacing.site_padding, 0.0);
+    // It extends into the margin above the scene, so that the name has room in its round corner.
+    panel.cut_top(1.0 - frame.spacing.margin / 2.0);
+    let panel = rack::enclosure(panel, has_failed);
     let name =
         Phrase::new(names(canvas, state.view, site.name), if has_failed { Paint::Bad } else { Paint::Ink });
     let status = status(canvas, state.view, site);
@@ -209,7 +212,8 @@ fn draw_panel(
         target,
         describe::join([name.whole(), status.whole(), remark.whole()]),
     );
-    canvas.add(format!("site {}", site.name), Layer::Ground, None, vec![panel, title]);
+    canvas.add(format!("site {}", site.name), Layer::Ground, None, vec![panel]);
+    canvas.add(format!("site {} name", site.name), Layer::Body, None, vec![title]);
     let mut shapes = Vec::new();
     if is_status_beside {
         shapes.push(align_right(status.bold(line), line));
@@ -232,7 +236,7 @@ fn round_trip(view: &ClusterView, canvas: &Canvas<'_>, site: &SiteView, other: &
         view.links.iter().filter(|link| ends.contains(&Some(link.from)) && ends.contains(&Some(link.to)));
     let delay: u64 = links.map(|link| link.delay.0).sum();
     let time = canvas.stage.words.span(Span(2 * distance.0 + delay));
-    Some(Phrase::new([time], if delay > 0 { Paint::Lead } else { Paint::Ink }))
+    Some(Phrase::new([time], if delay > 0 { Paint::WARNING } else { Paint::Ink }))
 }
 
 /// Lists as many round trips as fit into `area`.

@@ -1,4 +1,5 @@
-//! A replica of a small cluster: named records, their offsets, and in words what a legend would otherwise explain.
+//! A replica of a small cluster: named records on a shelf, and below that their offsets and, in words, what a
+//! legend would otherwise explain.
 //!
 //! The records are at the top, so that a token drops into its cell without passing any text.
 
@@ -10,9 +11,10 @@ use crate::geometry::Rect;
 use crate::parts::facts::{self, Fact};
 use crate::parts::landmarks::Landmark;
 use crate::picture::icons::CROSS;
-use crate::picture::layout::{radius, space};
-use crate::picture::{Layer, Paint, Shape};
+use crate::picture::layout::space;
+use crate::picture::{Layer, Paint};
 use crate::state::partitions::{crowned, high_watermark};
+use kraftscope_core::id::Offset;
 use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
@@ -20,16 +22,17 @@ use kraftscope_tutorials::Sign;
 pub(super) const MAX_ROWS: usize = 6;
 /// The width of a replica with four records.
 pub(super) const MIN_WIDTH: f64 = 192.0;
-pub(super) const HEIGHT: Flexible = Flexible { min: 78.0, max: 144.0 };
+pub(super) const HEIGHT: Flexible = Flexible { min: 78.0, max: 126.0 };
 /// The heights of the lane and of a gutter, which have a label below their tracks.
-pub(super) const LANE: Flexible = Flexible { min: 48.0, max: 120.0 };
-pub(super) const GUTTER: Flexible = Flexible { min: 66.0, max: 110.0 };
+pub(super) const LANE: Flexible = Flexible { min: 48.0, max: 112.0 };
+pub(super) const GUTTER: Flexible = Flexible { min: 66.0, max: 104.0 };
 /// From this height, the details have a line of their own.
 const TWO_LINES: f64 = 96.0;
-/// The share of a replica's height that is free above its records, and below its words.
-const PADDING_SHARE: f64 = 0.06;
-const SIGN_WIDTH: f64 = 22.0;
-const SIGN_SCALE: f64 = 0.75;
+/// From the sides of a column to its shelf.
+const MARGIN: f64 = space::SNUG;
+/// The share of a shelf's height that is free above its records, and below them.
+const PADDING_SHARE: f64 = 0.11;
+const SIGN_WIDTH: f64 = 26.0;
 
 pub(super) fn replica(
     state: &State<'_>,
@@ -39,20 +42,33 @@ pub(super) fn replica(
     area: Rect,
 ) {
     let role = Role::of(state, row, copy);
-    let mut inside = area.inset(space::NORMAL, (area.h * PADDING_SHARE).floor());
-    let second_line = (area.h >= TWO_LINES).then(|| inside.cut_bottom(LINE));
-    let mut line = inside.cut_bottom(LINE);
-    inside.cut_bottom(log::RULER);
-    let replica = add_target(drawing, row, copy, area, line);
-    drawing.grid.replicas.push((replica, area.at(0.5, 0.0)));
-
-    let body = role.body(area, radius::CARD);
-    let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
-    let sign =
-        Shape::icon(role.icon, centre, SIGN_SCALE, if role.icon == CROSS { Paint::Bad } else { role.paint });
+    let area = area.inset(MARGIN, 0.0);
+    let mut shelf = area;
+    // The label that hangs from the replica overlaps it.
+    shelf.cut_bottom(space::HAIR);
+    let second_line = (area.h >= TWO_LINES).then(|| shelf.cut_bottom(LINE).inset(space::TIGHT, 0.0));
+    let mut line = shelf.cut_bottom(LINE).inset(space::TIGHT, 0.0);
+    shelf.cut_bottom(log::RULER);
+    let replica = add_target(drawing, row, copy, [area, shelf, line]);
     let key = format!("replica {} {}", row.place(), copy.broker);
-    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![body, sign]);
-    log::draw(state, drawing, row, copy, inside);
+    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.shelf(shelf)]);
+    let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
+    let paint = if role.key == "down" && (role.icon == CROSS || drawing.crowns_brokers) {
+        Paint::Bad
+    } else {
+        role.paint
+    };
+    Role { paint, ..role }.draw_sign(drawing, replica, centre);
+    let padding = (shelf.h * PADDING_SHARE).floor();
+    log::draw(state, drawing, row, copy, shelf.inset(space::SNUG, padding), Some(shelf.bottom()));
+
+    // At rest, wires end at the newest record.
+    let cell = |offset| drawing.canvas.cell(replica, Offset(offset));
+    let newest = cell(copy.log.end.0.saturating_sub(1)).unwrap_or(shelf);
+    drawing.grid.replicas.push((replica, Rect { y: shelf.y, ..newest }.at(0.5, 0.0)));
+    if copy.role == ReplicaRole::Leader {
+        drawing.grid.leaders.push(replica);
+    }
 
     let mut first = vec![status(state, row, copy, role)];
     let mut texts = Vec::new();
@@ -96,7 +112,7 @@ fn status(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> F
     Fact::new(text, if role.key == "down" { Paint::Bad } else { role.paint }).or_brief(brief)
 }
 
-/// The meanings of a red record, a red edge and the black line.
+/// The meanings of a red record and the black line, and whether the replica is outside the ISR.
 fn details(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> Vec<Fact> {
     let stage = state.scene.stage;
     let mut facts = Vec::new();

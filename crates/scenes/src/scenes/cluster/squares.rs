@@ -3,7 +3,7 @@
 use super::state::{Condition, Row, State};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::picture::{Form, Hit, Layer, Paint, Shape};
+use crate::picture::{Form, Hit, Layer, Paint, Shape, svg};
 use crate::state::partitions::crowned;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::view::{BrokerView, Health};
@@ -15,8 +15,11 @@ const MIN_PITCH: f64 = 1.5;
 const PITCH_STEP: f64 = 0.5;
 /// The least height that a tile keeps free for its squares before it shows anything optional.
 const MIN_HEIGHT: f64 = 16.0;
-pub(super) const FOLLOWER_OPACITY: f64 = 0.3;
-const DOWN_OPACITY: f64 = 0.5;
+/// The opacity of a follower's square that is too small to be hollow.
+const FOLLOWER_OPACITY: f64 = 0.3;
+/// The width of a hollow square's line, as a part of the pitch and at least.
+const LINE_SHARE: f64 = 0.08;
+const MIN_LINE: f64 = 1.0;
 
 /// A replica as a square.
 #[derive(Clone, Copy, Debug)]
@@ -73,6 +76,17 @@ pub(super) fn free_end(state: &State<'_>, mut area: Rect) -> Rect {
     area
 }
 
+/// A run of squares. Those of leaders are solid, and those of followers are hollow.
+pub(super) fn shape(form: Form, paint: Paint, leads: bool) -> Shape {
+    match form {
+        _ if leads => Shape::new(form, paint),
+        Form::Squares { pitch, .. } if svg::are_squares_shaped(pitch) => {
+            Shape::new(form, Paint::None).edged(paint, (pitch * LINE_SHARE).max(MIN_LINE))
+        }
+        _ => Shape::new(form, paint).faded(FOLLOWER_OPACITY),
+    }
+}
+
 impl Squares {
     pub(super) fn of(state: &State<'_>) -> Squares {
         let mut squares: Vec<Square> = Vec::new();
@@ -117,13 +131,13 @@ impl Squares {
                     .filter(|square| square.condition == condition && square.follows == follows);
                 let count = alike.count() as u32;
                 let form = Form::Squares { corner: area.at(0.0, 0.0), pitch, columns, first, count };
-                let opacity = if follows { FOLLOWER_OPACITY } else { 1.0 };
-                shapes.push(match condition {
-                    Condition::Unwritable => Shape::new(form, Paint::Bad).faded(opacity),
-                    _ if broker.health != Health::Up => Shape::new(form, Paint::Faint).faded(DOWN_OPACITY),
-                    Condition::Degraded | Condition::Waiting => Shape::new(form, Paint::Amber).faded(opacity),
-                    Condition::Healthy => Shape::new(form, Paint::Ok).faded(opacity),
-                });
+                let paint = match condition {
+                    Condition::Unwritable => Paint::Bad,
+                    _ if broker.health != Health::Up => Paint::Faint,
+                    Condition::Degraded | Condition::Waiting => Paint::Amber,
+                    Condition::Healthy => Paint::Ok,
+                };
+                shapes.push(shape(form, paint, !follows));
                 first += count;
             }
         }

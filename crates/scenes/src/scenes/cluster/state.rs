@@ -1,6 +1,7 @@
 //! What the scene says about the cluster, worked out once for each picture.
 
 use crate::parts::canvas::Scene;
+use crate::parts::figure::Figure;
 use crate::parts::split;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
@@ -35,7 +36,7 @@ impl Condition {
     pub(super) const fn paint(self) -> Paint {
         match self {
             Condition::Unwritable => Paint::Bad,
-            Condition::Waiting | Condition::Degraded => Paint::Lead,
+            Condition::Waiting | Condition::Degraded => Paint::WARNING,
             Condition::Healthy => Paint::Ok,
         }
     }
@@ -174,6 +175,11 @@ impl<'v> State<'v> {
 
     pub(super) fn is_isolated(&self, node: NodeId) -> bool {
         self.isolated.contains(&node)
+    }
+
+    /// The figure of a server. The cut links are already indexed here, which matters with dozens of brokers.
+    pub(super) fn figure(&self, node: NodeId, health: Health) -> Figure {
+        Figure { health, is_isolated: self.is_isolated(node), ..Figure::of_node(node) }
     }
 
     /// The controllers or ZooKeeper servers.

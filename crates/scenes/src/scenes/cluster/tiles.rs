@@ -136,7 +136,7 @@ impl Tiles {
             draw_open_row(state, &mut drawing, open, self.open_row);
         }
         if has_clients_beside(self.frame) {
-            clients::draw_beside(state, &mut drawing, self.open_row);
+            clients::draw_beside(state, &mut drawing, self.open_row, None);
         } else {
             clients::draw_below(state, &mut drawing, self.open_row, &[]);
         }
@@ -156,9 +156,6 @@ impl Tiles {
             for (broker, tile) in brokers.iter().zip(self.tiling.tiles(area)) {
                 let free = broker::tile(state, drawing, broker, tile, self.content);
                 squares.draw(&mut drawing.canvas, broker, free);
-                if self.tiling.is_single_row() {
-                    drawing.grid.ports.push((broker.id, tile.at(0.5, 0.0).by(-space::LOOSE, 0.0)));
-                }
             }
         }
         for leads in [true, false] {
@@ -188,7 +185,7 @@ fn tile_content(state: &State<'_>, frame: Frame, tiling: Tiling) -> TileContent 
     let spare = tiling.height - broker::TILE_TITLE - squares_height - space::TIGHT;
     let slot_height = slot::height(frame, tiling.width - space::TIGHT)
         .and_then(|single| [slot::double_height(), single].into_iter().find(|height| *height <= spare));
-    TileContent { squares_height, slot_height }
+    TileContent { squares_height, slot_height, has_port: tiling.is_single_row() }
 }
 
 /// The current partition. A wide replica names its broker inside and has a slot; a narrow one has the name below it.

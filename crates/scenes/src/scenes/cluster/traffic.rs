@@ -36,7 +36,7 @@ fn is_session(pulse: &Pulse) -> bool {
         && pulse.to.kind() != NodeKind::Broker
 }
 
-/// The route of a routine message in the lane. Records are left out: a pulse does not say which row they belong to.
+/// The route of a routine message. Records are left out: a pulse does not say which row they belong to.
 fn lane_route(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
     let from = Place::Node(pulse.from);
     if is_session(pulse) {
@@ -45,9 +45,15 @@ fn lane_route(canvas: &Canvas<'_>, pulse: &Pulse) -> Option<Route> {
         return canvas.route(Trip { from, to: Place::Controllers, track: Track::Request }).or_else(ring);
     }
     match (pulse.cargo, pulse.from.kind(), pulse.to.kind()) {
-        // One Fetch is about all rows. It takes the track that the heartbeats leave free.
+        // One Fetch is about all rows, so it takes the track that the heartbeats leave free. The only row of a spacious
+        // layout has a wire for it.
         (Cargo::Fetch, NodeKind::Broker, NodeKind::Broker) => {
-            canvas.route(Trip { from, to: pulse.to.into(), track: Track::Response })
+            let rows = distinct(canvas.cells.iter().map(|cell| cell.replica.partition));
+            let place = |broker| match rows[..] {
+                [only] if !canvas.has_small_records => Place::replica(only, broker),
+                _ => Place::Node(broker),
+            };
+            canvas.route(Trip { from: place(pulse.from), to: place(pulse.to), track: Track::Response })
         }
         _ => None,
     }

@@ -1,33 +1,51 @@
-//! Where a message has its words: in the corner between its track and the line that joins that track to a broker.
+//! Where a message has its words: on either side of the place where its wire comes down to a broker.
 
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Curve, Rect};
 use crate::parts::tracks::LabelArea;
 use crate::picture::layout::space;
 use std::ops::Range;
 
-/// The vertical part of a wire, from a card up to a track.
+/// A narrower area would break a label after every word.
+const MIN_WIDTH: f64 = 84.0;
+/// Farther from the port, a label under a flat wire would seem to belong to a neighbour.
+const NEAR: f64 = 90.0;
+
+/// The end of a wire at a broker or a replica.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Riser {
-    pub(super) port: Point,
-    pub(super) corner: Point,
-    /// Whether the wire continues to the left of the corner.
-    pub(super) turns_left: bool,
-    /// The width of the widest token on it.
-    pub(super) width: f64,
+pub(super) struct Landing {
+    /// The wire, from that end.
+    pub(super) wire: Curve,
+    /// The free strip that the wire crosses. Its x and width are those of all columns.
+    pub(super) strip: Rect,
+    /// The area of the largest token on the wire, around the origin.
+    pub(super) token: Rect,
 }
 
-impl Riser {
-    /// The area below the wire's track and the one on the other side, both within the `columns`.
-    pub(super) fn label_areas(self, columns: &Range<f64>) -> [LabelArea; 2] {
-        let clearance = self.width / 2.0 + 0.5;
-        // Other wires share the track, so a label has to be farther from it than from the riser.
-        let top = self.corner.y + clearance + 1.0;
-        let between = |left: f64, right: f64| LabelArea {
-            area: Rect::new(left, top, right - left, self.port.y - space::HAIR - top),
-            focus: self.corner,
+impl Landing {
+    /// The area under the wire, if that rises high enough, and the one on its other side. Both are for a label of
+    /// this height.
+    pub(super) fn label_areas(self, height: f64) -> Vec<LabelArea> {
+        let port = self.wire.at(0.0);
+        let bottom = self.strip.bottom() - space::HAIR;
+        let side = (self.wire.end().x - port.x).signum();
+        let from = |x: f64, side: f64| {
+            let start = x + side * (self.token.w / 2.0 + 1.0);
+            let Range { start: left, end: right } =
+                if side < 0.0 { self.strip.x..start } else { start..self.strip.right() };
+            let area = Rect::new(left, self.strip.y, right - left, bottom - self.strip.y);
+            LabelArea { area, focus: area.at(if side < 0.0 { 1.0 } else { 0.0 }, 1.0) }
         };
-        let left = between(columns.start, self.port.x - clearance);
-        let right = between(self.port.x + clearance, columns.end);
-        if self.turns_left { [left, right] } else { [right, left] }
+        let top = bottom - height - self.token.h / 2.0 - 0.5;
+        let inner = self
+            .wire
+            .legs()
+            .find(|leg| leg.1.y < top)
+            .map(|(low, high)| from(low.towards(high, (low.y - top) / (low.y - high.y)).x, side));
+        let mut areas: Vec<LabelArea> = inner.into_iter().chain([from(port.x, -side)]).collect();
+        if (areas[0].focus.x - port.x).abs() > NEAR {
+            areas.reverse();
+        }
+        areas.retain(|room| room.area.w >= MIN_WIDTH);
+        areas
     }
 }
