@@ -182,12 +182,9 @@ fn ring(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, square:
     parts::vitals(canvas, broker.id, broker.health, square.middle(), square.w / 2.0 - 1.0, Some(left))
 }
 
-/// The broker's name, which is removed from the start of `line`. Without room for it, the figure has the number.
-fn name(canvas: &Canvas<'_>, broker: &BrokerView, line: &mut Rect, size: f64) -> Shape {
+fn name(canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Ink };
-    let name = Phrase::new([canvas.name(broker.id)], ink).optional().heading(*line, size);
-    advance(line, &name, space::NORMAL);
-    name
+    Phrase::server(canvas.name(broker.id), ink)
 }
 
 /// The header of a column, with a port on its ring.
@@ -207,7 +204,8 @@ pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &Brok
     };
     let mut title = header.name;
     let size = if header.figure.w >= LARGE_FIGURE { Fonts::WIDE.name } else { NAME };
-    let name = name(canvas, broker, &mut title, size);
+    let name = name(canvas, broker).heading(title, size);
+    advance(&mut title, &name, space::NORMAL);
     if let Some(rack) = rack {
         let texts = [rack.to_string(), sites::short(state.view, rack)]
             .map(|name| canvas.stage.count("site.rack", name));
@@ -281,7 +279,12 @@ pub(super) fn tile(
     figure(state, drawing, broker, &status, [area, cut_figure(&mut title, size)]);
     let shelf = ground::shelf(area, broker.health);
     drawing.canvas.add(format!("tile {}", broker.id), Layer::Ground, Some(broker.id), vec![shelf]);
-    shapes.push(name(&drawing.canvas, broker, &mut title, NAME));
+    // A name without its number would only take the room of the status.
+    let mut name = name(&drawing.canvas, broker);
+    name.texts.remove(1);
+    let name = name.title(title);
+    advance(&mut title, &name, space::NORMAL);
+    shapes.push(name);
     rest.cut_bottom(space::TIGHT);
     let slot = content.slot_height.map(|height| rest.cut_bottom(height));
     if let Some(slot) = slot {

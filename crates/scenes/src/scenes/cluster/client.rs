@@ -2,7 +2,7 @@
 
 use super::phrase::{Phrase, advance, align_right};
 use super::state::{Row, State};
-use super::{Drawing, LINE, SMALL, describe, links};
+use super::{Drawing, LINE, NAME, SMALL, describe, links};
 use crate::controls::{self, CARET_WIDTH};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
@@ -13,7 +13,7 @@ use crate::parts::{self, sites};
 use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::high_watermark;
-use crate::text::width_of;
+use crate::text::{bold_width_of, width_of};
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
@@ -27,7 +27,9 @@ pub(super) const LARGE_DISC: f64 = 52.0;
 const DISC: f64 = 34.0;
 const SMALL_DISC: f64 = 22.0;
 /// From this width, a client below the rows has its disc beside both lines.
-const DISC_BESIDE_FROM: f64 = 200.0;
+const DISC_BESIDE_FROM: f64 = 208.0;
+/// The space between a name and `acks`.
+const ACKS_GAP: f64 = 5.0;
 
 /// Where a client's disc is. Its wire must not cross the words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -123,7 +125,10 @@ pub(super) fn draw(
     {
         names.push(format!("{} · {}", card.name, sites::short(view, site.name)));
     }
-    names.push(card.name);
+    let is_long = bold_width_of(&card.name, NAME) > title.w;
+    // The disc says what it is, so a number is enough where the name does not fit.
+    let number = card.name.ends_with(char::is_numeric).then(|| id.number().to_string());
+    names.extend([card.name].into_iter().chain(number));
     let paint = if card.health == Health::Up { parts::tone(id) } else { Paint::Quiet };
     let figure = Figure::of(state.scene, id, card.health);
     Figure { is_isolated: state.is_isolated(id), ..figure }.draw(canvas, id, disc);
@@ -134,9 +139,9 @@ pub(super) fn draw(
         _ if is_mirrored => align_right(text, line),
         Pose::BesideRows | Pose::BelowRows => text,
     };
-    let name = place(Phrase::new(names, paint).title(title), title);
+    let name = place(Phrase::new(names, paint).heading(title, if is_long { SMALL } else { NAME }), title);
     // Only a name that starts its line leaves room for `acks`.
-    advance(&mut title, &name, if is_stacked || is_mirrored { area.w } else { space::NORMAL });
+    advance(&mut title, &name, if is_stacked || is_mirrored { area.w } else { ACKS_GAP });
     let mut shapes = vec![name];
     if let Some(client) = view.producers.iter().find(|client| client.id == id)
         && !state.scene.is_peer(id)
@@ -147,7 +152,7 @@ pub(super) fn draw(
         let mut line = rest.cut_bottom(LINE);
         if is_stacked {
             let width = controls::send_width(canvas);
-            line = Rect::around(line.middle().by(-space::HAIR, space::HAIR), width, LINE + space::HAIR);
+            line = Rect::around(line.middle().by(-space::HAIR, 0.0), width, LINE + space::HAIR);
         }
         controls::draw_send(canvas, id, &mut line);
     } else if has_button {

@@ -14,11 +14,11 @@ use kraftscope_core::id::{NodeId, NodeKind, Text};
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::distinct;
 
-/// The width of a card beside the rows, and the least and the greatest below them.
+/// The width of a client beside the rows, and the least and the greatest below them.
 const WIDTH_BESIDE: f64 = 144.0;
 const MIN_WIDTH: f64 = slot::TWO_LINES + 1.0;
 const MAX_WIDTH: f64 = 252.0;
-/// The lines below the name of a card beside the rows.
+/// The lines below the name of a client beside the rows.
 const USUAL_LINES: usize = 2;
 const GAP: f64 = space::NORMAL;
 /// The height of a group's name, and of the count of the clients that are left out.
@@ -58,7 +58,7 @@ struct Column {
 /// Clients side by side below the rows.
 struct Shelf {
     clients: Vec<Client>,
-    /// The x and the width of all cards.
+    /// The x and the width of all of them.
     area: Rect,
     /// The number of clients that are left out.
     omitted: usize,
@@ -225,7 +225,7 @@ fn producer_lines(state: &State<'_>) -> usize {
     lines + usize::from(has_button)
 }
 
-/// The space below a card beside the rows.
+/// The space below a client beside the rows.
 fn gap_beside(frame: Frame) -> f64 {
     if frame.slots == Slots::None {
         GAP

@@ -11,7 +11,7 @@ use crate::parts::hearsay;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
 use crate::picture::place::Place;
-use crate::picture::{Hit, Layer, Paint};
+use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::{EnsembleView, Health};
 use kraftscope_core::znode::Path;
@@ -94,12 +94,16 @@ impl Band {
 
     pub(super) fn draw(&self, state: &State<'_>, drawing: &mut Drawing<'_>, top: f64) {
         let area = Rect { y: top, h: self.height(), ..self.area };
-        // The sites say where their servers are. A heading needs a ground across them.
-        if !state.has_sites() || self.heading_height > 0.0 {
-            let membership =
-                if state.view.ensemble.is_some() { Membership::Location } else { Membership::Controllers };
-            drawing.canvas.add("band", Layer::Ground, None, vec![ground::area(area, membership)]);
-        }
+        let ground = match state.view.ensemble {
+            // The wires of the sessions end at the ensemble as a whole, so it has its area even across sites.
+            Some(_) => Some(ground::area(area, Membership::Location)),
+            None if !state.has_sites() => Some(ground::area(area, Membership::Controllers)),
+            // The edges of the sites pass behind a heading.
+            None => (self.heading_height > 0.0).then(|| {
+                Shape::rect(Rect { h: LINE + space::TIGHT, ..area }, space::NORMAL, Paint::HEART_BED)
+            }),
+        };
+        drawing.canvas.add("band", Layer::Ground, None, ground.into_iter().collect());
         drawing.grid.band = area.x + space::WIDE..area.right() - space::WIDE;
         drawing
             .anchor(if state.view.ensemble.is_some() { Place::ZooKeeper } else { Place::Controllers }, area);

@@ -15,7 +15,7 @@ const TEXT_SIZES: [f64; 3] = [SMALL, 14.0, Fonts::NARROW.small];
 /// From this width, a countdown fits on one line.
 const ONE_LINE_FOOTER: f64 = 920.0;
 
-/// What has a slot for its labels. Everything else is framed, and named in the footer.
+/// What has a slot for its labels. Everything else glows, and is named in the footer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Slots {
     /// The processes, and the replicas that show their records.

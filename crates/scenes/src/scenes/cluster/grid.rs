@@ -28,7 +28,7 @@ const PORT_GAP: f64 = SIGN + space::TIGHT;
 const TOKEN_WIDTH: f64 = 44.0;
 const TOKEN_HEIGHT: f64 = 26.0;
 /// The greatest distance from a client at which a record starts or stops.
-const MAX_STOP: f64 = 19.0;
+const MAX_STOP: f64 = 17.0;
 
 /// Where a wire leaves the top of a broker's figure for the right and for the left, as fractions of its width. The
 /// crown is between them.
@@ -66,9 +66,9 @@ pub(super) struct Grid {
     pub(super) has_long_buses: bool,
     /// The height of the gutter above a row.
     pub(super) gutter: f64,
-    /// From the left edge of the first column to the right edge of the last. Labels stay within them.
+    /// The left and the right end of the space for labels beside wires.
     pub(super) columns: Range<f64>,
-    /// The same for the straight part of the control plane's bottom edge.
+    /// The ends of the straight part of the control plane's bottom edge.
     pub(super) band: Range<f64>,
     /// The active controller.
     pub(super) active: Option<NodeId>,

@@ -11,7 +11,7 @@ const HEIGHT: Flexible = Flexible { min: 50.0, max: 92.0 };
 /// A narrow header grows further, because its words are below its figure.
 const NARROW_HEIGHT: Flexible = Flexible { min: HEIGHT.min, max: 116.0 };
 /// From this width, both lines are beside the figure.
-const WIDE_FROM: f64 = 236.0;
+const WIDE_FROM: f64 = 244.0;
 /// Below this width, the name is below the figure if the header has this height.
 const NARROW_BELOW: f64 = 170.0;
 const STACKED_FROM: f64 = 86.0;
@@ -21,6 +21,8 @@ const RING_SHARE: f64 = 0.56;
 const MIN_RING: f64 = 17.0;
 /// The width that a name needs beside the figure, with the gaps on both sides of the figure.
 const NAME_WIDTH: f64 = 82.0;
+/// The same for a usual status.
+const STATUS_WIDTH: f64 = 162.0;
 /// A smaller figure would have a crown that is too small to see.
 const CROWNED_FROM: f64 = 32.0;
 
@@ -56,7 +58,8 @@ impl Header {
         let mut status = if is_wide { Rect::default() } else { rest.cut_bottom(LINE) };
         let mut name = if is_centred { rest.cut_bottom(LINE + space::TIGHT) } else { Rect::default() };
         let above = (area.h - HEIGHT.min) * if has_one_partition { CROWN_RISE } else { CROWN_RISE / 2.0 };
-        let max_width = if is_centred { rest.w / 2.0 } else { (rest.w - NAME_WIDTH) / (1.0 + RING_SHARE) };
+        let beside = if is_wide { STATUS_WIDTH } else { NAME_WIDTH };
+        let max_width = if is_centred { rest.w / 2.0 } else { (rest.w - beside) / (1.0 + RING_SHARE) };
         let size = (rest.h - above).min(max_width).clamp(FIGURE.min, FIGURE.max).floor();
         let mut line = rest.cut_bottom(size);
         let diameter = ring_size(size);

@@ -18,6 +18,7 @@ use crate::picture::layout::{extent, radius, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::view::Health;
+use std::ops::Range;
 
 /// With more brokers or partitions, tiles show more at a glance.
 const MAX_COLUMNS: usize = 8;
@@ -230,8 +231,7 @@ impl Matrix {
         }
         drawing.grid.lane_bottom = table.y;
         drawing.grid.has_long_buses = true;
-        let is_level = self.density.clients == Placement::Level;
-        drawing.grid.columns = if is_level { table.x } else { self.groups[0].x }..table.right();
+        drawing.grid.columns = self.label_span(state);
         let has_clients_inside = clients::fit_sites(state, drawing.frame, table, &self.groups);
         let bottom = if has_clients_inside { whole.bottom() } else { table.bottom() };
         sites::draw(state, &mut drawing, &self.groups, sites::Levels { band, brokers: table, bottom });
@@ -263,6 +263,15 @@ impl Matrix {
             Placement::Below => clients::draw_below(state, &mut drawing, table, &self.groups),
         }
         drawing
+    }
+
+    /// From where to where a label beside a wire can be. Next to a single row, no wire runs down a bus.
+    fn label_span(&self, state: &State<'_>) -> Range<f64> {
+        let Density { frame, clients, .. } = self.density;
+        let start = if clients == Placement::Level { self.table.x } else { self.groups[0].x };
+        let is_bus_free =
+            clients != Placement::Below && state.rows.len() == 1 && state.view.consumers.len() == 1;
+        start..self.table.right() + if is_bus_free { frame.spacing.bus - space::TIGHT } else { 0.0 }
     }
 
     /// Draws the racks and the columns with their headers.

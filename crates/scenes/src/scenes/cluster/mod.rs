@@ -109,7 +109,7 @@ impl<'a> Drawing<'a> {
         }
     }
 
-    /// Lets a beat frame this area when it is about `place`.
+    /// Lets a beat light up this area when it is about `place`.
     fn anchor(&mut self, place: impl Into<Place>, area: Rect) {
         self.canvas.anchors.push(Anchor { place: place.into(), area });
     }

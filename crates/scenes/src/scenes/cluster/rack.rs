@@ -6,15 +6,18 @@ use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::parts::ground::{self, Membership};
 use crate::picture::layout::space;
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Form, Hit, Layer, Paint, Shape};
 use kraftscope_core::view::{BrokerView, Health};
 
 /// The height of the line with a rack's name.
 pub(super) const TITLE: f64 = 24.0;
+/// A rounder corner would cut through the tile inside it.
+const RADIUS: f64 = 16.0;
 
 /// The ground of a rack or a site.
 pub(super) fn enclosure(area: Rect, has_failed: bool) -> Shape {
-    ground::area(area, if has_failed { Membership::Failed } else { Membership::Location })
+    let ground = ground::area(area, if has_failed { Membership::Failed } else { Membership::Location });
+    Shape { form: Form::Box(area, RADIUS), ..ground }
 }
 
 /// Draws an enclosure in `area`, with its name on the line `title`.

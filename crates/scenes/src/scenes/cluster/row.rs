@@ -9,7 +9,7 @@ use super::state::{Condition, Row, State};
 use super::{Drawing, FONTS, LINE, NAME, describe, slot};
 use crate::controls::CARET_WIDTH;
 use crate::geometry::{Curve, Rect};
-use crate::parts::canvas::Canvas;
+use crate::parts::canvas::{Anchor, Canvas};
 use crate::parts::slots::Align;
 use crate::picture::icons::CROSS;
 use crate::picture::layout::{radius, space, stroke};
@@ -85,7 +85,7 @@ impl Columns {
     }
 }
 
-/// A card in a column with its share of the gaps on both sides, which its labels may use.
+/// A header or a replica in a column with its share of the gaps on both sides, which its labels may use.
 pub(super) fn with_gaps(frame: Frame, card: Rect) -> Rect {
     card.inset((space::HAIR - frame.spacing.column_gap) / 2.0, 0.0)
 }
@@ -105,7 +105,12 @@ fn name(canvas: &Canvas<'_>, row: &Row<'_>, line: Rect) -> Shape {
 
 fn add_target(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect) {
     let description = describe::partition(&drawing.canvas, row.view, status(&drawing.canvas, row).whole());
-    drawing.target(row.place(), Hit::Partition(row.view.partition), area, description);
+    drawing.canvas.target(Hit::Partition(row.view.partition), area, description);
+}
+
+/// Only the name of a row glows, because its line can be as wide as the scene.
+fn anchor(canvas: &mut Canvas<'_>, row: &Row<'_>, name: &Shape) {
+    canvas.anchors.extend(name.text_area().map(|area| Anchor { place: row.place(), area }));
 }
 
 /// A row with records.
@@ -164,6 +169,7 @@ fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: O
     let canvas = &mut drawing.canvas;
     let first = lines.cut_top(LINE);
     let name = align_right(name(canvas, row, first), first);
+    anchor(canvas, row, &name);
     canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
     canvas.attribute(row.place());
     lines.cut_top(space::HAIR);
@@ -175,7 +181,7 @@ fn title_beside(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: O
 }
 
 fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Option<Phrase>) {
-    // The target grows into the gutter below, because a card can be directly above.
+    // The target grows into the gutter below, because a replica can be directly above.
     let target = area.grow(space::HAIR);
     add_target(drawing, row, Rect { h: drawing.canvas.picture.touchable(target).h, ..target });
     let canvas = &mut drawing.canvas;
@@ -186,6 +192,7 @@ fn title_above(drawing: &mut Drawing<'_>, row: &Row<'_>, area: Rect, minimum: Op
     let rule = Shape::curve(Curve::line(area.at(0.0, 0.0), area.at(1.0, 0.0)), Paint::Line, stroke::THIN);
     let ground = Shape::rect(area, 0.0, Paint::Paper);
     canvas.add(format!("rule {}", row.place()), Layer::Ground, None, vec![ground, rule]);
+    anchor(canvas, row, &name);
     canvas.add(format!("row {}", row.place()), Layer::Body, None, vec![name]);
     canvas.attribute(row.place());
     status_slot(canvas, row, line, Align::Left);
@@ -234,6 +241,7 @@ pub(super) fn thin(
     let mut title = title.inset(NAME_PADDING, 0.0);
     let end = title.cut_right(COUNT_WIDTH);
     let mut name = name(&drawing.canvas, row, title);
+    anchor(&mut drawing.canvas, row, &name);
     let paint = row.condition.paint();
     let mut icon = |icon, meaning| {
         drawing.legend.note(Entry::Icon(icon, paint, meaning));

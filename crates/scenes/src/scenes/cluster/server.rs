@@ -11,7 +11,7 @@ use crate::parts::card::cut_figure;
 use crate::parts::figure::Rank;
 use crate::parts::slots::Align;
 use crate::picture::layout::{space, stroke};
-use crate::picture::{Hit, Layer, Paint, Shape};
+use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{ClusterView, ControllerView, Health, QuorumRole, TimerView, ZooKeeperView};
@@ -58,8 +58,8 @@ struct Server {
     health: Health,
     status: Phrase,
     epoch: String,
-    /// Whether it leads its epoch or is a candidate in it.
-    claims_epoch: bool,
+    /// Whether its epoch matters: it leads that epoch, is a candidate in it, or is behind another server.
+    names_epoch: bool,
     /// Whether it is the active controller.
     is_active: bool,
     /// Whether its figure is solid, as that of the active controller or of ZooKeeper's leader is.
@@ -87,7 +87,9 @@ fn controller(canvas: &Canvas<'_>, view: &ClusterView, server: &ControllerView) 
         health: server.health,
         status,
         epoch: canvas.stage.count("epoch", server.epoch),
-        claims_epoch: server.active || matches!(server.role, QuorumRole::Leader | QuorumRole::Candidate),
+        names_epoch: server.active
+            || matches!(server.role, QuorumRole::Leader | QuorumRole::Candidate)
+            || view.controllers.iter().any(|other| other.epoch > server.epoch),
         is_active: server.active && !is_stale,
         is_solid: server.active,
         description,
@@ -106,7 +108,7 @@ fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
         health: server.health,
         status,
         epoch: canvas.stage.count("epoch", server.epoch),
-        claims_epoch: false,
+        names_epoch: false,
         is_active: false,
         is_solid: server.role == QuorumRole::Leader,
         description,
@@ -131,7 +133,7 @@ fn as_peer(state: &State<'_>, canvas: &Canvas<'_>, server: &mut Server, has_epoc
     }
     server.description =
         canvas.stage.fill("named", &[("node", canvas.name(server.id)), ("label", status.whole().to_owned())]);
-    server.claims_epoch = false;
+    server.names_epoch = false;
     server.is_solid = server.is_active;
     server.status = status;
 }
@@ -160,7 +162,7 @@ fn status(state: &State<'_>, canvas: &Canvas<'_>, server: &Server, has_epoch_lin
     }
     match links::fault_of(state, canvas, server.id) {
         Some(fault) if server.status.paint == Paint::Quiet => fault,
-        _ if server.claims_epoch && !has_epoch_line && state.scene.shows(Sign::Epochs) => {
+        _ if server.names_epoch && !has_epoch_line && state.scene.shows(Sign::Epochs) => {
             let both = canvas.stage.fill(
                 "cluster.both",
                 &[("a", server.status.whole().to_owned()), ("b", server.epoch.clone())],
@@ -209,10 +211,7 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     let ink = if server.health == Health::Up { Paint::Ink } else { Paint::Quiet };
     let is_bold = status.paint != Paint::Quiet && area.w >= NAME_WIDTH;
     let line = lines.cut_top(LINE);
-    let mut texts = vec![
-        Phrase::new([canvas.name(id)], ink).optional().bold(title),
-        if is_bold { status.bold(line) } else { status.regular(line) },
-    ];
+    let mut texts = vec![if is_bold { status.bold(line) } else { status.regular(line) }];
     if has_epoch_line && state.scene.shows(Sign::Epochs) {
         texts.push(Phrase::new([server.epoch], Paint::Quiet).optional().regular(lines));
     }
@@ -222,6 +221,10 @@ pub(super) fn draw(state: &State<'_>, drawing: &mut Drawing<'_>, id: NodeId, are
     } else {
         canvas.add(format!("server {id}"), Layer::Body, Some(id), texts);
     }
+    // The name gives way only to a label that touches it.
+    let name = Phrase::server(canvas.name(id), ink).bold(title);
+    canvas.add(format!("{} name", idle_key(id.into())), Layer::Front, Some(id), vec![name]);
+    canvas.omit();
 }
 
 /// With details, a server's timer is a small ring on its figure.

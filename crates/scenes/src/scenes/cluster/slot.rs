@@ -1,4 +1,4 @@
-//! The two kinds of slots in the scene: one that hangs from a card's bottom edge, and one in place of its status.
+//! The two kinds of slots in the scene: one that hangs from its owner's bottom edge, and one in place of its status.
 
 use super::frame::{Frame, Slots};
 use super::phrase::{Phrase, align_right};
@@ -15,7 +15,7 @@ use kraftscope_core::id::NodeId;
 /// The widths from which a label fits on one line, and on two.
 pub(super) const ONE_LINE: f64 = 212.0;
 pub(super) const TWO_LINES: f64 = 130.0;
-/// How far a hanging label overlaps its card, which shows whose it is.
+/// How far a hanging label overlaps its owner, which shows whose it is.
 const OVERLAP: f64 = 3.0;
 
 /// The least height of a slot of this width, if there can be one.
@@ -29,7 +29,7 @@ pub(super) fn double_height() -> f64 {
     2.0 * FONTS.label_height(1) + space::HAIR
 }
 
-/// The space that a hanging slot of this height needs below its card.
+/// The space that a hanging slot of this height needs below its owner.
 pub(super) fn overhang(height: Option<f64>) -> f64 {
     height.map_or(0.0, |height| height - OVERLAP)
 }

@@ -32,7 +32,7 @@ const TWO_LINES: f64 = 96.0;
 const MARGIN: f64 = space::SNUG;
 /// The share of a shelf's height that is free above its records, and below them.
 const PADDING_SHARE: f64 = 0.11;
-const SIGN_WIDTH: f64 = 26.0;
+const SIGN_WIDTH: f64 = 22.0;
 
 pub(super) fn replica(
     state: &State<'_>,
@@ -46,8 +46,8 @@ pub(super) fn replica(
     let mut shelf = area;
     // The label that hangs from the replica overlaps it.
     shelf.cut_bottom(space::HAIR);
-    let second_line = (area.h >= TWO_LINES).then(|| shelf.cut_bottom(LINE).inset(space::TIGHT, 0.0));
-    let mut line = shelf.cut_bottom(LINE).inset(space::TIGHT, 0.0);
+    let second_line = (area.h >= TWO_LINES).then(|| shelf.cut_bottom(LINE).inset(space::HAIR, 0.0));
+    let mut line = shelf.cut_bottom(LINE).inset(space::HAIR, 0.0);
     shelf.cut_bottom(log::RULER);
     let replica = add_target(drawing, row, copy, [area, shelf, line]);
     let key = format!("replica {} {}", row.place(), copy.broker);

@@ -14,7 +14,7 @@ use kraftscope_words::caption::Sides;
 
 /// A tear in the legend.
 const ZIGZAG: &str = "M-15 1-8-7 0 1 8-7 15 1V6L8-2 0 6-8-2-15 6Z";
-/// How far a tear around a card swings. The next card can be as near as twice this.
+/// How far a tear around a process swings. The next process can be as near as twice this.
 const OUTLINE_SWING: f64 = space::HAIR;
 
 /// Both `servers` and `columns` start with the smaller side.
@@ -40,7 +40,7 @@ pub(super) fn draw(
     }
 }
 
-/// Tears out the cards of one side. Neighbours in a row share an outline.
+/// Tears out the processes of one side. Neighbours in a row share an outline.
 pub(super) fn draw_around(drawing: &mut Drawing<'_>, side: &[NodeId]) {
     let is_inside = |place| matches!(place, Place::Node(node) if side.contains(&node));
     let gaps = 0.0..drawing.frame.spacing.rack_gap + 1.0;
@@ -65,7 +65,7 @@ pub(super) fn draw_around(drawing: &mut Drawing<'_>, side: &[NodeId]) {
     drawing.legend.note(Entry::Icon(ZIGZAG, Paint::Bad, "legend.side"));
 }
 
-/// The top and the bottom of the gap between the sides in a row of cards. It is at an end if one side has them all.
+/// The top and the bottom of the gap between the sides in a row of processes. It is at an end if one side has them all.
 fn gap(sides: &Sides, cards: &[(NodeId, Rect)]) -> Option<[Point; 2]> {
     let first = cards.first()?.1;
     let left = cards.iter().rfind(|(node, _)| sides.smaller.contains(node));

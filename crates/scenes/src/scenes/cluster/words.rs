@@ -15,7 +15,7 @@ const NEAR: f64 = 90.0;
 pub(super) struct Landing {
     /// The wire, from that end.
     pub(super) wire: Curve,
-    /// The free strip that the wire crosses. Its x and width are those of all columns.
+    /// The free strip that the wire crosses.
     pub(super) strip: Rect,
     /// The area of the largest token on the wire, around the origin.
     pub(super) token: Rect,
