@@ -231,6 +231,12 @@ fn a_phone_explains_its_squares_and_weak_acks() {
 }
 
 #[test]
+fn a_question_on_a_phone_still_shows_acks_and_says_what_each_figure_is() {
+    let picture = still(&cluster(Mode::KRaft, 1, SMALL), (390.0, 353.0), Viewer::default());
+    assert_shows(&picture, &["acks=all", "Controller", "Broker"]);
+}
+
+#[test]
 fn the_square_of_a_follower_is_hollow() {
     let history = cluster(Mode::KRaft, 1, "brokers 12; topic orders partitions 24 replicas 3");
     let picture = still(&history, DESKTOP, Viewer::default());

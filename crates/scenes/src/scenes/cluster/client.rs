@@ -13,7 +13,7 @@ use crate::parts::{self, sites};
 use crate::picture::layout::space;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::partitions::high_watermark;
-use crate::text::{bold_width_of, width_of};
+use crate::text::width_of;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
@@ -125,7 +125,8 @@ pub(super) fn draw(
     {
         names.push(format!("{} · {}", card.name, sites::short(view, site.name)));
     }
-    let is_long = bold_width_of(&card.name, NAME) > title.w;
+    // A disc on the name's line leaves less width for the name.
+    let size = if disc.w > SMALL_DISC { NAME } else { SMALL };
     // The disc says what it is, so a number is enough where the name does not fit.
     let number = card.name.ends_with(char::is_numeric).then(|| id.number().to_string());
     names.extend([card.name].into_iter().chain(number));
@@ -139,7 +140,7 @@ pub(super) fn draw(
         _ if is_mirrored => align_right(text, line),
         Pose::BesideRows | Pose::BelowRows => text,
     };
-    let name = place(Phrase::new(names, paint).heading(title, if is_long { SMALL } else { NAME }), title);
+    let name = place(Phrase::new(names, paint).heading(title, size), title);
     // Only a name that starts its line leaves room for `acks`.
     advance(&mut title, &name, if is_stacked || is_mirrored { area.w } else { ACKS_GAP });
     let mut shapes = vec![name];

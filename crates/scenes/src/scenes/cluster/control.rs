@@ -72,7 +72,7 @@ impl Band {
             let width = (extent(servers.len(), MAX_SERVER_WIDTH, PADDING) + 2.0 * END).max(min_width);
             let spare = (area.w - width).max(0.0) / 2.0;
             area = area.inset(spare, 0.0);
-            title.x += spare;
+            title.x += (spare - space::NORMAL).max(0.0);
         }
         let server_height = servers.iter().map(|(_, card)| server::height(frame, card.w)).fold(0.0, f64::max);
         // Where height is scarcest, the servers' own names do for a title.
