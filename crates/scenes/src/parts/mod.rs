@@ -59,31 +59,12 @@ pub(crate) const fn tone(node: NodeId) -> Paint {
     figure::Kind::of(node).tone()
 }
 
-/// The body of a process.
-pub(crate) fn body(area: Rect, health: Health) -> Shape {
-    let corner = radius::CARD.min(area.h / 3.0);
-    match health {
-        Health::Up => Shape::rect(area, corner, Paint::Panel).edged(Paint::Line, stroke::THIN),
-        Health::Paused => Shape::rect(area, corner, Paint::Bed).edged(Paint::Quiet, stroke::THIN),
-        Health::Down => Shape::rect(area, corner, Paint::Bed).edged(Paint::Bad, stroke::THIN),
-    }
-}
-
 /// `down` or `frozen`, for a process that does not run.
 pub(crate) fn fault_label(canvas: &Canvas<'_>, health: Health) -> Option<(String, Paint)> {
     match health {
         Health::Up => None,
         Health::Paused => Some((canvas.stage.text("frozen"), Paint::Quiet)),
         Health::Down => Some((canvas.stage.text("down"), Paint::Bad)),
-    }
-}
-
-/// Draws the sign of a process that does not run at the start of `line`, and removes its area from that.
-pub(crate) fn fault_sign(canvas: &mut Canvas<'_>, node: NodeId, health: Health, line: &mut Rect) {
-    if health != Health::Up {
-        let size = canvas.fonts.name;
-        let shapes = vitals(canvas, node, health, line.cut_left(size).at(0.3, 0.5), size, None);
-        canvas.add(format!("fault {node}"), Layer::Note, Some(node), shapes);
     }
 }
 

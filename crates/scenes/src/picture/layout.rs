@@ -30,7 +30,6 @@ pub(crate) mod stroke {
 pub(crate) mod radius {
     pub(crate) const RECORD: f64 = 8.0;
     pub(crate) const SHELF: f64 = 13.0;
-    pub(crate) const CARD: f64 = 12.0;
 }
 
 /// The space between a wide scene and the sides of its stage.

@@ -88,7 +88,8 @@ pub enum Form {
     /// An SVG path around the origin, with its position, scale and rotation in degrees.
     Icon(&'static str, Point, f64, f64),
     /// A run of small squares in a grid that is filled line by line. So that a problem is not only a colour, an
-    /// [amber](Paint::Amber) one lacks a corner and a [red](Paint::Bad) one is a cross, unless they are tiny.
+    /// [amber](Paint::Amber) one lacks a corner and a [red](Paint::Bad) one is a cross, and a follower's is hollow,
+    /// unless they are tiny.
     Squares {
         /// The top left corner of the grid.
         corner: Point,

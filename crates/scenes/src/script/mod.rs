@@ -193,13 +193,6 @@ impl Script {
         if first + u64::from(CELLS) < usual + count { usual } else { first.min(usual) }
     }
 
-    /// Whether a highlight frames this place.
-    pub(crate) fn frames(&self, place: Place) -> bool {
-        self.highlights
-            .iter()
-            .any(|highlight| matches!(highlight.target, Target::Place(framed) if framed == place))
-    }
-
     /// The texts of the callouts that stay until the end, without repetitions.
     pub(crate) fn texts(&self) -> Vec<String> {
         let mut kept: Vec<&Callout> = Vec::new();
