@@ -120,12 +120,15 @@ impl CardView<'_> {
             source if decision.by_student || source.contains(':') => card.source.clone(),
             source => format!("Kafka: {source}"),
         };
+        let code = self.model.rule_source(decision).map(|it| super::source::view(self.words.lang, &it));
         html! {
             <>
                 <p class="explainer-note" id={UNFOLDED} tabindex="-1">{ &card.rule }</p>
                 <div class="why-checks" data-testid="why-checks">{ for rows }</div>
                 <p class="why-source">{ source }</p>
-                { for self.model.rule_source(decision).map(|it| super::source::view(self.words.lang, &it)) }
+                // The code is downloaded later. Yew matches children from the end, so a new last child would rebuild
+                // the checks, which would close them and drop the focus.
+                { code.unwrap_or_default() }
             </>
         }
     }

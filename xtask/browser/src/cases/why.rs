@@ -75,6 +75,11 @@ fn by_keyboard(page: &mut Page) -> Result<()> {
     let tab_to = |words: &str| -> Result<()> {
         for _ in 0..30 {
             page.press(&["Tab"])?;
+            // The body has every word, and has the focus when no control does.
+            ensure!(
+                page.js("document.activeElement !== document.body")? == true,
+                "the focus is lost before '{words}'"
+            );
             if page.js_text("document.activeElement.textContent")?.contains(words) {
                 return page.press(&["Enter"]);
             }
@@ -130,8 +135,14 @@ fn unfolds(page: &mut Page) -> Result<()> {
     page.look(View::phone())?;
     load(page)?;
     page.run("kraftscope.why('high-watermark')", &[])?;
+    page.run(
+        "new MutationObserver(() => { window.firstChecks ??= document.querySelector('.why-checks') })
+            .observe(document.body, { childList: true, subtree: true })",
+        &[],
+    )?;
     page.click("why-unfold-checks")?;
     page.wait_until("document.querySelector('.why-code')?.textContent.includes('fn decide_high_watermark')")?;
+    ensure!(page.js("firstChecks.isConnected")? == true, "the arrival of the code has rebuilt the checks");
     ensure!(page.count(".why-sign")? == 0, "a number has a tick or a cross");
     page.click("why-unfold-more")?;
     ensure!(
