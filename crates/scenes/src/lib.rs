@@ -39,7 +39,7 @@ pub use film::clip;
 #[doc(hidden)]
 pub use film::{keyframes, welcome};
 #[doc(hidden)]
-pub use parts::controls;
+pub use parts::{controls, emblem};
 pub use picture::{geometry, svg, text};
 pub use scenes::sequence;
 #[doc(hidden)]

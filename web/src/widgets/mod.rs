@@ -2,6 +2,7 @@
 
 pub mod choice;
 mod dialog;
+pub mod emblem;
 pub mod icon;
 pub mod memo;
 pub mod prose;

@@ -10,6 +10,8 @@ pub mod controls;
 pub(crate) mod conventions;
 pub(crate) mod countdown;
 pub(crate) mod election;
+#[doc(hidden)]
+pub mod emblem;
 pub(crate) mod facts;
 pub(crate) mod figure;
 pub(crate) mod gauges;
