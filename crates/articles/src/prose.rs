@@ -18,7 +18,7 @@ const TERM_STYLES: [(&str, &str, Option<&str>); 11] = [
     ("producer", "producer", None),
     ("consumer", "consumer", None),
     ("fenced", "bad", None),
-    ("ELR", "lead", None),
+    ("ELR", "warning", None),
 ];
 
 /// The symbols that [`TERM_STYLES`] refers to.

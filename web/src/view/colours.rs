@@ -5,13 +5,14 @@
 
 use std::collections::BTreeMap;
 
-const CSS: &str = include_str!("../../../static/css/tokens.css");
+const CSS: &str =
+    concat!(include_str!("../../../static/css/tokens.css"), include_str!("../../../static/css/scene.css"));
 
 type Colour = [f64; 3];
 
 /// Custom properties of the light theme (0) or the dark one (1).
 fn theme(number: usize) -> BTreeMap<String, Colour> {
-    let pairs = CSS.split(';').filter_map(|line| line.trim().split_once(": "));
+    let pairs = CSS.split([';', '{']).filter_map(|line| line.trim().split_once(": "));
     let of_theme = |value: &'static str| {
         let both = value.strip_prefix("light-dark(").and_then(|rest| rest.strip_suffix(')'));
         both.map_or(value, |both| both.split(", ").nth(number).unwrap())
@@ -122,13 +123,76 @@ fn words_have_enough_contrast_in_both_themes() {
     }
 }
 
+/// What is written on each figure, badge and seat, with its ground.
+const ON_FIGURES: [(&str, &str); 13] = [
+    ("panel", "broker"),
+    ("on-gold", "gold"),
+    ("ink-2", "bed"),
+    ("panel", "heart"),
+    ("heart", "heart-bed"),
+    ("panel", "zookeeper"),
+    ("zookeeper", "panel"),
+    ("panel", "producer"),
+    ("panel", "consumer"),
+    ("panel", "bad"),
+    ("panel", "accent"),
+    ("panel", "ok"),
+    ("warning", "warning-bed"),
+];
+/// The colours of the scenes' words and lines, and what they are drawn on.
+const TONES: [&str; 12] = [
+    "ink",
+    "ink-2",
+    "ok",
+    "bad",
+    "lead",
+    "warning",
+    "accent",
+    "broker",
+    "heart",
+    "zookeeper",
+    "producer",
+    "consumer",
+];
+const GROUNDS: [&str; 8] =
+    ["paper", "panel", "belief-bg", "ok-bg", "bad-bg", "heart-bed", "consumer-bed", "broker-bed"];
+
 #[test]
-fn in_sync_and_out_of_sync_differ_for_every_eye() {
+fn the_scenes_have_enough_contrast_in_both_themes() {
+    let mut weak = Vec::new();
+    for number in 0..2 {
+        let colours = theme(number);
+        let mut check = |ink: &str, ground: &str| {
+            let found = contrast(colours[ink], colours[ground]);
+            if found < 4.5 {
+                weak.push(format!("{ink} on {ground}, theme {number}: {found:.2}"));
+            }
+        };
+        let on_grounds = TONES.into_iter().flat_map(|tone| GROUNDS.map(|ground| (tone, ground)));
+        for (ink, ground) in on_grounds.chain(ON_FIGURES) {
+            check(ink, ground);
+        }
+        for record in colours.keys().filter(|name| name.starts_with("record-")) {
+            check("ink", record);
+        }
+    }
+    assert!(weak.is_empty(), "{weak:#?}");
+}
+
+#[test]
+fn colours_with_different_meanings_differ_for_every_eye() {
+    let pairs = [("ok", "bad"), ("producer", "bad"), ("zookeeper", "ok"), ("gold", "broker")];
+    let mut close = Vec::new();
     for number in 0..2 {
         let colours = theme(number);
         for (eye, matrix) in EYES {
-            let found = distance(times(matrix, colours["ok"]), times(matrix, colours["bad"]));
-            assert!(found >= 12.0, "{eye}, theme {number}: {found:.1}");
+            for (one, other) in pairs {
+                let found = distance(times(matrix, colours[one]), times(matrix, colours[other]));
+                if found < 12.0 {
+                    close.push(format!("{one} and {other}, {eye}, theme {number}: {found:.1}"));
+                }
+            }
         }
     }
+    assert!(close.is_empty(), "{close:#?}");
 }

@@ -17,7 +17,7 @@ use std::sync::LazyLock;
 
 const RECORDED: &str = include_str!("../../../compare/scale.json");
 /// The recorded modes, with the colour of their timeout. kafkaraft has KRaft's controllers.
-const MODES: [(Mode, Paint); 2] = [(Mode::ZooKeeper, Paint::Heart), (Mode::KRaft, Paint::Blue)];
+const MODES: [(Mode, Paint); 2] = [(Mode::ZooKeeper, Paint::ZOOKEEPER), (Mode::KRaft, Paint::Blue)];
 /// The numbers of partitions on the slide, with their names in the language files.
 const SIZES: [(u64, &str); 2] = [(10, "small"), (100_000, "large")];
 
@@ -84,7 +84,7 @@ fn bar(lang: Lang, mode: Mode, paint: Paint, partitions: u64) -> Option<Bar> {
     let segments = if mode == Mode::ZooKeeper && span > small + NOTICEABLE {
         vec![
             segment(small, paint, "compare.scale.same"),
-            segment(Span(span.0 - small.0), Paint::Lead, "compare.scale.extra"),
+            segment(Span(span.0 - small.0), Paint::Heart, "compare.scale.extra"),
         ]
     } else {
         vec![segment(span, paint, "compare.scale.timeout")]
