@@ -26,6 +26,8 @@ pub struct Figure {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Lane {
+    /// The node. Only the default lane has none.
+    pub node: Option<NodeId>,
     /// Its name.
     pub name: String,
     /// Its role and state.
@@ -258,6 +260,7 @@ impl Builder<'_> {
             |&kind: &&'static str| Tag { kind, text: self.words.tell(&format!("drill.tag.{kind}"), &[]) };
         let record = |offset| Record { offset, epoch: None, in_batch: false };
         Lane {
+            node: Some(node),
             name: capital(&self.words.node(node)),
             tags: tags.iter().map(tag).collect(),
             log: log_end.map(|end| (self.window.start..end.min(self.window.end)).map(record).collect()),

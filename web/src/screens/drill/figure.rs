@@ -2,12 +2,13 @@
 
 use super::digits::digit;
 use crate::i18n::Lang;
-use crate::i18n::drill::{self, Lane, Mark, Message, Record, Tag};
+use crate::i18n::drill::{self, Lane, Mark, Message, Record};
 use crate::i18n::words::Words;
-use crate::widgets::icon::icon;
-use crate::widgets::{parent, text};
+use crate::widgets::{emblem, parent, text};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::words::Names;
+use kraftscope_scenes::emblem::Emblem;
 use kraftscope_tutorials::drill::{Choice, Situation};
 use yew::prelude::*;
 
@@ -63,51 +64,73 @@ struct FigureView<'a> {
 impl FigureView<'_> {
     fn view(&self) -> Html {
         let situation = &self.props.situation;
-        let mut parts: Vec<Html> = self
-            .contents
-            .others
-            .iter()
-            .map(|lane| parent("div", "drill-lane", self.lane(lane, false)))
-            .collect();
-        parts.push(parent("div", "drill-messages", self.contents.messages.iter().map(message).collect()));
-        let mut own = self.lane(&self.contents.own, true);
+        let mut parts = Vec::new();
+        let others = &self.contents.others;
+        // The members of the ISR lie together, so that they share one area. An election keeps the replica list's order.
+        let is_lower = |lane: &&Lane| self.is_in_isr(lane) && lane.choice.is_none();
+        for lane in others.iter().filter(|lane| !is_lower(lane)).chain(others.iter().filter(is_lower)) {
+            parts.push(self.lane(lane, false));
+        }
+        parts.push(self.lane(&self.contents.own, true));
+        let mut messages: Vec<Html> = self.contents.messages.iter().map(message).collect();
+        if let Situation::Acknowledgement(_) = situation {
+            messages.insert(0, emblem::large(Emblem::of(NodeId::producer(1))));
+            parts.push(parent("div", "drill-messages", messages));
+        } else if !messages.is_empty() {
+            parts.insert(others.len(), parent("div", "drill-messages", messages));
+        }
         let verdicts =
             situation.choices().into_iter().filter(|it| !matches!(it, Choice::Offset(_) | Choice::Broker(_)));
         let buttons = verdicts
             .map(|it| self.button(it, "drill-answer", drill::choice(self.words, situation, it).into()));
-        own.push(parent("div", "drill-answers", buttons.collect()));
-        parts.push(parent("div", "drill-lane is-own", own));
+        parts.push(parent("div", "drill-answers", buttons.collect()));
         html! {
             <div class="drill-figure" data-testid="drill-figure" data-rule={situation.rule().name()}
                 data-scrolled={(situation.window().start > 0).to_string()}
-                data-paper={self.props.on_choose.is_none().to_string()} style={format!("--columns:{}", self.columns())}>
+                style={format!("--columns:{}", self.columns())}>
                 { for parts }
             </div>
         }
     }
 
-    fn lane(&self, lane: &Lane, is_own: bool) -> Vec<Html> {
+    fn lane(&self, lane: &Lane, is_own: bool) -> Html {
         let mut head = vec![text("b", "", lane.name.clone())];
-        head.extend(lane.tags.iter().map(tag));
-        let mut parts = vec![parent("div", "drill-node", head)];
-        parts.push(parent(
-            "ul",
-            "drill-facts",
-            lane.facts.iter().map(|fact| text("li", "", fact.clone())).collect(),
-        ));
+        head.extend(
+            lane.tags
+                .iter()
+                .map(|tag| html! { <span class="drill-tag" data-kind={tag.kind}>{ &tag.text }</span> }),
+        );
+        let facts = lane.facts.iter().map(|fact| text("li", "", fact.clone()));
+        let mut parts = vec![
+            parent("div", "drill-emblem", self.emblem(lane).map(emblem::large).into_iter().collect()),
+            parent("div", "drill-node", head),
+            parent("ul", "drill-facts", facts.collect()),
+        ];
         parts.extend(lane.log.as_ref().map(|records| self.log(records, is_own)));
-        parts.extend(lane.choice.map(|choice| self.election_button(choice)));
-        parts
+        let elect = self.words.tell("drill.choice.elect", &[]);
+        parts.extend(lane.choice.map(|choice| self.button(choice, "drill-answer is-election", elect.into())));
+        let class =
+            classes!("drill-lane", is_own.then_some("is-own"), self.is_in_isr(lane).then_some("is-isr"));
+        html! { <div {class}>{ for parts }</div> }
     }
 
-    /// Only the replica that Kafka elects gets the crown.
-    fn election_button(&self, choice: Choice) -> Html {
-        let content = if self.key == Some(choice) {
-            icon("crown")
-        } else {
-            self.words.tell("drill.choice.elect", &[]).into()
-        };
-        self.button(choice, "drill-answer is-crown", content)
+    /// In an election, only the replica that Kafka elects gets the crown.
+    fn emblem(&self, lane: &Lane) -> Option<Emblem> {
+        let emblem = Emblem::of(lane.node?);
+        let is_elected = self.key.is_some() && self.key == lane.choice;
+        Some(match lane.tags.first()?.kind {
+            _ if is_elected => emblem.leader(),
+            "leader" => emblem.leader(),
+            "voter" | "candidate" => emblem.standby(),
+            "fenced" => emblem.idle(),
+            _ => emblem,
+        })
+    }
+
+    /// A leader is always in its ISR, which matters only if the question is about the ISR.
+    fn is_in_isr(&self, lane: &Lane) -> bool {
+        let is_about_isr = matches!(self.props.situation, Situation::Isr(_));
+        lane.tags.iter().any(|tag| tag.kind == "in-isr" || (tag.kind == "leader" && is_about_isr))
     }
 
     fn log(&self, records: &[Record], is_own: bool) -> Html {
@@ -188,11 +211,6 @@ impl FigureView<'_> {
     fn position(&self, offset: u64) -> String {
         format!("--at:{}", offset.saturating_sub(self.props.situation.window().start))
     }
-}
-
-fn tag(tag: &Tag) -> Html {
-    let crown = (tag.kind == "leader").then(|| icon("crown"));
-    html! { <span class="drill-tag" data-kind={tag.kind}>{ for crown }{ &tag.text }</span> }
 }
 
 /// As in the scenes, a committed record is solid and an uncommitted one is hatched. One that could be either is an outline.
