@@ -123,7 +123,8 @@ mod tests {
         for Preview { name, picture, .. } in &page.screens.learn.previews {
             let is_sketched =
                 TRACKS[..2].iter().flat_map(Track::chapters).any(|chapter| chapter.name == *name);
-            assert!(picture.contains("<rect") && picture.contains("<text") == is_sketched, "{name}");
+            let has_shapes = picture.contains("<rect") || picture.contains("f-heart");
+            assert!(has_shapes && picture.contains("<text") == is_sketched, "{name}");
         }
         assert_eq!(pictures.len(), kraftscope_tutorials::CHAPTERS.len());
     }

@@ -2,88 +2,115 @@
 //!
 //! The labels are Kafka's own terms, and are not translated.
 
-use Mark::{Arrow, Card, Cross, Crown, Fence, Label, Log};
-use kraftscope_scenes::CROWN;
+use Mark::{Bar, Isr, Label, Log, Node, StoppedLog, Wire};
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::Health;
+use kraftscope_scenes::emblem::{self, Emblem};
+use kraftscope_scenes::geometry::{Point, Rect};
 
-/// The distance between two records.
-const CELL: u8 = 21;
+/// The size of a record, and the distance from one to the next.
+const RECORD: f64 = 18.0;
+const PITCH: f64 = 20.0;
+/// How far a shelf reaches beyond its records.
+const SHELF_MARGIN: f64 = 4.0;
 
 /// A mark at `x` and `y` on a canvas of 200 × 110. A colour is the name of a scene's paint.
 #[derive(Clone, Copy, Debug)]
 enum Mark {
-    /// A node by its centre, with its width, its colour and its name.
-    Card(u8, u8, u8, &'static str, &'static str),
+    /// A figure by its centre, with its size.
+    Node(u8, u8, u8, Emblem),
     /// Records from their left edge, one for each digit. `x` is a lost record, and `_` a missing one.
     Log(u8, u8, &'static str),
+    /// The same for a broker that is down.
+    StoppedLog(u8, u8, &'static str),
     Label(u8, u8, &'static str, &'static str),
-    /// From one point to another.
-    Arrow(u8, u8, u8, u8, &'static str),
-    /// A dashed outline, with its width, its height and its colour.
-    Fence(u8, u8, u8, u8, &'static str),
-    Crown(u8, u8),
-    Cross(u8, u8),
+    /// An arrow from the first point to the third, which bends towards the second.
+    Wire([(u8, u8); 3], &'static str),
+    /// The area of the ISR, with its width and its height.
+    Isr(u8, u8, u8, u8),
+    /// A duration from its left edge, with its width and its colour.
+    Bar(u8, u8, u8, &'static str),
+}
+
+const PRODUCER: Emblem = Emblem::of(NodeId::producer(1));
+const CONSUMER: Emblem = Emblem::of(NodeId::consumer(1));
+const ZOOKEEPER: Emblem = Emblem::of(NodeId::zookeeper(1));
+
+const fn broker(number: u16) -> Emblem {
+    Emblem::of(NodeId::broker(number))
+}
+
+const fn crashed(number: u16) -> Emblem {
+    broker(number).with_health(Health::Down)
+}
+
+const fn controller(number: u16) -> Emblem {
+    Emblem::of(NodeId::controller(number))
 }
 
 #[rustfmt::skip]
 const SKETCHES: &[(&str, &[Mark])] = &[
     ("01-partition", &[
-        Card(156, 14, 82, "producer", "producer"), Arrow(152, 27, 152, 41, "producer"), Log(38, 55, "012345"),
-        Arrow(68, 68, 68, 81, "consumer"), Card(64, 96, 88, "consumer", "consumer"),
+        Node(118, 15, 26, PRODUCER), Wire([(131, 15), (175, 15), (175, 40)], "producer"),
+        Node(20, 55, 28, broker(1)), Log(46, 55, "012345_"),
+        Wire([(75, 68), (75, 95), (109, 95)], "consumer"), Node(124, 95, 26, CONSUMER),
     ]),
     ("03-leader-dies", &[
-        Card(42, 62, 76, "bad", "broker 1"), Cross(42, 32), Arrow(66, 32, 134, 32, "lead"), Crown(158, 32),
-        Card(158, 62, 76, "lead", "broker 2"), Log(11, 90, "012"), Log(127, 90, "012"),
+        Node(50, 24, 30, crashed(1)), StoppedLog(82, 24, "01234"), Wire([(32, 26), (4, 46), (35, 63)], "lead"),
+        Node(50, 86, 30, broker(2).leader()), Log(82, 86, "01234"),
     ]),
     ("04-isr", &[
-        Fence(14, 6, 172, 62, "ok"), Label(38, 37, "ok", "ISR"), Log(68, 24, "01234"), Log(68, 50, "01234"),
-        Log(68, 92, "01___"), Arrow(38, 56, 38, 96, "bad"),
+        Isr(3, 1, 194, 76), Node(28, 25, 24, broker(1).leader()), Log(52, 25, "01234"), Label(175, 41, "ok", "ISR"),
+        Node(28, 57, 24, broker(2)), Log(52, 57, "01234"), Node(28, 95, 24, broker(3)), Log(52, 95, "01___"),
     ]),
     ("02-election", &[
-        Crown(100, 14), Card(100, 39, 56, "lead", "2 / 3"), Arrow(52, 78, 78, 55, "ok"), Card(40, 93, 56, "ok", "✓"),
-        Card(160, 93, 56, "faint", "…"),
+        Node(100, 34, 36, controller(1).leader()), Label(146, 30, "ok", "2 / 3"), Wire([(44, 71), (46, 38), (80, 35)], "ok"),
+        Label(36, 42, "ok", "✓"), Node(44, 88, 32, controller(2).standby()), Node(156, 88, 32, controller(3).standby()),
     ]),
     ("15-acks", &[
-        Card(48, 22, 80, "producer", "acks=0"), Log(114, 22, "___"),
-        Card(48, 55, 80, "producer", "acks=1"), Log(114, 55, "7__"),
-        Card(48, 88, 80, "producer", "acks=all"), Log(114, 88, "777"),
+        Node(22, 20, 24, PRODUCER), Label(68, 20, "producer", "acks=0"), Log(122, 20, "___"),
+        Node(22, 55, 24, PRODUCER), Label(67, 55, "producer", "acks=1"), Log(122, 55, "7__"),
+        Node(22, 90, 24, PRODUCER), Label(71, 90, "producer", "acks=all"), Log(122, 90, "777"),
     ]),
     ("09-zombie-leader", &[
-        Fence(2, 6, 92, 98, "bad"), Crown(48, 26), Card(48, 54, 76, "lead", "broker 1"), Log(17, 84, "01x"),
-        Crown(156, 26), Card(156, 54, 76, "lead", "broker 2"), Log(125, 84, "012"),
+        Node(50, 42, 38, broker(1).stale_leader().isolated()), Log(21, 86, "01x"),
+        Node(150, 42, 38, broker(2).leader()), Log(121, 86, "012"),
     ]),
     ("08-unclean-election", &[
-        Cross(32, 26), Log(62, 26, "01234"), Arrow(114, 42, 114, 66, "bad"), Crown(32, 84), Log(62, 84, "012xx"),
+        Node(36, 24, 30, crashed(1)), StoppedLog(70, 24, "01234"), Node(36, 86, 30, broker(2).leader()), Log(70, 86, "012xx"),
     ]),
     ("10-zookeeper", &[
-        Card(58, 16, 100, "ok", "ZooKeeper"), Arrow(24, 30, 58, 52, "faint"), Arrow(24, 30, 58, 88, "faint"),
-        Card(112, 56, 100, "heart", "/controller"), Crown(180, 55), Card(112, 92, 100, "faint", "/brokers/ids"),
+        Node(24, 55, 40, ZOOKEEPER), Wire([(30, 38), (38, 24), (62, 24)], "zookeeper"), Label(108, 24, "ink", "/controller"),
+        Node(178, 24, 26, controller(1)), Wire([(30, 74), (38, 88), (62, 88)], "zookeeper"),
+        Label(112, 88, "ink", "/brokers/ids"), Node(178, 88, 26, broker(2)),
     ]),
     ("37-metadata-log", &[
-        Label(100, 12, "heart", "__cluster_metadata"), Log(17, 38, "01234567"),
-        Arrow(68, 52, 54, 78, "heart"), Card(48, 93, 76, "faint", "broker 1"),
-        Arrow(173, 52, 160, 78, "heart"), Card(152, 93, 76, "faint", "broker 2"),
+        Label(116, 11, "heart", "__cluster_metadata"), Node(20, 38, 28, controller(1).leader()), Log(47, 38, "0123456"),
+        Wire([(96, 51), (96, 90), (76, 92)], "heart"), Node(60, 92, 26, broker(1)),
+        Wire([(176, 51), (176, 90), (156, 92)], "heart"), Node(140, 92, 26, broker(2)),
     ]),
     ("11-zookeeper-to-kraft", &[
-        Label(44, 12, "ink", "ZooKeeper"), Card(100, 35, 190, "bad", "39 s"),
-        Label(26, 68, "ink", "KRaft"), Card(9, 91, 8, "ok", ""), Label(38, 91, "ok", "1.5 s"),
-        Label(156, 74, "quiet", "100 000"), Label(156, 91, "quiet", "partitions"),
+        Node(16, 28, 28, ZOOKEEPER), Label(74, 12, "ink", "ZooKeeper"), Bar(37, 35, 160, "zookeeper"), Label(117, 35, "panel", "39 s"),
+        Node(16, 84, 28, controller(1)), Label(57, 68, "ink", "KRaft"), Bar(37, 91, 7, "heart"), Label(66, 91, "heart", "1.5 s"),
+        Label(160, 74, "quiet", "100 000"), Label(160, 91, "quiet", "partitions"),
     ]),
     ("12-why-not-raft-per-partition", &[
-        Label(22, 32, "ink", "Raft"), Log(46, 32, "777xx"), Label(176, 32, "heart", "2f+1"),
-        Label(22, 78, "ink", "ISR"), Log(46, 78, "7xx"), Label(176, 78, "ok", "f+1"),
+        Label(60, 11, "ink", "Raft: 2f+1"), Node(36, 38, 24, broker(1)), Node(68, 38, 24, broker(2)), Node(100, 38, 24, broker(3)),
+        Node(132, 38, 24, crashed(4)), Node(164, 38, 24, crashed(5)),
+        Label(52, 67, "ok", "ISR: f+1"), Node(36, 94, 24, broker(1)), Node(68, 94, 24, crashed(2)), Node(100, 94, 24, crashed(3)),
     ]),
     ("13-zombie-controllers", &[
-        Crown(42, 12), Card(42, 36, 76, "bad", "epoch 1"), Arrow(44, 50, 54, 62, "bad"), Cross(64, 72),
-        Crown(158, 12), Card(158, 36, 76, "heart", "epoch 2"), Arrow(154, 50, 128, 80, "ok"),
-        Card(100, 96, 76, "faint", "broker"),
+        Node(36, 30, 32, controller(1).stale_leader()), Label(36, 57, "bad", "epoch 1"), Wire([(36, 68), (38, 92), (68, 92)], "bad"),
+        Label(77, 92, "bad", "✕"), Node(164, 30, 32, controller(2).leader()), Label(164, 57, "heart", "epoch 2"),
+        Wire([(164, 68), (162, 92), (118, 92)], "heart"), Node(101, 92, 28, broker(3)),
     ]),
 ];
 
 #[rustfmt::skip]
 const FIRST_CLASS: &[Mark] = &[
-    Cross(12, 22), Card(64, 22, 72, "bad", "broker 1"), Log(110, 22, "0123"),
-    Label(12, 55, "lead", "?"), Card(64, 55, 72, "ok", "broker 2"), Log(110, 55, "012_"),
-    Label(12, 88, "lead", "?"), Card(64, 88, 72, "ok", "broker 3"), Log(110, 88, "012_"),
+    Node(52, 23, 26, crashed(1).leader()), StoppedLog(82, 23, "0123"),
+    Label(26, 58, "lead", "?"), Node(52, 58, 26, broker(2)), Log(82, 58, "012_"),
+    Label(26, 93, "lead", "?"), Node(52, 93, 26, broker(3)), Log(82, 93, "012_"),
 ];
 
 /// The lesson's sketch as SVG, if it has one.
@@ -103,46 +130,42 @@ fn draw(marks: &[Mark]) -> String {
 
 fn markup(mark: Mark) -> String {
     match mark {
-        Card(x, y, width, colour, name) => {
-            rectangle(x - width / 2, y - 11, width, 22, &format!("f-panel s-{colour}"))
-                + &markup(Label(x, y, "ink", name))
-        }
-        Log(x, y, records) => {
-            (0..).zip(records.chars()).map(|(place, sign)| record(x + place * CELL, y, sign)).collect()
-        }
-        Label(x, y, colour, text) => label(x, y, colour, text),
-        Arrow(from_x, from_y, x, y, colour) => {
-            let across = f64::from(x) - f64::from(from_x);
-            let down = f64::from(y) - f64::from(from_y);
-            let length = (across * across + down * down).sqrt();
-            let cos = across / length;
-            let sin = down / length;
+        Node(x, y, size, figure) => figure.markup(Rect::around(point(x, y), size.into(), size.into())),
+        Log(x, y, records) => log(point(x, y), records, Health::Up),
+        StoppedLog(x, y, records) => log(point(x, y), records, Health::Down),
+        Label(x, y, colour, text) => format!("<text class='f-{colour}' x='{x}' y='{y}' dy='5'>{text}</text>"),
+        Wire([(from_x, from_y), (bend_x, bend_y), (x, y)], colour) => {
+            let length = point(bend_x, bend_y).distance(point(x, y));
+            let cos = (f64::from(x) - f64::from(bend_x)) / length;
+            let sin = (f64::from(y) - f64::from(bend_y)) / length;
             format!(
-                "<path class='f-none s-{colour}' transform='matrix({cos} {sin} {} {cos} {x} {y})' d='M-{length} 0H0M-5-4 0 0-5 4'/>",
+                "<path class='f-none s-{colour}' d='M{from_x} {from_y}Q{bend_x} {bend_y} {x} {y}'/>\
+                 <path class='f-{colour}' transform='matrix({cos} {sin} {} {cos} {x} {y})' d='M2 0-6-4-6 4Z'/>",
                 -sin
             )
         }
-        Fence(x, y, width, height, colour) => {
-            rectangle(x, y, width, height, &format!("is-dashed f-none s-{colour}"))
+        Isr(x, y, width, height) => emblem::isr(Rect::new(x.into(), y.into(), width.into(), height.into())),
+        Bar(x, y, width, colour) => {
+            format!("<rect class='f-{colour}' x='{x}' y='{}' width='{width}' height='20' rx='3.5'/>", y - 10)
         }
-        Crown(x, y) => format!("<path class='f-amber s-lead' transform='translate({x} {y})' d='{CROWN}'/>"),
-        Cross(x, y) => format!("<path class='s-bad' stroke-width='3' d='M{x} {y}m-6-6 12 12m0-12-12 12'/>"),
     }
 }
 
-fn record(x: u8, y: u8, sign: char) -> String {
-    let cell = |class| rectangle(x, y - 10, CELL - 2, 20, class);
-    match sign {
-        '_' => cell("is-dashed f-none s-faint"),
-        'x' => cell("f-bad-bed") + &label(x + 9, y, "bad", "×"),
-        digit => cell("is-record") + &label(x + 9, y, "ink", &digit.to_string()),
+fn log(start: Point, records: &str, health: Health) -> String {
+    let first = Rect::new(start.x, start.y - RECORD / 2.0, RECORD, RECORD);
+    let all = Rect { w: RECORD + PITCH * (records.len() - 1) as f64, ..first };
+    let mut markup = emblem::shelf(all.grow(SHELF_MARGIN), health);
+    for (place, sign) in records.char_indices() {
+        let area = Rect { x: first.x + PITCH * place as f64, ..first };
+        match sign {
+            '_' => {}
+            'x' => markup += &emblem::lost_record(area),
+            _ => markup += &emblem::record(area, &records[place..=place], health),
+        }
     }
+    markup
 }
 
-fn rectangle(x: u8, y: u8, width: u8, height: u8, class: &str) -> String {
-    format!("<rect class='{class}' x='{x}' y='{y}' width='{width}' height='{height}' rx='5'/>")
-}
-
-fn label(x: u8, y: u8, colour: &str, text: &str) -> String {
-    format!("<text class='f-{colour}' x='{x}' y='{y}' dy='5'>{text}</text>")
+fn point(x: u8, y: u8) -> Point {
+    Point::new(x.into(), y.into())
 }

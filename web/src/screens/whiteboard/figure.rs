@@ -8,9 +8,11 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::BoardMenu;
 use crate::platform::{dom, focus};
 use crate::screens::Link;
-use crate::widgets::{count, parent, text};
+use crate::widgets::{count, emblem, parent, text};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::keyboard::fold;
-use kraftscope_scenes::CROWN;
+use kraftscope_core::view::Health;
+use kraftscope_scenes::emblem::Emblem;
 use kraftscope_whiteboard::{Cell, Drawing, Epoch, Kind, MAX_RECORDS, Palette, Row};
 use yew::prelude::*;
 
@@ -172,12 +174,12 @@ impl<'a> Figure<'a> {
             _ if self.voters.contains(&index) => ("is-voter", "board.role.voter"),
             _ => ("", "scene.follower"),
         };
+        let health = if row.down { Health::Down } else { Health::Up };
+        let figure = Emblem::of(NodeId::broker(index as u16 + 1)).with_health(health);
         let content = html! {
             <>
-                <b>
-                    { count(self.lang, "board.broker", index + 1) }
-                    if leads { <svg viewBox="-13 -10 26 20" aria-hidden="true"><path class="f-lead" d={CROWN} /></svg> }
-                </b>
+                { emblem::large(if leads { figure.leader() } else { figure }) }
+                { text("b", "", count(self.lang, "board.broker", index + 1)) }
                 { text("span", class, tr(self.lang, key)) }
             </>
         };

@@ -1,4 +1,4 @@
-//! The inspector's heading: the selection's kind and name.
+//! The inspector's heading: the selection's figure, kind and name.
 
 use super::InspectorContext;
 use crate::i18n::capital;
@@ -6,6 +6,25 @@ use crate::run::select::Selection;
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::show_path;
+use kraftscope_scenes::emblem::Emblem;
+
+/// The figure of a selected process. A broker has no crown here, because that belongs to one of its replicas.
+pub(super) fn figure(ctx: &InspectorContext<'_>, selected: Selection) -> Option<Emblem> {
+    let Selection::Node(node) = selected else { return None };
+    let view = ctx.view;
+    let emblem = Emblem::of(node);
+    Some(match node.kind() {
+        NodeKind::Broker => emblem.with_health(view.brokers.iter().find(|it| it.id == node)?.health),
+        NodeKind::ZooKeeper => emblem.with_health(view.zookeepers.iter().find(|it| it.id == node)?.health),
+        NodeKind::Producer => emblem.with_health(view.producers.iter().find(|it| it.id == node)?.health),
+        NodeKind::Consumer => emblem.with_health(view.consumers.iter().find(|it| it.id == node)?.health),
+        NodeKind::Controller => {
+            let controller = view.controllers.iter().find(|it| it.id == node)?;
+            let emblem = emblem.with_health(controller.health);
+            if controller.active { emblem } else { emblem.standby() }
+        }
+    })
+}
 
 /// The selection's kind.
 pub(super) fn kind(ctx: &InspectorContext<'_>, selected: Selection) -> String {

@@ -86,8 +86,11 @@ pub fn inspector(props: &InspectorProps) -> Html {
     let timers = timers::of(&ctx, selected);
     html! {
         <div class="inspector" data-testid="inspector">
-            <p class="caps">{ heading::kind(&ctx, selected) }</p>
-            <h2 class="inspector-title">{ heading::title(&ctx, selected) }</h2>
+            <div class="inspector-head">
+                { heading::figure(&ctx, selected).map(crate::widgets::emblem::large).unwrap_or_default() }
+                <p class="caps">{ heading::kind(&ctx, selected) }</p>
+                <h2 class="inspector-title">{ heading::title(&ctx, selected) }</h2>
+            </div>
             if facts.is_empty() {
                 <p class="note">{ ctx.text("gone") }</p>
             } else {

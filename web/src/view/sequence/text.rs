@@ -3,9 +3,10 @@
 use super::spot::{self, Button};
 use crate::run::same::Same;
 use crate::view::props::Dispatcher;
-use crate::widgets::{note, parent, text};
+use crate::widgets::{emblem, note, parent, text};
 use gloo_timers::callback::Timeout;
-use kraftscope_scenes::sequence::{Entry, Options, Sequence, Spot};
+use kraftscope_scenes::emblem::Emblem;
+use kraftscope_scenes::sequence::{Entry, Line, Options, Sequence, Spot};
 use yew::prelude::*;
 
 const TABLE_DELAY_MS: u32 = 150;
@@ -34,11 +35,9 @@ fn item(sequence: &Sequence, row: usize, entry: &Entry, options: Options, send: 
     let mut index = 0;
     for (line, words) in sequence.rows[row].lines.iter().zip(entry.lines.iter().cloned()) {
         let count = line.messages().len();
-        parts.push(if count == 0 {
-            text("b", "", words)
-        } else {
-            button(Spot::Message { row, index }, words)
-        });
+        let words =
+            if count == 0 { text("b", "", words) } else { button(Spot::Message { row, index }, words) };
+        parts.push(parent("div", "seq-line", vec![actor(line), words]));
         index += count;
     }
     let value = |&index: &usize| button(Spot::Value { row, index }, sequence.describe_value(entry, index));
@@ -51,6 +50,15 @@ fn item(sequence: &Sequence, row: usize, entry: &Entry, options: Options, send: 
             { text("span", "seq-time", entry.time.clone()) }
         </li>
     }
+}
+
+/// The figure of the node that sends a line's first message, or that the line is about.
+fn actor(line: &Line) -> Html {
+    let node = match line {
+        Line::Arrow(arrow) => arrow.messages.first().map(|message| message.route()[0]),
+        Line::Mark(mark) => mark.node,
+    };
+    node.map(|node| emblem::small(Emblem::of(node))).unwrap_or_default()
 }
 
 /// Props of [`Table`].

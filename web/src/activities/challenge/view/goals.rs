@@ -2,7 +2,11 @@
 //! per broker.
 
 use crate::i18n::{Lang, t, tr};
+use crate::widgets::emblem;
 use crate::widgets::icon::icon;
+use kraftscope_core::id::NodeId;
+use kraftscope_core::view::Health;
+use kraftscope_scenes::emblem::Emblem;
 use yew::prelude::*;
 
 /// What the goals require of one replica.
@@ -83,8 +87,10 @@ pub(super) fn picture(lang: Lang, goals: &[String], brokers: &[u16], placement: 
         return Html::default();
     }
     let head = |number: &u16| {
-        let class = clauses.has(&["down", &format!("broker-{number}")]).then_some("is-down");
-        html! { <th {class} scope="col">{ t(lang, "stage.broker", &[("n", number.to_string())]) }</th> }
+        let is_down = clauses.has(&["down", &format!("broker-{number}")]);
+        let figure =
+            Emblem::of(NodeId::broker(*number)).with_health(if is_down { Health::Down } else { Health::Up });
+        html! { <th scope="col">{ emblem::small(figure) }{ t(lang, "stage.broker", &[("n", number.to_string())]) }</th> }
     };
     let row = |partition: &&str| {
         let nobody = clauses.has(&["leader", partition, "=", "none"]);
