@@ -78,7 +78,7 @@ impl Model {
             },
             RunMsg::Stop => return self.stop_job(),
             RunMsg::Refused(what) => return self.not_loaded(what),
-            RunMsg::Fresh => self.begin(sandbox_genesis()),
+            RunMsg::Fresh => self.start_over(),
             RunMsg::Release(release) => {
                 let settings = of_release(&self.session.genesis().settings, release);
                 self.again(Genesis { settings, ..self.session.genesis().clone() });
@@ -212,6 +212,16 @@ impl Model {
     pub(crate) fn not_loaded(&mut self, what: String) -> Vec<Effect> {
         self.notify(Notice::bad("notice.not-loaded", vec![("what", what)]));
         Vec::new()
+    }
+
+    /// Starts a healthy cluster in the scene that is on the stage, if the new cluster has that scene.
+    fn start_over(&mut self) {
+        let scene = self.subject();
+        self.begin(sandbox_genesis());
+        if scene.exists(&self.session.view()) {
+            self.show_scene(scene);
+            self.zoomed = false;
+        }
     }
 
     fn lose_rack(&mut self) {
@@ -366,6 +376,20 @@ mod tests {
     use crate::activities::open::OpenMsg;
     use crate::i18n::Lang;
     use crate::model::Theme;
+
+    #[test]
+    fn starting_over_keeps_the_scene_if_the_new_cluster_has_it() {
+        let partition = |name: &str| {
+            let mut model = Model::sample();
+            model.send(OpenMsg::Text("brokers 3\ntopic orders partitions 9\n----\nuntil ready\n".into()));
+            let scene = Subject::parse(name, &model.session.names()).expect("a scene");
+            model.show_scene(scene);
+            model.send(RunMsg::Fresh);
+            model.subject().show(&model.session.names())
+        };
+        assert_eq!(partition("partition orders-0"), "partition orders-0");
+        assert_eq!(partition("partition orders-8"), "cluster");
+    }
 
     #[test]
     fn a_run_that_depends_on_a_gap_says_so() {
