@@ -113,6 +113,11 @@ impl Model {
         self.excursion.as_ref().and_then(|excursion| excursion.viewpoint).or(chosen)
     }
 
+    /// Whether the open card of a lesson has chosen this point of view, and explains it in its own words.
+    pub fn is_narrated_viewpoint(&self, node: NodeId) -> bool {
+        self.profile().card.is_some_and(|(lesson, card)| lesson.viewpoint(card) == Some(node))
+    }
+
     /// Whether Escape leaves the point of view, because nothing covers it.
     pub(super) fn is_viewpoint_on_top(&self) -> bool {
         self.shown_viewpoint().is_some()

@@ -1,10 +1,12 @@
-//! The frame around a stage that shows one node's point of view, with the switch between the nodes.
+//! The heading of a stage that shows one node's point of view, with the switch between the nodes.
 
 use super::props::Dispatcher;
+use crate::activities::lesson::LessonState;
 use crate::i18n::{capital, t, tr};
 use crate::model::{Model, ViewpointMsg};
-use crate::widgets;
+use crate::widgets::{self, emblem, text};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_scenes::emblem::Emblem;
 use kraftscope_scenes::{Viewer, belief};
 use yew::prelude::*;
 
@@ -17,19 +19,42 @@ const KINDS: [(NodeKind, &str); 4] = [
     (NodeKind::Consumer, "belief.kind.consumer"),
 ];
 
-/// The stage, in the frame if it shows a point of view.
+/// The stage, below a heading if it shows a point of view or is about to.
+///
+/// A lesson announces its point of view in the same place, so the picture keeps its size when the view changes.
 pub(super) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
-    let Some(chosen) = model.shown_viewpoint() else { return stage };
-    let title = capital(&t(model.lang, "belief.title", &[("node", name(model, chosen))]));
+    let shown = model.shown_viewpoint();
+    let Some(node) = shown.or_else(|| announced(model)) else { return stage };
+    let key = if shown.is_some() { "belief.title" } else { "belief.announcement" };
+    let title = capital(&t(model.lang, key, &[("node", name(model, node))]));
+    let tools =
+        shown.map(|node| html! { <>{ worst_difference(model, node) }{ switch(model, node, send) }</> });
     html! {
-        <div class="viewpoint" id="viewpoint" role="group" aria-label={title.clone()} data-testid="viewpoint" tabindex="-1">
+        <div class="viewpoint" id="viewpoint" role="group" aria-label={title.clone()} data-testid="viewpoint"
+            data-shown={shown.is_some().to_string()} tabindex="-1">
             <div class="viewpoint-head">
+                { emblem::small(Emblem::of(node)) }
                 <h2 data-testid="viewpoint-title" aria-live="polite">{ title }</h2>
-                { switch(model, chosen, send) }
+                { tools.unwrap_or_default() }
             </div>
             { stage }
         </div>
     }
+}
+
+/// The point of view that a lesson shows once its question is answered.
+fn announced(model: &Model) -> Option<NodeId> {
+    model.activity.get::<LessonState>()?.open_question()?;
+    model.viewpoint.filter(|node| model.is_narrated_viewpoint(*node))
+}
+
+/// In a lesson, one line takes the place of the card with all differences.
+fn worst_difference(model: &Model, node: NodeId) -> Html {
+    let differences = if model.is_narrated_viewpoint(node) { model.differences() } else { Vec::new() };
+    let Some(difference) = differences.first() else { return Html::default() };
+    let [what, believed, actual] = model.words(|words| difference.describe(words, model.subject()));
+    let args = [("what", what), ("believed", believed), ("actual", actual)];
+    text("p", "viewpoint-difference", capital(&t(model.lang, "belief.difference", &args)))
 }
 
 /// A node's name, or the name of a client's application.

@@ -3,7 +3,7 @@
 use crate::i18n::caption::rounded;
 use crate::i18n::{capital, t, tr};
 use crate::model::viewpoint::Discovery;
-use crate::model::{Model, ViewpointMsg, WidthClass};
+use crate::model::{Model, ViewpointMsg};
 use crate::view::props::Dispatcher;
 use crate::view::viewpoint::name;
 use crate::widgets;
@@ -18,9 +18,8 @@ const MAX_ROWS: usize = 8;
 
 pub(super) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let node = model.shown_viewpoint()?;
-    // The text of a lesson explains its own point of view, and a phone has no space for both.
-    let is_narrated = model.profile().card.is_some_and(|(lesson, card)| lesson.viewpoint(card) == Some(node));
-    if is_narrated && model.panels.width == WidthClass::Narrow {
+    // A card that opened with the answer would shrink the picture in the middle of a lesson's step.
+    if model.is_narrated_viewpoint(node) {
         return None;
     }
     let lang = model.lang;
