@@ -27,7 +27,14 @@ impl Model {
 
     /// The form, while it is on the stage.
     pub fn form(&self) -> Option<Form> {
-        if self.shows_form() { Some(Form::of(&*self.report()?, self.lang, Span::ZERO)) } else { None }
+        if !self.shows_form() {
+            return None;
+        }
+        let report = self.report()?;
+        if self.presentation.is_on {
+            return Some(Form::projected(&report, self.lang));
+        }
+        Some(Form::of(&report, self.lang, Span::ZERO))
     }
 
     /// The copies of the first record that the result of an experiment names as harmed.

@@ -15,6 +15,8 @@ const LEAD_INS_PER_AXIS: u64 = 10;
 /// The actions of two variants share their marks if they are at most one of this many steps of the axis apart.
 const STEPS_PER_AXIS: u64 = 100;
 const MIN_TAIL: Span = Span::secs(1);
+/// With more bars, the text of a chart is too small on a projector.
+const MAX_PROJECTED_BARS: usize = 5;
 
 /// A report as a chart.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -60,6 +62,19 @@ impl From<Chart> for Form {
 impl Form {
     /// The axis covers at least `min_length`.
     pub fn of(report: &Report, lang: Lang, min_length: Span) -> Form {
+        Form::without(None, report, lang, min_length)
+    }
+
+    /// The form for a projector. Variants that need too many bars for the back row are shown without their ISR.
+    pub fn projected(report: &Report, lang: Lang) -> Form {
+        let form = Form::of(report, lang, Span::ZERO);
+        if report.runs.len() == 1 || form.chart.bars.len() <= MAX_PROJECTED_BARS {
+            return form;
+        }
+        Form::without(Some(LaneKind::Isr), report, lang, Span::ZERO)
+    }
+
+    fn without(omitted: Option<LaneKind>, report: &Report, lang: Lang, min_length: Span) -> Form {
         let chart = Chart {
             title: report.verdict.clone(),
             reason: report.reason.clone(),
@@ -73,6 +88,7 @@ impl Form {
             Vec::from_iter(report.runs.iter().flat_map(|run| &run.sheet.lanes).map(|lane| lane.kind));
         kinds.sort_by_key(|kind| *kind as u8);
         kinds.dedup();
+        kinds.retain(|kind| Some(*kind) != omitted);
         for kind in kinds {
             form.add_lanes(lang, &report.runs, kind);
         }

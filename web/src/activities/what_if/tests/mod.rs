@@ -9,12 +9,14 @@ use crate::i18n::outcome::Sheet;
 use crate::input::menu;
 use crate::model::TimeMsg;
 use crate::model::navigation::steady_genesis;
+use crate::run::report::Form;
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::account::HarmKind;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeKind, PacketId};
 use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::print_genesis;
+use kraftscope_core::time::Span;
 use kraftscope_core::view::ReplicaView;
 use std::collections::BTreeSet;
 use std::mem::discriminant;
@@ -451,6 +453,17 @@ fn the_baseline_of_unclean_election_has_no_unclean_election() {
     let usual = choices.baseline(plan).expect("a run");
     let actions = |history: &History| Vec::from_iter(history.interventions().iter().map(|done| done.action));
     assert_eq!(actions(&usual.history), actions(&run.history));
+}
+
+#[test]
+fn a_projected_result_with_many_bars_leaves_out_the_isr() {
+    let mut model = lecture_at_card("08-unclean-election", "4");
+    choose(&mut model, "unclean election is allowed");
+    let report = Rc::clone(&model.activity.what_if().expect("a what-if").comparison(&model).report);
+    let titles =
+        |form: Form| Vec::from_iter(form.chart.bars.into_iter().filter_map(|bar| Some(bar.header?.title)));
+    assert_eq!(titles(Form::of(&report, model.lang, Span::ZERO)), ["Writes", "Leader", "ISR"]);
+    assert_eq!(titles(Form::projected(&report, model.lang)), ["Writes", "Leader"]);
 }
 
 /// The replicas in the picture beside the outcome of these choices in a new sandbox, and that outcome.
