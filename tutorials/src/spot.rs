@@ -70,6 +70,16 @@ pub(crate) fn in_line(line: &str) -> Option<&str> {
     line.trim().strip_prefix("at ").map(str::trim)
 }
 
+/// The kind of node or the partition of the first spot in a list, and the numbers that place it among its kind.
+fn reading_position(spots: &str) -> Option<(&str, [u64; 3])> {
+    let spot = spots.split(',').next()?;
+    let (thing, broker) = spot.split_once(" on broker-").unwrap_or((spot, "0"));
+    let (kind, range) = thing.rsplit_once('@').or(thing.rsplit_once('-'))?;
+    let (first, last) = range.split_once("..").unwrap_or((range, range));
+    let number = |text: &str| text.trim().parse().ok();
+    Some((kind, [number(broker)?, number(first)?, number(last)?]))
+}
+
 impl Step {
     /// Whether the student can choose this option of the card's question by pointing.
     #[doc(hidden)]
@@ -81,6 +91,27 @@ impl Step {
     #[doc(hidden)]
     pub fn spots(&self, option: usize, names: &Names) -> Vec<Spot> {
         self.spot_text(option).and_then(|text| Spot::parse_list(text, names).ok()).unwrap_or_default()
+    }
+
+    /// The indexes of the question's options, in the order in which they are listed and lettered beside a picture.
+    ///
+    /// Options that stand for things of one kind are in the picture's order: by node, and then by offset. The others
+    /// keep their places. An answer is stored by its index, so this order is not part of saved work.
+    #[doc(hidden)]
+    pub fn option_order(&self) -> Vec<usize> {
+        let count = self.predict.as_ref().map_or(0, |predict| predict.answers.len());
+        let mut order = Vec::from_iter(0..count);
+        let marked = Vec::from_iter((0..count).filter_map(|option| {
+            let (kind, numbers) = reading_position(self.spot_text(option)?)?;
+            Some((kind, numbers, option))
+        }));
+        if marked.windows(2).all(|pair| pair[0].0 == pair[1].0) {
+            for own in &marked {
+                let rank = marked.iter().filter(|other| *other < own).count();
+                order[marked[rank].2] = own.2;
+            }
+        }
+        order
     }
 
     fn spot_text(&self, option: usize) -> Option<&str> {

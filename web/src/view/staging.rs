@@ -138,10 +138,14 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
 /// Marks the options of a lesson's question. Exports and a second cluster have no marks.
 fn with_guesses(scene: SceneProps, model: &Model, send: &Dispatcher) -> SceneProps {
     let guesses = pointing::guesses(model);
-    let is_presented = model.presentation.is_on;
     let on_guess = guesses.iter().any(|guess| guess.status == GuessStatus::Open).then(|| {
         let send = send.clone();
-        Callback::from(move |option| send.now(pointing::choose(is_presented, option)))
+        let choices = pointing::choices(model);
+        Callback::from(move |position: usize| {
+            if let Some(msg) = choices.get(position) {
+                send.now(msg.clone());
+            }
+        })
     });
     SceneProps { guesses, on_guess, ..scene }
 }

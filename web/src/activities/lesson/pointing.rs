@@ -6,6 +6,7 @@ use crate::model::{Model, Msg, PresentMsg};
 use kraftscope_scenes::guess::{Guess, GuessStatus};
 
 /// Every option while the question is open, then the chosen one, and with the verdict also the correct one.
+/// The picture knows an option by its position in the list, which gives it its letter.
 pub fn guesses(model: &Model) -> Vec<Guess> {
     let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
     let Some(predict) = &state.now().predict else { return Vec::new() };
@@ -20,23 +21,33 @@ pub fn guesses(model: &Model) -> Vec<Guess> {
         None => state.progress().ran && model.player.stop_at.is_none(),
     };
     let mut guesses = Vec::new();
-    for (option, answer) in predict.answers.iter().enumerate() {
+    for (position, option) in state.now().option_order().into_iter().enumerate() {
         let status = match (is_judged, chosen == Some(option)) {
             _ if !state.now().has_spots(option) => continue,
-            (true, _) if answer.right => GuessStatus::Right,
+            (true, _) if predict.answers[option].right => GuessStatus::Right,
             (true, true) => GuessStatus::Wrong,
             (false, true) => GuessStatus::Chosen,
             (false, false) if is_open => GuessStatus::Open,
             (_, false) => continue,
         };
-        guesses.push(Guess { option, spots: state.now().spots(option, &model.session.names()), status });
+        let spots = state.now().spots(option, &model.session.names());
+        guesses.push(Guess { option: position, spots, status });
     }
     guesses
 }
 
-/// The message for a click on an option's mark, which is the same as for the option in the list.
-pub fn choose(is_presented: bool, option: usize) -> Msg {
-    if is_presented { PresentMsg::Vote((option + 1) as u8).into() } else { LessonMsg::Answer(option).into() }
+/// The message for a click on each mark, by its position. It is the same as for the option in the list.
+pub fn choices(model: &Model) -> Vec<Msg> {
+    let order =
+        model.activity.get::<LessonState>().map(|state| state.now().option_order()).unwrap_or_default();
+    let choose = |(number, option)| {
+        if model.presentation.is_on {
+            PresentMsg::Vote(number).into()
+        } else {
+            LessonMsg::Answer(option).into()
+        }
+    };
+    (1..).zip(order).map(choose).collect()
 }
 
 #[cfg(test)]
@@ -52,6 +63,11 @@ mod tests {
 
     fn marks(model: &Model) -> Vec<(usize, GuessStatus)> {
         guesses(model).iter().map(|guess| (guess.option, guess.status)).collect()
+    }
+
+    fn point_at(model: &mut Model, position: usize) {
+        let msg = choices(model).swap_remove(position);
+        model.send(msg);
     }
 
     fn cards_with_spots(chapter: &Chapter) -> Vec<usize> {
@@ -76,19 +92,32 @@ mod tests {
     fn a_guess_stays_marked_during_the_run_and_is_judged_after_it() {
         let mut model = open(Lang::English, "03-leader-dies", 3);
         assert_eq!(marks(&model), [(0, Open), (1, Open), (2, Open)]);
-        model.send(choose(false, 0));
-        assert_eq!(marks(&model), [(0, Chosen)]);
+        point_at(&mut model, 2);
+        assert_eq!(marks(&model), [(2, Chosen)]);
         model.send(LessonMsg::Skip);
-        assert_eq!(marks(&model), [(0, Wrong), (2, Right)]);
+        assert_eq!(marks(&model), [(1, Right), (2, Wrong)]);
         assert!(state(&model).record().contains("chose=successor:0"));
+    }
+
+    #[test]
+    fn letters_follow_the_picture_if_the_options_are_of_one_kind() {
+        let order = |name| {
+            let chapter = Chapter::named(name).expect("a chapter");
+            chapter.lesson(Lang::English).expect("a lesson").steps[cards_with_spots(chapter)[0]]
+                .option_order()
+        };
+        assert_eq!(order("03-leader-dies"), [1, 2, 0], "brokers 3, 1 and 2");
+        assert_eq!(order("09-zombie-leader"), [2, 1, 0], "broker 2, neither and broker 1");
+        assert_eq!(order("19-where-the-offset-is-committed"), [2, 1, 0], "offsets 6, 3 and 0");
+        assert_eq!(order("04-isr"), [0, 1, 2], "a controller and two brokers");
     }
 
     #[test]
     fn in_a_presentation_pointing_is_a_vote_that_can_be_changed() {
         let mut model = open(Lang::English, "03-leader-dies", 3);
         model.send(PresentMsg::Toggle);
-        model.send(choose(true, 0));
-        model.send(choose(true, 1));
+        point_at(&mut model, 0);
+        point_at(&mut model, 1);
         assert_eq!(marks(&model), [(0, Open), (1, Chosen), (2, Open)]);
     }
 

@@ -72,14 +72,14 @@ impl LessonState {
 }
 
 pub(super) fn on_remote(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
-    let question = model.activity.get::<LessonState>().and_then(LessonState::open_question);
+    let asking = model.activity.get::<LessonState>().filter(|state| state.open_question().is_some());
+    let options = asking.map(|state| state.now().option_order());
     match (msg, stop(model)) {
         (PresentMsg::Advance(pressed), Some(stop)) => next_stop(model, stop, &pressed),
         (PresentMsg::Back(_), Some(stop)) => previous_stop(model, stop),
         (PresentMsg::Begin, _) => begin_again(model),
-        (PresentMsg::Vote(number @ 1..), _) if let Some(question) = question => {
-            let choice = usize::from(number) - 1;
-            if choice < question.answers.len() {
+        (PresentMsg::Vote(number @ 1..), _) if let Some(options) = options => {
+            if let Some(&choice) = options.get(usize::from(number) - 1) {
                 let lecture = &mut model.presentation.lecture;
                 lecture.vote = (lecture.vote != Some(choice)).then_some(choice);
             }

@@ -23,6 +23,8 @@ pub(super) struct Ballot {
     pub(super) options: Vec<Vec<Run>>,
     /// The options of a drill; empty for a card.
     pub(super) choices: Vec<Choice>,
+    /// The index of each option among the card's answers; empty for a drill.
+    pub(super) answers: Vec<usize>,
     /// The vote can still change the class's answer.
     pub(super) is_open: bool,
     /// The right option, once the audience has seen it.
@@ -50,6 +52,7 @@ impl Ballot {
                 .iter()
                 .map(|choice| vec![Run::Text(drill::choice(&words, situation, *choice))])
                 .collect(),
+            answers: Vec::new(),
             is_open: !is_answered,
             key: choices.iter().position(|choice| *is_answered && *choice == question.key),
             choices,
@@ -62,6 +65,7 @@ impl Ballot {
         let filled = |line: &[Run]| line.iter().map(|run| run.filled(&state.figures)).collect::<Vec<_>>();
         let is_open = state.open_question().is_some();
         let is_revealed = !is_open && stops::stop(model) != Some(Stop::Watched);
+        let answers = state.now().option_order();
         Some(Ballot {
             id: format!(
                 "{} {} {} {}",
@@ -72,10 +76,11 @@ impl Ballot {
             ),
             premise: state.now().before.text.iter().flat_map(lines).map(|line| filled(line)).collect(),
             question: filled(&predict.question),
-            options: predict.answers.iter().map(|answer| filled(&answer.text)).collect(),
+            options: answers.iter().map(|&index| filled(&predict.answers[index].text)).collect(),
             choices: Vec::new(),
             is_open,
-            key: predict.answers.iter().position(|answer| is_revealed && answer.right),
+            key: answers.iter().position(|&index| is_revealed && predict.answers[index].right),
+            answers,
         })
     }
 }

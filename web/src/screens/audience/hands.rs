@@ -59,7 +59,7 @@ fn adopt_winner(screens: &mut Screens, cx: &mut Context<'_>) {
         return;
     };
     if ballot.choices.is_empty() {
-        cx.model.presentation.lecture.vote = tally.winner();
+        cx.model.presentation.lecture.vote = tally.winner().map(|option| ballot.answers[option]);
     } else if cx.model.shows_slide() {
         screens.plan.set_vote(tally.winner().map(|option| ballot.choices[option]));
     }

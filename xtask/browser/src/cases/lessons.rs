@@ -12,6 +12,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a paused card continues with its main button", run: continues },
     Case { name: "a wrong action is explained, and a skipped task is not done", run: retries },
     Case { name: "the text of every card fits its strip without scrolling", run: text_fits },
+    Case { name: "on a phone, the picture keeps its size from question to conclusion", run: keeps_the_size },
     Case { name: "the user's run is restored after a lesson", run: keeps_the_run },
     Case { name: "a challenge is solved by acting, and leads to the next", run: solves_a_challenge },
     Case { name: "the list of lessons shows progress and opens lessons", run: lists_the_course },
@@ -140,7 +141,7 @@ fn points(page: &mut Page) -> Result<()> {
     };
     page.open("#lesson=03-leader-dies&card=successor")?;
     page.wait_until(&has_badge('A'))?;
-    page.observe(&format!("{} && !{}", has_badge('C'), has_badge('A')), || {
+    page.observe(&format!("{} && !{}", has_badge('B'), has_badge('A')), || {
         page.click_over_css(".sc-target[aria-label^='Broker 2,']")
     })?;
     skip(page)?;
@@ -241,6 +242,24 @@ fn text_fits(page: &mut Page) -> Result<()> {
         }
     }
     ensure!(found.is_empty(), "{}", found.join("\n"));
+    Ok(())
+}
+
+fn keeps_the_size(page: &mut Page) -> Result<()> {
+    const HEIGHT: &str = "document.querySelector('.stage').offsetHeight";
+    page.look(View { height: 664, ..View::phone() })?;
+    // This card also changes to a point of view.
+    page.open("#lesson=03-leader-dies&card=crash")?;
+    page.wait_until(
+        "document.querySelector('[data-testid=viewpoint-title]')?.innerText.includes('After your answer')",
+    )?;
+    let height = page.js(HEIGHT)?;
+    page.click("answer-0")?;
+    page.wait_until("document.querySelector('.viewpoint[data-shown=true]')")?;
+    ensure!(page.js(HEIGHT)? == height, "the picture has another size while it plays");
+    page.click("lesson-skip")?;
+    page.wait_until("document.querySelector('[data-testid=explanation]')")?;
+    ensure!(page.js(HEIGHT)? == height, "the picture has another size beside the conclusion");
     Ok(())
 }
 

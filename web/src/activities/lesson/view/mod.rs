@@ -15,9 +15,9 @@ use crate::platform::focus;
 use crate::view::caption::{Controls, caption, controls};
 use crate::view::props::Dispatcher;
 use crate::widgets::choice::{Choice, choice, choices};
+use crate::widgets::emblem;
 use crate::widgets::memo::memo;
 use crate::widgets::prose::ProseRenderer;
-use kraftscope_scenes::guess::letter;
 use kraftscope_tutorials::{Goal, Predict, Scene, Step};
 use yew::prelude::*;
 
@@ -142,7 +142,8 @@ pub fn lesson(props: &LessonProps) -> Html {
     let skipped_goal =
         if lesson_state.has_next() || props.is_homework { None } else { lesson_state.skipped_goal() };
     html! {
-        <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()} aria-label={lesson_state.lesson.title.clone()}>
+        <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()}
+            data-has-question={step.predict.is_some().to_string()} aria-label={lesson_state.lesson.title.clone()}>
             <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-hidden="true" />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
             <div class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
@@ -258,8 +259,9 @@ fn question(
     let plain = renderer.without_terms();
     // Letters on only some of the options would look as if one were missing.
     let has_marks = (0..predict.answers.len()).any(|option| step.has_spots(option));
-    let answers = predict.answers.iter().enumerate().map(|(number, given)| {
-        let text = html! { <>if has_marks { { badge(number) } }{ plain.runs(&given.text) }</> };
+    let answers = step.option_order().into_iter().enumerate().map(|(position, number)| {
+        let words = plain.runs(&predict.answers[number].text);
+        let text = html! { <>if has_marks { { emblem::option(position) } }{ words }</> };
         let is_chosen = answer == Some(number);
         let shown =
             Choice { number, text, why: None, is_chosen, verdict: "open", is_settled: answer.is_some() };
@@ -271,11 +273,6 @@ fn question(
             { choices(tr(lang, "lesson.predict"), answers) }
         </div>
     }
-}
-
-/// The letter that links an option to its mark in the picture.
-pub fn badge(option: usize) -> Html {
-    html! { <i class="guess-badge" aria-hidden="true" data-letter={letter(option)} /> }
 }
 
 /// The question and the chosen answer, without a verdict.

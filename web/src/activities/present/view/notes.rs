@@ -12,7 +12,7 @@ use crate::platform::dom;
 use crate::screens::plan;
 use crate::view::props::Dispatcher;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
-use kraftscope_tutorials::{Answer, Goal, Predict, Scene, Step, first_sentence};
+use kraftscope_tutorials::{Goal, Predict, Scene, Step, first_sentence};
 use yew::prelude::*;
 
 /// The notes for the current point in the lecture.
@@ -66,7 +66,7 @@ fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, planned: Opt
             </section>
             { for now.predict.as_ref().map(|asked| html! {
                 <section data-here={here(&[Stop::Asked, Stop::Watched, Stop::Answered])}>
-                    { question(asked, &renderer) }
+                    { question(now, asked, &renderer) }
                 </section>
             }) }
             <section data-here={here(&[Stop::Seen])}>
@@ -84,8 +84,9 @@ fn scene(scene: &Scene, renderer: &ProseRenderer<'_>) -> Html {
     html! { <>{ renderer.blocks(&scene.text) }<div class="notes-more">{ renderer.blocks(&scene.more) }</div></> }
 }
 
-fn question(asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
-    let choice = |(i, choice): (usize, &Answer)| {
+fn question(card: &Step, asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
+    let choice = |i: usize| {
+        let choice = &asked.answers[i];
         html! {
             <li key={i} data-right={choice.right.to_string()}>{ renderer.runs(&choice.text) }{ " " }<small>{ renderer.runs(&choice.explanation) }</small></li>
         }
@@ -93,7 +94,7 @@ fn question(asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
     html! {
         <>
             <p><b>{ renderer.runs(&asked.question) }</b></p>
-            <ol>{ for asked.answers.iter().enumerate().map(choice) }</ol>
+            <ol>{ for card.option_order().into_iter().map(choice) }</ol>
         </>
     }
 }

@@ -8,7 +8,6 @@ use crate::activities::challenge::view::ChallengeView;
 use crate::activities::claim::ClaimState;
 use crate::activities::lesson::LessonState;
 use crate::activities::lesson::stops::Stop;
-use crate::activities::lesson::view::badge;
 use crate::activities::what_if::view::list_button;
 use crate::i18n::{Lang, tr};
 use crate::model::job::Progress;
@@ -20,7 +19,7 @@ use crate::view::moment::{Narration, notice_bar, progress};
 use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
-use crate::widgets::{share, tagged};
+use crate::widgets::{emblem, share, tagged};
 use kraftscope_tutorials::{Answer, Block, Goal, Predict, Run, Scene, Step};
 use yew::prelude::*;
 
@@ -180,12 +179,15 @@ fn columns(left: Html, right: Html) -> Html {
 }
 
 fn question(lang: Lang, card: &Step, asked: &Predict, vote: Option<usize>, send: &Dispatcher) -> Html {
-    let choice = |(i, choice): (usize, &Answer)| {
+    // A number beside a letter would give one option two names, and could be taken for a broker.
+    let has_marks = (0..asked.answers.len()).any(|option| card.has_spots(option));
+    let choice = |(position, option): (usize, usize)| {
+        let number = position as u8 + 1;
         html! {
-            <button key={i} class="strip-answer" role="radio" data-testid={format!("vote-{}", i + 1)} aria-checked={(vote == Some(i)).to_string()}
-                onclick={send.on_click(PresentMsg::Vote(i as u8 + 1))}>
-                <kbd>{ i + 1 }</kbd><span>{ runs(&choice.text) }</span>
-                if card.has_spots(i) { { badge(i) } }
+            <button key={position} class="strip-answer" role="radio" data-testid={format!("vote-{number}")}
+                aria-checked={(vote == Some(option)).to_string()} onclick={send.on_click(PresentMsg::Vote(number))}>
+                if has_marks { { emblem::option(position) } } else { <kbd>{ number }</kbd> }
+                <span>{ runs(&asked.answers[option].text) }</span>
             </button>
         }
     };
@@ -193,7 +195,7 @@ fn question(lang: Lang, card: &Step, asked: &Predict, vote: Option<usize>, send:
         <>
             <p class="question">{ runs(&asked.question) }</p>
             <div class="strip-answers" role="radiogroup" aria-label={tr(lang, "lesson.predict")}>
-                { for asked.answers.iter().enumerate().map(choice) }
+                { for card.option_order().into_iter().enumerate().map(choice) }
             </div>
         </>
     }
