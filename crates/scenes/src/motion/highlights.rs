@@ -27,7 +27,7 @@ pub(crate) fn draw(canvas: &Canvas<'_>, highlights: &[Highlight], key: &str) -> 
                 let Some(place) = canvas.find(place).map(|anchor| anchor.place) else { continue };
                 if !lit.contains(&place) {
                     lit.push(place);
-                    let shapes = ground::glow_of(&canvas.figures, &canvas.anchors, place, *tone);
+                    let shapes = ground::glow_of(canvas, place, *tone);
                     let item =
                         Item::new(format!("{key} {}", marks.len()), ground::GLOW, place.node(), shapes);
                     marks.push(Mark { place, item });

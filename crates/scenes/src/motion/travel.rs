@@ -289,7 +289,7 @@ impl Flight {
 
     fn trail(&self, trail: Curve, progress: f64) -> Vec<Shape> {
         let Message { tone, trip, is_lost, is_delayed, .. } = self.message;
-        let line = Shape::curve(trail, tone, stroke::MEDIUM);
+        let line = Shape::curve(trail, tone, stroke::THICK);
         // A solid line to a partition that was given up would look like an assignment.
         let is_dashed = is_lost || is_delayed || matches!(trip.to, Place::Partition(_));
         let mut shapes = vec![if is_dashed { line.dashed() } else { line }];

@@ -180,6 +180,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) anchors: Vec<Anchor>,
     /// The squares of the figures.
     pub(crate) figures: Vec<Anchor>,
+    /// The areas that are lit when their figure glows.
+    pub(crate) spotlights: Vec<Anchor>,
     pub(crate) fonts: Fonts,
     /// The slot of the whole scene, which also has the countdown.
     pub(crate) footer: Rect,
@@ -232,6 +234,7 @@ impl<S> Sheet<S> {
             narrow: self.narrow,
             anchors: self.anchors,
             figures: self.figures,
+            spotlights: self.spotlights,
             fonts: self.fonts,
             footer: self.footer,
             slots: self.slots,
@@ -292,6 +295,7 @@ impl<'a> Canvas<'a> {
             footer,
             anchors: Vec::new(),
             figures: Vec::new(),
+            spotlights: Vec::new(),
             slots: Vec::new(),
             tracks: Rc::new(Gutter::new(Rect::default())),
             wires: Vec::new(),

@@ -112,7 +112,7 @@ pub(crate) fn show(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Readi
         let is_voter =
             matches!(countdown.timeout, Timeout::Election | Timeout::RaftElection | Timeout::QuorumFetch);
         let tone = if is_voter { Paint::Blue } else { Paint::Bad };
-        let glow = ground::glow_of(&canvas.figures, &canvas.anchors, anchor.place, tone);
+        let glow = ground::glow_of(canvas, anchor.place, tone);
         canvas.add(format!("waited for {}", countdown.node), ground::GLOW, Some(countdown.node), glow);
     }
 }

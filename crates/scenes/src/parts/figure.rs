@@ -189,6 +189,7 @@ impl Figure {
         let tone = self.kind.tone();
         match (self.rank, self.kind) {
             _ if self.is_idle || self.health == Health::Down => (Paint::Bed, Paint::Faint, Paint::Quiet),
+            _ if self.health == Health::Paused => (Paint::Quiet, Paint::Quiet, Paint::Panel),
             (Rank::Leader, Kind::Broker) => (Paint::GOLD, Paint::Lead, Paint::ON_GOLD),
             (Rank::Standby, Kind::Controller) => (Paint::HEART_BED, tone, tone),
             (Rank::Standby, _) => (Paint::Panel, tone, tone),
@@ -249,6 +250,6 @@ impl Figure {
 
 /// The badge of a small figure is farther out, or it would cover the number.
 fn badge_centre(square: Rect, radius: f64) -> Point {
-    let inset = (square.w * 0.3 - radius).min(square.w * 0.06);
+    let inset = (square.w * 0.3 - radius).min(square.w * 0.1);
     square.at(1.0, 0.0).by(-inset, inset)
 }

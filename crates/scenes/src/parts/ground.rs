@@ -3,7 +3,7 @@
 //! No area is inside another one, and nothing has a frame around it.
 
 use crate::geometry::Rect;
-use crate::parts::canvas::Anchor;
+use crate::parts::canvas::{Anchor, Canvas};
 use crate::picture::layout::{radius, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
@@ -16,9 +16,10 @@ const MAX_AREA_RADIUS: f64 = 24.0;
 /// A glow consists of this many translucent shapes, each larger than the last.
 const GLOW_STEPS: u8 = 4;
 const GLOW_OPACITY: f64 = 0.1;
-/// How far a glow reaches beyond a figure, as a part of its size, and beyond anything else.
-const FIGURE_REACH: f64 = 0.36;
-const AREA_REACH: f64 = 7.0;
+/// How far a glow reaches. A name starts just beyond that.
+const REACH: f64 = 7.0;
+/// The opacity of the light on everything that belongs to a process.
+const SPOTLIGHT: f64 = 0.09;
 
 /// What the members of an area have in common.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,9 +34,9 @@ pub(crate) enum Membership {
     Failed,
 }
 
-/// The plain ground of a log. It is grey if its broker is down.
+/// The plain ground of a log. It is grey unless its broker runs.
 pub(crate) fn shelf(area: Rect, health: Health) -> Shape {
-    let fill = if health == Health::Down { Paint::Bed } else { Paint::Panel };
+    let fill = if health == Health::Up { Paint::Panel } else { Paint::Bed };
     Shape::rect(area, radius::SHELF.min(area.h / 3.0), fill).edged(Paint::Line, 1.0)
 }
 
@@ -52,27 +53,37 @@ pub(crate) fn area(area: Rect, membership: Membership) -> Shape {
     Shape::rect(area, corner.min(area.h.min(area.w) / 4.0), fill).edged(edge, 1.25)
 }
 
-/// A glow around the figures of a place, or else behind its anchors.
-pub(crate) fn glow_of(figures: &[Anchor], anchors: &[Anchor], place: Place, tone: Paint) -> Vec<Shape> {
+/// A glow around the figures of a place, with its spotlight, or else behind its anchors.
+pub(crate) fn glow_of(canvas: &Canvas<'_>, place: Place, tone: Paint) -> Vec<Shape> {
     let areas = |anchors: &[Anchor]| -> Vec<Rect> {
         anchors.iter().filter(|anchor| anchor.place == place).map(|anchor| anchor.area).collect()
     };
-    let squares = areas(figures);
+    let squares = areas(&canvas.figures);
     if squares.is_empty() {
         // Text may be written directly on it.
-        return areas(anchors)
+        return areas(&canvas.anchors)
             .into_iter()
-            .flat_map(|area| glow(area, radius::SHELF, AREA_REACH, tone))
+            .flat_map(|area| glow(area, radius::SHELF, REACH, tone))
             .map(|shape| Shape { opacity: shape.opacity * 0.4, ..shape })
             .collect();
     }
-    squares.into_iter().flat_map(|square| figure_glow(square, tone)).collect()
+    let lights = areas(&canvas.spotlights).into_iter().flat_map(|area| spotlight(area, tone));
+    lights.chain(squares.into_iter().flat_map(|square| figure_glow(square, tone))).collect()
+}
+
+/// A light on all that belongs to a process, such as its name and its log. It first clears the ground, like a glow.
+pub(crate) fn spotlight(area: Rect, tone: Paint) -> [Shape; 2] {
+    let (tone, opacity) =
+        if tone == Paint::Lead { (Paint::GOLD, 2.0 * SPOTLIGHT) } else { (tone, SPOTLIGHT) };
+    [(Paint::Panel, 0.7), (tone, opacity)]
+        .map(|(fill, opacity)| Shape::rect(area, radius::SHELF, fill).faded(opacity))
 }
 
 /// The glow of the figure in this square. It first clears the ground, because red on green would look brown.
 pub(crate) fn figure_glow(square: Rect, tone: Paint) -> impl Iterator<Item = Shape> {
-    let layers = |tone| glow(square, square.w * 0.4, square.w * FIGURE_REACH, tone);
-    layers(Paint::Panel).map(|shape| shape.faded(0.4)).chain(layers(tone))
+    let layers = |tone| glow(square, square.w * 0.3, REACH, tone);
+    let stronger = layers(tone).map(|shape| Shape { opacity: shape.opacity * 1.5, ..shape });
+    layers(Paint::Panel).map(|shape| shape.faded(0.4)).chain(stronger)
 }
 
 /// A glow that fades out over `reach`, behind something with this corner radius.

@@ -127,7 +127,7 @@ pub(crate) fn mark_peers(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>) {
             pale(item);
         }
     }
-    let own = ground::glow_of(&canvas.figures, &canvas.anchors, belief.node.into(), Paint::Heart);
+    let own = ground::glow_of(canvas, belief.node.into(), Paint::Heart);
     canvas.add("viewpoint", ground::GLOW, Some(belief.node), own);
     let unknown = canvas.stage.text("belief.unknown");
     for target in canvas.picture.targets.iter_mut().filter(|target| !target.label.is_empty()) {

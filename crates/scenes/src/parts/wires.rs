@@ -24,7 +24,7 @@ pub(crate) enum Current {
 pub(crate) fn shapes(path: Curve, current: Current) -> Vec<Shape> {
     let line = match current {
         Current::Plain => Shape::curve(path, Paint::Faint, stroke::THIN),
-        Current::Directed(tone) => Shape::curve(path, tone, 1.75),
+        Current::Directed(tone) => Shape::curve(path, tone, stroke::THIN),
         Current::Slow => Shape::curve(path, Paint::WARNING, stroke::MEDIUM),
         Current::Dead => Shape { dashes: "2 6", ..Shape::curve(path, Paint::Faint, stroke::THIN) },
     };

@@ -32,7 +32,7 @@ const TWO_LINES: f64 = 96.0;
 const MARGIN: f64 = space::SNUG;
 /// The share of a shelf's height that is free above its records, and below them.
 const PADDING_SHARE: f64 = 0.11;
-const SIGN_WIDTH: f64 = 22.0;
+const SIGN_WIDTH: f64 = 24.0;
 
 pub(super) fn replica(
     state: &State<'_>,
@@ -46,12 +46,14 @@ pub(super) fn replica(
     let mut shelf = area;
     // The label that hangs from the replica overlaps it.
     shelf.cut_bottom(space::HAIR);
-    let second_line = (area.h >= TWO_LINES).then(|| shelf.cut_bottom(LINE).inset(space::HAIR, 0.0));
-    let mut line = shelf.cut_bottom(LINE).inset(space::HAIR, 0.0);
+    let second_line = (area.h >= TWO_LINES).then(|| shelf.cut_bottom(LINE).inset(space::SNUG, 0.0));
+    let mut line = shelf.cut_bottom(LINE).inset(space::SNUG, 0.0);
     shelf.cut_bottom(log::RULER);
-    let replica = add_target(drawing, row, copy, [area, shelf, line]);
+    // The words are on the shelf too, or they would seem to float between two rows.
+    let ground = Rect { h: area.h + space::HAIR, ..area };
+    let replica = add_target(drawing, row, copy, [area, ground, line]);
     let key = format!("replica {} {}", row.place(), copy.broker);
-    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.shelf(shelf)]);
+    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.shelf(ground)]);
     let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
     let paint = if role.key == "down" && (role.icon == CROSS || drawing.crowns_brokers) {
         Paint::Bad
@@ -129,6 +131,14 @@ fn details(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> 
         } else {
             Fact::new(stage.count("hw", offset), Paint::Ink).or_brief(stage.count("own-hw.brief", offset))
         });
+    }
+    if copy.in_isr
+        && copy.health == Health::Down
+        && !state.is_raft()
+        && state.scene.shows(Sign::Isr)
+        && state.scene.belief.is_none()
+    {
+        facts.push(Fact::new(stage.text("isr.listed"), Paint::WARNING));
     }
     facts
 }

@@ -34,6 +34,8 @@ pub(super) struct Routes {
     gutter: Rect,
     /// Each broker that is drawn, with the ends of its wire at itself and at the store.
     brokers: Vec<(NodeId, [Point; 2])>,
+    /// The brokers whose message in this beat is for a controller itself, and concerns no row.
+    requesters: Vec<NodeId>,
     /// The lower end of each controller's bar.
     voters: Vec<(NodeId, Point)>,
     /// The controller whose log is drawn, or the broker that is the controller.
@@ -64,10 +66,16 @@ impl Routes {
             };
             Point::new(plan.gutter.x, y)
         };
+        let is_requester = |broker: &NodeId| {
+            let mut trips = context.scene.script.messages.iter().map(|message| message.trip);
+            context.focus.ends.iter().all(|end| end.0 != *broker)
+                && trips.any(|trip| trip.from.node() == Some(*broker) && is_store(trip.to))
+        };
         Routes {
             gutter: plan.gutter,
             cut_off: sockets.iter().map(|(node, _)| *node).filter(is_cut_off).collect(),
             brokers: sockets.iter().map(|&(node, socket)| (node, [socket, port(node)])).collect(),
+            requesters: sockets.iter().map(|(node, _)| *node).filter(is_requester).collect(),
             voters: ports.voters,
             controller: match &context.metadata.store {
                 Store::Log(log) => Some(log.owner),
@@ -102,6 +110,29 @@ impl Routes {
         let steepness = ((socket.y - port.y).abs() / width).min(1.7);
         let turn = Point::new(port.x + width * (0.12 - 0.22 * steepness), socket.y);
         Curve::Smooth([socket, turn, port.by(width * 0.4, 0.0), port])
+    }
+
+    /// A broker's wire to the store, or to the figure of the controller that it asks. That passes above the others.
+    fn path_of_broker(&self, canvas: &Canvas<'_>, trip: Trip, ends: [Point; 2]) -> Curve {
+        let is_request =
+            trip.track != Track::Link && trip.from.node().is_some_and(|node| self.requesters.contains(&node));
+        let Some(figure) = canvas.figure(trip.to).filter(|figure| is_request && figure.x < self.gutter.x)
+        else {
+            return self.to_store(ends);
+        };
+        let socket = ends[0];
+        if self.voters.last().is_some_and(|last| Some(last.0) == trip.to.node()) {
+            return self.to_store([socket, figure.at(1.0, 0.5)]);
+        }
+        let turn = Point::new(self.gutter.x + space::WIDE, figure.y - space::LOOSE);
+        let end = figure.at(0.9, 0.15);
+        Curve::bends(&[
+            socket,
+            Point::new(turn.x, socket.y),
+            turn,
+            Point::new(end.x + space::WIDE, turn.y),
+            end,
+        ])
     }
 
     /// The position of the phone's trunk.
@@ -139,8 +170,11 @@ impl Tracks for Routes {
                 let reach = ((from.y - to.y).abs() * PUSH_REACH).min(self.gutter.w - SIGN);
                 (Curve::bow(from, to, -reach), [from, to])
             }
-            [Some(ends), None] if is_store(trip.to) => (self.to_store(ends), ends),
-            [None, Some(ends)] if is_store(trip.from) => (self.to_store(ends).reversed(), [ends[1], ends[0]]),
+            [Some(ends), None] if is_store(trip.to) => (self.path_of_broker(canvas, trip, ends), ends),
+            [None, Some(ends)] if is_store(trip.from) => {
+                let request = Trip { from: trip.to, to: trip.from, ..trip };
+                (self.path_of_broker(canvas, request, ends).reversed(), [ends[1], ends[0]])
+            }
             _ if canvas.narrow => return None,
             _ => return self.between_voters(trip),
         };

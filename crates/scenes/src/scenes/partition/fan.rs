@@ -67,15 +67,15 @@ pub(super) fn spread(room: f64) -> f64 {
     room.min(MIN_SPREAD)
 }
 
-/// Draws a wire from each producer to the logs that it writes, and from each log to the consumers that read it.
+/// Draws a wire from each log to the consumers that read it. A producer has one only if there is one log, because it
+/// would otherwise seem to send each record to all of them.
 fn draw_wires(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, rows: &[&PartitionView]) {
     let view = scene.view;
-    let has_one_topic = rows.iter().all(|row| row.partition.topic == rows[0].partition.topic);
     let mut wires = Vec::new();
     for row in rows {
         let Some(copy) = row.shown() else { continue };
         let log = Place::replica(row.partition, copy.broker);
-        let writers = view.producers.iter().filter(|producer| has_one_topic && producer.outside.is_none());
+        let writers = view.producers.iter().filter(|producer| rows.len() == 1 && producer.outside.is_none());
         let readers =
             scene.consumers().filter(|consumer| consumer.positions.iter().any(|own| own.0 == row.partition));
         let clients = writers.map(|client| (client.id, client.health));

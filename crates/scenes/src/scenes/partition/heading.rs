@@ -4,7 +4,7 @@ use super::corners::{overhang, title_indent};
 use super::density::Density;
 use super::lane::Lane;
 use super::records::{self, Window};
-use super::{marks, shows_isr};
+use super::{marks, shows_election, shows_isr};
 use crate::controls::CARET_WIDTH;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
@@ -68,7 +68,10 @@ impl Heading<'_> {
         canvas.reserve_slot(place, slot, Align::Left);
         if let Some(text) = self.watermark_text(scene, canvas) {
             let x = self.window.boundary(high_watermark(self.row));
-            let mut shapes = vec![marks::vertical(x, area.y - space::LOOSE, self.bottom(), Paint::Ink)];
+            let last =
+                self.in_sync.last().filter(|lane| shows_election(scene) && lane.line_below().is_some());
+            let bottom = last.map_or(self.bottom(), |lane| lane.shelf.bottom() + space::TIGHT);
+            let mut shapes = vec![marks::vertical(x, area.y - space::LOOSE, bottom, Paint::Ink)];
             shapes.extend(pill(
                 self.row,
                 canvas,

@@ -307,6 +307,7 @@ impl LaneStyle {
     /// The square of a figure in this column, as near to the height `y` as its crown allows.
     fn fit_figure(self, mut column: Rect, y: f64) -> Rect {
         column.cut_top(-self.gap);
+        column.cut_bottom(if self.form == LaneForm::Stacked { space::HAIR } else { 0.0 });
         let fitted = figure::below_crown(column);
         let highest = column.y + fitted.h * figure::CROWN_RISE;
         Rect { y: (y - fitted.h / 2.0).min(column.bottom() - fitted.h).max(highest), ..fitted }
@@ -330,6 +331,12 @@ impl Lane {
         let ring = Rect::around(self.title.cut_left(side).middle(), side, side);
         self.title.cut_left(space::TIGHT);
         Some(ring)
+    }
+
+    /// The area of its ring, figure, name and shelf.
+    pub(super) fn extent(&self) -> Rect {
+        let area = self.shelf.union(self.figure).union(self.title);
+        Rect { x: self.body.x, w: self.body.w, ..area }.grow(space::HAIR + 1.0)
     }
 
     pub(super) fn slot_end(&self) -> f64 {

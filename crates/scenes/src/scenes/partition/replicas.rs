@@ -9,7 +9,7 @@ use super::records::{self, Window};
 use super::timer::Member;
 use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::geometry::Rect;
-use crate::parts::canvas::{Canvas, Scene};
+use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::facts::{self, Fact};
 use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
@@ -105,7 +105,8 @@ pub(super) fn draw(
                 tally.draw(canvas, tally_line, None);
             }
             Some(_) if scene.belief.is_none() => facts.extend(status::awaited(canvas, copy)),
-            None if last_inside == Some(copy.broker) => {
+            // A Raft group's pill says the same, and its votes are right below.
+            None if last_inside == Some(copy.broker) && !shows_election(scene) => {
                 limit = marks::name_sides(scene, canvas, row, lane, window).unwrap_or(limit);
             }
             _ => {}
@@ -194,7 +195,8 @@ fn outside_heading(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Partiti
     if row.copies.iter().any(|copy| is_eligible(scene, row, copy)) {
         facts.push(Fact::new(canvas.stage.text("elr.meaning"), Paint::Lead));
     }
-    let line = Rect { y: line.y - space::HAIR, ..line.inset(space::TIGHT, 0.0) };
+    let lift = if canvas.narrow { space::HAIR } else { -space::HAIR };
+    let line = Rect { y: line.y - lift, ..line.inset(space::TIGHT, 0.0) };
     let texts = facts::in_line(&facts, line, canvas.fonts.small);
     for area in texts.iter().filter_map(Shape::text_area) {
         canvas.landmark(Landmark::Isr(row.partition), area);
@@ -247,6 +249,7 @@ fn body(
     let description: Vec<&str> =
         facts.iter().chain([&membership, &end, &limits]).map(String::as_str).collect();
     canvas.anchor(copy.broker, lane.body, &description);
+    canvas.spotlights.push(Anchor { place: id.into(), area: lane.extent() });
     canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
 }
 

@@ -92,6 +92,9 @@ impl<'m> Member<'m> {
         let mut shapes = self.voter.dial(scene, ring, rim);
         let epoch = self.epoch_in(canvas, ring).unwrap_or_default();
         shapes.push(Shape::text(centre, epoch, canvas.fonts.small, Paint::Ink).bold().centred());
+        if self.voter.health == Health::Down {
+            shapes.iter_mut().for_each(|shape| shape.opacity = 0.0);
+        }
         canvas.add(format!("election timer {id}"), Layer::Front, Some(id), shapes);
         canvas.explain(id, |canvas| {
             canvas.stage.listed([self.voter.epoch_text(scene), self.voter.describe_timer(scene)])

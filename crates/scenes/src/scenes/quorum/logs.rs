@@ -213,8 +213,13 @@ fn draw_ruler(canvas: &mut Canvas<'_>, columns: &[Column], owner: Option<NodeId>
         } else {
             format!("{first}–{last}")
         };
-        if width_of(&text, size) <= area.w {
-            let number = Shape::text(area.middle(), text, size, Paint::Quiet).centred();
+        // The range at the start of a log may reach beyond its shelf.
+        let excess = (width_of(&text, size) + space::HAIR - area.w).max(0.0);
+        let allowed =
+            if column.offsets == columns[0].offsets && !canvas.narrow { space::LOOSE } else { space::HAIR };
+        if excess <= allowed {
+            let number =
+                Shape::text(area.middle().by(-excess / 2.0, 0.0), text, size, Paint::Quiet).centred();
             canvas.add(format!("ruler {place} {first} {last}"), Layer::Note, owner, vec![number]);
             canvas.omit();
         }

@@ -196,7 +196,13 @@ impl Plan {
         if count != 4 {
             let centre = Point::new(middle, apex);
             let head = beside(centre, 1.0, apex_indent, apex + overhang - self.head());
-            let log = beside(centre, -1.0, apex_indent, apex + overhang - self.log());
+            // Below its name, the log has to keep clear of a wire, and of the legend.
+            let clearance = (overhang + self.log()) / TRIANGLE_SLOPE + space::WIDE;
+            let log = if count == 3 && corner.x - (clearance - apex_indent) >= MIN_CORNER_WIDTH {
+                beside(centre, 1.0, clearance, apex + overhang)
+            } else {
+                beside(centre, -1.0, apex_indent, apex + overhang - self.log())
+            };
             stations.push(self.station(centre, self.timer(centre, -1.0), head, log));
         }
         if count > 3 {

@@ -1,7 +1,7 @@
 //! One voter: its figure in the ring of its election timer, and beside that its name, its status, its vote and its log.
 
 use super::votes::Votes;
-use crate::geometry::{Point, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::countdown::time_left;
 use crate::parts::figure::{self, Figure};
@@ -52,10 +52,7 @@ impl Station {
     }
 
     pub(super) fn bounds(&self) -> Rect {
-        self.areas().fold(self.ring, |all, area| {
-            let end = Point::new(all.right().max(area.right()), all.bottom().max(area.bottom()));
-            Rect::spanning(Point::new(all.x.min(area.x), all.y.min(area.y)), end)
-        })
+        self.areas().fold(self.ring, Rect::union)
     }
 
     /// The part of the log's area that a site's tag leaves.
