@@ -5,7 +5,7 @@ use crate::picture::icons::ARROW;
 use crate::picture::layout::stroke;
 use crate::picture::{Form, Paint, Shape};
 
-const HEAD_SCALE: f64 = 0.7;
+const HEAD_SCALE: f64 = 0.85;
 
 /// What a wire is at the moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -53,6 +53,7 @@ struct Column {
     level: Option<f64>,
     /// The most lines below a name.
     max_lines: usize,
+    pose: Pose,
 }
 
 /// Clients side by side below the rows.
@@ -261,27 +262,33 @@ pub(super) fn draw_sides(
     let has_more =
         state.view.producers.iter().any(|client| client.transaction.is_some() || client.outside.is_some());
     let max_lines = producer_lines(state) + usize::from(has_more);
+    // A large disc never takes the place of a client or of a fact, and both sides have the same size.
+    let has_room = |side: &[Client], lines| {
+        column_height(drawing.frame, side, side.len(), lines, Pose::Stacked) <= left.h
+    };
+    let pose = if has_room(&producers, max_lines) && has_room(&consumers, USUAL_LINES) {
+        Pose::Stacked
+    } else {
+        Pose::BesideRows
+    };
     draw_column(
         state,
         drawing,
         producers,
-        Column { area: left, bus: left.right() + bus / 2.0, level, max_lines },
+        Column { area: left, bus: left.right() + bus / 2.0, level, max_lines, pose },
     );
     let area = Rect { x: rows.right() + bus, w: WIDTH_BESIDE, y: left.y, h: rows.bottom() - left.y };
     draw_column(
         state,
         drawing,
         consumers,
-        Column { area, bus: area.x - bus / 2.0, level, max_lines: USUAL_LINES },
+        Column { area, bus: area.x - bus / 2.0, level, max_lines: USUAL_LINES, pose },
     );
 }
 
 fn draw_column(state: &State<'_>, drawing: &mut Drawing<'_>, all: Vec<Client>, column: Column) {
-    let Column { area, bus, level, max_lines } = column;
+    let Column { area, bus, level, max_lines, pose } = column;
     let frame = drawing.frame;
-    // A large disc never takes the place of a client or of a fact.
-    let has_room = column_height(frame, &all, all.len(), max_lines, Pose::Stacked) <= area.h;
-    let pose = if has_room { Pose::Stacked } else { Pose::BesideRows };
     let height = |count, lines| column_height(frame, &all, count, lines, pose);
     let count = (1..=all.len()).rfind(|count| height(*count, 1) <= area.h).unwrap_or(all.len().min(1));
     let lines = (1..=max_lines).rfind(|lines| height(count, *lines) <= area.h).unwrap_or(1);

@@ -56,7 +56,7 @@ pub(super) fn draw(
     canvas.add("title", Layer::Front, Some(broker), vec![title]);
 
     line.cut_right(space::TIGHT);
-    let mut facts = [status, details(canvas, log, grid)].concat();
+    let mut facts = [status, details(canvas, log, grid), positions(scene, log)].concat();
     facts.extend(sites::tag_or_fact(canvas, scene.view, broker, &mut line));
     let mut texts = facts::in_line(&facts, line, fonts.small);
     let rest = facts.split_off(texts.len());
@@ -98,6 +98,20 @@ fn details(canvas: &Canvas<'_>, log: Log<'_>, grid: Grid) -> Vec<Fact> {
         facts.push(Fact::new(canvas.stage.count("earlier", grid.first.0 - start.0), Paint::Quiet));
     }
     facts
+}
+
+/// The offsets that decide what is read and written next. A lesson that hides marks has not introduced them.
+fn positions(scene: &Scene<'_, '_>, log: Log<'_>) -> Vec<Fact> {
+    let stage = scene.stage;
+    if !stage.hidden.is_empty() || scene.belief.is_some() || scene.is_narrow() {
+        return Vec::new();
+    }
+    let key = if log.copy.raft.is_some() { "commit-index" } else { "hw" };
+    let hw = log.copy.log.hw.map(|hw| stage.count(key, hw));
+    hw.into_iter()
+        .chain([stage.count("log-end", log.copy.log.end)])
+        .map(|text| Fact::new(text, Paint::Quiet))
+        .collect()
 }
 
 /// The cleaner at the end of what it has been through, and the last stable offset, which it never passes.

@@ -196,7 +196,7 @@ fn draw_role(context: &Context<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView
     canvas.add(format!("role {}", broker.id), Layer::Front, Some(broker.id), shapes);
 }
 
-/// Draws one value: red with a clock while it is stale, and heavier if the beat has changed it. Returns it in words.
+/// Draws one value: red with a clock while it is stale, and green if the beat has updated it. Returns it in words.
 fn draw_value(
     context: &Context<'_>,
     canvas: &mut Canvas<'_>,
@@ -225,10 +225,12 @@ fn draw_value(
         spoken = context.stage.count("say.stale", spoken);
         text.cut_right(size);
         (parts::record_box(area, Paint::BadBed), Paint::Bad)
+    } else if is_new || has_new_leader {
+        (parts::record_box(area, Paint::OkBed), Paint::Ink)
     } else {
         (context.tile(area, is_dimmed), Paint::Ink)
     };
-    let edge = if (is_new || has_new_leader) && !is_stale { context.tone } else { Paint::None };
+    let edge = if (is_new || has_new_leader) && !is_stale { Paint::Ok } else { Paint::None };
     let wanted = (width_of(&name, size) + space::NORMAL).max(NAME_EMS * size);
     let label = text.cut_left(wanted.min(text.w - bold_width_of(&value, size) - 1.0).max(0.0));
     let shapes = vec![

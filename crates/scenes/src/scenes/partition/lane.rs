@@ -118,6 +118,8 @@ pub(super) struct Head {
     pub(super) facts: Vec<Fact>,
     /// How far to the right the details below a stacked head may reach.
     pub(super) limit: f64,
+    /// Where they go instead, because a label needs their usual place.
+    pub(super) refuge: Option<Rect>,
 }
 
 /// Where the parts of a head are.
@@ -258,7 +260,7 @@ impl LaneStyle {
             LaneForm::Stacked => Rect { w: card::slot_width(fonts), h: below.h + 1.0, ..below },
             LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(title.w - TITLE_WIDTH)),
         };
-        let ruler = Rect { x: body.x, w: body.w, ..rest.cut_top(ruler) };
+        let ruler = rest.cut_top(ruler);
         let (shelf, notes, records) = self.shelve(rest, has_notes);
         let middle = if notes.is_some() && shelf.h < SLIM_FIGURE + self.notes { shelf } else { records };
         let figure = if self.form == LaneForm::Headed && !self.is_narrow {
@@ -339,6 +341,16 @@ impl Lane {
         Rect { x: self.body.x, w: self.body.w, ..area }.grow(space::HAIR + 1.0)
     }
 
+    /// The wider part of the line below its shelf: up to `limit`, or from `resumes` to the end.
+    pub(super) fn refuge(&self, limit: f64, resumes: f64) -> Option<Rect> {
+        let line = self.line_below()?.inset(0.0, space::HAIR);
+        let [before, after] =
+            [(self.slot_end(), limit), (resumes.max(self.slot_end()), line.right())].map(|(start, end)| {
+                Rect { x: start + space::NORMAL, w: end - start - 2.0 * space::NORMAL, ..line }
+            });
+        Some(if before.w >= after.w { before } else { after })
+    }
+
     pub(super) fn slot_end(&self) -> f64 {
         self.slot.right()
     }
@@ -351,7 +363,7 @@ impl Lane {
 
     /// Draws the name and the facts, and reserves the slot.
     pub(super) fn draw_head(&self, scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, head: Head) -> HeadAreas {
-        let Head { place, mut facts, limit, .. } = head;
+        let Head { place, mut facts, limit, refuge, .. } = head;
         let fonts = canvas.fonts;
         let has_status_line = self.title.h >= title_height(fonts) && !facts.is_empty();
         let height = if has_status_line { title_height(fonts) } else { line_height(fonts.name) };
@@ -390,6 +402,8 @@ impl Lane {
             let mut area = self.slot.inset(0.0, space::SNUG / 2.0);
             area.w = if self.gauges.h > 0.0 { self.shelf.x - area.x } else { limit - area.x };
             area.cut_left(space::TIGHT);
+            let fits = |line: &Rect| facts::in_line(&facts, *line, fonts.small).len() == facts.len();
+            let area = refuge.filter(fits).unwrap_or(area);
             texts.extend(facts::in_flow(
                 &facts,
                 Rect::default(),

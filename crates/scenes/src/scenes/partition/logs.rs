@@ -1,20 +1,20 @@
 //! The lanes of the Logs scene.
 
 use super::lane::{Head, Lane};
-use super::marks;
 use super::plan::Plan;
 use super::ports::Port;
 use super::records::{self, Window};
+use super::{marks, shows_isr};
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::facts::Fact;
-use crate::parts::figure::Figure;
+use crate::parts::figure::{Figure, Rank};
 use crate::parts::{gauges, ground, sites};
 use crate::picture::layout::space;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::network;
-use crate::state::partitions::framed;
+use crate::state::partitions::{crowned, framed};
 use crate::text::bold_width_of;
 use kraftscope_core::view::{PartitionView, ReplicaView};
 use kraftscope_tutorials::Sign;
@@ -75,6 +75,15 @@ fn head(
         facts.push(Fact::new(canvas.stage.text("no-network"), Paint::Bad));
     }
     facts.extend(sites::fact(canvas, scene.view, copy.broker));
+    if row.replicas.len() > 1 && scene.belief.is_none() {
+        if scene.shows(Sign::Epochs) && copy.raft.is_none() {
+            facts.push(Fact::new(canvas.stage.count("epoch", row.leader_epoch), Paint::Quiet));
+        }
+        if shows_isr(scene) {
+            let members = canvas.stage.words.nodes(&row.isr.sorted());
+            facts.push(Fact::new(canvas.stage.count("isr-is", members), Paint::Quiet));
+        }
+    }
     let limits = gauges::describe(scene, canvas, Some(row.partition), copy.broker);
     let mut description = vec![name.as_str()];
     description.extend(facts.iter().map(|fact| fact.text.as_str()));
@@ -89,10 +98,14 @@ fn head(
         vec![ground::shelf(lane.shelf, health)],
     );
     if scene.shows(Sign::Brokers) {
-        Figure::of(scene, copy.broker, copy.health).draw(canvas, place, lane.figure);
+        let is_crowned = row.replicas.len() > 1 && crowned(row) == Some(copy.broker) && !canvas.narrow;
+        let rank = if is_crowned { Rank::Leader } else { Rank::Plain };
+        Figure::of(scene, copy.broker, copy.health).ranked(rank).draw(canvas, place, lane.figure);
+        canvas.spotlights.push(Anchor { place, area: lane.extent() });
         canvas.figures.push(Anchor { place: copy.broker.into(), area: lane.figure });
     }
-    let head = Head { place, name: name.clone(), badge_width: 0.0, facts, limit: lane.shelf.right() };
+    let head =
+        Head { place, name: name.clone(), badge_width: 0.0, facts, limit: lane.shelf.right(), refuge: None };
     let areas = lane.draw_head(scene, canvas, head);
     canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
 }

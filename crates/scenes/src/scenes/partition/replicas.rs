@@ -96,9 +96,12 @@ pub(super) fn draw(
         // The details end before whatever else is below the shelf.
         let is_crossed = scene.shows(Sign::HighWatermark) && !is_outside(scene, copy);
         let mut limit = if is_crossed { window.boundary(high_watermark(row)) } else { lane.shelf.right() };
+        let mut resumes = limit;
         match Confirmations::of(scene, row, copy) {
             Some(tally) if plan.lane.tally > 0.0 => {
-                limit = limit.min(tally.draw_in_lane(canvas, lane, window).x);
+                let board = tally.draw_in_lane(canvas, lane, window);
+                limit = limit.min(board.x);
+                resumes = resumes.max(board.right());
                 has_tally_on_record = true;
             }
             Some(tally) if density.tally_line > 0.0 && crowned(row) == Some(copy.broker) => {
@@ -107,13 +110,24 @@ pub(super) fn draw(
             Some(_) if scene.belief.is_none() => facts.extend(status::awaited(canvas, copy)),
             // A Raft group's pill says the same, and its votes are right below.
             None if last_inside == Some(copy.broker) && !shows_election(scene) => {
-                limit = marks::name_sides(scene, canvas, row, lane, window).unwrap_or(limit);
+                if let Some(start) = marks::name_sides(scene, canvas, row, lane, window) {
+                    limit = start;
+                    resumes = lane.shelf.right();
+                }
             }
             _ => {}
         }
         let name = canvas.name(copy.broker);
-        let own =
-            Head { place: copy.broker.into(), name, badge_width: 0.0, facts, limit: limit - space::NORMAL };
+        let is_labelled = scene.script.labels().iter().any(|label| label.subject.node() == Some(copy.broker));
+        let refuge = if is_labelled { lane.refuge(limit, resumes) } else { None };
+        let own = Head {
+            place: copy.broker.into(),
+            name,
+            badge_width: 0.0,
+            facts,
+            limit: limit - space::NORMAL,
+            refuge,
+        };
         head(scene, canvas, row, copy, *lane, own, member);
         ports.push(lane.port(copy.broker.into(), window, copy.log.end));
         records::draw(scene, canvas, row, copy, lane, window);

@@ -2,7 +2,7 @@
 
 use super::logs;
 use crate::parts::canvas::Scene;
-use crate::parts::voter::Voter;
+use crate::parts::voter::{LastRecord, Voter};
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::{Health, QuorumRole};
 
@@ -11,9 +11,9 @@ const MAX_UNFOLDED: usize = 3;
 /// So many of a leader's latest records may be on their way. Otherwise the logs would appear at every routine fetch.
 const IN_TRANSIT: u64 = 3;
 
-/// The number of records that all logs have in common.
+/// The last record that all logs have in common, if there is one.
 #[derive(Clone, Copy)]
-pub(super) struct Agreement(u64);
+pub(super) struct Agreement(Option<LastRecord>);
 
 impl Agreement {
     /// `None` if the logs are drawn. A description always lists them.
@@ -30,12 +30,18 @@ impl Agreement {
         });
         let allowance = if is_leading && common > 0 { IN_TRANSIT } else { 0 };
         let is_alike = voters.iter().all(|voter| voter.divergence_from(longest).is_none());
-        (is_alike && longest.log.end.0 - common <= allowance).then_some(Agreement(common))
+        let last = match common.checked_sub(1) {
+            Some(offset) => Some(LastRecord { offset, epoch: longest.epoch_at(offset)? }),
+            None => None,
+        };
+        (is_alike && longest.log.end.0 - common <= allowance).then_some(Agreement(last))
     }
 
     pub(super) fn sentence(self, scene: &Scene<'_, '_>) -> String {
-        match self.0.checked_sub(1) {
-            Some(last) => scene.stage.count("quorum.agree", last),
+        match self.0 {
+            Some(last) => scene
+                .stage
+                .fill("quorum.agree", &[("n", last.offset.to_string()), ("epoch", last.epoch.to_string())]),
             None => scene.stage.text("quorum.empty"),
         }
     }

@@ -1,7 +1,7 @@
 //! Names the log, and explains its records as far as there is room, or says that all copies agree.
 
 use super::agreement::Agreement;
-use super::logs::{decision_mark, record_box};
+use super::logs::{self, decision_mark, record_box};
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::voter::Voter;
@@ -12,7 +12,7 @@ use crate::text::{bold_width_of, width_of, wrap_bold};
 use kraftscope_core::beats::METADATA_PARTITION;
 use kraftscope_core::id::Offset;
 
-/// The name and its three explanations.
+/// The name and its first three explanations.
 const ENTRIES: f64 = 4.0;
 const SWATCH_WIDTH: f64 = 26.0;
 /// The width from which epochs get their longer explanation.
@@ -79,10 +79,10 @@ pub(super) fn draw(
         let swatch = explain(stage.text("uncommitted"), SWATCH_WIDTH + space::NORMAL);
         let key = if area.w >= AMPLE_WIDTH { "quorum.legend" } else { "quorum.legend.short" };
         explain(stage.count(key, epoch), 0.0);
-        if partition.is_none() {
-            let mark = explain(stage.text("meta.decision"), space::WIDE);
-            shapes.extend(mark.map(decision_mark));
-        }
+        let decision = partition.is_none().then(|| explain(stage.text("meta.decision"), space::WIDE));
+        let line = logs::shows_watermarks(scene).then(|| explain(stage.text("hw.name"), space::LOOSE));
+        shapes.extend(decision.flatten().map(decision_mark));
+        shapes.extend(line.flatten().map(|at| logs::watermark(at.by(0.0, -size / 2.0), size)));
         if let Some(at) = swatch {
             shapes.extend(record_box(
                 Rect::around(at, SWATCH_WIDTH, size),

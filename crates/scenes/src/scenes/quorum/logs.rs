@@ -3,7 +3,7 @@
 use super::columns::{self, Column, Widths};
 use super::notes::Focus;
 use super::station::Station;
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
@@ -62,7 +62,14 @@ impl Logs<'_> {
                 Some(voter.id),
                 vec![ground::shelf(shelf, voter.health)],
             );
+            if let Some(tie) = station.tie()
+                && station.ruler.is_some()
+            {
+                let shapes = vec![Shape::curve(tie, Paint::Line, stroke::THICK)];
+                canvas.add(format!("tie {}", voter.id), Layer::Ground, Some(voter.id), shapes);
+            }
             let line = on_shelf(shelf);
+            self.draw_watermark(canvas, voter, &columns, line);
             let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
             if let Some(ruler) = station.ruler {
                 // A shelf numbers only the records that it has, or has just lost.
@@ -83,6 +90,19 @@ impl Logs<'_> {
                 canvas.add(format!("empty {}", voter.id), Layer::Note, Some(voter.id), vec![text]);
             }
         }
+    }
+
+    /// The high watermark that a voter knows, unless it is among folded records.
+    fn draw_watermark(&self, canvas: &mut Canvas<'_>, voter: &Voter<'_>, columns: &[Column], line: Rect) {
+        let Some(hw) = voter.log.hw else { return };
+        if !shows_watermarks(self.scene) || voter.health == Health::Down {
+            return;
+        }
+        let Some(column) = columns.iter().find(|column| column.offsets.end == hw.0) else { return };
+        let edge = column.within(line).inset(0.0, -space::TIGHT);
+        let shapes = vec![watermark(edge.at(1.0, 0.0), edge.h)];
+        canvas.add(format!("hw {}", voter.id), Layer::Marker, Some(voter.id), shapes);
+        canvas.explain(voter.id, |canvas| canvas.stage.count("say.own-hw", hw));
     }
 
     /// The framed records, each log's last record and each point of divergence, and then the rest of a drawing.
@@ -175,6 +195,15 @@ impl Logs<'_> {
             canvas.add(format!("focus {id} {offset}"), Layer::Marker, Some(id), vec![frame]);
         }
     }
+}
+
+/// A lesson has its own words for a commit, and a point of view does not know the others' watermarks.
+pub(super) fn shows_watermarks(scene: &Scene<'_, '_>) -> bool {
+    scene.stage.hidden.is_empty() && scene.belief.is_none() && scene.stage.subject.partition().is_none()
+}
+
+pub(super) fn watermark(top: Point, height: f64) -> Shape {
+    Shape::curve(Curve::line(top, top.by(0.0, height)), Paint::Ink, stroke::MEDIUM)
 }
 
 /// The line of the records on a shelf.
