@@ -13,6 +13,7 @@ use crate::parts::tracks::{Route, SIGN};
 use crate::parts::{countdown, links, slots};
 use crate::picture::icons::{self, ARROW, HEART, RECORD};
 use crate::picture::layout::stroke;
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::strobe::Strobe;
 use crate::picture::timing::{ease, within};
@@ -173,7 +174,7 @@ pub(crate) fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer
         stream.is_named = callout.as_ref().is_some_and(|callout| beside.shows(callout));
     }
     let mut labels = beside.0;
-    labels.sort_by_key(|(callout, label)| (callout.subject, callout.text.as_str(), label.area.y as u32));
+    labels.order_by(|(callout, label)| (callout.subject, callout.text.as_str(), label.area.y as u32));
     labels.dedup_by_key(|(callout, _)| (callout.subject, callout.text.clone()));
     add_labels(canvas, labels.into_iter().map(|(_, label)| label));
 }
@@ -181,7 +182,7 @@ pub(crate) fn label_wires(canvas: &mut Canvas<'_>, streams: &mut [Stream], timer
 /// Names the routine messages. A process has one such label, and a blocked message comes first, above all a vote.
 pub(crate) fn label(canvas: &mut Canvas<'_>, streams: &[Stream]) {
     let mut pulses: Vec<(Pulse, ArrowId)> = streams.iter().map(|stream| (stream.first, stream.id)).collect();
-    pulses.sort_by_key(|(pulse, _)| (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name()));
+    pulses.order_by(|(pulse, _)| (pulse.cargo != Cargo::Blocked, pulse.api != Api::Vote.name()));
     let mut callouts: Vec<Callout> = Vec::new();
     let unnamed =
         pulses.iter().filter(|(_, id)| streams.iter().any(|stream| stream.id == *id && !stream.is_named));

@@ -10,6 +10,7 @@ use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Way};
 use crate::parts::{links, stranded, tier};
 use crate::picture::icons::ARROW;
 use crate::picture::layout::stroke;
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Shape};
@@ -55,7 +56,7 @@ pub(super) struct Moment {
 pub(crate) fn flights(script: &Script, start: &Canvas<'_>, end: &Canvas<'_>) -> Vec<Flight> {
     let mut messages: Vec<(usize, &Message)> = script.messages.iter().enumerate().collect();
     // Where answers share a track, a granted vote is drawn over a refusal.
-    messages.sort_by_key(|(_, message)| message.token == Token::Yes);
+    messages.order_by(|(_, message)| message.token == Token::Yes);
     let mut flights: Vec<Flight> = Vec::new();
     for (index, message) in messages {
         let Some(route) = end.route(message.trip) else { continue };

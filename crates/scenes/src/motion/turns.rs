@@ -3,6 +3,7 @@
 use super::travel::Flight;
 use crate::geometry::Rect;
 use crate::picture::layout::space;
+use crate::picture::order::Order;
 use kraftscope_words::caption::distinct;
 
 /// The most messages of one phase that take turns. More would be too fast to follow.
@@ -38,7 +39,7 @@ fn maybe_stagger_rows(group: &mut [&mut Flight], span: (f64, f64)) -> bool {
     if !are_records || distinct(group.iter().filter_map(row)).len() < 2 {
         return false;
     }
-    group.sort_by_key(row);
+    group.order_by(row);
     for flights in group.chunk_by_mut(|first, second| row(first) == row(second)) {
         stagger_group(flights, span);
     }

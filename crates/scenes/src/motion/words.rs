@@ -9,6 +9,7 @@ use crate::parts::canvas::Canvas;
 use crate::parts::slots::{Label, Pill};
 use crate::parts::tracks::LabelArea;
 use crate::picture::layout::space;
+use crate::picture::order::Order;
 use crate::picture::{Item, Layer};
 use crate::script::{Callout, Phase, Trip};
 
@@ -41,7 +42,7 @@ impl<'l> WireLabels<'l> {
     pub(crate) fn place(canvas: &Canvas<'_>, wires: &[LitWire<'l>], taken: Option<Rect>) -> WireLabels<'l> {
         let mut labelled: Vec<_> = wires.iter().filter_map(|wire| Some((wire, wire.label?))).collect();
         // A response stays until the end, so it chooses first. A shared label belongs to a message that arrives.
-        labelled.sort_by_key(|(wire, callout)| (!callout.phase.is_reply(), wire.is_lost));
+        labelled.order_by(|(wire, callout)| (!callout.phase.is_reply(), wire.is_lost));
         let mut labels = WireLabels(Vec::new());
         for (wire, callout) in labelled {
             let needs_sender = wire.is_speech && canvas.tracks.joins_peers(canvas, wire.trip);
@@ -51,7 +52,7 @@ impl<'l> WireLabels<'l> {
             let mut best: Option<Label> = None;
             let mut rooms = canvas.tracks.label_areas(canvas, wire.trip);
             if needs_sender && let Some(sender) = canvas.find(wire.trip.from) {
-                rooms.sort_by_key(|room| sender.area.nearest(room.focus).distance(room.focus) as u32);
+                rooms.order_by(|room| sender.area.nearest(room.focus).distance(room.focus) as u32);
             }
             for room in rooms {
                 let pill = Pill::measure(canvas, callout, &callout.text, room.area.w);

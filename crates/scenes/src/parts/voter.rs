@@ -4,6 +4,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::figure::Rank;
 use crate::parts::{self, hearsay};
+use crate::picture::order::Order;
 use crate::picture::{Paint, Shape};
 use crate::state::{committed, metadata, network};
 use kraftscope_core::beats::Subject;
@@ -59,7 +60,7 @@ pub(crate) fn all(view: &ClusterView, partition: Option<TopicPartition>) -> Vec<
             .collect(),
         None => view.controllers.iter().map(|node| Voter::of_controller(view, node)).collect(),
     };
-    voters.sort_by_key(|voter| (voter.id.kind() == NodeKind::Broker, voter.id));
+    voters.order_by(|voter| (voter.id.kind() == NodeKind::Broker, voter.id));
     let newest = voters.iter().filter(|voter| voter.health != Health::Down).map(|voter| voter.epoch).max();
     let leaders = voters.iter().filter(|voter| voter.role == QuorumRole::Leader);
     let leader = leaders

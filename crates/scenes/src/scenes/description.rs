@@ -8,6 +8,7 @@ use crate::motion::lapse;
 use crate::parts::canvas::{Canvas, Cues};
 use crate::parts::meaning::{self, Attribution};
 use crate::parts::{countdown, handles};
+use crate::picture::order::Order;
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Target};
 use crate::script::{self, Phase, Script};
@@ -244,11 +245,11 @@ impl<'c> Outline<'c> {
     fn sections(mut self) -> Vec<Section> {
         let mut places = Vec::from_iter(std::mem::take(&mut self.lines));
         places.retain(|(_, lines)| !lines.is_empty());
-        places.sort_by_key(|(place, _)| {
+        places.order_by(|(place, _)| {
             (*place != Place::Scene, place.partition().is_none(), place.partition(), place.node())
         });
         let section = |(place, mut lines): (Place, Vec<Line>)| {
-            lines.sort_by_key(|line| line.offset);
+            lines.order_by(|line| line.offset);
             self.section(self.title(place), lines.into_iter().map(|line| line.text).collect())
         };
         places.into_iter().map(section).collect()

@@ -22,6 +22,7 @@ pub(crate) use message::{Load, Message, Token, Track, Trip};
 
 use crate::arrow::ArrowId;
 use crate::picture::Paint;
+use crate::picture::order::Order;
 use crate::picture::place::{CELLS, Place, Records, Replica};
 use crate::state::metadata::{Metadata, NamedRecord};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
@@ -176,7 +177,7 @@ impl Script {
     pub(crate) fn labels(&self) -> Vec<&Callout> {
         let words = self.messages.iter().filter_map(|message| message.label.as_ref());
         let mut labels: Vec<&Callout> = words.chain(&self.callouts).collect();
-        labels.sort_by_key(|label| label.rank);
+        labels.order_by(|label| label.rank);
         labels
     }
 

@@ -9,6 +9,7 @@ use crate::parts::tracks::{Route, SIGN};
 use crate::parts::{self, Look};
 use crate::picture::icons::{self, ARROW, RECORD};
 use crate::picture::layout::{radius, space, stroke};
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::script::{Message, Script, Token, Track, Trip};
@@ -45,7 +46,7 @@ pub(crate) fn loads(view: &ClusterView) -> Vec<(Trip, Offset)> {
 pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script, is_footer_free: bool) {
     let mut flights = flights(view, canvas.stage.subject);
     flights.retain(|flight| !script.messages.iter().any(|message| is_same(message, flight)));
-    flights.sort_by_key(|flight| Payload::of(flight));
+    flights.order_by(|flight| Payload::of(flight));
     let mut unrouted = Vec::new();
     let mut taken: Vec<Rect> = Vec::new();
     for flight in flights.into_iter().take(MAX_MESSAGES) {

@@ -9,6 +9,7 @@ use super::{Drawing, LINE, describe, slot};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{extent, space};
+use crate::picture::order::Order;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
 use kraftscope_tutorials::Sign;
@@ -83,13 +84,13 @@ fn sides(state: &State<'_>) -> [Vec<Client>; 2] {
 
 /// At most `count` clients, by group: those in the beat, the selected one, and then the first.
 fn pick(state: &State<'_>, mut clients: Vec<Client>, count: usize) -> Vec<Client> {
-    clients.sort_by_key(|client| {
+    clients.order_by(|client| {
         let role = state.scene.script.cast.iter().position(|node| *node == client.id);
         let is_selected = state.scene.stage.viewer.selected == Some(Hit::Node(client.id));
         (role.unwrap_or(usize::MAX), !is_selected, client.id)
     });
     clients.truncate(count);
-    clients.sort_by_key(|client| (client.group, client.id));
+    clients.order_by(|client| (client.group, client.id));
     clients
 }
 

@@ -10,6 +10,7 @@ use crate::parts::ground::{self, Membership};
 use crate::parts::hearsay;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::NodeId;
@@ -46,7 +47,7 @@ impl Band {
         let mut servers = Vec::new();
         let mut spread = |mut nodes: Vec<NodeId>, span: Rect| {
             if let Some(sides) = state.sorted_sides() {
-                nodes.sort_by_key(|node| (sides.larger.contains(node), *node));
+                nodes.order_by(|node| (sides.larger.contains(node), *node));
             }
             let width = extent(nodes.len(), MAX_SERVER_WIDTH, PADDING).min(span.w);
             let cards = Rect::around(span.middle(), width, span.h).columns(nodes.len(), PADDING);

@@ -6,6 +6,7 @@ use crate::parts::canvas::{Canvas, NARROW_BELOW};
 use crate::parts::figure::{Figure, Kind, Rank};
 use crate::picture::icons::{CROWN, DOT, HEART};
 use crate::picture::layout::{space, stroke};
+use crate::picture::order::Order;
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::text::width_of;
 use crate::{Stage, parts};
@@ -172,7 +173,7 @@ impl Legend {
         self.note(Entry::Icon(CROWN, Paint::Lead, if is_raft { "legend.raft-leader" } else { "leader" }));
         let mut entries = self.entries;
         // The order does not depend on where a sign was first seen.
-        entries.sort_by_key(|entry| (entry.rank().0, entry.key()));
+        entries.order_by(|entry| (entry.rank().0, entry.key()));
         let dispensability = |entry: Entry| match entry {
             Entry::Uncommitted(_) if self.has_uncommitted => 0,
             _ => entry.rank().1,

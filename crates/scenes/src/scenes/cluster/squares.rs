@@ -3,6 +3,7 @@
 use super::state::{Condition, Row, State};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
+use crate::picture::order::Order;
 use crate::picture::{Form, Hit, Layer, Paint, Shape, svg};
 use crate::state::partitions::crowned;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -91,7 +92,7 @@ impl Squares {
     pub(super) fn of(state: &State<'_>) -> Squares {
         let mut squares: Vec<Square> = Vec::new();
         let mut rows: Vec<&Row<'_>> = state.rows.iter().collect();
-        rows.sort_by_key(|row| row.view.partition);
+        rows.order_by(|row| row.view.partition);
         for Row { view, condition, .. } in rows {
             // Waiting and degraded partitions have one colour.
             let condition = if *condition == Condition::Waiting { Condition::Degraded } else { *condition };

@@ -3,6 +3,7 @@
 use crate::parts::canvas::Scene;
 use crate::parts::figure::Figure;
 use crate::parts::split;
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
 use crate::state::partitions::crowned;
@@ -95,7 +96,7 @@ impl<'v> State<'v> {
                 None => racks.push((broker.rack, vec![broker])),
             }
         }
-        racks.sort_by_key(|(rack, _)| (rack.is_none(), *rack));
+        racks.order_by(|(rack, _)| (rack.is_none(), *rack));
         for site in &view.sites {
             racks
                 .push((None, view.brokers.iter().filter(|broker| site.nodes.contains(&broker.id)).collect()));
@@ -112,7 +113,7 @@ impl<'v> State<'v> {
             sides: split::of_cluster(view),
         };
         if let Some(larger) = state.sorted_sides().map(|sides| sides.larger.clone()) {
-            state.racks[0].1.sort_by_key(|broker| (larger.contains(&broker.id), broker.id));
+            state.racks[0].1.order_by(|broker| (larger.contains(&broker.id), broker.id));
         }
         state.isolated = state.find_isolated();
         state.rows = state.partitions(view).map(|row| state.assess(row)).collect();

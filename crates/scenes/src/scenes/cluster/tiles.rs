@@ -16,6 +16,7 @@ use super::{Drawing, FONTS, LINE, clients, grid, rack, sites, slot, summary};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
 use crate::picture::layout::{extent, space};
+use crate::picture::order::Order;
 use crate::picture::{Layer, Paint};
 use kraftscope_core::id::NodeId;
 
@@ -195,7 +196,7 @@ fn draw_open_row(state: &State<'_>, drawing: &mut Drawing<'_>, open: &Row<'_>, a
     let name_width = if frame.is_narrow { 0.0 } else { row::NAME_WIDTH + space::LOOSE };
     // The leader and the replicas in the beat matter most.
     let mut brokers: Vec<NodeId> = open.view.copies.iter().map(|copy| copy.broker).collect();
-    brokers.sort_by_key(|id| (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id));
+    brokers.order_by(|id| (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id));
     brokers.truncate((((area.w - name_width + gap) / (REPLICA_WIDTH.min + gap)) as usize).max(1));
     brokers.sort();
     let width = extent(brokers.len().max(1), REPLICA_WIDTH.max, gap).min(area.w - name_width);

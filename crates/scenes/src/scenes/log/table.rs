@@ -4,6 +4,7 @@ use crate::geometry::Rect;
 use crate::parts;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{Viewport, line_height, radius, space};
+use crate::picture::order::Order;
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::record_value;
 use crate::text::{bold_width_of, width_of};
@@ -38,7 +39,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, log: &LogView, mut area: Rect) {
     let title = Shape::text(line.at(0.0, 0.5), title, fonts.small, Paint::Ink).bold().fitted(line.w);
     canvas.add("table", Layer::Front, None, vec![title]);
 
-    latest.sort_by_key(|cell| key(cell));
+    latest.order_by(|cell| key(cell));
     let spare = ((area.w - width(canvas, &latest)) / latest.len().max(1) as f64).min(space::WIDE);
     for cell in latest {
         let line = if canvas.narrow {

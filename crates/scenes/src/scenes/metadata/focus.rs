@@ -2,6 +2,7 @@
 
 use super::ports::Concern;
 use crate::parts::canvas::Scene;
+use crate::picture::order::Order;
 use crate::state::metadata::entry::Key;
 use crate::state::metadata::state::{Metadata, RECENT, Store, is_internal};
 use crate::state::metadata::step;
@@ -71,7 +72,7 @@ impl Focus {
                 (keys(log.changes_in(&offsets), true), recent)
             }
             Store::Tree(tree) => {
-                paths.sort_by_key(|path| !matches!(path, Path::PartitionState(_)));
+                paths.order_by(|path| !matches!(path, Path::PartitionState(_)));
                 let keys = |paths: &[Path]| {
                     paths.iter().filter_map(|path| Key::of_znode(tree.database.tree(), *path)).collect()
                 };
@@ -88,7 +89,7 @@ impl Focus {
         keys.extend(recent);
         keys.extend(Subject::Logs.partitions(scene.framing).take(1).map(|row| Key::State(row.partition)));
         keys.extend([Key::Brokers, Key::Controller]);
-        keys.sort_by_key(|key| {
+        keys.order_by(|key| {
             key.partition().is_some_and(|partition| is_internal(&metadata.names, partition.topic))
         });
         if scene.view.mode.replication() == ReplicationPlane::Raft {

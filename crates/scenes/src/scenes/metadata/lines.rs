@@ -1,5 +1,6 @@
 //! Chooses the lines of the log that fit, and folds the stretches between them.
 
+use crate::picture::order::Order;
 use crate::state::metadata::state::LogStore;
 use kraftscope_core::id::Offset;
 use kraftscope_core::record::MetadataRecord;
@@ -159,7 +160,7 @@ const fn are_alike(one: &MetadataRecord, other: &MetadataRecord) -> bool {
 /// These lines in the order of the log, with folds in the gaps.
 fn with_folds(log: &LogStore, kept: &[Line], is_lapse: bool) -> Vec<Line> {
     let mut kept = kept.to_vec();
-    kept.sort_by_key(|line| line.offsets.start);
+    kept.order_by(|line| line.offsets.start);
     let fold = |offsets| Line { offsets, content: Content::Fold };
     // The high watermark is drawn between two lines, so it divides a fold.
     let folds = |gap: Range<Offset>| {

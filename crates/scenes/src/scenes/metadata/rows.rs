@@ -3,6 +3,7 @@
 use super::Context;
 use super::ports::Concern;
 use crate::picture::Hit;
+use crate::picture::order::Order;
 use crate::state::metadata::state::TreeStore;
 use kraftscope_core::id::TopicId;
 use kraftscope_core::znode::Path;
@@ -60,7 +61,7 @@ pub(super) fn choose(context: &Context<'_>, store: &TreeStore, limit: usize) -> 
             rows.append(&mut branch);
         }
     }
-    rows.sort_by_key(|path| order(*path));
+    rows.order_by(|path| order(*path));
     rows
 }
 

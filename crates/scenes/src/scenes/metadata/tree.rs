@@ -11,6 +11,7 @@ use crate::parts::figure::{self, Figure};
 use crate::parts::slots::Align;
 use crate::picture::icons::HEART;
 use crate::picture::layout::{space, stroke};
+use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata::state::{Store, TreeStore};
@@ -217,7 +218,7 @@ impl Panel<'_> {
     fn draw_brokers(&self, canvas: &mut Canvas<'_>, row: &mut Rect) -> Vec<Path> {
         let stage = &self.context.stage;
         let mut brokers: Vec<_> = self.context.scene.view.brokers.iter().map(|broker| broker.id).collect();
-        brokers.sort_by_key(|broker| {
+        brokers.order_by(|broker| {
             let path = Path::Broker(*broker);
             stage.viewer.selected != Some(Hit::Znode(path))
                 && self.facts(path).all(|part| part.changed_znode().is_none())

@@ -6,6 +6,7 @@ use crate::parts::election::Step;
 use crate::parts::tally::{self, Question, Tally};
 use crate::parts::voter::Voter;
 use crate::picture::layout::Viewport;
+use crate::picture::order::Order;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeList, Offset};
 use kraftscope_core::note::Note;
@@ -32,7 +33,7 @@ pub(super) fn draw(
     has_tally_on_record: bool,
 ) {
     let mut tallies = tallies(scene, row, voters, has_tally_on_record);
-    tallies.sort_by_key(|tally| tally.candidate);
+    tallies.order_by(|tally| tally.candidate);
     tally::draw_side_by_side(canvas, &tallies, area);
 }
 

@@ -6,6 +6,7 @@ use crate::parts::ground::{self, Membership};
 use crate::parts::split;
 use crate::parts::voter::Voter;
 use crate::picture::layout::space;
+use crate::picture::order::Order;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::id::NodeId;
@@ -27,7 +28,7 @@ pub(super) fn of(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Sides> {
 /// Finds the sides, and puts the voters of the smaller one first.
 pub(super) fn sort(scene: &Scene<'_, '_>, voters: &mut [Voter<'_>]) -> Option<Sides> {
     let sides = of(scene, voters)?;
-    voters.sort_by_key(|voter| (sides.larger.contains(&voter.id), voter.id));
+    voters.order_by(|voter| (sides.larger.contains(&voter.id), voter.id));
     Some(sides)
 }
 

@@ -3,6 +3,7 @@
 use super::recording::Recording;
 use super::wording::Wording;
 use super::{Column, Lifeline, Line, Row};
+use crate::picture::order::Order;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_words::capital;
 use kraftscope_words::caption::distinct;
@@ -20,7 +21,7 @@ pub(super) fn choose(wording: Wording<'_>, recording: &Recording, rows: &[Row]) 
     let parts = |node: NodeId| {
         lines.iter().map(move |line| line.iter().position(|other| *other == node).map(|at| at % 2))
     };
-    nodes.sort_by_key(|&node| (parts(node).filter(Option::is_none).count(), node));
+    nodes.order_by(|&node| (parts(node).filter(Option::is_none).count(), node));
     let is_alike = |a: NodeId, b: NodeId| {
         parts(a).eq(parts(b))
             && rows.iter().all(|row| Lifeline::of(a, &row.values) == Lifeline::of(b, &row.values))
@@ -39,7 +40,7 @@ pub(super) fn choose(wording: Wording<'_>, recording: &Recording, rows: &[Row]) 
             None => groups.push(vec![node]),
         }
     }
-    groups.sort_by_key(|group| (rank(recording, group[0]), group[0]));
+    groups.order_by(|group| (rank(recording, group[0]), group[0]));
     groups.into_iter().map(distinct).map(|nodes| Column { title: title(wording, &nodes), nodes }).collect()
 }
 

@@ -11,6 +11,7 @@ use crate::packet::Fate;
 use crate::parts::links;
 use crate::picture::icons::CROSS;
 use crate::picture::layout::{extent, radius, space, stroke};
+use crate::picture::order::Order;
 use crate::text::{bold_width_of, fit_bold};
 use crate::{Hit, Item, Layer, Paint, Picture, Shape, Target, parts};
 use kraftscope_core::id::NodeKind;
@@ -340,7 +341,7 @@ impl Painter<'_> {
             |(index, ends): (usize, [usize; 2])| (index, ends.map(|end| self.plan.columns[end].centre()));
         let mut legs: Vec<(usize, [f64; 2])> = self.sequence.legs(arrow).into_iter().map(centres).collect();
         // A shorter leg lies above the longer ones, so each can be clicked.
-        legs.sort_by_key(|(_, [from, to])| -((to - from).abs() as i32));
+        legs.order_by(|(_, [from, to])| -((to - from).abs() as i32));
         let left = legs.iter().flat_map(|leg| leg.1).fold(f64::MAX, f64::min);
         let right = legs.iter().flat_map(|leg| leg.1).fold(f64::MIN, f64::max);
         let area =

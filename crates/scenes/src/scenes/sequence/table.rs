@@ -3,6 +3,7 @@
 use super::recording::{Event, Recording};
 use super::wording::Wording;
 use super::{Cell, Heading, Lifeline, Quantity, Role, Row, Value, Variable};
+use crate::picture::order::Order;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::explain::Clue;
 use kraftscope_core::history::NoteLog;
@@ -109,7 +110,7 @@ impl Candidates<'_> {
         if quantity == Quantity::Leader {
             views.retain(|view| view.node == client || view.node.is_none_or(|node| !node.is_client()));
         }
-        views.sort_by_key(|view| {
+        views.order_by(|view| {
             let is_telling = view.node == client || view.node.is_none_or(|node| self.leads(node));
             (!is_telling, !self.changed.contains(view), view.node)
         });
@@ -163,7 +164,7 @@ impl Candidates<'_> {
         let mut variables = self.all();
         variables.retain(|variable| variable.is_offset());
         let mut replicas = distinct(variables.iter().filter_map(|variable| variable.node));
-        replicas.sort_by_key(|&node| {
+        replicas.order_by(|&node| {
             let ends = [&self.recording.last, &self.recording.initial].map(|values| {
                 if let Value::Number(end) = values.get(Variable::of(node, Quantity::LogEnd)) {
                     *end
@@ -181,7 +182,7 @@ impl Candidates<'_> {
             Quantity::HighWatermark => has_details || is_of_leader(variable),
             _ => true,
         });
-        variables.sort_by_key(|variable| (!is_of_leader(variable), *variable));
+        variables.order_by(|variable| (!is_of_leader(variable), *variable));
         variables
     }
 }

@@ -7,6 +7,7 @@ use crate::parts::landmarks::Landmark;
 use crate::parts::slots::Align;
 use crate::parts::{self, card, sites};
 use crate::picture::layout::{Viewport, line_height, space};
+use crate::picture::order::Order;
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::network;
 use crate::text::width_of;
@@ -81,7 +82,7 @@ fn site_height(scene: &Scene<'_, '_>) -> f64 {
 pub(super) fn choose<'v>(scene: &Scene<'_, 'v>, count: usize) -> Vec<&'v BrokerView> {
     let owner = scene.framing.ensemble.as_ref().and_then(EnsembleView::controller);
     let mut ranked: Vec<&BrokerView> = scene.framing.brokers.iter().collect();
-    ranked.sort_by_key(|broker| {
+    ranked.order_by(|broker| {
         let is_controller = Some(broker.id) == owner || broker.controller_epoch.is_some();
         (
             !is_controller,

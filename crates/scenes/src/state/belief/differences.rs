@@ -1,6 +1,7 @@
 //! Where a node's knowledge differs from the real cluster.
 
 use super::Witness;
+use crate::picture::order::Order;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, Text, TopicPartition};
@@ -97,7 +98,7 @@ pub fn differences(sim: &Sim, node: NodeId, subject: Subject) -> Vec<Difference>
         comparison.row(row);
     }
     comparison.found.retain(|compared| compared.believed != compared.actual);
-    comparison.found.sort_by_key(|difference| (difference.aspect, difference.partition));
+    comparison.found.order_by(|difference| (difference.aspect, difference.partition));
     comparison.found
 }
 

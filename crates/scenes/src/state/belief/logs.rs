@@ -2,6 +2,7 @@
 
 use super::Witness;
 use crate::CELLS;
+use crate::picture::order::Order;
 use kraftscope_core::client::sender::Fate;
 use kraftscope_core::config::Acks;
 use kraftscope_core::epochs::LeaderEpochCache;
@@ -99,7 +100,7 @@ impl Witness<'_> {
             }
             _ => {}
         }
-        log.cells.sort_by_key(|cell| (cell.offset, u32::MAX - cell.epoch.0));
+        log.cells.order_by(|cell| (cell.offset, u32::MAX - cell.epoch.0));
         log.cells.dedup_by_key(|cell| cell.offset);
         log.end = log.cells.last().map(|cell| cell.offset.next()).max(log.hw).unwrap_or_default();
         log.flushed = log.end;
