@@ -36,14 +36,18 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let only_comparison = args.flag("--compare");
     let only_link = args.flag("--link");
     let only_loading = args.flag("--loading");
-    let dist = args.value("--dist")?.map_or_else(|| shell::root().join("dist"), Into::into);
+    let folder = args.value("--dist")?.map(std::path::PathBuf::from);
     args.finish()?;
     if only_loading {
-        let stage = Stage::of_folder(&dist)?;
+        let stage = Stage::of_folder(&folder.unwrap_or_else(|| shell::root().join("dist")))?;
         println!("{:#}", crate::loading::measure(&mut stage.browser()?)?);
         return Ok(());
     }
-    let stage = if only_search { Stage::prepared(profile)? } else { Stage::new(profile)? };
+    let stage = match folder {
+        Some(folder) => Stage::of_folder(&folder)?,
+        None if only_search => Stage::prepared(profile)?,
+        None => Stage::new(profile)?,
+    };
     let page = &mut stage.browser()?;
     page.reset()?;
     if let Some(seconds) = seconds {

@@ -55,12 +55,13 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed --outcome PROGRAM                    compare the memory of `run --outcome` with that of a plain run
   speed --growth PROGRAM                     compare the CPU time of 100 groups with 10, and the memory of a long run
                                              with a short one
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --ask | --outcome | --link | --loading [--dist DIR]]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --ask | --outcome | --link | --loading] [--dist DIR]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
                                              --scenes measures only the frame times of the scenes, and --labs only
                                              the time to each lab's verdict; --link opens a link to a long run, and
-                                             --loading measures visits to dist/ (or to DIR) on a slow connection";
+                                             --loading measures visits on a slow connection; --dist measures the
+                                             build in DIR, such as an earlier one";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

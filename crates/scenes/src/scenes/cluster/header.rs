@@ -18,7 +18,7 @@ const STACKED_FROM: f64 = 86.0;
 const FIGURE: Flexible = Flexible { min: 22.0, max: 58.0 };
 /// The diameter of the ring, as a part of the figure's size and at least.
 const RING_SHARE: f64 = 0.56;
-const MIN_RING: f64 = 19.0;
+const MIN_RING: f64 = 17.0;
 /// The width that a name needs beside the figure, with the gaps on both sides of the figure.
 const NAME_WIDTH: f64 = 82.0;
 /// The same for a usual status.

@@ -141,7 +141,11 @@ impl LogTracks {
         // Below a record, a waiting reader's wire would seem to deliver it.
         let is_waiting =
             load.is_none() && peer.place.node().is_some_and(|node| node.kind() == NodeKind::Consumer);
-        let from = if is_waiting { column.at(0.0, 1.0) } else { column.at(0.5, 1.0).by(port, 0.0) };
+        let from = if is_waiting {
+            Point::new(self.grid.cell(offset).x, column.bottom())
+        } else {
+            column.at(0.5, 1.0).by(port, 0.0)
+        };
         // It leaves and arrives steeply, so that a record on it passes below the others.
         Some(Curve::Smooth([from, Point::new(from.x, to.y), Point::new(to.x, from.y), to]))
     }
