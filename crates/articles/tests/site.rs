@@ -430,7 +430,10 @@ fn the_election_and_the_high_watermark_have_a_sequence_as_a_diagram_and_as_a_lis
         for (lang, label) in [(Lang::English, english), (Lang::Chinese, chinese)] {
             let html = &SITE[&format!("articles/{}/{name}.html", lang.tag())];
             let sequence = only(html, "<section class=\"sequence\"", "</section>");
-            assert!(only(sequence, "<svg", "</svg>").contains(label), "{name}");
+            // The name of a record is a text of its own, on that record.
+            let texts = between(only(sequence, "<svg", "</svg>"), "<text", "</text>");
+            let words: Vec<&str> = texts.filter_map(|text| Some(text.split_once('>')?.1)).collect();
+            assert!(words.join(" ").contains(label), "{name}");
             assert!(only(sequence, "<ol", "</ol>").contains(label), "{name}");
         }
     }

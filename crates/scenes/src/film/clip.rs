@@ -219,6 +219,12 @@ pub fn visible_markup(item: &Item) -> String {
     let mut item = item.clone();
     item.owner = None;
     item.shapes.retain(is_visible);
+    // Measured from their first shape, all figures and records of a kind have the same markup, which compresses well.
+    if item.shapes.iter().filter(|shape| shape.opacity > 0.0).count() > 1 {
+        let origin = item.shapes[0].form.origin();
+        item.shift = item.shift.by(origin.x, origin.y);
+        item.shapes.iter_mut().for_each(|shape| shape.form.shift(-origin.x, -origin.y));
+    }
     svg::markup(&item)
 }
 

@@ -180,8 +180,8 @@ pub(crate) struct Sheet<S> {
     pub(crate) anchors: Vec<Anchor>,
     /// The squares of the figures.
     pub(crate) figures: Vec<Anchor>,
-    /// The areas that are lit when their figure glows.
-    pub(crate) spotlights: Vec<Anchor>,
+    /// The areas of the [bands](crate::parts::ground::band).
+    pub(crate) bands: Vec<Anchor>,
     pub(crate) fonts: Fonts,
     /// The slot of the whole scene, which also has the countdown.
     pub(crate) footer: Rect,
@@ -234,7 +234,7 @@ impl<S> Sheet<S> {
             narrow: self.narrow,
             anchors: self.anchors,
             figures: self.figures,
-            spotlights: self.spotlights,
+            bands: self.bands,
             fonts: self.fonts,
             footer: self.footer,
             slots: self.slots,
@@ -295,7 +295,7 @@ impl<'a> Canvas<'a> {
             footer,
             anchors: Vec::new(),
             figures: Vec::new(),
-            spotlights: Vec::new(),
+            bands: Vec::new(),
             slots: Vec::new(),
             tracks: Rc::new(Gutter::new(Rect::default())),
             wires: Vec::new(),

@@ -253,6 +253,33 @@ pub(crate) fn idle_key(place: Place) -> String {
     format!("idle {place}")
 }
 
+impl Form {
+    /// The first point that places it.
+    pub(crate) const fn origin(&self) -> Point {
+        match *self {
+            Form::Box(area, _) => Point::new(area.x, area.y),
+            Form::Curve(Curve::Smooth([at, ..]) | Curve::Bends([at, ..]))
+            | Form::Arc(at, ..)
+            | Form::Icon(_, at, ..)
+            | Form::Squares { corner: at, .. }
+            | Form::Text { at, .. } => at,
+        }
+    }
+
+    pub(crate) fn shift(&mut self, dx: f64, dy: f64) {
+        let shift = |at: &mut Point| *at = at.by(dx, dy);
+        match self {
+            Form::Box(area, _) => *area = Rect { x: area.x + dx, y: area.y + dy, ..*area },
+            Form::Curve(Curve::Smooth(points)) => points.iter_mut().for_each(shift),
+            Form::Curve(Curve::Bends(points)) => points.iter_mut().for_each(shift),
+            Form::Arc(at, ..)
+            | Form::Icon(_, at, ..)
+            | Form::Squares { corner: at, .. }
+            | Form::Text { at, .. } => shift(at),
+        }
+    }
+}
+
 impl Shape {
     pub(crate) const fn new(form: Form, fill: Paint) -> Shape {
         Shape { form, fill, stroke: (Paint::None, 0.0), dashes: "", opacity: 1.0 }

@@ -100,6 +100,16 @@ impl Role {
         }
     }
 
+    /// The same with the words of a small cluster on it. Its edge repeats whether it is in sync.
+    pub(super) fn worded_shelf(self, area: Rect) -> Shape {
+        match self.paint {
+            _ if self.is_out_of_sync => outside_isr(self.shelf(area)),
+            _ if self.key == "down" => self.shelf(area).edged(Paint::Bad, stroke::THIN),
+            Paint::Ok => self.shelf(area).edged(Paint::Ok, 1.0),
+            _ => self.shelf(area),
+        }
+    }
+
     /// The same in a dense layout, which has no words to say that a replica is not in the ISR.
     fn dense_shelf(self, area: Rect) -> Shape {
         if self.is_out_of_sync { outside_isr(self.shelf(area)) } else { self.shelf(area) }

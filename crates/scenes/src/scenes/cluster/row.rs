@@ -223,7 +223,7 @@ pub(super) fn highlight(drawing: &mut Drawing<'_>, row: &Row<'_>, mut area: Rect
     });
     area.y += if drawing.frame.is_narrow { 0.0 } else { space::TIGHT };
     let area = area.inset(-drawing.frame.spacing.padding, 0.0);
-    let band = Shape::rect(area, radius::SHELF, Paint::Record(0)).faded(HIGHLIGHT_OPACITY);
+    let band = Shape::rect(area, radius::SHELF, Paint::Line).faded(HIGHLIGHT_OPACITY);
     drawing.canvas.add(format!("highlight {}", row.place()), Layer::Wire, None, vec![band]);
 }
 

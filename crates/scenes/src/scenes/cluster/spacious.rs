@@ -53,7 +53,7 @@ pub(super) fn replica(
     let ground = Rect { h: area.h + space::HAIR, ..area };
     let replica = add_target(drawing, row, copy, [area, ground, line]);
     let key = format!("replica {} {}", row.place(), copy.broker);
-    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.shelf(ground)]);
+    drawing.canvas.add(&key, Layer::Body, Some(copy.broker), vec![role.worded_shelf(ground)]);
     let centre = line.cut_left(SIGN_WIDTH).middle().by(-space::HAIR, 0.0);
     let paint = if role.key == "down" && (role.icon == CROSS || drawing.crowns_brokers) {
         Paint::Bad

@@ -72,6 +72,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     let health = row.view.shown().map_or(Health::Up, |copy| scene.health(partition, copy));
     canvas.add(format!("row {place}"), Layer::Body, None, vec![ground::shelf(areas.shelf, health)]);
     card::anchor(canvas, place, areas.shelf, &[]);
+    ground::band(canvas, place, areas.body.inset(-space::SNUG, -1.0), false);
     canvas.reserve_slot(place, areas.slot, Align::Right);
     for copy in &row.view.copies {
         canvas.alias(Place::replica(partition, copy.broker), place);
@@ -88,19 +89,25 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
     if areas.slot_position == SlotPosition::OverProgress {
         return canvas.add_idle(place, texts);
     }
+    // The skipped records take the place of the high watermark only if the line below has no room for them.
+    let mut skipped = None;
+    if !row.skipped.is_empty() {
+        let key = if row.skipped.start == copy.log.start { "group.skipped" } else { "group.skipped.later" };
+        let text = canvas.stage.count(key, row.skipped.end.0 - row.skipped.start.0);
+        let text =
+            Shape::text(areas.progress.at(1.0, 0.5), text, canvas.fonts.small, Paint::WARNING).aligned(1.0);
+        let needed = text.text_area().unwrap_or_default().grow(space::WIDE);
+        if texts.iter().filter_map(Shape::text_area).all(|other| other.right() <= needed.x) {
+            canvas.add(format!("skipped {place}"), Layer::Front, None, vec![text]);
+            canvas.attribute(place);
+        } else {
+            skipped = Some(text.moved_to(areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5)));
+        }
+    }
     canvas.add(format!("progress {place}"), Layer::Front, None, texts);
     canvas.attribute(place);
-    if !row.skipped.is_empty() {
-        let end = areas.slot.inset(space::TIGHT, 0.0).at(1.0, 0.5);
-        let wording =
-            if row.skipped.start == copy.log.start { "group.skipped" } else { "group.skipped.later" };
-        let key = Shape::text(
-            end,
-            canvas.stage.count(wording, row.skipped.end.0 - row.skipped.start.0),
-            canvas.fonts.small,
-            Paint::WARNING,
-        );
-        canvas.add_idle(place, vec![key.aligned(1.0)]);
+    if let Some(text) = skipped {
+        canvas.add_idle(place, vec![text]);
     } else if scene.shows(Sign::HighWatermark) {
         let hw = partitions::high_watermark(row.view);
         let is_above = areas.slot_position == SlotPosition::BesideTitle && areas.ruler.is_some();

@@ -8,6 +8,7 @@ use crate::parts::canvas::Canvas;
 use crate::parts::card::cut_figure;
 use crate::parts::facts::{self, Fact};
 use crate::parts::figure::{Figure, Kind, Rank};
+use crate::parts::ground;
 use crate::parts::slots::Align;
 use crate::picture::icons::CLOCK;
 use crate::picture::layout::{line_height, space, stroke};
@@ -116,6 +117,7 @@ fn draw_card(
     let node = broker.id;
     let fonts = canvas.fonts;
     let label = fonts.label_height(1);
+    ground::band(canvas, node, card.inset(-space::TIGHT, -1.0), false);
     let mut values = card;
     let mut head = if canvas.narrow {
         values.cut_top(label + line_height(fonts.small))
@@ -135,7 +137,6 @@ fn draw_card(
     if canvas.narrow {
         values = Rect { x: head.x, w: head.w, ..values };
     } else {
-        // Nothing but space separates one broker from the next.
         values = values.inset(0.0, space::HAIR);
     }
     let count = (((values.h + 0.5) / value_height(canvas.narrow)) as usize).min(MAX_VALUES);

@@ -40,7 +40,7 @@ const SMALL_CONTROL_WIDTH: f64 = 150.0;
 const SMALL_BELOW: f64 = 1000.0;
 /// The room for a heart on the outermost of those wires.
 const TRUNK_WIDTH: f64 = 44.0;
-const MAX_LANE_WIDTH: f64 = 960.0;
+const MAX_LANE_WIDTH: f64 = 1020.0;
 
 /// The widths of the three columns.
 #[derive(Clone, Copy)]

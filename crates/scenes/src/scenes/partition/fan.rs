@@ -15,7 +15,7 @@ use crate::picture::place::Place;
 use crate::script::{Replacement, Track, Trip};
 use crate::state::network;
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::view::{Health, PartitionView};
+use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
 use std::rc::Rc;
 
 /// The width of a lane at most, and of the space between the lanes and the clients.
@@ -80,8 +80,9 @@ fn draw_wires(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, rows: &[&Partition
             scene.consumers().filter(|consumer| consumer.positions.iter().any(|own| own.0 == row.partition));
         let clients = writers.map(|client| (client.id, client.health));
         for (client, health) in clients.chain(readers.map(|client| (client.id, client.health))) {
-            let is_working =
-                [health, copy.health] == [Health::Up; 2] && !network::is_broken(view, client, copy.broker);
+            let is_working = copy.role == ReplicaRole::Leader
+                && [health, copy.health] == [Health::Up; 2]
+                && !network::is_broken(view, client, copy.broker);
             wires.push((client, log, is_working));
         }
     }

@@ -54,6 +54,7 @@ const RINGED_TITLE_WIDTH: f64 = 100.0;
 /// The heights beyond which a lane without gauges does not grow.
 const MAX_HEIGHT: f64 = 132.0;
 const MAX_NARROW_HEIGHT: f64 = 80.0;
+const ROOMY_FROM: f64 = 92.0;
 /// From this height, a stacked lane has two lines below its head.
 const TALL_FROM: f64 = 122.0;
 /// The least height of a wide lane with its head above its records.
@@ -261,6 +262,8 @@ impl LaneStyle {
             LaneForm::Headed => title.cut_right(card::slot_width(fonts).max(title.w - TITLE_WIDTH)),
         };
         let ruler = rest.cut_top(ruler);
+        // The band shows above the shelf.
+        rest.cut_top(if self.form == LaneForm::Stacked && body.h >= ROOMY_FROM { space::TIGHT } else { 0.0 });
         let (shelf, notes, records) = self.shelve(rest, has_notes);
         let middle = if notes.is_some() && shelf.h < SLIM_FIGURE + self.notes { shelf } else { records };
         let figure = if self.form == LaneForm::Headed && !self.is_narrow {
@@ -335,10 +338,9 @@ impl Lane {
         Some(ring)
     }
 
-    /// The area of its ring, figure, name and shelf.
-    pub(super) fn extent(&self) -> Rect {
-        let area = self.shelf.union(self.figure).union(self.title);
-        Rect { x: self.body.x, w: self.body.w, ..area }.grow(space::HAIR + 1.0)
+    /// The area of its band.
+    pub(super) fn band(&self) -> Rect {
+        self.body.inset(-space::HAIR, 0.0)
     }
 
     /// The wider part of the line below its shelf: up to `limit`, or from `resumes` to the end.

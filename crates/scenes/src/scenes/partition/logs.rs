@@ -101,7 +101,7 @@ fn head(
         let is_crowned = row.replicas.len() > 1 && crowned(row) == Some(copy.broker) && !canvas.narrow;
         let rank = if is_crowned { Rank::Leader } else { Rank::Plain };
         Figure::of(scene, copy.broker, copy.health).ranked(rank).draw(canvas, place, lane.figure);
-        canvas.spotlights.push(Anchor { place, area: lane.extent() });
+        ground::band(canvas, place, lane.band(), false);
         canvas.figures.push(Anchor { place: copy.broker.into(), area: lane.figure });
     }
     let head =

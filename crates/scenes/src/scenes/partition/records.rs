@@ -19,7 +19,7 @@ use kraftscope_tutorials::Sign;
 const GAP: f64 = space::SNUG;
 /// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.
 const USUAL_PITCH: f64 = 4.9;
-const MIN_PITCH: f64 = 3.68;
+const MIN_PITCH: f64 = 3.5;
 /// The same in a lane that would otherwise show fewer than [`AMPLE_COUNT`].
 const MIN_SHORT_PITCH: f64 = 3.3;
 const AMPLE_COUNT: u64 = 7;

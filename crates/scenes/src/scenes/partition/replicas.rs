@@ -9,7 +9,7 @@ use super::records::{self, Window};
 use super::timer::Member;
 use super::{majority, marks, names_epochs, shows_election, shows_isr, status};
 use crate::geometry::Rect;
-use crate::parts::canvas::{Anchor, Canvas, Scene};
+use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::{self, Fact};
 use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
@@ -263,7 +263,7 @@ fn body(
     let description: Vec<&str> =
         facts.iter().chain([&membership, &end, &limits]).map(String::as_str).collect();
     canvas.anchor(copy.broker, lane.body, &description);
-    canvas.spotlights.push(Anchor { place: id.into(), area: lane.extent() });
+    ground::band(canvas, id, lane.band(), shows_isr(scene) && copy.in_isr);
     canvas.target(Hit::Replica(row.partition, copy.broker), lane.records, String::new());
 }
 

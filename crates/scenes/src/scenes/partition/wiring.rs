@@ -209,6 +209,12 @@ impl Tracks for Wiring {
                 let mut areas = around(self.control_zone, port, trunk.start.y);
                 let side = (trunk.start.y - port.y).signum();
                 areas.push(ports::beside(self.control_zone, port.by(0.0, side * space::WIDE), side));
+                // In two lines, a label fits inside the turn.
+                let mut zone = self.control_zone;
+                let inner = zone.cut_right(zone.w * 0.7);
+                areas.extend(
+                    [0.0, space::NORMAL].map(|lift| ports::beside(inner, port.by(0.0, side * lift), side)),
+                );
                 areas
             }
             Some(Wire::Card { trunk, port }) => {

@@ -80,7 +80,8 @@ pub(super) fn draw(
         let key = if area.w >= AMPLE_WIDTH { "quorum.legend" } else { "quorum.legend.short" };
         explain(stage.count(key, epoch), 0.0);
         let decision = partition.is_none().then(|| explain(stage.text("meta.decision"), space::WIDE));
-        let line = logs::shows_watermarks(scene).then(|| explain(stage.text("hw.name"), space::LOOSE));
+        let has_watermark = canvas.picture.items.iter().any(|item| item.key.starts_with("hw "));
+        let line = has_watermark.then(|| explain(stage.text("hw.name"), space::LOOSE));
         shapes.extend(decision.flatten().map(decision_mark));
         shapes.extend(line.flatten().map(|at| logs::watermark(at.by(0.0, -size / 2.0), size)));
         if let Some(at) = swatch {

@@ -62,12 +62,7 @@ impl Logs<'_> {
                 Some(voter.id),
                 vec![ground::shelf(shelf, voter.health)],
             );
-            if let Some(tie) = station.tie()
-                && station.ruler.is_some()
-            {
-                let shapes = vec![Shape::curve(tie, Paint::Line, stroke::THICK)];
-                canvas.add(format!("tie {}", voter.id), Layer::Ground, Some(voter.id), shapes);
-            }
+            ground::band(canvas, voter.id, station.band(), false);
             let line = on_shelf(shelf);
             self.draw_watermark(canvas, voter, &columns, line);
             let former = earlier.iter().find(|former| former.id == voter.id).unwrap_or(voter);
@@ -198,7 +193,7 @@ impl Logs<'_> {
 }
 
 /// A lesson has its own words for a commit, and a point of view does not know the others' watermarks.
-pub(super) fn shows_watermarks(scene: &Scene<'_, '_>) -> bool {
+fn shows_watermarks(scene: &Scene<'_, '_>) -> bool {
     scene.stage.hidden.is_empty() && scene.belief.is_none() && scene.stage.subject.partition().is_none()
 }
 

@@ -172,7 +172,7 @@ impl Plan {
         };
         let reach = limit.min(area.w / 2.0 - width - indent - space::TIGHT).floor();
         let apex_indent = (radius + space::WIDE).max(TIMER_WIDTH / 2.0 + space::NORMAL);
-        let corner = Point::new(
+        let mut corner = Point::new(
             area.w / 2.0 - apex_indent - width - space::HAIR,
             (corner_bottom - area.y).min(MAX_CORNER_HEIGHT),
         );
@@ -195,11 +195,19 @@ impl Plan {
         let mut stations = Vec::new();
         if count != 4 {
             let centre = Point::new(middle, apex);
-            let head = beside(centre, 1.0, apex_indent, apex + overhang - self.head());
-            // Below its name, the log has to keep clear of a wire, and of the legend.
+            // With its log below its name, the whole station has to keep clear of a wire, and of the legend.
             let clearance = (overhang + self.log()) / TRIANGLE_SLOPE + space::WIDE;
-            let log = if count == 3 && corner.x - (clearance - apex_indent) >= MIN_CORNER_WIDTH {
-                beside(centre, 1.0, clearance, apex + overhang)
+            let is_below =
+                self.has_log && count == 3 && corner.x - (clearance - apex_indent) >= MIN_CORNER_WIDTH;
+            let head = beside(
+                centre,
+                1.0,
+                if is_below { clearance } else { apex_indent },
+                apex + overhang - self.head(),
+            );
+            let log = if is_below {
+                corner.x -= clearance - apex_indent;
+                Rect { y: apex + overhang, ..head }
             } else {
                 beside(centre, -1.0, apex_indent, apex + overhang - self.log())
             };

@@ -1,7 +1,7 @@
 //! One voter: its figure in the ring of its election timer, and beside that its name, its status, its vote and its log.
 
 use super::votes::Votes;
-use crate::geometry::{Curve, Point, Rect};
+use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::countdown::time_left;
 use crate::parts::figure::{self, Figure};
@@ -55,19 +55,13 @@ impl Station {
         self.areas().fold(self.ring, Rect::union)
     }
 
-    /// The line that ties a shelf to the name above it, on the side of the ring.
-    pub(super) fn tie(&self) -> Option<Curve> {
-        let side = alignment(self.ring, self.title);
-        let log = self.log.filter(|log| log.y > self.status.bottom() && side != 0.5)?;
-        let start = self.title.at(side, 0.0).by((2.0 * side - 1.0) * space::SNUG, space::TIGHT);
-        let end = log.at(side, 0.5);
-        let corner = Point::new(start.x, end.y);
-        // A shelf that reaches under its ring needs no turn.
-        Some(if log.contains(corner) {
-            Curve::bends(&[start, Point::new(start.x, log.y)])
-        } else {
-            Curve::bends(&[start, corner, end])
-        })
+    /// The area of its texts and its log. In a row, it includes the ring.
+    pub(super) fn band(&self) -> Rect {
+        if self.ruler.is_none() {
+            return self.bounds();
+        }
+        let optional = [self.vote, self.log, self.ruler].into_iter().flatten();
+        optional.fold(self.title.union(self.status), Rect::union).inset(-space::SNUG, -space::HAIR)
     }
 
     /// The part of the log's area that a site's tag leaves.
