@@ -227,7 +227,7 @@ pub(crate) fn frames(figures: &[Figure], layout: Layout) -> String {
     }
     let in_page: Vec<usize> =
         figures.iter().flat_map(|figure| items.frame(figure.key_picture(layout)).1).collect();
-    let mut items = items.into_list();
+    let mut items: Vec<String> = items.into_list().iter().map(|item| compact(item)).collect();
     for number in in_page {
         items[number].clear();
     }

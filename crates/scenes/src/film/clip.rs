@@ -209,16 +209,10 @@ impl Clip {
     }
 }
 
-/// The markup of an item without what a figure does not show: its owner, empty texts and unpainted boxes.
+/// The markup of an item in a still figure.
 #[doc(hidden)]
 pub fn visible_markup(item: &Item) -> String {
-    let is_visible = |shape: &Shape| match &shape.form {
-        Form::Text { text, .. } => !text.is_empty(),
-        _ => shape.fill != Paint::None || shape.stroke.0 != Paint::None,
-    };
-    let mut item = item.clone();
-    item.owner = None;
-    item.shapes.retain(is_visible);
+    let mut item = visible(item);
     // Measured from their first shape, all figures and records of a kind have the same markup, which compresses well.
     if item.shapes.iter().filter(|shape| shape.opacity > 0.0).count() > 1 {
         let origin = item.shapes[0].form.origin();
@@ -226,6 +220,18 @@ pub fn visible_markup(item: &Item) -> String {
         item.shapes.iter_mut().for_each(|shape| shape.form.shift(-origin.x, -origin.y));
     }
     svg::markup(&item)
+}
+
+/// An item without what a figure does not show: its owner, empty texts and unpainted boxes.
+pub(crate) fn visible(item: &Item) -> Item {
+    let is_visible = |shape: &Shape| match &shape.form {
+        Form::Text { text, .. } => !text.is_empty(),
+        _ => shape.fill != Paint::None || shape.stroke.0 != Paint::None,
+    };
+    let mut item = item.clone();
+    item.owner = None;
+    item.shapes.retain(is_visible);
+    item
 }
 
 /// A frame as an SVG `viewBox`, and the numbers of its items in an [`Items`] table.

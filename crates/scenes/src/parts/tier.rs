@@ -203,7 +203,7 @@ pub(crate) fn next_box(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &Partiti
     let (inner, width) = boxes_area(scene, canvas, row, area);
     let last = canvas.remote.last().map(|segment| segment.area);
     let next = Rect { x: last.map_or(inner.x, |last| last.right() + space::SNUG), w: width, ..inner };
-    last.filter(|_| next.right() > inner.right()).unwrap_or(next)
+    if next.right() > inner.right() { last.unwrap_or(next) } else { next }
 }
 
 /// The store's figure and shelf, and below them its name, state and slot.

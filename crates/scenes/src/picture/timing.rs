@@ -18,9 +18,9 @@ pub const fn motion_millis(beat: &Beat) -> f64 {
         Kind::Crash if loses_records(beat) => 2600.0,
         // Their change has several steps, which follow a message.
         Kind::Truncate => 3000.0,
-        Kind::Commit | Kind::Leader | Kind::Ballot => 2200.0,
-        Kind::Fence | Kind::Isr => 1800.0,
-        Kind::Crash => 1500.0,
+        Kind::Commit | Kind::Ballot => 2200.0,
+        Kind::Leader | Kind::Isr => 1800.0,
+        Kind::Crash => 1400.0,
         Kind::Wait | Kind::Idle | Kind::Replicate | Kind::Reject | Kind::PreVote | Kind::ReadCheck => 2000.0,
         Kind::Start | Kind::Pause | Kind::Resume | Kind::Cut | Kind::Heal | Kind::Send => 800.0,
         Kind::Action | Kind::Other | Kind::Acknowledge | Kind::Read => 1200.0,
@@ -60,6 +60,8 @@ pub const fn hold_millis(beat: &Beat) -> f64 {
     match beat.kind {
         _ if states_result(beat) => 1900.0,
         Kind::Idle => 100.0,
+        // Their labels can be read for half of their motion, and a failover should not drag.
+        Kind::Crash | Kind::Fence => 1100.0,
         kind if kind.is_traffic() => 900.0,
         Kind::Wait | Kind::Send => 900.0,
         _ => 1500.0,

@@ -30,7 +30,9 @@ pub fn thumbnail(journey: &Journey, stage: journey::Picture) -> Picture {
         let square = Rect::around(Point::new(LOG / 2.0 - 1.0, y + height / 2.0), height, height);
         let is_large = height > TYPE + 2.0;
         shapes.extend(broker.shapes(square, TYPE));
-        shapes.extend(broker.crown(square).filter(|_| is_large));
+        if is_large {
+            shapes.extend(broker.crown(square));
+        }
         for place in (0..2 + u64::from(has_it)).filter(|place| offset.0 + place >= 2) {
             let area = Rect::new(LOG + PITCH * place as f64, y, CELL, height);
             shapes.extend(record_body(area, fill, is_committed || place < 2));

@@ -3,8 +3,9 @@
 use super::channel::{Channel, keyframes};
 use super::template::{self, HOLE};
 use crate::Item;
-use crate::clip::{Items, visible_markup};
+use crate::clip::{Items, visible};
 use crate::geometry::Point;
+use crate::svg;
 use serde::Serialize;
 use std::rc::Rc;
 
@@ -36,7 +37,7 @@ impl Recorder {
     pub(super) fn new(first: usize, item: Item) -> Recorder {
         let Item { shift, opacity, .. } = item;
         let item = at_rest(item);
-        let markup = visible_markup(&item).into();
+        let markup = svg::markup(&visible(&item)).into();
         Recorder { first, item, samples: vec![Sample { shift, opacity, markup }] }
     }
 
@@ -51,7 +52,7 @@ impl Recorder {
         let mut markup = Rc::clone(&self.samples[self.samples.len() - 1].markup);
         if item.shapes != self.item.shapes || item.title != self.item.title {
             let item = at_rest(item);
-            let changed = visible_markup(&item);
+            let changed = svg::markup(&visible(&item));
             if !template::is_alike(&markup, &changed) {
                 return Err(Box::new(Item { shift, opacity, ..item }));
             }

@@ -356,7 +356,8 @@ impl Layout {
         let margin = if self.viewport.is_narrow { space::HAIR } else { space::NORMAL };
         let mut inner = body;
         let title = inner.cut_top(self.row_title_height()).inset(margin, 0.0);
-        let ruler = Some(inner.cut_top(self.ruler_height())).filter(|_| self.has_ruler());
+        let line = inner.cut_top(self.ruler_height());
+        let ruler = self.has_ruler().then_some(line);
         let shelf = inner.cut_top(self.shelf_height());
         let mut records = shelf.inset(padding, padding);
         // The sign of earlier records is in front of the first.

@@ -180,7 +180,9 @@ fn records(
     for offset in ruler.columns.offsets() {
         let area = ruler.cell(offset);
         canvas.cells.push(Cell { replica, offset, area });
-        if let Some(line) = numbers.filter(|_| offset <= copy.log.end) {
+        if let Some(line) = numbers
+            && offset <= copy.log.end
+        {
             let size = canvas.fonts.small;
             let at = Point::new(area.middle().x, line.middle().y - 1.0);
             let number = Shape::text(at, fit_number(&offset.to_string(), area.w, size), size, Paint::Quiet);

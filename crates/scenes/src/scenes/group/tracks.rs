@@ -191,7 +191,10 @@ impl Tracks for GroupTracks {
 
     /// To the right of the producer's wire, below its disc. Members have their words in their slots.
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
-        let Some((producer, disc)) = self.producer.filter(|_| !canvas.narrow) else { return Vec::new() };
+        if canvas.narrow {
+            return Vec::new();
+        }
+        let Some((producer, disc)) = self.producer else { return Vec::new() };
         let Some(member) = self.members.first() else { return Vec::new() };
         if ![trip.from, trip.to].contains(&producer.into()) {
             return Vec::new();

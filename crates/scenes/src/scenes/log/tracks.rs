@@ -182,7 +182,10 @@ impl Tracks for LogTracks {
 
     /// Above the wire's lower end, or else beyond either end.
     fn label_areas(&self, canvas: &Canvas<'_>, trip: Trip) -> Vec<LabelArea> {
-        let Some(wire) = self.wire(canvas, trip, None).filter(|_| !canvas.narrow) else { return Vec::new() };
+        if canvas.narrow {
+            return Vec::new();
+        }
+        let Some(wire) = self.wire(canvas, trip, None) else { return Vec::new() };
         let focus = wire.end();
         let in_log = wire.at(0.0);
         let clearance = PARCEL_WIDTH / 2.0 + space::TIGHT;

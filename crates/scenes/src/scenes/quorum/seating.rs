@@ -86,12 +86,12 @@ pub(super) fn arrange<'a>(scene: &Scene<'a, '_>, count: usize) -> Option<(Canvas
     let canvas = Canvas::new(scene, Viewport::of(scene.stage).content_height().min(max_height));
     let fonts = canvas.fonts;
     let plan = |size| Plan { size, fonts, has_log };
-    let mut sizes = SIZES.into_iter().filter(|_| !canvas.narrow);
+    let sizes: &[Size] = if canvas.narrow { &[] } else { &SIZES };
     let min_flank = fonts.small * if has_sites { MIN_TAGGED_FLANK } else { MIN_FLANK };
-    let seating = sizes.find_map(|size| plan(size).circle(canvas.area, count)).or_else(|| {
+    let seating = sizes.iter().find_map(|size| plan(*size).circle(canvas.area, count)).or_else(|| {
         let size = |ring| Size { ring, name: fonts.name, status: fonts.text, ..SIZES[2] };
-        let mut rings = STACKED_RINGS.into_iter().filter(|_| count == 3);
-        rings.find_map(|ring| plan(size(ring)).stacked_triangle(canvas.area, min_flank))
+        let rings: &[f64] = if count == 3 { &STACKED_RINGS } else { &[] };
+        rings.iter().find_map(|ring| plan(size(*ring)).stacked_triangle(canvas.area, min_flank))
     })?;
     Some((canvas, seating))
 }

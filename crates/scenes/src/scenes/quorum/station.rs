@@ -120,7 +120,10 @@ impl Station {
         }
         // A glow is painted over it.
         canvas.add(format!("dial {}", voter.id), ground::GLOW, Some(voter.id), shapes);
-        let Some(deadline) = voter.deadline(scene).filter(|_| voter.has_begun(scene)) else { return };
+        if !voter.has_begun(scene) {
+            return;
+        }
+        let Some(deadline) = voter.deadline(scene) else { return };
         let size = canvas.fonts.small;
         let mut text = time_left(deadline.since(scene.time));
         // The wording does not depend on the digits, or it would flicker while they run.

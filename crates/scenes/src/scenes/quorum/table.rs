@@ -35,7 +35,7 @@ const MAX_TALLY_HEIGHT: f64 = 38.0;
 pub(super) fn draw<'a>(scene: &Scene<'a, '_>, mut voters: Vec<Voter<'_>>) -> Canvas<'a> {
     let votes = Votes::of(scene, &voters);
     // Wide rows have room for both the logs and the tallies.
-    let agreement = Agreement::of(scene, &voters).filter(|_| scene.is_narrow());
+    let agreement = if scene.is_narrow() { Agreement::of(scene, &voters) } else { None };
     let sides = sides::sort(scene, &mut voters);
     let split = sides.as_ref().map(|sides| sides.smaller.len());
     let (mut canvas, plan) = plan::arrange(scene, voters.len(), split);
