@@ -115,7 +115,8 @@ impl Site<'_> {
         let name = topic.name();
         let stem = folder(lang) + &name;
         let page = topic.page(lang).map_err(|error| format!("{stem}: {error}"))?;
-        let mut files = Files::from([(format!("{stem}.html"), document::write(self, &page).into_string())]);
+        let html = compact::share_shapes(&document::write(self, &page).into_string());
+        let mut files = Files::from([(format!("{stem}.html"), html)]);
         if !page.body.figures.is_empty() {
             let frames =
                 |layout| (format!("{stem}.{layout}.json"), figure::frames(&page.body.figures, layout));

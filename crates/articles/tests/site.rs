@@ -101,10 +101,17 @@ fn complete_frames_of(page: &str) -> Value {
         let numbers = key_items(&frames["figures"][index][0]);
         assert_eq!(numbers.len(), items.len(), "{page}: figure {} does not show its last frame", index + 1);
         for (number, item) in numbers.into_iter().zip(items) {
-            frames["items"][number] = item.into();
+            frames["items"][number] = with_shared_shapes(&SITE[page], item).into();
         }
     }
     frames
+}
+
+/// An item with the shapes that it takes from its page.
+fn with_shared_shapes(html: &str, item: &str) -> String {
+    let Some(id) = between(item, "<use href=#", " />").next() else { return item.to_owned() };
+    let start = format!("<g id={id}>");
+    item.replace(&format!("<use href=#{id} />"), only(html, &start, "</g>"))
 }
 
 /// The size with gzip.

@@ -2,6 +2,7 @@
 //!
 //! The build draws the last frame of each beat, and the [keyframes](crate::keyframes) of the motion between them.
 
+use crate::geometry::{Point, Rect};
 use crate::keyframes::Footage;
 use crate::{
     AnnotatedStage, Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history,
@@ -22,6 +23,8 @@ use std::collections::BTreeMap;
 
 /// The time between two frames of a motion, in milliseconds.
 pub const FRAME_MILLIS: f64 = 20.0;
+/// In a still figure, a box of this height is drawn at whole pixels.
+const MIN_ROUNDED_HEIGHT: f64 = 12.0;
 
 /// Everything that is needed to compute a [`Clip`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -213,11 +216,22 @@ impl Clip {
 #[doc(hidden)]
 pub fn visible_markup(item: &Item) -> String {
     let mut item = visible(item);
+    let whole = |at: Point| Point::new(at.x.round(), at.y.round());
     // Measured from their first shape, all figures and records of a kind have the same markup, which compresses well.
     if item.shapes.iter().filter(|shape| shape.opacity > 0.0).count() > 1 {
         let origin = item.shapes[0].form.origin();
-        item.shift = item.shift.by(origin.x, origin.y);
-        item.shapes.iter_mut().for_each(|shape| shape.form.shift(-origin.x, -origin.y));
+        item.shift = whole(item.shift.by(origin.x, origin.y));
+        item.shapes.iter_mut().for_each(|shape| shape.form.place(|at| at.by(-origin.x, -origin.y)));
+    }
+    // Only the small parts of a figure need fractions of a pixel.
+    for shape in &mut item.shapes {
+        match &mut shape.form {
+            Form::Box(area, _) if area.h >= MIN_ROUNDED_HEIGHT => {
+                *area = Rect::new(area.x.round(), area.y.round(), area.w.round(), area.h.round());
+            }
+            form @ (Form::Curve(_) | Form::Text { .. }) => form.place(whole),
+            _ => {}
+        }
     }
     svg::markup(&item)
 }

@@ -266,10 +266,14 @@ impl Form {
         }
     }
 
-    pub(crate) fn shift(&mut self, dx: f64, dy: f64) {
-        let shift = |at: &mut Point| *at = at.by(dx, dy);
+    /// Moves each point that places it.
+    pub(crate) fn place(&mut self, moved: impl Fn(Point) -> Point) {
+        let shift = |at: &mut Point| *at = moved(*at);
         match self {
-            Form::Box(area, _) => *area = Rect { x: area.x + dx, y: area.y + dy, ..*area },
+            Form::Box(area, _) => {
+                let Point { x, y } = moved(area.at(0.0, 0.0));
+                *area = Rect { x, y, ..*area };
+            }
             Form::Curve(Curve::Smooth(points)) => points.iter_mut().for_each(shift),
             Form::Curve(Curve::Bends(points)) => points.iter_mut().for_each(shift),
             Form::Arc(at, ..)
