@@ -225,7 +225,9 @@ impl Figure {
         };
         let share = if text.len() > 1 { 0.4 } else { 0.5 };
         let size = (face.w * share).round().max(min_font);
-        let fits = size + 3.0 <= face.h && bold_width_of(&text, size) + 4.0 <= face.w;
+        // A pentagon is narrower than its square.
+        let margin = if self.kind == Kind::ZooKeeper { 4.0 } else { 2.0 };
+        let fits = size + 3.0 <= face.h && bold_width_of(&text, size) + margin <= face.w;
         let (.., ink) = self.paints();
         Shape::text(face.middle(), if fits { text } else { String::new() }, size, ink).bold().centred()
     }

@@ -174,6 +174,15 @@ fn every_broker_of_a_large_cluster_is_on_screen_in_every_room() {
 }
 
 #[test]
+fn every_tile_has_its_number_on_its_figure() {
+    let history = cluster(Mode::KRaft, 1, "brokers 64; topic orders partitions 64 replicas 3");
+    let picture = still(&history, DESKTOP, Viewer::default());
+    let figures = picture.items.iter().filter(|item| item.key.starts_with("figure broker"));
+    let numbers: Vec<&str> = figures.flat_map(|item| item.texts()).map(|(text, _)| text).collect();
+    assert_eq!(numbers, Vec::from_iter((1..=64).map(|number| number.to_string())));
+}
+
+#[test]
 fn zookeeper_servers_are_not_called_controllers() {
     let picture = still(&cluster(Mode::ZooKeeper, 1, SMALL), DESKTOP, Viewer::default());
     assert_shows(&picture, &["ZooKeeper 3", "/controller: broker ", "controller"]);
