@@ -51,7 +51,7 @@ impl Picture {
             matched[place] = true;
             start = place + 1;
             let last = &self.items[place];
-            items.push(last.towards(next, t, other.width));
+            items.push(if last == next { next.clone() } else { last.towards(next, t, other.width) });
         }
         let unmatched = self.items.iter().zip(matched).filter(|(_, matched)| !matched);
         items.extend(unmatched.map(|(item, _)| item.clone().faded(1.0 - gone)));

@@ -116,7 +116,7 @@ pub fn markup(item: &Item) -> String {
         let _ = write!(text, " transform=\"translate({})\"", pair(item.shift));
     }
     if item.opacity < 1.0 {
-        let _ = write!(text, " opacity=\"{}\"", (item.opacity * 50.0).round() / 50.0);
+        let _ = write!(text, " opacity=\"{}\"", opacity(item.opacity));
     }
     if let Some(owner) = item.owner {
         let _ = write!(text, " data-node=\"{owner}\"");
@@ -170,27 +170,31 @@ fn write_shape(out: &mut String, shape: &Shape) {
             let weight = if *bold { " font-weight=\"650\"" } else { "" };
             write!(
                 out,
-                "<text x=\"{}\" y=\"{}\" font-size=\"{size}\"{anchor}{weight}",
+                "<text x=\"{}\" y=\"{}\" font-size=\"{}\"{anchor}{weight}",
                 short(at.x),
-                short(at.y + (size * 0.35).round())
+                short(at.y + (size * 0.35).round()),
+                hundredths(*size)
             )
         }
     };
-    let _ = write!(out, " class=\"f-{}", name(shape.fill));
-    let _ = match shape.stroke {
-        (Paint::None, _) => write!(out, "\""),
-        (paint, width) => write!(out, " s-{}\" stroke-width=\"{}\"", name(paint), hundredths(width)),
-    };
+    out.extend([" class=\"f-", name(shape.fill)]);
+    match shape.stroke {
+        (Paint::None, _) => out.push('"'),
+        (paint, width) => {
+            out.extend([" s-", name(paint)]);
+            let _ = write!(out, "\" stroke-width=\"{}\"", hundredths(width));
+        }
+    }
     if !shape.dashes.is_empty() {
-        let _ = write!(out, " stroke-dasharray=\"{}\"", shape.dashes);
+        out.extend([" stroke-dasharray=\"", shape.dashes, "\""]);
     }
     if shape.opacity < 1.0 {
-        let _ = write!(out, " opacity=\"{}\"", (shape.opacity * 50.0).round() / 50.0);
+        let _ = write!(out, " opacity=\"{}\"", opacity(shape.opacity));
     }
-    let _ = match &shape.form {
-        Form::Text { text, .. } => write!(out, ">{}</text>", html_text(text)),
-        _ => write!(out, "/>"),
-    };
+    match &shape.form {
+        Form::Text { text, .. } => out.extend([">", &html_text(text), "</text>"]),
+        _ => out.push_str("/>"),
+    }
 }
 
 /// The path data of a curve. Bends are rounded.
@@ -234,40 +238,73 @@ fn squares(corner: Point, pitch: f64, columns: u32, places: std::ops::Range<u32>
         if outline.is_empty() {
             return format!("M{0}h{1}v{1}h-{1}z", pair(at), short(side));
         }
-        let points: Vec<String> = outline.iter().map(|(x, y)| pair(at.by(x * side, y * side))).collect();
+        let points: Vec<String> =
+            outline.iter().map(|(x, y)| pair(at.by(x * side, y * side)).to_string()).collect();
         format!("M{}z", points.join(" "))
     };
     places.map(square).collect()
 }
 
-/// A number with at most one decimal. Integers print much faster than floats.
-fn short(value: f64) -> Tenths {
-    Tenths((value * 10.0).round() as i64)
+/// A number with at most one decimal.
+fn short(value: f64) -> Hundredths {
+    Hundredths(((value * 10.0).round() as i64).saturating_mul(10))
 }
 
-fn hundredths(value: f64) -> f64 {
-    (value * 100.0).round() / 100.0
+/// A number with at most two decimals.
+fn hundredths(value: f64) -> Hundredths {
+    Hundredths((value * 100.0).round() as i64)
 }
 
-struct Tenths(i64);
+/// An opacity in steps that are too small to see, so that a slow fade changes the markup less often.
+fn opacity(value: f64) -> Hundredths {
+    Hundredths((value * 50.0).round() as i64 * 2)
+}
 
-impl Display for Tenths {
+/// Digits are written much faster than a float.
+struct Hundredths(i64);
+
+impl Display for Hundredths {
     fn fmt(&self, out: &mut Formatter<'_>) -> std::fmt::Result {
+        let mut text = [0; 24];
+        let mut start = text.len();
+        let mut prepend = |byte: u8| {
+            start -= 1;
+            text[start] = byte;
+        };
+        let digit = |number: u64| b'0' + (number % 10) as u8;
+        let mut rest = self.0.unsigned_abs();
+        if !rest.is_multiple_of(10) {
+            prepend(digit(rest));
+        }
+        if !rest.is_multiple_of(100) {
+            prepend(digit(rest / 10));
+            prepend(b'.');
+        }
+        rest /= 100;
+        prepend(digit(rest));
+        while rest >= 10 {
+            rest /= 10;
+            prepend(digit(rest));
+        }
         if self.0 < 0 {
-            out.write_char('-')?;
+            prepend(b'-');
         }
-        (self.0.unsigned_abs() / 10).fmt(out)?;
-        let rest = self.0.unsigned_abs() % 10;
-        if rest > 0 {
-            out.write_char('.')?;
-            rest.fmt(out)?;
-        }
-        Ok(())
+        out.write_str(str::from_utf8(&text[start..]).map_err(|_| std::fmt::Error)?)
     }
 }
 
-fn pair(point: Point) -> String {
-    format!("{} {}", short(point.x), short(point.y))
+const fn pair(point: Point) -> Pair {
+    Pair(point)
+}
+
+struct Pair(Point);
+
+impl Display for Pair {
+    fn fmt(&self, out: &mut Formatter<'_>) -> std::fmt::Result {
+        short(self.0.x).fmt(out)?;
+        out.write_char(' ')?;
+        short(self.0.y).fmt(out)
+    }
 }
 
 const fn name(paint: Paint) -> &'static str {
@@ -313,6 +350,13 @@ const fn name(paint: Paint) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_number_is_written_like_a_float() {
+        for number in (-1200..1200).chain([123_456_700]) {
+            assert_eq!(Hundredths(number).to_string(), (number as f64 / 100.0).to_string());
+        }
+    }
 
     fn square(pitch: f64, shape: &Shape) -> String {
         squares(Point::default(), pitch, 1, 0..1, shape)
