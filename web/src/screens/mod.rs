@@ -28,6 +28,8 @@ pub mod learn;
 mod link;
 pub mod overrides;
 pub mod plan;
+#[cfg(test)]
+mod playback_tests;
 pub mod practice;
 pub mod records;
 #[cfg(test)]

@@ -263,6 +263,11 @@ impl Plans {
         self.store_place(cx);
     }
 
+    #[cfg(test)]
+    pub(super) fn rehearsed_frames(&self) -> Vec<&kraftscope_messages::demonstration::Frame> {
+        self.rehearsal.frames().collect()
+    }
+
     fn store_place(&mut self, cx: &Context<'_>) {
         let Some(current) = cx.model.cue_index().zip(place::cue_place(cx.model)) else { return };
         if self.stored_place.as_ref() != Some(&current)
