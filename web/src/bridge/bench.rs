@@ -76,7 +76,7 @@ fn big_stage(store: &Rc<Store>) -> JsValue {
     let text = format!("{}{clients}----\nuntil ready\nrun 3s\n", TEXT);
     store.dispatch(OpenMsg::Text(text).into());
     let (flights, refused) = store.with(|model| {
-        model.player.playing = true;
+        model.playback.play();
         (model.session.view().flights.len(), model.refusal().is_some())
     });
     if refused {

@@ -43,7 +43,6 @@ use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::Explanation;
 use crate::i18n::sentence;
-use crate::model::experiment::Driver;
 use crate::model::{ActMsg, Model, Msg, PageMsg, RunMsg, StepSize, TimeMsg, WhyMsg};
 use crate::platform::js::set;
 use crate::platform::window;
@@ -100,16 +99,16 @@ fn number(value: &JsValue, default: f64) -> f64 {
 
 /// Dispatches a message. Returns null, or the error message if it was rejected.
 fn send(store: &Rc<Store>, msg: impl Into<Msg>) -> JsValue {
-    store.with(|model| model.notice = None);
+    store.with(Model::dismiss_notice);
     store.dispatch_now(msg.into());
     store.with(|model| model.refusal().map_or(JsValue::NULL, JsValue::from))
 }
 
 /// Makes a call after which playback has no stops, until the user takes over.
 fn as_program(store: &Store, call: impl FnOnce() -> JsValue) -> JsValue {
-    store.with(|model| model.experiment.driver = Driver::Call);
+    store.with(|model| model.experiment.begin_call());
     let result = call();
-    store.with(|model| model.experiment.driver = Driver::Program);
+    store.with(|model| model.experiment.end_call());
     result
 }
 
@@ -146,13 +145,13 @@ fn run(object: &Object, store: &Rc<Store>) {
     define(object, "claim", store, |store, a, _| send(store, ClaimMsg::Open(text(&a))));
     define(object, "play", store, |store, _, _| as_program(store, || send(store, TimeMsg::Play)));
     define(object, "pause", store, |store, _, _| send(store, TimeMsg::Pause));
-    define(object, "playing", store, |store, _, _| store.model().player.playing.into());
+    define(object, "playing", store, |store, _, _| store.model().playback.is_playing().into());
 }
 
 fn travel(object: &Object, store: &Rc<Store>) {
     let times = |store: &Rc<Store>, n: JsValue, go: fn(&mut Model) -> bool| {
         store.with(|model| {
-            model.player.playing = false;
+            model.playback.pause();
             for _ in 0..number(&n, 1.0) as u64 {
                 if !go(model) {
                     break;

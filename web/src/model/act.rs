@@ -1,6 +1,6 @@
 //! The user's actions on the cluster. Every input method produces the same actions, and each can be undone.
 
-use super::experiment::Scope;
+use super::experiment::{self, Scope};
 use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, Popup};
 use crate::i18n::caption::ActionGroup;
@@ -67,7 +67,7 @@ impl Model {
         let past = self.session.past();
         self.apply(msg);
         if is_first_screen && self.session.past() != past {
-            self.end_steady_writes();
+            experiment::end_steady_writes(self);
         }
         vec![Effect::Save]
     }
@@ -78,7 +78,7 @@ impl Model {
                 let past = self.session.past();
                 self.apply(*fault);
                 if self.session.past() != past {
-                    self.follow_with_record(partition);
+                    experiment::follow_with_record(self, partition);
                 }
             }
             ActMsg::CrashBeforeCommit(consumer) => self.crash_before_commit(consumer),
@@ -98,7 +98,7 @@ impl Model {
                 Err(error) => self.carry_out(line.trim(), error),
             },
             ActMsg::Undo => self.undo(),
-            ActMsg::LastStop => self.return_to_last_stop(),
+            ActMsg::LastStop => experiment::return_to_last_stop(self),
             ActMsg::Remove(number) => {
                 let impossible = self.session.remove(number);
                 self.changed_past(impossible);
@@ -132,7 +132,7 @@ impl Model {
         self.act(&[Action::Crash(controller, Loss::Nothing)]);
         // A live cluster does not wait, and a refusal or a fork has its own notice.
         if !self.is_live() && self.notice.as_ref().is_none_or(|notice| notice.key == "notice.done") {
-            self.pause_after_move();
+            experiment::pause_after_move(self);
             self.notify(Notice::good("notice.election", Vec::new()).with_button("notice.undo", ActMsg::Undo));
         }
     }
@@ -177,11 +177,11 @@ impl Model {
                 self.show_action(before);
                 // The quiet shell has no other cue that the run needs to be playing.
                 if self.is_quiet() && !self.presentation.is_on {
-                    self.player.playing = true;
+                    self.playback.play();
                 } else {
                     self.notify(notice(done.kept, vec![("action", line)]));
                 }
-                self.record_move(position, actions);
+                experiment::on_move(self, position, actions);
                 self.explain_delayed_close(actions);
                 self.explain_unknown_partitions(actions);
                 self.report_gap(gaps);
@@ -193,19 +193,19 @@ impl Model {
     pub(super) fn show_action(&mut self, before: Sim) {
         self.find_key_records();
         let is_send = self.session.log().is_some_and(|log| sending::is_send(log.action));
-        let is_free = self.scope() == Some(Scope::Free);
+        let is_free = experiment::scope(self) == Some(Scope::Free);
         if is_send && is_free && self.moves_by_beats() && !self.session.is_large() {
-            self.reel.show_action(&self.session, before.clone());
+            self.reel.show_action(&self.session, &mut self.playback, before.clone());
             self.reel.show_delivery(&self.session, before, self.beat_finder());
         } else {
-            self.reel.show_action(&self.session, before);
+            self.reel.show_action(&self.session, &mut self.playback, before);
         }
     }
 
     /// Clients ignore a new partition for minutes, so a notice gives the reason and offers the wait.
     fn explain_unknown_partitions(&mut self, actions: &[Action]) {
         if matches!(actions, [Action::Call(_, Command::AddPartitions { .. })])
-            && self.scope() == Some(Scope::Free)
+            && experiment::scope(self) == Some(Scope::Free)
         {
             let span = self.session.genesis().settings.metadata_max_age;
             let notice =
@@ -238,10 +238,12 @@ impl Model {
             Ok(
                 read @ (Line::Run(_) | Line::Step(_) | Line::Seek(_) | Line::Until(..) | Line::Expect(..)),
             ) => {
-                let playing = self.player.playing;
+                let was_playing = self.playback.is_playing();
                 self.session.wait(self.player.time());
                 self.begin_job(Job::Line(Box::new(ScriptRunner::of_line(read)), line.to_owned()));
-                self.player.playing = playing;
+                if was_playing {
+                    self.playback.play();
+                }
             }
             _ if Scenario::parse(&format!("{line}\n----\n")).is_ok() => {
                 self.notify(Notice { bad: true, ..notice_for("notice.line.shape") });

@@ -31,7 +31,7 @@ impl Model {
         }
         let before = self.session.checked_percent();
         let events = self.session.slice_events() / PARTS_PER_SLICE;
-        let is_still = !self.player.playing && !self.reel.stepping;
+        let is_still = self.playback.is_still();
         while self.session.continue_checks(events) && is_still && has_time() {}
         self.session.checked_percent() != before
     }

@@ -1,6 +1,6 @@
 //! The experiments with clients that need the right moment.
 
-use super::experiment::Scope;
+use super::experiment::{self, Scope};
 use super::{Model, Notice};
 use crate::run::sending;
 use kraftscope_core::beats::{Position, Subject};
@@ -54,7 +54,10 @@ impl Model {
         let is_waiting = |view: &ClusterView| {
             view.producers.iter().any(|it| it.id == producer && !it.in_flight.is_empty())
         };
-        if self.scope() != Some(Scope::Free) || self.session.is_large() || !is_waiting(&self.session.view()) {
+        if experiment::scope(self) != Some(Scope::Free)
+            || self.session.is_large()
+            || !is_waiting(&self.session.view())
+        {
             return;
         }
         let limit = self.session.now() + MAX_WRITE_SPAN;
@@ -99,7 +102,7 @@ impl Model {
     /// Injects a fault at its next moment, if necessary after sending `record`. Returns whether there is such a moment.
     fn inject_when(&mut self, record: Option<Action>, fault: TimedFault) -> bool {
         self.close_menu();
-        self.cancel_follow_up();
+        experiment::cancel_follow_up(self);
         if let Some((at, action)) = self.rehearse(fault) {
             self.session.seek(at.event);
             self.follow();
@@ -108,7 +111,7 @@ impl Model {
         }
         let Some(record) = record else { return false };
         self.act(&[record]);
-        self.plan_fault(fault)
+        experiment::plan_fault(self, fault)
     }
 
     /// The next moment for a fault, and its action.

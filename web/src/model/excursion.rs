@@ -7,10 +7,11 @@
 //! last caption. Returning from either restores the origin's beat, clock and cards. An excerpt or a counterexample is
 //! part of its exercise, so it has no origin and ends with a `Pause`.
 
-use super::experiment::{Driver, Experiment};
+use super::experiment::Experiment;
 use super::why::WhyCard;
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::address::Place;
+use crate::run::playback::SuspendedPlayback;
 use crate::run::reel::Reel;
 use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
@@ -79,7 +80,7 @@ pub(crate) struct SuspendedView {
     why: Option<WhyCard>,
     viewpoint: Option<NodeId>,
     time: Time,
-    stop_at: Option<StepId>,
+    playback: SuspendedPlayback,
     has_tools: bool,
     previous: Option<Session>,
 }
@@ -118,8 +119,8 @@ impl Model {
     /// Whether the excursion's ending is on the screen.
     pub fn shows_ending(&self) -> bool {
         self.excursion.as_ref().is_some_and(|excursion| match excursion.ending {
-            Ending::Pause | Ending::Verdict => self.is_at_end() && !self.player.playing,
-            Ending::Outcome => self.is_at_end() && self.player.stop_at.is_none(),
+            Ending::Pause | Ending::Verdict => self.is_at_end() && !self.playback.is_playing(),
+            Ending::Outcome => self.is_at_end() && self.playback.end().is_none(),
         })
     }
 
@@ -133,7 +134,7 @@ impl Model {
             why: self.why.take(),
             viewpoint: self.viewpoint,
             time: self.player.time(),
-            stop_at: self.player.stop_at.take(),
+            playback: self.playback.suspend(),
             has_tools: self.panels.has_tools,
             previous: self.previous.take(),
         };
@@ -147,7 +148,7 @@ impl Model {
         self.session.seek(start.event);
         self.follow();
         self.player.jump(start.time);
-        self.player.stop_at = Some(end);
+        self.playback.limit_to(end);
     }
 
     /// Returns to the origin, if there is one.
@@ -163,11 +164,11 @@ impl Model {
         };
         self.reel = view.reel;
         self.experiment = view.experiment;
-        self.experiment.driver = Driver::User;
+        self.experiment.resume();
         self.why = view.why;
         self.viewpoint = view.viewpoint;
         self.player.jump(view.time);
-        self.player.stop_at = view.stop_at;
+        self.playback.restore(&view.playback);
         self.panels.has_tools = view.has_tools;
         self.previous = view.previous;
         origin.focus.map(Effect::Focus).into_iter().chain([Effect::Save]).collect()
@@ -221,7 +222,7 @@ impl Model {
         let Some(end) = excursion.bounds.end else { return false };
         match (msg, excursion.ending) {
             (TimeMsg::Back, Ending::Outcome) if self.shows_ending() => {
-                self.player.stop_at = Some(end);
+                self.playback.limit_to(end);
                 // Skipping to the outcome plays no beat.
                 if self.reel.shot().is_none() {
                     self.previous_beat();
@@ -230,18 +231,18 @@ impl Model {
             (TimeMsg::Back, Ending::Outcome | Ending::Verdict) if self.is_at_start() => {}
             (TimeMsg::Forward, Ending::Outcome) if self.is_at_end() => self.watched(),
             (TimeMsg::ToEnd, Ending::Outcome) => {
-                self.player.stop_at = Some(end);
+                self.playback.limit_to(end);
                 self.skip();
             }
-            _ => return self.play_until(end, msg),
+            _ => return self.confine_to(end, msg),
         }
         true
     }
 
-    fn play_until(&mut self, end: StepId, msg: &TimeMsg) -> bool {
-        self.player.stop_at = Some(end);
+    fn confine_to(&mut self, end: StepId, msg: &TimeMsg) -> bool {
+        self.playback.limit_to(end);
         let is_over = self.is_at_end();
-        let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.player.playing;
+        let starts = matches!(msg, TimeMsg::Toggle | TimeMsg::Play) && is_over && !self.playback.is_playing();
         match msg {
             TimeMsg::Forward | TimeMsg::ForwardNotable => return is_over,
             TimeMsg::ToEnd => self.session.seek(end),
@@ -249,7 +250,11 @@ impl Model {
             _ => return false,
         }
         self.follow();
-        self.player.playing = starts;
+        if starts {
+            self.playback.play()
+        } else {
+            self.playback.pause()
+        }
         true
     }
 

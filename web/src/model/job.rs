@@ -84,7 +84,7 @@ impl Model {
 
     /// Starts a job.
     pub(crate) fn begin_job(&mut self, job: Job) {
-        self.player.playing = false;
+        self.playback.pause();
         self.job = Some(job);
         for _ in 0..self.sync_slices {
             if !self.go_on() {
@@ -289,7 +289,7 @@ mod tests {
     fn page() -> Model {
         let mut model = Model::sample();
         model.sync_slices = 1;
-        model.player.playing = false;
+        model.playback.pause();
         model
     }
 

@@ -59,7 +59,7 @@ impl Model {
         }
         if next_value(self.session.history().sim(), producer) > value {
             self.follow_record(Track { producer, value, partition });
-            self.player.playing = true;
+            self.playback.play();
         } else if self.refusal().is_none() {
             self.notify(Notice::good("notice.journey.later", Vec::new()));
         }
@@ -89,7 +89,7 @@ impl Model {
         let mut moved = false;
         while followed.trace.go_on(history, slice_events) {
             moved = true;
-            if self.player.playing || !has_time() {
+            if self.playback.is_playing() || !has_time() {
                 break;
             }
         }
@@ -101,15 +101,16 @@ impl Model {
         let Some(journey) = self.followed.as_ref().map(|followed| Rc::clone(followed.journey())) else {
             return;
         };
-        self.player.playing = false;
+        self.playback.pause();
         let Some((first, last)) = journey.moments.first().zip(journey.moments.last()) else { return };
-        if self.player.stop_at.take().is_none() {
+        if self.playback.end().is_some() {
+            self.playback.lift_limit();
+        } else {
             self.show_scene(Subject::Partition(journey.track.partition));
             self.session.seek(StepId(first.event.0.saturating_sub(1)));
             self.follow();
             self.player.loop_range = None;
-            self.player.stop_at = Some(last.event);
-            self.player.playing = true;
+            self.playback.play_until(last.event);
         }
     }
 }
@@ -149,12 +150,12 @@ mod tests {
     #[test]
     fn a_sent_record_is_followed_to_its_consumer_and_then_replayed_as_beats() {
         let mut model = followed();
-        assert!(model.player.playing && !model.panels.dock_open);
+        assert!(model.playback.is_playing() && !model.panels.dock_open);
         play(&mut model, read);
         model.update(TimeMsg::Replay.into());
         assert!(matches!(model.subject(), Subject::Partition(_)));
-        let wall = play(&mut model, |model| !model.player.playing);
-        assert!((8_000..15_100).contains(&wall) && model.player.stop_at.is_none(), "{wall} ms");
+        let wall = play(&mut model, |model| !model.playback.is_playing());
+        assert!((8_000..15_100).contains(&wall) && model.playback.end().is_none(), "{wall} ms");
         model.update(PageMsg::Unfollow.into());
         assert!(model.followed.is_none());
     }

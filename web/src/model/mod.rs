@@ -31,6 +31,7 @@ pub mod opening;
 pub mod page;
 pub mod panels;
 pub mod presentation;
+mod reports;
 pub mod restart;
 pub mod result;
 pub mod run;
@@ -60,6 +61,7 @@ use crate::address::{Explanation, Page, Place};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t};
 use crate::model::coursework::Coursework;
+use crate::run::playback::{Playback, Report};
 use crate::run::player::Player;
 use crate::run::reel::Reel;
 use crate::run::select::Selection;
@@ -99,6 +101,10 @@ pub struct Model {
     pub(crate) previous: Option<Session>,
     /// The user's own run, after a link or an abandoned activity has replaced it.
     own_run: Option<StoredRun>,
+    /// Whether the run is moving, and how far it may go.
+    pub playback: Playback,
+    /// The reports that the screens have yet to fetch.
+    reports_for_screens: Vec<Report>,
     /// The playback clock.
     pub player: Player,
     /// The scene and its beats.
@@ -148,8 +154,8 @@ pub struct Model {
     pub overlay: Option<Overlay>,
     /// The link in the share dialog is on the clipboard.
     pub is_link_copied: bool,
-    /// The current notice.
-    pub notice: Option<Notice>,
+    /// The current notice. Only [`Model::notify`] sets it, together with the next two fields.
+    notice: Option<Notice>,
     /// The remaining display time of the notice in milliseconds, if it fades.
     notice_ms_left: f64,
     /// The notice was raised after the latest dialog had opened.
@@ -196,6 +202,8 @@ impl Model {
             suspended: Vec::new(),
             previous: None,
             own_run: None,
+            playback: Playback::new(),
+            reports_for_screens: Vec::new(),
             player: Player::default(),
             reel: Reel::default(),
             experiment: experiment::Experiment::default(),
@@ -250,7 +258,7 @@ impl Model {
 
     fn playing(genesis: Genesis, lang: Lang, theme: Theme) -> Model {
         let mut model = Model::new(built_in(genesis), lang, theme);
-        model.player.playing = true;
+        model.playback.play();
         model
     }
 
@@ -262,6 +270,7 @@ impl Model {
     /// Applies a message and returns the effects for the browser to perform.
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
+        self.playback.report(Report::Interrupted);
         if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
             self.close_menu();
         }
@@ -298,7 +307,7 @@ impl Model {
         effects.extend(closes_page.then_some(Effect::Save));
         effects.append(&mut self.outbox);
         self.open_wanted_explanation();
-        (self.activity.hooks().on_moved)(self);
+        self.report_move();
         effects.extend(self.judge());
         effects
     }
@@ -365,6 +374,21 @@ impl Model {
         Vec::new()
     }
 
+    /// The current notice.
+    pub const fn notice(&self) -> Option<&Notice> {
+        self.notice.as_ref()
+    }
+
+    /// Removes the notice.
+    pub fn dismiss_notice(&mut self) {
+        self.notice = None;
+    }
+
+    /// Removes and returns the notice, if it meets this condition.
+    pub fn take_notice_if(&mut self, condition: impl FnOnce(&Notice) -> bool) -> Option<Notice> {
+        self.notice.take_if(|notice| condition(notice))
+    }
+
     /// Shows a notice.
     pub fn notify(&mut self, notice: Notice) {
         // Native tests draw no notices, so this is where they find a missing argument.
@@ -387,11 +411,10 @@ impl Model {
         if self.dialog_error().is_some() { None } else { self.notice.clone() }
     }
 
-    /// Updates the clock after a manual seek, and clears the selection if its target does not exist at the new
-    /// position.
+    /// Updates the clock and discards the beats, after the cursor has been moved by hand or the run has changed.
     pub fn follow(&mut self) {
         self.player.jump(self.session.now());
-        self.reel.clear();
+        self.reel.clear(&mut self.playback);
         self.filter.reset_if_cut(&self.session);
     }
 }

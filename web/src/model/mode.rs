@@ -87,7 +87,7 @@ impl Model {
             self.words(|words| without.iter().map(|(action, why)| left_out(words, action, why)).collect());
         self.conversion = Some(conversion);
         self.notify(self.news(mode, &without, no_groups));
-        self.player.playing = true;
+        self.playback.play();
     }
 
     /// The notice that names the new mode and the actions that did not apply.

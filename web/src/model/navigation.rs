@@ -106,7 +106,7 @@ impl Model {
     fn show_welcome(&mut self) {
         self.reel.subject = welcome::subject();
         self.welcome = true;
-        self.player.playing = true;
+        self.playback.play();
     }
 
     /// Whether a first visit has done nothing to its cluster, which is then not worth keeping.
@@ -118,7 +118,7 @@ impl Model {
     pub(super) fn forget_welcome(&mut self) {
         if self.is_untouched_welcome() {
             self.session = built_in(sandbox_genesis());
-            self.reel.clear();
+            self.reel.clear(&mut self.playback);
             self.player.jump(self.session.now());
         }
     }
@@ -153,7 +153,9 @@ impl Model {
         self.page = Some(page);
         self.overlay = None;
         self.notice = None;
-        self.player.playing &= self.session.follows();
+        if !self.session.follows() {
+            self.playback.pause();
+        }
         effects.extend((!is_edit).then_some(Effect::ShowHeading));
         effects.push(Effect::Save);
         effects
@@ -191,8 +193,9 @@ impl Model {
             self.show_scene(Subject::Cluster);
         }
         // A run with actions stays at the moment that the user left.
-        self.player.playing |=
-            is_elsewhere && !self.is_live() && self.session.shown_interventions().is_empty();
+        if is_elsewhere && !self.is_live() && self.session.shown_interventions().is_empty() {
+            self.playback.play();
+        }
         vec![Effect::Save]
     }
 }
@@ -252,7 +255,7 @@ mod tests {
         model.send(ActMsg::Line("crash broker-3".into()));
         let attempt = model.text();
         go(&mut model, "teach");
-        assert!(!model.player.playing);
+        assert!(!model.playback.is_playing());
         go(&mut model, "challenge=02-another-leader");
         assert_eq!((&model.page, model.text()), (&None, attempt));
     }

@@ -6,6 +6,7 @@
 
 use crate::address::{Page, Place};
 use crate::i18n::caption::{self, Caption};
+use crate::model::experiment;
 use crate::model::{Effect, Model, Notice, PageMsg, Sheet, Tab, TimeMsg};
 use kraftscope_messages::demonstration::Demonstration;
 use std::rc::Rc;
@@ -161,7 +162,9 @@ impl Model {
             PresentMsg::Vote(number) => self.update_page(PageMsg::SelectBroker(number)),
             PresentMsg::Black => {
                 self.presentation.lecture.black = !self.presentation.lecture.black;
-                self.player.playing &= !self.presentation.lecture.black;
+                if self.presentation.lecture.black {
+                    self.playback.pause();
+                }
                 Vec::new()
             }
             PresentMsg::Text => {
@@ -223,7 +226,7 @@ impl Model {
     /// The caption of a stop before a timeout. The usual one would tell the audience what is about to happen.
     pub(crate) fn question_for_room(&self) -> Caption {
         let question = self.words(|words| caption::from_key(words, "prompt.ask", &[], &[]));
-        Caption { why: self.records_at_stake().unwrap_or(question.why), ..question }
+        Caption { why: experiment::records_at_stake(self).unwrap_or(question.why), ..question }
     }
 
     /// The index of the cue that is being presented.
@@ -248,7 +251,7 @@ impl Model {
     pub(crate) fn end_class(&mut self) {
         if let Some(plan) = self.presentation.plan.take() {
             self.page = Some(Page::Plan(plan.address));
-            self.player.playing = false;
+            self.playback.pause();
         }
     }
 
@@ -275,7 +278,7 @@ impl Model {
         self.job = None;
         self.notice = None;
         self.selected = None;
-        self.player.playing = false;
+        self.playback.pause();
         open_cue(self, cue, at_end);
     }
 }

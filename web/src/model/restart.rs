@@ -130,7 +130,7 @@ impl Model {
         self.show(session, "notice.new-run");
         self.show_scene(scene);
         self.act(&[Action::Start(newcomer)]);
-        self.player.playing = true;
+        self.playback.play();
         self.notify(notice.with_way_back());
         Some(())
     }

@@ -1,6 +1,6 @@
 //! The result on the screen. Its verdict is the caption, and its form can take the place of the scene.
 
-use super::experiment::PromptButton;
+use super::experiment::{self, PromptButton};
 use super::why::BUTTON;
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, TimeMsg, WhyMsg};
 use crate::i18n::tr;
@@ -21,7 +21,7 @@ impl Model {
 
     /// Whether its form is on the stage. An excursion ends with it, unless its sequence is open.
     pub fn shows_form(&self) -> bool {
-        let is_wanted = self.experiment.wants_form.unwrap_or(self.origin().is_some());
+        let is_wanted = self.experiment.wants_form().unwrap_or(self.origin().is_some());
         is_wanted && self.offers_form()
     }
 
@@ -39,7 +39,7 @@ impl Model {
 
     /// The copies of the first record that the result of an experiment names as harmed.
     pub(super) fn harmed_record(&self) -> Vec<Hit> {
-        let first = || Some(self.experiment_report()?.runs.first()?.sheet.harms.first()?.records.first()?.1);
+        let first = || Some(experiment::report(self)?.runs.first()?.sheet.harms.first()?.records.first()?.1);
         let copies =
             first().into_iter().flat_map(|record| RecordCopy::all(self.session.history().sim(), record));
         copies.map(|copy| Hit::Record(copy.partition, copy.broker, copy.offset)).collect()
@@ -75,12 +75,12 @@ impl Model {
             }
             // A remote has no key for *Why?*, so the form is one more step.
             Msg::Present(PresentMsg::Advance(TimeMsg::Forward))
-                if is_own && !self.is_guided() && self.experiment.wants_form.is_none() =>
+                if is_own && !self.is_guided() && self.experiment.wants_form().is_none() =>
             {
                 true
             }
             Msg::Page(PageMsg::Scene(_)) if self.shows_form() => {
-                self.experiment.wants_form = Some(false);
+                self.experiment.choose_form(false);
                 return None;
             }
             _ => return None,
@@ -88,7 +88,7 @@ impl Model {
         if !self.offers_form() {
             return None;
         }
-        self.experiment.wants_form = Some(is_open);
+        self.experiment.choose_form(is_open);
         self.why = None;
         self.notice = None;
         self.panels.sheet = None;

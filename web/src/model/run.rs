@@ -6,6 +6,7 @@ use super::navigation::sandbox_genesis;
 use super::restart::Restart;
 use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
+use crate::model::experiment;
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Inapplicable;
@@ -239,7 +240,8 @@ impl Model {
         self.on_act(ActMsg::Line("crash rack:a".into()));
         let is_hit =
             |row: &&PartitionView| row.leader.is_some_and(|leader| self.health(leader) == Health::Down);
-        self.follow_with_record(
+        experiment::follow_with_record(
+            self,
             view.partitions.iter().find(is_hit).map(|row| row.partition).unwrap_or_default(),
         );
         self.notify(Notice::good("notice.racks", Vec::new()).with_way_back());
@@ -253,8 +255,7 @@ impl Model {
         let actions = self.session.interventions().iter().map(|done| done.event.0);
         self.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
         self.follow();
-        self.player.stop_at = Some(end);
-        self.player.playing = true;
+        self.playback.play_until(end);
     }
 
     /// Starts a run from this genesis and advances it until the cluster is up and running.
@@ -264,7 +265,7 @@ impl Model {
             Ok(session) => {
                 self.show(session, "notice.new-run");
                 self.show_scene(Subject::Cluster);
-                self.player.playing = true;
+                self.playback.play();
                 self.report_gap(0);
             }
             Err(what) => self.notify(Notice::refusal(what)),
@@ -320,7 +321,7 @@ impl Model {
         let mode = crate::i18n::tr(self.lang, &format!("mode.{}", genesis.mode.name()));
         let args = vec![("seed", genesis.seed.to_string()), ("mode", mode)];
         self.replace_session(session);
-        self.player.playing = false;
+        self.playback.pause();
         self.player.loop_range = None;
         self.overlay = self.overlay.take().filter(|overlay| matches!(overlay, Overlay::Search));
         self.notify(Notice::good(notice_key, args).with_way_back());
@@ -350,8 +351,8 @@ impl Model {
         self.experiment = super::experiment::Experiment::default();
         self.zoom = None;
         self.welcome = false;
-        self.reel.clear();
-        self.player.stop_at = None;
+        self.reel.clear(&mut self.playback);
+        self.playback.change_run();
         self.why = None;
     }
 }

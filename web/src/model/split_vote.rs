@@ -4,6 +4,7 @@
 //! on a copy of the cluster, a little later each time, until the vote really splits.
 
 use super::{ActMsg, Model, Notice};
+use crate::model::experiment;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, StepId};
@@ -66,9 +67,9 @@ impl Model {
         {
             self.session.seek(shot.beat.to.event);
             self.follow();
-            self.reel.show_action(&self.session, before);
+            self.reel.show_action(&self.session, &mut self.playback, before);
         }
-        self.pause_after_move();
+        experiment::pause_after_move(self);
         self.notify(Notice::good("touch.split", Vec::new()).with_button("notice.undo", ActMsg::Undo));
     }
 }

@@ -1,6 +1,6 @@
 //! The playback controls: play, step, seek and wait for a condition.
 
-use super::experiment::Prompt;
+use super::experiment::{self, Prompt};
 use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, StepSize};
 use crate::run::player::Pace;
@@ -62,7 +62,7 @@ impl Model {
         // On a phone, any notice but Undo has the caption's place, so it gives way to the next caption.
         let is_step = matches!(msg, TimeMsg::Toggle | TimeMsg::Forward | TimeMsg::Back);
         if is_step {
-            self.take_control();
+            self.experiment.take_control();
         }
         if is_step && self.panels.width == super::WidthClass::Narrow {
             self.notice.take_if(|notice| notice.key != "notice.done");
@@ -75,9 +75,9 @@ impl Model {
 
     pub(crate) fn on_time(&mut self, msg: TimeMsg) -> Vec<Effect> {
         match msg {
-            TimeMsg::Toggle => self.player.playing = !self.player.playing,
-            TimeMsg::Play => self.player.playing = true,
-            TimeMsg::Pause => self.player.playing = false,
+            TimeMsg::Toggle => self.playback.toggle(),
+            TimeMsg::Play => self.playback.play(),
+            TimeMsg::Pause => self.playback.pause(),
             TimeMsg::Forward => self.forward(),
             TimeMsg::Back if self.step == StepSize::Beat => self.previous_beat(),
             TimeMsg::Back => self.hold(|model| {
@@ -122,11 +122,11 @@ impl Model {
                     self.session.seek_time(from);
                     self.follow();
                     self.player.jump(from);
-                    self.player.playing = true;
+                    self.playback.play();
                 }
             }
         }
-        if self.player.playing { Vec::new() } else { vec![Effect::Save] }
+        if self.playback.is_playing() { Vec::new() } else { vec![Effect::Save] }
     }
 
     /// Goes to a row of the list of events, which the Why card then explains.
@@ -152,13 +152,12 @@ impl Model {
         self.session.seek(began);
         self.session.wait(start_time);
         self.follow();
-        self.player.stop_at = Some(end);
-        self.player.playing = true;
+        self.playback.play_until(end);
     }
 
     /// Goes to the end of the script that is playing.
     pub(crate) fn skip(&mut self) {
-        let Some(end) = self.player.stop_at else { return };
+        let Some(end) = self.playback.end() else { return };
         self.session.seek(end);
         self.follow();
         (self.activity.hooks().on_skipped)(self, end);
@@ -167,22 +166,20 @@ impl Model {
 
     /// Ends the playback of a script.
     pub(crate) fn watched(&mut self) {
-        self.player.stop_at = None;
-        self.player.playing = false;
-        (self.activity.hooks().on_watched)(self);
+        self.playback.finish();
+        self.deliver_reports();
     }
 
     /// Pauses at once, even in the middle of a beat. A live cluster keeps running for its clients.
     pub(crate) fn freeze(&mut self) {
         if !self.session.follows() {
-            self.player.playing = false;
-            self.reel.stepping = false;
+            self.playback.interrupt();
         }
     }
 
     /// Pauses, moves the cursor and updates the clock to match.
     pub(crate) fn hold(&mut self, travel: impl FnOnce(&mut Model)) {
-        self.player.playing = false;
+        self.playback.pause();
         travel(self);
         self.follow();
     }
@@ -191,8 +188,8 @@ impl Model {
         if self.step == StepSize::Beat {
             return self.next_beat();
         }
-        self.player.playing = false;
-        self.reel.clear();
+        self.playback.pause();
+        self.reel.clear(&mut self.playback);
         match self.step {
             // Animate the message's arrival. A second press, or having nothing left to animate, ends the step
             // immediately.
@@ -228,7 +225,8 @@ impl Model {
     /// Runs until the condition holds, and plays the beat of that event.
     pub(super) fn skip_until(&mut self, condition: &str) {
         let start = self.session.event();
-        let resumes = self.was_stopped_here() && matches!(self.prompt(), Some(Prompt::UncleanElection(_)));
+        let resumes = self.playback.resumes_at(self.position())
+            && matches!(experiment::prompt(self), Some(Prompt::UncleanElection(_)));
         self.overlay = None;
         self.update_time(TimeMsg::Until(condition.to_owned()));
         if self.job.is_some() {
@@ -244,7 +242,9 @@ impl Model {
         self.follow();
         self.player.jump(time);
         self.next_beat();
-        self.player.playing = skip.resumes;
+        if skip.resumes {
+            self.playback.play();
+        }
     }
 
     /// Finishes a wait, because the condition holds or the limit was reached.
@@ -262,10 +262,19 @@ impl Model {
         }
     }
 
+    /// Whether the picture is moving, or about to.
+    pub fn is_moving(&self) -> bool {
+        !self.playback.is_still() || self.player.is_gliding()
+    }
+
+    /// Whether the clock advances, through playback or a step of one event.
+    fn clock_moves(&self) -> bool {
+        self.playback.is_playing() || self.player.is_gliding()
+    }
+
     /// Whether the model changes as time passes, without any message.
     pub fn is_in_motion(&self) -> bool {
-        self.player.moves()
-            || self.reel.stepping
+        self.is_moving()
             || self.reel.recall.is_some()
             || self.lacks_latest_beat()
             || self.job.is_some()
@@ -287,14 +296,14 @@ impl Model {
     }
 
     pub(crate) fn pass_run(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
-        self.player.measure(wall);
+        self.player.measure(wall, self.playback.is_playing());
         if self.job.is_none() && self.plays_beats() {
             return self.pass_beats(wall, go_on);
         }
-        if !self.player.moves() || self.job.is_some() {
+        if !self.clock_moves() || self.job.is_some() {
             return false;
         }
-        self.reel.clear();
+        self.reel.clear(&mut self.playback);
         let adaptive = !matches!(self.player.pace, Pace::Constant(_));
         let before = self.session.event();
         let mut left = Some(wall);
@@ -308,11 +317,11 @@ impl Model {
                 if self.session.is_news() {
                     self.player.notice();
                 }
-                if self.player.stop_at.is_some_and(|end| self.session.event() >= end) {
+                if self.playback.end().is_some_and(|end| self.session.event() >= end) {
                     self.session.arrive();
                     self.watched();
                 }
-                if left.is_some() && !(go_on() && self.player.moves()) {
+                if left.is_some() && !(go_on() && self.clock_moves()) {
                     left = None;
                 }
             }
@@ -324,7 +333,7 @@ impl Model {
             self.player.jump(from);
         }
         self.session.arrive();
-        (self.activity.hooks().on_moved)(self);
+        self.report_move();
         self.session.event() != before
     }
 }

@@ -158,7 +158,7 @@ impl Model {
         if !self.permissions().look_ahead {
             return Some(self.session.event());
         }
-        self.player.stop_at.or(self.session.is_fed().then(|| self.session.end()))
+        self.playback.end().or(self.session.is_fed().then(|| self.session.end()))
     }
 
     /// Whether there is a future to search.
@@ -191,7 +191,7 @@ impl Model {
 
     fn find_out(&mut self) {
         let Some((node, &difference)) = self.viewpoint.zip(self.differences().first()) else { return };
-        self.reel.stepping = false;
+        self.playback.interrupt();
         let copy = Replay::after(self.session.history(), self.session.event());
         let search =
             Lookahead { node, difference, start: copy.sim().now(), copy, slices: 0, is_found: false };
@@ -237,7 +237,7 @@ impl Model {
 
     /// Moves the cursor towards the moment that was found.
     fn approach(&mut self, search: &Lookahead, events: u64) -> Option<Discovery> {
-        self.reel.clear();
+        self.reel.clear(&mut self.playback);
         for _ in 0..events {
             if self.session.event() >= search.copy.event() || !self.session.roll() {
                 self.session.arrive();

@@ -35,12 +35,14 @@ impl Model {
         }
         if let Some(time) = self.reel.advance(&mut self.session, playback.millis, || true) {
             self.player.jump(time);
+            if !self.reel.is_moving() {
+                self.playback.end_step();
+            }
         }
         let motion = self.reel.shot().map_or(0.0, |shot| Timing::of(&shot.beat).motion);
         self.reel.hold((playback.millis - motion).max(0.0));
         self.session.arrive();
-        self.player.playing = playback.is_playing;
-        self.reel.stepping &= playback.is_playing;
+        if playback.is_playing { self.playback.play() } else { self.playback.interrupt() }
     }
 }
 

@@ -8,7 +8,6 @@
 //! The clock is pure: given the elapsed wall time and the upcoming events, it returns whether the next event is due.
 //! Invariant: its time never passes the next event and never falls behind the last one.
 
-use kraftscope_core::id::StepId;
 use kraftscope_core::time::{Span, Time};
 
 /// The wall milliseconds that a message takes between two nodes, at speed 1.
@@ -92,14 +91,10 @@ pub struct Outlook {
 /// The playback clock.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Player {
-    /// Whether the run is playing.
-    pub playing: bool,
     /// The playback pace.
     pub pace: Pace,
     /// The time range to loop over.
     pub loop_range: Option<(Time, Time)>,
-    /// Pause when this event is reached.
-    pub stop_at: Option<StepId>,
     /// Whether playback stops in the user's experiments.
     pub has_stops: bool,
     /// Whether the user prefers reduced motion, so that a beat shows its last frame at once.
@@ -126,10 +121,8 @@ struct Measure {
 impl Default for Player {
     fn default() -> Player {
         Player {
-            playing: false,
             pace: Pace::Beats(1.0),
             loop_range: None,
-            stop_at: None,
             has_stops: true,
             reduces_motion: false,
             at: 0.0,
@@ -146,9 +139,9 @@ impl Player {
         Time(self.at as u64)
     }
 
-    /// Whether time is advancing, through playback or a single step.
-    pub const fn moves(&self) -> bool {
-        self.playing || self.gliding
+    /// Whether a single step is on its way to the next event.
+    pub const fn is_gliding(&self) -> bool {
+        self.gliding
     }
 
     /// Jumps to the time of an event, ending any step in progress.
@@ -158,12 +151,12 @@ impl Player {
     }
 
     /// Updates the speed measurement after a frame.
-    pub fn measure(&mut self, wall: f64) {
+    pub fn measure(&mut self, wall: f64, is_playing: bool) {
         let Pace::Constant(factor) = self.pace else {
             self.measure = Measure::default();
             return;
         };
-        if !self.playing || self.measure.wall == 0.0 || self.at < self.measure.from {
+        if !is_playing || self.measure.wall == 0.0 || self.at < self.measure.from {
             self.measure = Measure { wall: f64::MIN_POSITIVE, from: self.at, reached: self.measure.reached };
             return;
         }
@@ -175,9 +168,9 @@ impl Player {
         }
     }
 
-    /// The speed factor that the machine achieves, if it cannot keep up with the chosen one.
+    /// The speed factor that the machine achieved when the run last played, if it cannot keep up with the chosen one.
     pub fn reached(&self) -> Option<f64> {
-        if self.playing && matches!(self.pace, Pace::Constant(_)) { self.measure.reached } else { None }
+        if matches!(self.pace, Pace::Constant(_)) { self.measure.reached } else { None }
     }
 
     /// Resets the speed-up because something notable happened.
@@ -199,9 +192,6 @@ impl Player {
         let wall = wall.clamp(0.0, MAX_FRAME_MS);
         self.at = self.at.max(ahead.now.0 as f64);
         let next = ahead.next?.0 as f64;
-        if !self.moves() {
-            return None;
-        }
         let rate = self.rate(ahead);
         let needed = (next - self.at).max(0.0) / rate;
         let needed = if needed.is_finite() { needed } else { 0.0 };
@@ -252,7 +242,7 @@ mod tests {
     };
 
     fn playing(pace: Pace) -> Player {
-        let mut player = Player { playing: true, pace, ..Player::default() };
+        let mut player = Player { pace, ..Player::default() };
         player.jump(HOP.now);
         player
     }
@@ -282,8 +272,7 @@ mod tests {
         let mut second = |factor: u64| {
             for _ in 0..=100 {
                 player.jump(Time(player.time().0 + factor * 10_000));
-                player.playing = true;
-                player.measure(10.0);
+                player.measure(10.0, true);
             }
             player.reached()
         };
@@ -326,15 +315,13 @@ mod tests {
     }
 
     #[test]
-    fn a_paused_clock_moves_only_when_a_step_glides_to_the_next_event() {
+    fn a_step_glides_to_the_next_event() {
         let mut player = Player::default();
         player.jump(HOP.now);
-        assert_eq!(player.advance(16.0, &HOP), None);
-        assert_eq!(player.time(), HOP.now);
         assert!(player.glide());
         assert!(!player.glide(), "a second step finishes the first at once");
         assert!((wall_until_due(&mut player, &HOP) - 220.0).abs() < 1.0);
-        assert!(!player.moves());
+        assert!(!player.is_gliding());
     }
 
     #[test]

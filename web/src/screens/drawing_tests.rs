@@ -27,7 +27,7 @@ fn open_run(text: &str) -> Model {
 fn assert_at_drawing(model: &Model) {
     assert_eq!(model.session.drawn_start().map(|start| start.event), Some(model.session.event()));
     assert_eq!(model.scene_name().as_deref(), Some("partition:orders-0"));
-    assert!(!model.player.playing && model.caption().is_none());
+    assert!(!model.playback.is_playing() && model.caption().is_none());
     assert!(model.session.latest_notable(model.subject()).is_none());
 }
 
@@ -40,10 +40,7 @@ fn a_file_a_link_and_a_reload_open_at_the_drawn_state_without_a_notice() {
         reloaded.restore_view(None);
         for model in [file, link, reloaded] {
             assert_at_drawing(&model);
-            assert_eq!(
-                (model.notice.as_ref().map(|notice| notice.key), model.session.action_count()),
-                (None, 0)
-            );
+            assert_eq!((model.notice().map(|notice| notice.key), model.session.action_count()), (None, 0));
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::activities::what_if::{WhatIfMsg, what_if_offers};
 use crate::i18n::Lang;
 use crate::input::keys::{self, Press};
 use crate::input::menu;
+use crate::model::experiment;
 use crate::model::{ActMsg, Model, Msg, PageMsg, PresentMsg, StepSize, Theme, TimeMsg, ViewpointMsg};
 use crate::run::player::Pace;
 use crate::view::app::narration;
@@ -142,7 +143,7 @@ impl Sequence {
             21 => self.pick(&["Home", "End"]).and_then(|key| self.key(key, false)),
             22 | 23 => self.pick(&["w", "s", "i", "b", "+", "f"]).and_then(|key| self.key(key, false)),
             24..26 => self.pick(&["Escape", "Escape", "Backspace"]).and_then(|key| self.key(key, false)),
-            26..30 => Some(self.pick(&self.page.model.prompt_buttons())?.msg),
+            26..30 => Some(self.pick(&experiment::prompt_buttons(&self.page.model))?.msg),
             30..35 if is_lesson => {
                 let answer = LessonMsg::Answer(self.rng.below(2) as usize);
                 let buttons = [answer, LessonMsg::Run, LessonMsg::Next, LessonMsg::Skip, LessonMsg::Solve];
@@ -185,19 +186,19 @@ impl Sequence {
     /// Adds a line if anything but the time has changed, or in any case after an input.
     fn record(&mut self, input: &str) {
         let model = &self.page.model;
-        let buttons = Vec::from_iter(model.prompt_buttons().into_iter().map(|button| button.id));
+        let buttons = Vec::from_iter(experiment::prompt_buttons(model).into_iter().map(|button| button.id));
         let line = format!(
             "playing {} stepping {} until {:?} cue {:?} {buttons:?} {}",
-            model.player.playing,
-            model.reel.stepping,
-            model.player.stop_at,
+            model.playback.is_playing(),
+            model.playback.is_stepping(),
+            model.playback.end(),
             model.cue_index(),
             narration(model, None).sentence
         );
         if line != self.last_line || !input.is_empty() {
             let at = model.position();
             writeln!(self.transcript, "{input:.60} | {} {} {line}", at.event.0, at.time.0).unwrap();
-            self.prompts += usize::from(model.prompt().is_some());
+            self.prompts += usize::from(experiment::prompt(model).is_some());
             self.last_line = line;
         }
     }
@@ -231,7 +232,8 @@ impl Sequence {
         for _ in 0..FRAMES_TO_REST {
             self.frame();
         }
-        let state = |model: &Model| (model.position(), model.player.playing, model.reel.stepping);
+        let state =
+            |model: &Model| (model.position(), model.playback.is_playing(), model.playback.is_stepping());
         let (at, ..) = state(&self.page.model);
         self.frame();
         assert_eq!(state(&self.page.model), (at, false, false), "{name}");

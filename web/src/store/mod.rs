@@ -439,7 +439,7 @@ impl Store {
             self.has_unsaved_changes.set(true);
         }
         let is_late = clock() - wall > BUSY_FRAME || self.model().session.is_large();
-        let is_busy = is_late && self.model().player.playing && self.model().plays_beats();
+        let is_busy = is_late && self.model().playback.is_playing() && self.model().plays_beats();
         if is_deferred || ((changed || has_news) && !is_busy) {
             self.redraw();
         } else {

@@ -34,7 +34,7 @@ impl Store {
         if !self.has_unsaved_changes.get() || !self.keeps_run() {
             return;
         }
-        let pause = if self.model.borrow().player.playing { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
+        let pause = if self.model.borrow().playback.is_playing() { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
         self.next_save_time.set(wall + pause);
         let (text, outcome) = self.save_state();
         self.router.keep(&text, self.model().view_name());

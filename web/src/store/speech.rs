@@ -34,7 +34,7 @@ impl Store {
 
 fn reading(model: &Model) -> Reading {
     let card = if model.page.is_none() { model.profile().card } else { None };
-    let playback = match (model.player.playing, model.plays_beats()) {
+    let playback = match (model.playback.is_playing(), model.plays_beats()) {
         (false, _) => Playback::Paused,
         (true, true) => Playback::Beats,
         (true, false) => Playback::Events,
@@ -51,7 +51,7 @@ fn reading(model: &Model) -> Reading {
         step: model.reel.shot().map_or(model.session.event(), |shot| shot.beat.to.event),
         action_count: model.session.interventions().len(),
         playback,
-        is_stepping: model.reel.stepping && model.reel.is_moving(),
+        is_stepping: model.playback.is_stepping() && model.reel.is_moving(),
         is_untouched: !focus::has_user_acted(),
     }
 }

@@ -152,7 +152,7 @@ fn restore(lang: Lang, theme: Theme) -> Opening {
         // An activity can resume only on its whole run.
         if model.job.is_some() {
             model.work(|| true);
-            model.notice = None;
+            model.dismiss_notice();
             model.report_unplayed();
         }
     }

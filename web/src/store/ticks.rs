@@ -2,6 +2,7 @@
 
 use super::Store;
 use crate::model::Model;
+use crate::model::experiment;
 use crate::platform::frame::{Layout, Tick};
 use crate::platform::{clock, dom};
 use kraftscope_scenes::Snapshot;
@@ -15,7 +16,7 @@ impl Store {
     /// are slow.
     pub(super) fn choose_layout(&self, model: &Model, is_copying: bool) -> Layout {
         let age = self.layout_age.get() + 1;
-        let layout = if !(model.session.is_large() && model.player.playing && model.plays_beats()) {
+        let layout = if !(model.session.is_large() && model.playback.is_playing() && model.plays_beats()) {
             Layout::Exact
         } else if age >= FRAMES_PER_LAYOUT && !is_copying {
             Layout::Renewed
@@ -37,10 +38,10 @@ impl Store {
         let tick = Tick {
             time: model.player.time(),
             view,
-            shot: if model.is_between_beats() { None } else { model.reel.shot().cloned() },
+            shot: if experiment::is_between_beats(&model) { None } else { model.reel.shot().cloned() },
             countdowns,
             machines,
-            playing: model.player.moves() || model.reel.stepping,
+            playing: model.is_moving(),
             layout: Layout::Exact,
             reduced_motion: dom::prefers_reduced_motion(),
             wall,

@@ -25,6 +25,7 @@ use crate::activities::{demonstration, exercise, lesson, live, what_if};
 use crate::address::Page;
 use crate::i18n::words::Words;
 use crate::i18n::{actions, sentence, tr};
+use crate::model::experiment;
 use crate::model::{Model, PageMsg, Tab};
 use crate::platform;
 use crate::run::select::Ask;
@@ -327,7 +328,7 @@ impl App {
         html! {
             <>
                 <div class="narration" data-testid="lab-strip">
-                    { controls(model.lang, Controls { playing: model.player.playing, enabled }, &self.send) }
+                    { controls(model.lang, Controls { playing: model.playback.is_playing(), enabled }, &self.send) }
                     <div class="narration-words" tabindex="0">{ for model.shown_caption().or_else(|| exercise::moment_caption(model)).as_ref().map(caption) }</div>
                 </div>
                 { self.messages(model) }
@@ -366,7 +367,7 @@ impl App {
         let props = PanelProps {
             lang: model.lang,
             view: session.view(),
-            paused: !model.player.playing,
+            paused: !model.playback.is_playing(),
             selected: model.selected,
             stored: StoredMetadata::of(session.history().sim(), &session.view(), model.selected),
             settings: super::inspector::settings::in_effect(
@@ -398,8 +399,8 @@ pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
     if let Some(caption) = compare::caption(model).or_else(|| demonstration::caption(model)) {
         return caption.into();
     }
-    if let Some(caption) = model.prompt_caption() {
-        return Narration { prompt: Some(model.prompt_buttons()), ..caption.into() };
+    if let Some(caption) = experiment::prompt_caption(model) {
+        return Narration { prompt: Some(experiment::prompt_buttons(model)), ..caption.into() };
     }
     let caption = match model.shown_caption().or_else(|| exercise::moment_caption(model)) {
         Some(caption) => caption,

@@ -37,7 +37,7 @@ pub fn journey(model: &Model, send: &Dispatcher) -> Html {
         names: model.session.names(),
         journey: Rc::clone(followed.journey()),
         event: reached(followed.journey(), model.session.event()),
-        replaying: model.player.stop_at.is_some(),
+        replaying: model.playback.end().is_some(),
         send: send.clone(),
     };
     memo(strip, props)

@@ -193,7 +193,7 @@ mod tests {
         ] {
             model.send(ActMsg::Line("run 1s".into()));
             model.send(ActMsg::Line(line.into()));
-            assert_eq!(model.notice.as_ref().expect("a notice").args[0].1, format!("{label}."));
+            assert_eq!(model.notice().expect("a notice").args[0].1, format!("{label}."));
             assert_eq!(flags(&model).iter().rfind(|flag| flag.is_action).expect("a mark").label, label);
         }
         assert_eq!(flags(&model).iter().filter(|flag| flag.is_action).count(), 3);

@@ -8,6 +8,7 @@ use crate::activities::lesson::pointing;
 use crate::activities::{demonstration, live};
 use crate::i18n::{t, tr};
 use crate::model::Model;
+use crate::model::experiment;
 use crate::platform::frame::Frames;
 use crate::run::select::Ask;
 use crate::run::session::Session;
@@ -46,7 +47,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
         return html! {
             <div class={classes!("compare", (!beside.has_writes()).then_some("is-unplayed"))}>
                 <section class="stage" aria-label={label} data-testid="stage"><Scene ..shown /></section>
-                <ChartView chart={beside.chart(model.lang, &model.player)} time={model.player.time()}
+                <ChartView chart={beside.chart(model.lang, &model.player, &model.playback)} time={model.player.time()}
                     frames={frames.clone()} is_projected={model.presentation.is_on} {on} />
             </div>
         };
@@ -124,7 +125,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         decision: if std::ptr::eq(session, &model.session) { model.highlighted_decision() } else { None },
         settings: crate::input::menu::setting::changeable(model),
         withholds_losses: model.profile().has_open_question,
-        hides_routine: model.is_between_beats()
+        hides_routine: experiment::is_between_beats(model)
             || demonstration::is_still(model)
             || (is_premise && model.subject() == Subject::Cluster),
         hides_keys: model.profile().hides_keys,

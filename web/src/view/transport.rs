@@ -20,7 +20,7 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     let session = &model.session;
     let enabled =
         [session.event() > session.first_event(), true, session.next_due().is_some() || session.follows()];
-    let buttons = (lang, Controls { playing: model.player.playing, enabled }, send.clone());
+    let buttons = (lang, Controls { playing: model.playback.is_playing(), enabled }, send.clone());
     // A prompt needs the room, and its buttons must not move when the notice fades.
     let notice =
         model.page_notice().filter(|notice| narration.prompt.is_none() || notice.key != "notice.done");
@@ -31,8 +31,12 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
         checked: session.checked_percent(),
         send: send.clone(),
     };
-    let time_props =
-        TimeProps { lang, pace: model.player.pace, reached: model.player.reached(), send: send.clone() };
+    let time_props = TimeProps {
+        lang,
+        pace: model.player.pace,
+        reached: model.player.reached().filter(|_| model.playback.is_playing()),
+        send: send.clone(),
+    };
     html! {
         <div class="transport">
             { memo(|(lang, state, send)| controls(*lang, *state, send), buttons) }

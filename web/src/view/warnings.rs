@@ -46,7 +46,7 @@ impl Warnings {
             event: session.event(),
             clock: platform::clock(),
         };
-        if !model.player.playing || self.stamp.is_none_or(|stamp| !stamp.is_valid_at(now)) {
+        if !model.playback.is_playing() || self.stamp.is_none_or(|stamp| !stamp.is_valid_at(now)) {
             self.lines = Rc::new(model.words(|words| why::stuck(session, words)));
             self.stamp = Some(now);
         }

@@ -21,7 +21,7 @@ pub(super) fn welcome(model: &Model, send: &Dispatcher) -> Html {
         .map(|suggestion| (model.words(|words| suggestion.label(words)), suggestion.action()));
     html! {
         <section class="narration is-welcome" data-testid="welcome" aria-label={tr(lang, "welcome.label")}>
-            { controls(lang, Controls { playing: model.player.playing, enabled: [true; 3] }, send) }
+            { controls(lang, Controls { playing: model.playback.is_playing(), enabled: [true; 3] }, send) }
             <div class="narration-words">{ caption(&model.shown_caption().unwrap_or_else(|| model.still_caption())) }</div>
             <div class="turn">
                 { for suggestion.map(|(text, action)| html! {

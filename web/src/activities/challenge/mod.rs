@@ -12,7 +12,7 @@ use crate::address::Place;
 use crate::i18n::caption::distinct;
 use crate::model::activity::{Act, Activity, Explain, Hooks, Permissions, Profile, Status};
 use crate::model::coursework::homework::Work;
-use crate::model::experiment::Scope;
+use crate::model::experiment::{self, Scope};
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Model, Msg, Notice, PresentMsg, TimeMsg, coursework};
@@ -324,10 +324,10 @@ fn start_attempt(model: &mut Model, definition: Level, words: Challenge) {
     let goals = attempt.definition.goals.clone();
     model.enter(attempt, session);
     model.show_fitting_scene(&goals);
-    model.notice = None;
+    model.dismiss_notice();
     model.follow();
     model.judge();
-    model.player.playing = true;
+    model.playback.play();
 }
 
 fn show_solution(model: &mut Model) {
@@ -347,14 +347,14 @@ fn show_solution(model: &mut Model) {
 
 /// Re-evaluates the challenge's goals. Returns what to store if they have just been reached.
 fn check_challenge(model: &mut Model) -> Option<Effect> {
-    let watching = model.player.stop_at.is_some();
+    let watching = model.playback.end().is_some();
     let now = model.session.now();
-    let stops_at_result = model.stops_at_result();
+    let stops_at_result = experiment::stops_at_result(model);
     if let Some(attempt) = model.activity.get_mut::<ChallengeState>()
         && attempt.settle_until.is_some_and(|until| now >= until)
     {
         attempt.settle_until = None;
-        model.player.playing = false;
+        model.playback.pause();
     }
     let open = |attempt: &&mut ChallengeState| attempt.solved.is_none() && !watching && !attempt.waits();
     let attempt = model.activity.get_mut::<ChallengeState>().filter(open)?;
@@ -374,7 +374,7 @@ fn check_challenge(model: &mut Model) -> Option<Effect> {
         homework.solve(&attempt.begins, history);
     }
     attempt.solved = Some(attempt.actions);
-    attempt.settle_until = (model.player.playing && !stops_at_result).then_some(now + SETTLING);
+    attempt.settle_until = (model.playback.is_playing() && !stops_at_result).then_some(now + SETTLING);
     let record = attempt.record();
     if !attempt.shown {
         let script = Some(Answer::script_of(&attempt.begins, history).join("\n"));
@@ -405,7 +405,7 @@ fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
     }
     match model.activity.get::<ChallengeState>() {
         Some(attempt) if back && (attempt.shown || attempt.actions > 0) => ChallengeMsg::Again.apply(model),
-        Some(_) if !back && model.player.stop_at.is_some() => model.update_time(TimeMsg::Forward),
+        Some(_) if !back && model.playback.end().is_some() => model.update_time(TimeMsg::Forward),
         Some(attempt) if !back && attempt.solved.is_none() && !attempt.shown => {
             let effects = ChallengeMsg::Solve.apply(model);
             model.next_beat();
@@ -418,7 +418,7 @@ fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
 /// The processes that were acted on, once the challenge is solved.
 fn causes(model: &Model) -> Vec<Hit> {
     let solved = model.activity.get::<ChallengeState>().filter(|attempt| attempt.solved.is_some());
-    let (Some(attempt), None) = (solved, model.player.stop_at) else { return Vec::new() };
+    let (Some(attempt), None) = (solved, model.playback.end()) else { return Vec::new() };
     let nodes = attempt.begins.own(model.session.history()).iter().flat_map(|done| done.action.nodes());
     distinct(nodes).into_iter().map(Hit::Node).collect()
 }

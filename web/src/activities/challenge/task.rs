@@ -164,7 +164,7 @@ impl ActivityMsg for TaskMsg {
                 }
             }
             TaskMsg::Enter(who) => {
-                model.notice.take_if(|notice| notice.key == NAME_REQUIRED);
+                model.take_notice_if(|notice| notice.key == NAME_REQUIRED);
                 if let Some(homework) = task_state(model) {
                     homework.who = who;
                 }
@@ -241,7 +241,11 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
     start_attempt(model, hidden(&task.level), words);
     let Some(attempt) = model.activity.get_mut::<ChallengeState>() else { return Ok(()) };
     let homework = TaskState::of(task);
-    model.player.playing = homework.question().is_none();
+    if homework.question().is_none() {
+        model.playback.play()
+    } else {
+        model.playback.pause()
+    }
     attempt.homework = Some(homework);
     translate_challenge(model);
     Ok(())
@@ -343,7 +347,7 @@ mod tests {
     #[test]
     fn a_students_answers_and_run_are_graded_as_solved() {
         let mut model = student();
-        assert!(homework(&model).question().is_none() && model.player.playing);
+        assert!(homework(&model).question().is_none() && model.playback.is_playing());
         assert_eq!(homework(&model).replies[0], Reply::Chose(1), "the first answer counts");
         model.send(ActMsg::Line("crash broker-1".into()));
         model.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
@@ -409,9 +413,9 @@ mod tests {
     fn a_required_name_is_requested_until_it_is_entered() {
         let mut model = student();
         model.update(TaskMsg::HandIn(String::new()).into());
-        assert!(model.notice.is_some());
+        assert!(model.notice().is_some());
         model.update(TaskMsg::Enter("An".into()).into());
-        assert_eq!(model.notice, None);
+        assert_eq!(model.notice(), None);
     }
 
     /// The lecturer has the task open and grades its answers.

@@ -97,8 +97,8 @@ fn open_claim(model: &mut Model, name: &str) -> Result<(), OpenError> {
     let history = open_run(&case).map_err(OpenError::Invalid)?;
     model.enter(open, Session::of(history));
     model.show_fitting_scene(&[]);
-    model.player.playing = false;
-    model.notice = None;
+    model.playback.pause();
+    model.dismiss_notice();
     model.follow();
     Ok(())
 }
@@ -145,7 +145,7 @@ mod tests {
             let mut model = Model::sample();
             open(&mut model, run.name);
             assert_eq!(shown(&model), Some(run.name));
-            assert!(!model.player.playing && model.shows_left(), "{}", run.name);
+            assert!(!model.playback.is_playing() && model.shows_left(), "{}", run.name);
         }
     }
 

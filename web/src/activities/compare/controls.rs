@@ -27,7 +27,7 @@ pub(super) fn on_time(model: &mut Model, msg: TimeMsg) -> Vec<Effect> {
     let Some(compare) = model.activity.get_mut::<Compare>() else { return Vec::new() };
     match msg {
         TimeMsg::ToStart | TimeMsg::ToEnd => {
-            model.player.playing = false;
+            model.playback.pause();
             playback::go_to(model, if msg == TimeMsg::ToEnd { Cursor::RESULT } else { Cursor::default() });
             return vec![Effect::Save];
         }

@@ -99,7 +99,8 @@ fn show_end(model: &mut Model, variant: usize) {
 fn show_last(model: &mut Model, fits: impl Fn(&Beat) -> bool) -> Option<()> {
     let story = story(model)?;
     let step = story.steps.iter().rfind(|step| fits(&step.beat))?;
-    let time = model.reel.show_last(&mut model.session, vec![Rc::new(step.beat.clone())], None);
+    let time =
+        model.reel.show_last(&mut model.session, &mut model.playback, vec![Rc::new(step.beat.clone())], None);
     fold(model, step);
     model.session.wait(time);
     model.player.jump(time);
@@ -133,7 +134,7 @@ pub(super) fn start_next(model: &mut Model) -> Next {
             return Next::Started;
         }
         compare.detail = None;
-        if model.player.playing {
+        if model.playback.is_playing() {
             return Next::End;
         }
     }
@@ -177,7 +178,7 @@ pub(super) fn show_before(model: &mut Model, until: Position) {
 
 /// Goes to a variant's opening, or plays the beats of one of its phases.
 pub(super) fn show_phase(model: &mut Model, variant: usize, phase: Option<usize>) {
-    model.player.playing = false;
+    model.playback.pause();
     show_opening(model, variant);
     if let Some(phase) = phase {
         play_phase(model, phase);
@@ -195,7 +196,7 @@ fn play_phase(model: &mut Model, index: usize) -> Option<()> {
     let first = story.beats.iter().find(is_inside)?;
     compare.detail = story.beats.iter().rfind(is_inside).map(|beat| beat.to);
     seek(model, first.from);
-    model.player.playing = true;
+    model.playback.play();
     start_next(model);
     Some(())
 }

@@ -81,8 +81,8 @@ pub(crate) fn open(model: &mut Model, run: String, harm: Option<Harm>) -> Vec<Ef
     model.enter(ConsequenceState { run: run.clone(), harm }, session);
     model.excursion =
         Some(Excursion { origin: Some(origin), ending: Ending::Verdict, ..Excursion::default() });
-    model.notice = None;
-    model.player.playing = false;
+    model.dismiss_notice();
+    model.playback.pause();
     model.begin_job(Job::Read(Box::new(reading), run));
     vec![Effect::Focus(STRIP), Effect::Save]
 }
@@ -121,7 +121,7 @@ fn start_consequence(model: &mut Model) {
         time: model.session.history().time_of(event).unwrap_or_default(),
     };
     model.start_excursion(subject, start, end);
-    model.player.playing = true;
+    model.playback.play();
     model.report_unplayed();
 }
 

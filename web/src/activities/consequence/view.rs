@@ -36,7 +36,7 @@ pub(crate) fn strip(model: &Model, state: &ConsequenceState, send: &Dispatcher) 
     };
     html! {
         <div class="narration override-strip" data-testid={STRIP} data-harm={shown_harm.map(|harm| harm.kind.name())}>
-            { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
+            { controls(lang, Controls { playing: model.playback.is_playing(), enabled }, send) }
             <div class="narration-words" id={STRIP} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                 { for narration(model).as_ref().map(caption) }
             </div>

@@ -88,7 +88,7 @@ pub(crate) fn play(model: &mut Model, demonstration: &Rc<Demonstration>, index: 
         },
     }
     model.reset_view();
-    model.player.playing = false;
+    model.playback.pause();
     stage(model, frame);
 }
 
@@ -107,7 +107,7 @@ fn stage(model: &mut Model, frame: &Frame) {
         let is_past = beat.to.event < at.event;
         model.player.jump(beat.from.time);
         model.reel.start_known(&mut model.session, beat);
-        model.reel.stepping = true;
+        model.playback.step();
         if !is_past {
             return;
         }

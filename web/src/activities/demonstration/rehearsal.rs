@@ -10,7 +10,7 @@ use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t};
 use crate::model::Model;
 use crate::model::beats::plain;
-use crate::model::experiment::Prompt;
+use crate::model::experiment::{self, Prompt};
 use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::history::Intervention;
@@ -125,7 +125,7 @@ impl Rehearsal {
         let frame = self.capture(model, caption);
         let is_plain_still = frame.beat.is_none()
             && frame.verdict.is_empty()
-            && !model.is_between_beats()
+            && !experiment::is_between_beats(model)
             && !model.shows_sequence();
         let entry = Entry {
             is_invitation,
@@ -298,10 +298,10 @@ impl Sighting {
             viewpoint: model.viewpoint,
             flags: [
                 drawn_beat(model).is_some(),
-                model.is_between_beats(),
+                experiment::is_between_beats(model),
                 model.reel.is_moving(),
                 model.reel.latest.beat().is_some(),
-                model.player.playing,
+                model.playback.is_playing(),
                 model.shows_form(),
                 model.shows_sequence(),
                 model.excursion.is_some(),
@@ -324,13 +324,13 @@ fn is_background(model: &Model) -> bool {
             beat.kind.is_traffic() && is_steady(&model.session.view()) && model.stretch().workload;
         beat.kind == Kind::Idle || is_workload || model.session.shown_interventions().is_empty()
     };
-    model.player.playing
-        && !model.is_between_beats()
+    model.playback.is_playing()
+        && !experiment::is_between_beats(model)
         && drawn_beat(model).is_none_or(|beat| !model.presentation.is_on && is_routine(beat))
 }
 
 fn drawn_beat(model: &Model) -> Option<&Beat> {
-    if model.is_between_beats() || model.shows_form() || model.shows_sequence() {
+    if experiment::is_between_beats(model) || model.shows_form() || model.shows_sequence() {
         return None;
     }
     Some(&model.reel.shot()?.beat)
@@ -342,10 +342,10 @@ fn resting_position(model: &Model) -> Position {
 
 /// What an audience reads once the motion has ended.
 fn resting_caption(model: &Model) -> Caption {
-    if matches!(model.prompt(), Some(Prompt::Deadline(_) | Prompt::Turn(_))) {
+    if matches!(experiment::prompt(model), Some(Prompt::Deadline(_) | Prompt::Turn(_))) {
         return model.question_for_room();
     }
-    if let Some(caption) = model.prompt_caption() {
+    if let Some(caption) = experiment::prompt_caption(model) {
         return caption;
     }
     if let Some(report) = model.report() {

@@ -118,7 +118,7 @@ fn open(model: &mut Model, state: DrawnState, run: String) -> Vec<Effect> {
     if state.continuation == Continuation::Why {
         model.wanted_explanation.why = Some("high-watermark".to_owned());
     }
-    model.notice = None;
+    model.dismiss_notice();
     model.enter(state, session);
     model.reel.subject = scene();
     model.begin_job(Job::Read(Box::new(reading), run));
@@ -153,7 +153,7 @@ fn on_loaded(model: &mut Model, is_loaded: bool) {
         let origin = Some(Origin { reopen, ..Origin::default() });
         model.excursion = Some(Excursion { origin, ending: Ending::Verdict, ..Excursion::default() });
         model.start_excursion(scene(), start, model.session.event());
-        model.player.playing = true;
+        model.playback.play();
     }
 }
 

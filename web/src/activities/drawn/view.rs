@@ -38,7 +38,7 @@ pub(crate) fn strip(model: &Model, state: &DrawnState, send: &Dispatcher) -> Htm
     };
     html! {
         <div class="narration override-strip drawn-strip" data-testid={STRIP}>
-            { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
+            { controls(lang, Controls { playing: model.playback.is_playing(), enabled }, send) }
             <div class="narration-words" id={STRIP} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                 { text("p", "drawn-title", title) }
                 { for model.shown_caption().as_ref().map(caption) }

@@ -65,10 +65,12 @@ pub(crate) fn hide_excerpt(model: &mut Model) {
 pub(super) fn find_beat(model: &mut Model, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
     let mut next = model.find_beat(stretch, go_on);
     while next == Next::Started && model.reel.shot().is_some_and(|shot| story_omits(model, &shot.beat)) {
-        let is_stepping = model.reel.stepping;
+        let is_stepping = model.playback.is_stepping();
         model.finish_beat();
-        model.reel.clear();
-        model.reel.stepping = is_stepping;
+        model.reel.clear(&mut model.playback);
+        if is_stepping {
+            model.playback.insert_step();
+        }
         next = model.find_beat(stretch, go_on);
     }
     next

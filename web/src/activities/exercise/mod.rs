@@ -235,8 +235,8 @@ fn open_named_exercise(model: &mut Model, mut place: Place) -> Vec<Effect> {
 pub(crate) fn open_exercise(model: &mut Model, place: Place) {
     model.job = None;
     model.enter(ExerciseState::new(place, true), placeholder());
-    model.player.playing = false;
-    model.notice = None;
+    model.playback.pause();
+    model.dismiss_notice();
     model.follow();
 }
 
@@ -264,8 +264,8 @@ fn replace_recording(model: &mut Model, session: Session, covered: bool) {
     model.excursion = None;
     model.beside = None;
     model.job = None;
-    model.notice = None;
-    model.player.playing = false;
+    model.dismiss_notice();
+    model.playback.pause();
     model.player.loop_range = None;
     model.reel.subject = Subject::Cluster;
     // The user may have opened a page while the worker was busy.
@@ -285,7 +285,7 @@ fn show_moment(model: &mut Model) {
     let is_lab = exercise.is_lab();
     if let Some(moment) = exercise.moment.take() {
         let end = model.bounds().end.unwrap_or(StepId(u64::MAX));
-        model.player.playing = false;
+        model.playback.pause();
         model.selected = None;
         model.session.seek(moment.event.map_or(model.session.end(), |event| event.min(end)));
         if model.show_named_scene(&moment.scene).is_err() {
@@ -379,7 +379,11 @@ mod tests {
         }
         assert_eq!((model.session.event(), moment_caption(&model)), (StepId(900), None));
         model.update(TimeMsg::Play.into());
-        assert!(model.player.playing && model.session.holds("ready") && model.session.event() < StepId(800));
+        assert!(
+            model.playback.is_playing()
+                && model.session.holds("ready")
+                && model.session.event() < StepId(800)
+        );
     }
 
     #[test]
@@ -425,7 +429,7 @@ mod tests {
     fn a_covered_stage_ignores_playback() {
         let mut model = on_call();
         model.update(TimeMsg::Play.into());
-        assert!(!model.player.playing);
+        assert!(!model.playback.is_playing());
     }
 
     #[test]

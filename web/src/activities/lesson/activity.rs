@@ -1,6 +1,6 @@
 //! What a lesson permits, and how it changes the page and the player.
 
-use super::{LessonState, goal, is_card_concluded, pacing, stops, storyboard, time};
+use super::{LessonState, is_card_concluded, pacing, stops, storyboard, time};
 use crate::activities::what_if;
 use crate::address::Place;
 use crate::i18n::Lang;
@@ -20,7 +20,7 @@ impl Activity for LessonState {
         let has_goal = self.now().goal.is_some();
         let is_solving = self.is_acting() && !self.progress().reached;
         let acts_freely = if is_presented {
-            is_solving && model.player.stop_at.is_none()
+            is_solving && model.playback.end().is_none()
         } else {
             has_goal || model.panels.has_tools
         };
@@ -63,8 +63,7 @@ impl Activity for LessonState {
             recall: storyboard::recall_step,
             show_recalled: storyboard::show_recalled,
             on_skipped: super::on_skipped,
-            on_watched: super::on_watched,
-            on_moved: goal::check_goal,
+            on_report: super::on_report,
             files,
             translate: super::translate,
             resting_beat: |model| {
@@ -95,7 +94,7 @@ impl Activity for LessonState {
         if let Some(origin) = self.passage {
             return Some(origin.bookmark());
         }
-        let state = match model.player.stop_at {
+        let state = match model.playback.end() {
             Some(_) => "watched",
             None if self.progress().reached => "reached",
             None if self.progress().ran => "ran",

@@ -23,7 +23,7 @@ pub(super) fn check_goal(model: &mut Model) {
     if !open {
         return;
     }
-    if model.player.stop_at.is_some_and(|end| model.session.event() < end) {
+    if model.playback.end().is_some_and(|end| model.session.event() < end) {
         // The checklist follows the picture of a solution, but the verdict waits for its end.
         if progress.shown && !model.reel.is_moving() {
             state.parts = parts(Some(goal), &model.session);
@@ -56,11 +56,12 @@ pub(super) fn check_goal(model: &mut Model) {
         let progress = state.progress_mut();
         progress.reached = true;
         progress.solved = true;
-        let is_watched =
-            model.player.playing && matches!(model.player.pace, Pace::Beats(_)) && !model.presentation.is_on;
+        let is_watched = model.playback.is_playing()
+            && matches!(model.player.pace, Pace::Beats(_))
+            && !model.presentation.is_on;
         if !is_watched {
             stop_after_beat(model);
-        } else if model.player.stop_at.is_none() {
+        } else if model.playback.end().is_none() {
             state.payoff_until = Some(model.session.now() + PAYOFF);
         }
         report_goal(model);
@@ -70,8 +71,7 @@ pub(super) fn check_goal(model: &mut Model) {
 
 /// Pauses, but lets the beat on the screen play to its end.
 fn stop_after_beat(model: &mut Model) {
-    model.reel.stepping = model.reel.is_moving();
-    model.player.playing = false;
+    if model.reel.is_moving() { model.playback.step() } else { model.playback.interrupt() }
 }
 
 /// Returns to where the student began the goal. Their hints stay.

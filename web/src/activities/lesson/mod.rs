@@ -41,6 +41,7 @@ use crate::model::coursework::glossary_file;
 use crate::model::coursework::homework::Work;
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Model, Msg, Notice, Overlay};
+use crate::run::playback::Report;
 use crate::run::session::Session;
 use crate::run::variant::beside::Beside;
 use goal::parts;
@@ -208,7 +209,7 @@ pub(crate) fn begin_lesson(model: &mut Model, state: LessonState) {
         Ok(history) => {
             model.enter(state, Session::of(history));
             begin_card(model);
-            model.notice = None;
+            model.dismiss_notice();
         }
         Err(what) => model.notify(Notice::refusal(what)),
     }
@@ -262,10 +263,10 @@ fn turn_page(model: &mut Model, by: isize) {
     let straight = state.now().goal.is_none()
         && state.script_end == Some(Position::of(model.session.history()))
         && model.session.end() == state.ends;
-    let onward = by == 1 && straight && state.progress().ran && model.player.stop_at.is_none();
+    let onward = by == 1 && straight && state.progress().ran && model.playback.end().is_none();
     state.step = state.step.saturating_add_signed(by).min(last);
     // A summary shows the cluster as the student left it, unless it has its own.
-    let onward = onward || (by > 0 && state.now().sums_up() && model.player.stop_at.is_none());
+    let onward = onward || (by > 0 && state.now().sums_up() && model.playback.end().is_none());
     if !(onward && state.now().genesis.is_empty() && state.now().premise().is_empty()) {
         match state.lesson.opening(state.step) {
             Ok(history) => {
@@ -296,8 +297,8 @@ fn begin_card(model: &mut Model) {
     state.look(&model.session);
     state.storyboard = None;
     model.presentation.lecture.open_card();
-    model.player.stop_at = None;
-    model.player.playing = false;
+    model.playback.lift_limit();
+    model.playback.pause();
     model.selected = None;
     stage_card(model);
     model.follow();
@@ -399,8 +400,16 @@ fn on_skipped(model: &mut Model, ends: StepId) {
     model.reel.extend(&model.session);
 }
 
+fn on_report(model: &mut Model, report: Report) {
+    match report {
+        Report::Finished => conclude_card(model),
+        Report::Moved => goal::check_goal(model),
+        _ => {}
+    }
+}
+
 /// Shows the card's conclusion.
-fn on_watched(model: &mut Model) {
+fn conclude_card(model: &mut Model) {
     // Playback stops at an event, but a final `run` lasts until its time is up.
     let script_end = model.activity.get::<LessonState>().and_then(|state| state.script_end);
     if let Some(end) = script_end.filter(|end| end.event == model.session.event()) {
@@ -409,7 +418,7 @@ fn on_watched(model: &mut Model) {
     }
     let has_storyboard = model.activity.get::<LessonState>().is_some_and(|it| it.storyboard.is_some());
     if ends_with_idle_wait(model) {
-        model.reel.clear();
+        model.reel.clear(&mut model.playback);
     }
     if has_storyboard && let Some(query) = card_query(model) {
         model.set_lesson_question(Some(query));
@@ -440,5 +449,5 @@ fn ends_with_idle_wait(model: &Model) -> bool {
 
 /// Whether a lesson's card has no more to play.
 fn is_card_concluded(model: &Model) -> bool {
-    model.player.stop_at.is_none() && model.activity.get::<LessonState>().is_some_and(|it| !it.is_acting())
+    model.playback.end().is_none() && model.activity.get::<LessonState>().is_some_and(|it| !it.is_acting())
 }

@@ -8,6 +8,7 @@
 use super::{LessonState, storyboard};
 use crate::i18n::caption::{self, Caption};
 use crate::model::Model;
+use crate::model::experiment;
 use crate::run::player::Pace;
 use crate::run::reel::{Next, Shot, Timing};
 use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
@@ -79,7 +80,7 @@ impl LessonState {
 
     /// Adapts a caption: no untaught words, and no explanation that has been given.
     pub(super) fn reword(&self, model: &Model, beat: &Beat, usual: Caption) -> Caption {
-        let is_scripted = model.player.stop_at.is_some() || !self.is_acting() || self.progress().shown;
+        let is_scripted = model.playback.end().is_some() || !self.is_acting() || self.progress().shown;
         let mut caption =
             model.words(|words| caption::in_lesson(words, beat, usual, &self.syllabus, is_scripted));
         // An attempt and a finished task show only the sentence, so there would be no time to read more.
@@ -149,13 +150,13 @@ fn time_beat(model: &mut Model, has_lead: bool) {
 /// Whether playback would exceed its limit after `more` milliseconds at normal speed. A speaker has no limit.
 fn is_overdue(model: &Model, more: f64) -> bool {
     let speed = if let Pace::Beats(speed) = model.player.pace { speed } else { 1.0 };
-    let is_limited = model.player.playing && !model.presentation.is_on;
+    let is_limited = model.playback.is_playing() && !model.presentation.is_on;
     is_limited && model.reel.unattended + more / speed > MAX_UNATTENDED_MS - MARGIN_MS
 }
 
 /// Decides whether the beat that has just started may play. If not, `previous` returns to the screen.
 fn admit_beat(model: &mut Model, previous: Option<Shot>) {
-    time_beat(model, model.player.playing);
+    time_beat(model, model.playback.is_playing());
     let (Some(shot), Some(timing)) = (model.reel.shot(), model.reel.timing) else { return };
     let is_too_long = model.reel.unattended > 0.0 && is_overdue(model, timing.lead + timing.motion);
     let payoff = model.activity.get::<LessonState>().and_then(|state| state.payoff_until);
@@ -167,14 +168,14 @@ fn admit_beat(model: &mut Model, previous: Option<Shot>) {
     if waits {
         model.reel.retract(previous);
         wait_for_press(model);
-        model.prompt_for_move();
+        experiment::prompt_for_move(model);
     }
 }
 
 /// Whether an attempt or a solution is on its way to its result.
 fn plays_task(model: &Model) -> bool {
     let Some(state) = model.activity.get::<LessonState>() else { return false };
-    if model.player.stop_at.is_some() {
+    if model.playback.end().is_some() {
         return state.progress().shown;
     }
     state.is_acting() && (!state.progress().reached || state.payoff_until.is_some())
@@ -184,7 +185,7 @@ fn plays_task(model: &Model) -> bool {
 fn needs_action(model: &mut Model) -> bool {
     let is_routine =
         model.reel.shot().is_some_and(|next| next.beat.is_lapse() || next.beat.kind.is_traffic());
-    model.player.stop_at.is_none() && is_routine && !model.advances_by_waiting()
+    model.playback.end().is_none() && is_routine && !experiment::advances_by_waiting(model)
 }
 
 /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
@@ -198,8 +199,7 @@ pub(super) fn hold_beat(model: &mut Model, wall: f64) -> bool {
 }
 
 fn wait_for_press(model: &mut Model) {
-    model.player.playing = false;
-    model.reel.stepping = false;
+    model.playback.interrupt();
     model.reel.hold(f64::MAX);
     if let Some(state) = model.activity.get_mut::<LessonState>() {
         state.payoff_until = None;

@@ -4,6 +4,7 @@ use super::pacing::{MAX_UNATTENDED_MS, reading_ms};
 use super::{Attempt, LessonMsg, LessonState, goal, storyboard};
 use crate::i18n::Lang;
 use crate::model::coursework::State;
+use crate::model::experiment;
 use crate::model::{ActMsg, Model, Theme, TimeMsg};
 use kraftscope_core::beats::Kind;
 use kraftscope_tutorials::{CHAPTERS, Run};
@@ -25,11 +26,11 @@ pub(super) fn state(model: &Model) -> &LessonState {
 }
 
 pub(super) fn main_label(model: &Model) -> &'static str {
-    state(model).buttons(model.player.stop_at.is_some(), model.player.playing, false).main.label
+    state(model).buttons(model.playback.end().is_some(), model.playback.is_playing(), false).main.label
 }
 
 pub(super) fn press(model: &mut Model) {
-    let buttons = state(model).buttons(model.player.stop_at.is_some(), model.player.playing, false);
+    let buttons = state(model).buttons(model.playback.end().is_some(), model.playback.is_playing(), false);
     model.send(buttons.main.msg.expect("the button is enabled"));
 }
 
@@ -123,7 +124,7 @@ fn every_lesson_waits_for_its_reader_and_explains_each_step_once() {
                     _ => press(&mut model),
                 }
                 let stretches = watch_all(&mut model, &mut seen);
-                assert!(model.player.stop_at.is_none(), "{}: the card does not conclude", chapter.name);
+                assert!(model.playback.end().is_none(), "{}: the card does not conclude", chapter.name);
                 if state(&model).progress().shown {
                     assert_eq!(stretches.len(), 1, "{}: the solution pauses", chapter.name);
                 } else {
@@ -228,7 +229,7 @@ fn a_task_never_pauses_without_a_prompt() {
     let mut model = open(Lang::English, "06-epochs-all-the-way-down", 8);
     for line in ["shutdown broker-1", "shutdown broker-2"] {
         attempt(&mut model, line);
-        assert!(model.prompt().is_some(), "{line}");
+        assert!(experiment::prompt(&model).is_some(), "{line}");
     }
 }
 
@@ -295,7 +296,7 @@ fn a_goal_plays_on_until_its_new_leader_is_in_the_picture() {
 fn closing_the_stuck_consumer_is_not_called_impossible() {
     let mut model = open(Lang::English, "24-consumer-lag", 5);
     model.send(ActMsg::Line("shutdown consumer-1".into()));
-    assert!(model.notice.is_none());
+    assert!(model.notice().is_none());
 }
 
 #[test]

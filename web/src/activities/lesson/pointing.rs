@@ -18,7 +18,7 @@ pub fn guesses(model: &Model) -> Vec<Guess> {
     };
     let is_judged = match stops::stop(model) {
         Some(stop) => matches!(stop, Stop::Answered | Stop::Seen),
-        None => state.progress().ran && model.player.stop_at.is_none(),
+        None => state.progress().ran && model.playback.end().is_none(),
     };
     let mut guesses = Vec::new();
     for (position, option) in state.now().option_order().into_iter().enumerate() {

@@ -3,6 +3,7 @@
 use super::goal::{PAYOFF, check_goal};
 use super::{Attempt, LessonState};
 use crate::model::Model;
+use crate::model::experiment;
 
 /// Finds out whether waiting solves the task, once the student has acted. `is_on_course` says that they are partway
 /// through its solution.
@@ -13,8 +14,8 @@ pub(super) fn look_ahead(model: &mut Model, is_on_course: bool) {
                 && !progress.shown
                 && !progress.reached
         });
-    let event = if is_attempting { model.goal_event() } else { None };
-    let is_stalled = is_attempting && !is_on_course && !model.advances_by_waiting();
+    let event = if is_attempting { experiment::goal_event(model) } else { None };
+    let is_stalled = is_attempting && !is_on_course && !experiment::advances_by_waiting(model);
     if let Some(state) = model.activity.get_mut::<LessonState>() {
         state.pending_result = event;
         state.progress_mut().is_stalled = is_stalled;

@@ -89,7 +89,7 @@ fn resume_conclusion(model: &mut Model) {
         model.skip();
     } else if let Some(lesson_state) = model.activity.get_mut::<LessonState>()
         && lesson_state.storyboard.take().is_some()
-        && model.player.stop_at.is_none()
+        && model.playback.end().is_none()
         && !lesson_state.is_acting()
     {
         // The cursor is elsewhere, so the next card must not continue from it.
@@ -104,8 +104,8 @@ fn resume_script(model: &mut Model) {
     turn_page(model, 0);
     let start = model.session.event();
     run_script(model);
-    if model.player.stop_at.is_some_and(|end| (start..=end).contains(&cursor)) {
-        model.player.playing = false;
+    if model.playback.end().is_some_and(|end| (start..=end).contains(&cursor)) {
+        model.playback.pause();
         model.session.seek(cursor);
         model.follow();
     } else {

@@ -135,7 +135,7 @@ pub(crate) fn stop(model: &Model) -> Option<Stop> {
     }
     Some(
         state
-            .stop(model.player.stop_at.is_some() && !has_played_key_beat(model), &model.presentation.lecture),
+            .stop(model.playback.end().is_some() && !has_played_key_beat(model), &model.presentation.lecture),
     )
 }
 
@@ -255,7 +255,7 @@ fn pass_answer(model: &mut Model, is_past_answer: bool) -> Vec<Effect> {
 fn run_card(model: &mut Model, pressed: &TimeMsg) -> Vec<Effect> {
     model.presentation.lecture.is_past_opening = false;
     let effects = LessonMsg::Run.apply(model);
-    if *pressed != TimeMsg::Toggle && model.player.stop_at.is_some() {
+    if *pressed != TimeMsg::Toggle && model.playback.end().is_some() {
         model.next_beat();
     }
     effects
@@ -310,7 +310,7 @@ pub(crate) fn coming_beat(model: &Model) -> Option<Beat> {
         return steps.next().map(|step| step.beat.clone());
     }
     let history = model.session.history();
-    let end = model.player.stop_at?;
+    let end = model.playback.end()?;
     let from = model.reel.shot().map_or_else(|| Position::of(history), |shot| shot.beat.to);
     let to = Position { event: end, time: history.time_of(end)? };
     beats::between(history, model.subject(), (from, to), false).into_iter().next()

@@ -50,7 +50,7 @@ pub(super) fn load_storyboard(model: &mut Model) {
 fn storyboard(model: &Model) -> Option<&Storyboard> {
     let state = model.activity.get::<LessonState>()?;
     let card = state.storyboard.as_ref()?;
-    let is_own_attempt = state.is_acting() && model.player.stop_at.is_none() && !state.progress().shown;
+    let is_own_attempt = state.is_acting() && model.playback.end().is_none() && !state.progress().shown;
     let applies = !is_own_attempt
         && model.followed.is_none()
         && model.subject() == card.subject
@@ -65,7 +65,7 @@ pub(super) fn key_beat(model: &Model) -> Option<&Beat> {
 
 /// Whether the card has concluded, and the cursor is still at its key beat.
 pub(super) fn rests_on_key_beat(model: &Model) -> bool {
-    model.player.stop_at.is_none() && key_beat(model).is_some_and(|key| key.to.event == model.session.event())
+    model.playback.end().is_none() && key_beat(model).is_some_and(|key| key.to.event == model.session.event())
 }
 
 /// Whether the key beat is on the screen.
@@ -80,7 +80,7 @@ pub(super) fn authored_caption(model: &Model, beat: &Beat) -> Option<Caption> {
 
 /// The steps that the playing script has yet to show, if it has a storyboard.
 pub(super) fn coming_steps(model: &Model) -> Option<impl Iterator<Item = &BeatStep>> {
-    let end = model.player.stop_at?;
+    let end = model.playback.end()?;
     let shown = model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.to);
     let steps = storyboard(model)?.played().iter();
     Some(steps.filter(move |step| shown < step.beat.to && step.beat.to.event <= end))
@@ -121,7 +121,7 @@ fn card_steps_before(model: &Model, until: Position) -> Option<Vec<Rc<Beat>>> {
 pub(super) fn show_beat_before(model: &mut Model, until: Position) {
     if let Some(steps) = card_steps_before(model, until) {
         let floor = model.permissions().floor;
-        let time = model.reel.show_last(&mut model.session, steps, floor);
+        let time = model.reel.show_last(&mut model.session, &mut model.playback, steps, floor);
         model.player.jump(time);
     } else {
         model.show_before(until);
@@ -149,6 +149,6 @@ pub(super) fn show_recalled(model: &mut Model, shot: Option<Shot>, is_exact: boo
 
 fn hide_idle_wait(model: &mut Model) {
     if is_card_concluded(model) && ends_with_idle_wait(model) {
-        model.reel.clear();
+        model.reel.clear(&mut model.playback);
     }
 }

@@ -111,7 +111,7 @@ fn a_card_without_a_valid_key_beat_plays_every_beat() {
              ```scenario\ncrash broker-1\nuntil fenced broker-1\n```\n{block}\n"
         )));
         model.send(LessonMsg::Run);
-        assert_eq!(model.notice.is_some(), has_notice);
+        assert_eq!(model.notice().is_some(), has_notice);
         let mut seen = Vec::new();
         watch_all(&mut model, &mut seen);
         assert!(seen.len() >= 3 && model.session.holds("fenced broker-1"), "{seen:?}");
@@ -123,7 +123,7 @@ fn a_solution_ticks_each_goal_as_soon_as_the_picture_shows_it() {
     let mut model = open(Lang::English, "20-scaling-out", 5);
     model.send(LessonMsg::Solve);
     let mut counts = Vec::new();
-    while model.player.stop_at.is_some() {
+    while model.playback.end().is_some() {
         counts.push(state(&model).parts.iter().filter(|part| part.is_met()).count());
         model.send(TimeMsg::Forward);
         model.complete_step();

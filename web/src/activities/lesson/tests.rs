@@ -72,10 +72,10 @@ fn a_partly_watched_script_keeps_its_beat_after_a_reload() {
     send(&mut model, [LessonMsg::Answer(0)]);
     let seen = |model: &Model| {
         let sentence = model.caption().map(|caption| caption.sentence());
-        (sentence, step(model), model.player.stop_at, model.session.history().digest())
+        (sentence, step(model), model.playback.end(), model.session.history().digest())
     };
-    assert!(model.player.stop_at.is_some());
-    while model.player.stop_at.is_some() {
+    assert!(model.playback.end().is_some());
+    while model.playback.end().is_some() {
         model.send(crate::model::TimeMsg::Forward);
         model.complete_step();
         assert_eq!(seen(&reloaded(&model)), seen(&model));

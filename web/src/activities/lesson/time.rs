@@ -6,7 +6,7 @@ use kraftscope_core::beats::Position;
 
 /// Whether the playback controls work as in the sandbox: during a script or a goal.
 fn runs_freely(model: &Model) -> bool {
-    model.player.stop_at.is_some() || model.activity.get::<LessonState>().is_some_and(LessonState::is_acting)
+    model.playback.end().is_some() || model.activity.get::<LessonState>().is_some_and(LessonState::is_acting)
 }
 
 /// Whether back, play and forward have an effect on the current card.
@@ -31,27 +31,29 @@ pub(super) fn on_time(model: &mut Model, msg: &TimeMsg) -> Option<Vec<Effect>> {
         TimeMsg::Back | TimeMsg::BackNotable if !back => {}
         // From the card's conclusion back to its last beat.
         TimeMsg::Back | TimeMsg::BackNotable if ran && !is_free && model.session.event() == ends => {
-            model.player.stop_at = Some(ends);
+            model.playback.limit_to(ends);
             storyboard::show_beat_before(model, Position::of(model.session.history()));
         }
         TimeMsg::ToStart => {
-            model.player.playing = false;
-            model.player.stop_at = model.player.stop_at.or((ran && !is_free).then_some(ends));
+            model.playback.pause();
+            if ran && !is_free {
+                model.playback.limit_to(ends);
+            }
             storyboard::show_beat_before(model, start);
         }
-        TimeMsg::ToEnd if model.player.stop_at.is_some() => {
+        TimeMsg::ToEnd if model.playback.end().is_some() => {
             return Some(LessonMsg::Skip.apply(model));
         }
         _ if is_free => return None,
         TimeMsg::Forward | TimeMsg::ForwardNotable if forward => {
             let effects = LessonMsg::Run.apply(model);
-            model.player.playing = false;
-            if model.player.stop_at.is_some() {
+            model.playback.pause();
+            if model.playback.end().is_some() {
                 model.next_beat();
             }
             return Some(effects);
         }
-        TimeMsg::Toggle | TimeMsg::Play if play && !model.player.playing => {
+        TimeMsg::Toggle | TimeMsg::Play if play && !model.playback.is_playing() => {
             if ran {
                 turn_page(model, 0);
             }

@@ -5,6 +5,7 @@
 use super::pacing_tests::{main_label, open, state, watch};
 use super::{Attempt, LessonMsg, goal};
 use crate::i18n::Lang;
+use crate::model::experiment;
 use crate::model::{ActMsg, Model};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::Condition;
@@ -109,7 +110,7 @@ fn play(model: &mut Model, goal: &Goal, moves: &[Move]) -> bool {
 fn verdict(model: &mut Model, goal: &Goal) -> &'static str {
     model.follow();
     goal::check_goal(model);
-    while state(model).mistake().is_none() && model.advances_by_waiting() {
+    while state(model).mistake().is_none() && experiment::advances_by_waiting(model) {
         wait(model, goal, DELAY, None);
         goal::check_goal(model);
     }
@@ -169,7 +170,7 @@ fn the_next_move_is_not_requested_before_the_solution_could_make_it() {
     let mut model = open(Lang::English, "16-retries", 7);
     model.send(ActMsg::Line("start broker-2".into()));
     watch(&mut model, &mut Vec::new());
-    assert!(model.prompt().is_some() && model.session.holds("isr orders-0 has broker-2"));
+    assert!(experiment::prompt(&model).is_some() && model.session.holds("isr orders-0 has broker-2"));
     assert_eq!(state(&model).setback(false), None);
 }
 

@@ -102,7 +102,7 @@ impl ActivityMsg for LiveMsg {
             LiveMsg::Refused(why) => return model.refuse(why),
             LiveMsg::Ended => {
                 model.session.part();
-                model.player.playing = false;
+                model.playback.pause();
                 false
             }
             LiveMsg::Join => !follow_again(model),
@@ -119,7 +119,7 @@ impl ActivityMsg for LiveMsg {
 pub(crate) fn wait_for_cluster(model: &mut Model) {
     model.activity = Box::new(Live { guests: Rc::default(), servers: "".into(), is_running: true });
     model.welcome = false;
-    model.player.playing = false;
+    model.playback.pause();
     model.panels.dock_open = true;
     model.panels.tab = crate::model::Tab::Clients;
 }
@@ -137,7 +137,7 @@ fn live_status(model: &Model) -> Option<LiveStatus> {
         (false, _) if !live.is_running => LiveStatus::Ended,
         (false, _) => LiveStatus::Detached,
         (true, false) => LiveStatus::Past,
-        (true, true) if model.player.playing => LiveStatus::Running,
+        (true, true) if model.playback.is_playing() => LiveStatus::Running,
         (true, true) => LiveStatus::Held,
     })
 }
@@ -146,7 +146,11 @@ fn live_status(model: &Model) -> Option<LiveStatus> {
 fn follow_again(model: &mut Model) -> bool {
     let Some(feed) = model.session.feed() else { return false };
     feed.follows = true;
-    model.player.playing = !feed.is_held();
+    if feed.is_held() {
+        model.playback.pause()
+    } else {
+        model.playback.play()
+    }
     true
 }
 
@@ -158,7 +162,7 @@ fn begin_live(model: &mut Model, run: &str, servers: String) -> Vec<Effect> {
     session.listen();
     model.assets.forget();
     model.replace_session(session);
-    model.notice = None;
+    model.dismiss_notice();
     if let Some(live) = model.bottom_mut().get_mut::<Live>() {
         live.servers = servers.as_str().into();
     }
@@ -171,7 +175,11 @@ fn hear(model: &mut Model, news: FeedUpdate, guests: Vec<LiveClient>) -> bool {
         live.guests = Rc::new(guests);
     }
     if model.session.follows() {
-        model.player.playing = !news.held;
+        if news.held {
+            model.playback.pause()
+        } else {
+            model.playback.play()
+        }
         model.player.pace = Pace::Constant(news.pace);
     }
     model.session.feed().is_none_or(|feed| feed.hear(news))
@@ -182,7 +190,7 @@ fn pass_live(model: &mut Model, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
     if !model.session.follows() {
         // Playing the past to its end rejoins the present.
         let is_running = model.session.is_fed() && model.session.event() == model.session.end();
-        if is_running && model.player.playing {
+        if is_running && model.playback.is_playing() {
             follow_again(model);
         }
         return model.pass_run(wall, go_on);
@@ -209,7 +217,7 @@ fn control_cluster(model: &mut Model, msg: &TimeMsg) -> bool {
     }
     let pace = |pace: Pace| format!("pace {}", pace.factor().min(1.0));
     let commands = match msg {
-        TimeMsg::Toggle if model.player.playing => "hold".into(),
+        TimeMsg::Toggle if model.playback.is_playing() => "hold".into(),
         TimeMsg::Toggle | TimeMsg::Play => "go".into(),
         TimeMsg::Pause => "hold".into(),
         TimeMsg::Forward => match model.step {
@@ -233,7 +241,7 @@ fn control_cluster(model: &mut Model, msg: &TimeMsg) -> bool {
             if let Some(feed) = model.session.feed() {
                 feed.follows = false;
             }
-            model.player.playing = false;
+            model.playback.pause();
             return false;
         }
     };

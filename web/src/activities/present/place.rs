@@ -42,7 +42,7 @@ pub(crate) fn cue_place(model: &Model) -> Option<CuePlace> {
         }
         Cue::Lesson(..) | Cue::Challenge(_) => {}
     }
-    let beat = model.player.stop_at.map(|_| model.reel.shot().map_or(model.position(), |shot| shot.beat.to));
+    let beat = model.playback.end().map(|_| model.reel.shot().map_or(model.position(), |shot| shot.beat.to));
     if let Some(attempt) = model.activity.get::<ChallengeState>() {
         return Some(CuePlace { shows_solution: attempt.shown, beat, ..CuePlace::default() });
     }
@@ -87,10 +87,10 @@ fn go_to_beat(model: &mut Model, place: &CuePlace) {
     } else if place.shows_solution && model.activity.get::<ChallengeState>().is_some() {
         ChallengeMsg::Solve.apply(model);
     }
-    model.player.playing = false;
-    match place.beat.zip(model.player.stop_at) {
+    model.playback.pause();
+    match place.beat.zip(model.playback.end()) {
         Some((beat, end)) if beat.event <= end => {
-            while model.player.stop_at.is_some() && model.position() < beat {
+            while model.playback.end().is_some() && model.position() < beat {
                 model.next_beat();
                 model.complete_step();
             }

@@ -115,7 +115,7 @@ fn a_black_screen_pauses_playback_and_the_next_key_only_dismisses_it() {
     let mut model = lecture("03-leader-dies");
     assert_eq!(on(&mut model), Some(Stop::Watched));
     model.send(PresentMsg::Black);
-    assert!(model.presentation.lecture.black && !model.player.playing);
+    assert!(model.presentation.lecture.black && !model.playback.is_playing());
     assert_eq!((on(&mut model), model.presentation.lecture.black), (Some(Stop::Watched), false));
 }
 

@@ -107,11 +107,11 @@ fn start(model: &mut Model, destination: Destination) -> Option<()> {
     let origin = Some(Origin { focus: Some(FORM), ..model.suspend() });
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Verdict, hidden, ..Excursion::default() });
-    model.notice = None;
+    model.dismiss_notice();
     model.start_excursion(subject, start, end);
     if let Sight::Record(_, track) = destination.sight {
         model.follow_record(track);
-        model.player.playing = !model.presentation.is_on;
+        if model.presentation.is_on { model.playback.pause() } else { model.playback.play() }
     } else {
         model.hold(|model| {
             model.session.seek(destination.at.event);

@@ -2,6 +2,7 @@ use super::*;
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;
+use crate::model::experiment;
 use crate::model::{ActMsg, PageMsg, PresentMsg, RunMsg, TimeMsg, WhyMsg};
 use crate::run::report::Report;
 use kraftscope_core::account::partition_status;
@@ -92,11 +93,11 @@ fn a_missed_goal_has_the_form_and_keeps_its_way_back_after_a_visit() {
     for model in [task, Model::after(ChallengeMsg::Open("16-acknowledged-and-lost".into()))] {
         let mut model = result_of(model, "crash broker-1");
         model.send(WhyMsg::Toggle);
-        let before = (model.place(), model.bookmark(), model.prompt_buttons());
+        let before = (model.place(), model.bookmark(), experiment::prompt_buttons(&model));
         model.send(Visit(model.form().expect("a form").destinations[&Part::Mark(0, 0)].clone()));
         assert!(model.is_recording() && before.2[0].id == "last-stop");
         model.send(PageMsg::Return);
-        assert_eq!((model.place(), model.bookmark(), model.prompt_buttons()), before);
+        assert_eq!((model.place(), model.bookmark(), experiment::prompt_buttons(&model)), before);
     }
 }
 

@@ -41,7 +41,7 @@ pub(crate) fn strip(model: &Model, state: &VisitState, send: &Dispatcher) -> Htm
         <>
             { journey(model, send) }
             <div class="narration override-strip visit-strip" data-testid="visit">
-                { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
+                { controls(lang, Controls { playing: model.playback.is_playing(), enabled }, send) }
                 <div class="narration-words" id={CAPTION} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                     if let Some(name) = &state.variant { <b class="visit-variant">{ name }</b> }
                     { caption(&super::caption(model, state)) }

@@ -317,7 +317,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     let origin = Some(Origin { focus: Some(MAIN_BUTTON), ..model.suspend() });
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Outcome, hidden, ..Excursion::default() });
-    model.notice = None;
+    model.dismiss_notice();
     model.start_excursion(subject, start, end);
     model.next_beat();
     Ok(())

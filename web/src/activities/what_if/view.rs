@@ -147,7 +147,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     };
     Some(html! {
         <section class="narration lesson" data-testid="detour-card" aria-label={heading(model)}>
-            { controls(lang, Controls { playing: model.player.playing, enabled }, send) }
+            { controls(lang, Controls { playing: model.playback.is_playing(), enabled }, send) }
             <div class="narration-words" id={CAPTION} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                 <h2 class="caps">{ heading(model) }</h2>
                 <div class="narration-text">{ words }</div>

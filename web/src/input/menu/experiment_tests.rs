@@ -38,7 +38,7 @@ fn a_record_with_acks_1_is_lost_in_three_choices() {
     let mut model = Model::steady();
     set(&mut model, Setting::Acks(PRODUCER), "acks=1");
     choose(&mut model, NodeId::broker(1), "cut-followers", "acked >= 13");
-    assert!(model.notice.as_ref().is_some_and(|notice| notice.args[0].1.contains("2 and 3")));
+    assert!(model.notice().is_some_and(|notice| notice.args[0].1.contains("2 and 3")));
     choose(&mut model, NodeId::broker(1), "crash", "lost >= 1");
 }
 

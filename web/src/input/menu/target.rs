@@ -261,7 +261,10 @@ mod tests {
         let active = crate::input::menu::active(&model.session.view()).expect("an active controller");
         let menu = of(Selection::Node(active), &model);
         model.send(menu.first.iter().find(|item| item.name == "crash").expect("Crash").msg());
-        assert_eq!((model.subject(), model.player.playing, model.welcome), (Subject::Quorum, false, false));
+        assert_eq!(
+            (model.subject(), model.playback.is_playing(), model.welcome),
+            (Subject::Quorum, false, false)
+        );
         assert_eq!(crate::input::menu::active(&model.session.view()), None);
     }
 

@@ -146,7 +146,7 @@ fn a_message_from_before_a_challenge_cannot_be_changed() {
     open_answered_fetch(&mut model);
     let before = model.session.text();
     model.send(buttons(&model)[0].msg());
-    assert_eq!(model.notice.as_ref().map(|notice| notice.key), Some("touch.too-early"));
+    assert_eq!(model.notice().map(|notice| notice.key), Some("touch.too-early"));
     assert_eq!(model.session.text(), before);
 }
 

@@ -3,7 +3,8 @@
 //! They are functions and not methods of the activity, because they change the model that owns its state.
 
 use crate::i18n::Lang;
-use crate::model::{ActMsg, Effect, Model, Msg, PresentMsg, TimeMsg};
+use crate::model::{ActMsg, Effect, Model, Msg, PresentMsg, TimeMsg, experiment};
+use crate::run::playback;
 use crate::run::reel::{Next, Shot};
 use crate::run::report::Report;
 use crate::run::session::Session;
@@ -41,10 +42,8 @@ pub struct Hooks {
     pub show_recalled: fn(&mut Model, Option<Shot>, bool),
     /// Runs after a skip to this last event of a script.
     pub on_skipped: fn(&mut Model, StepId),
-    /// Runs when a script has played to its end.
-    pub on_watched: fn(&mut Model),
-    /// Runs after each message, and whenever playback has moved the cursor.
-    pub on_moved: fn(&mut Model),
+    /// Reacts to what has happened to playback.
+    pub on_report: fn(&mut Model, playback::Report),
     /// Runs after each message and before each frame. Returns what to store if a task has just been solved.
     pub judge: fn(&mut Model) -> Option<Effect>,
     /// Runs when a run has loaded, or else has failed to.
@@ -88,8 +87,7 @@ impl Hooks {
         recall: |model, is_exact| model.start_recall(model.stretch(), is_exact),
         show_recalled: Model::show_recalled,
         on_skipped: |_, _| {},
-        on_watched: |_| {},
-        on_moved: |_| {},
+        on_report: |_, _| {},
         judge: |_| None,
         on_loaded: Model::on_loaded,
         on_ended: |_, _| {},
@@ -101,7 +99,7 @@ impl Hooks {
         resting_beat: |_| None,
         causes: |_| Vec::new(),
         script: |_| None,
-        report: Model::experiment_report,
+        report: experiment::report,
         reported_run: |model, _| Some(model.session.history().clone()),
     };
 }

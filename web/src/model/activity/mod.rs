@@ -152,7 +152,7 @@ impl Model {
         if self.profile().sidebar.is_some() {
             self.show_left(true);
         }
-        self.player.playing = false;
+        self.playback.pause();
         self.reset_view();
         self.follow();
     }
@@ -168,7 +168,7 @@ impl Model {
     /// Ends every activity above the bottom of the stack, but keeps showing the current run. Returns the user's own run,
     /// if it was suspended.
     pub(crate) fn adopt_run(&mut self) -> Option<StoredRun> {
-        self.player.stop_at = None;
+        self.playback.lift_limit();
         let subject = self.reel.subject;
         let own = std::iter::from_fn(|| self.pop()).last().flatten();
         self.reel.subject = subject;

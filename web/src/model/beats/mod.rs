@@ -11,6 +11,8 @@ pub(super) use narration::UNEVENTFUL_SPAN;
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{actions, what_if};
+use crate::model::experiment;
+use crate::run::playback::Report;
 use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
 use crate::run::select::Selection;
@@ -82,8 +84,10 @@ impl Model {
 
     /// Brings the cluster beside the run to the run's time.
     pub fn follow_beside(&mut self) {
-        self.beside =
-            self.beside.take().and_then(|it| it.follow(&self.session, &self.player, self.subject()));
+        self.beside = self
+            .beside
+            .take()
+            .and_then(|it| it.follow(&self.session, &self.player, &self.playback, self.subject()));
     }
 
     /// The indicators that the open activity hides. The first screen hides those that need an explanation.
@@ -100,7 +104,7 @@ impl Model {
         if subject != self.reel.subject {
             self.zoomed = [self.reel.subject, subject].contains(&Subject::Cluster);
             self.reel.subject = subject;
-            self.reel.clear();
+            self.reel.clear(&mut self.playback);
         }
     }
 
@@ -188,7 +192,7 @@ impl Model {
     /// Whether the beat player, rather than the clock, is driving the run.
     pub fn plays_beats(&self) -> bool {
         let by_choice = matches!(self.player.pace, Pace::Beats(_)) && self.player.loop_range.is_none();
-        self.reel.stepping || (self.player.playing && by_choice)
+        self.playback.is_stepping() || (self.playback.is_playing() && by_choice)
     }
 
     /// Advances by `wall` milliseconds. Returns whether the page must be redrawn.
@@ -198,7 +202,7 @@ impl Model {
             self.reel.unattended += Reel::scaled(wall, 1.0);
         }
         let wall = Reel::scaled(wall, if let Pace::Beats(speed) = self.player.pace { speed } else { 1.0 });
-        let was_playing = self.player.playing;
+        let was_playing = self.playback.is_playing();
         let part_of_beat = |reel: &Reel| {
             reel.shot()
                 .filter(|shot| shot.beat.is_lapse())
@@ -214,24 +218,28 @@ impl Model {
                 } else {
                     self.session.event() != before && !self.session.is_large()
                 };
-                self.conclude_step();
+                if !self.reel.is_moving() {
+                    self.playback.end_beat();
+                }
                 has_news || !self.reel.is_moving()
             }
-            None if self.waits_for_menu() => false,
+            None if experiment::waits_for_menu(self) => false,
             None if self.reel.is_searching() || (self.activity.hooks().hold_beat)(self, wall) => {
                 self.start_beat(go_on) != Next::Searching
             }
             None => false,
         };
-        (self.activity.hooks().on_moved)(self);
-        changed || was_playing != self.player.playing
+        self.report_move();
+        changed || was_playing != self.playback.is_playing()
     }
 
     pub(super) fn start_beat(&mut self, mut go_on: impl FnMut() -> bool) -> Next {
         let stretch = self.stretch();
         let next = (self.activity.hooks().find_beat)(self, stretch, &mut go_on);
-        if next == Next::End {
-            self.reel.stepping = false;
+        if next == Next::Started {
+            self.playback.report(Report::BeatStarted);
+        } else if next == Next::End {
+            self.playback.end_step();
             if let Some(until) = stretch.until.filter(|until| until.event > self.session.event()) {
                 self.session.seek(until.event);
                 self.player.jump(self.session.now());
@@ -247,7 +255,7 @@ impl Model {
             self.player.jump(self.session.now());
         }
         self.find_key_records();
-        if let Some(at) = self.follow_up_position() {
+        if let Some(at) = experiment::follow_up_position(self) {
             let until_due = Stretch { until: Some(at), ..stretch };
             let mut next = self.reel.next(
                 &self.session,
@@ -257,24 +265,25 @@ impl Model {
                 &mut *go_on,
             );
             if next == Next::End {
-                next = self.follow_up();
+                next = experiment::follow_up(self);
             }
             if next != Next::End {
                 return next;
             }
         }
         let previous = self.reel.shot().cloned();
-        self.reel.finds_deadlines = self.may_stop();
+        self.reel.finds_deadlines = experiment::may_stop(self);
         let next = self.reel.next(&self.session, self.position().time, self.beat_finder(), stretch, go_on);
-        if next == Next::Started && self.maybe_stop(previous) { Next::Stopped } else { next }
+        if next == Next::Started && experiment::maybe_stop(self, previous) { Next::Stopped } else { next }
     }
 
     /// Finishes the current beat's animation immediately.
     pub fn finish_beat(&mut self) {
         if let Some(time) = self.reel.finish(&mut self.session) {
             self.player.jump(time);
+            self.playback.jump();
         }
-        (self.activity.hooks().on_moved)(self);
+        self.report_move();
     }
 
     /// Finishes a step immediately, even if the search for its beat is still running.
@@ -283,19 +292,19 @@ impl Model {
             self.start_beat(|| true);
         }
         self.finish_beat();
-        self.conclude_step();
+        self.playback.end_beat();
+        self.deliver_reports();
     }
 
     /// Pauses and plays the next beat. A beat that was paused halfway is played to its end first.
     pub(crate) fn next_beat(&mut self) {
-        let was_paused = !(self.player.playing || self.reel.stepping);
-        self.player.playing = false;
-        if was_paused && self.reel.is_moving() {
-            self.reel.stepping = true;
+        if self.playback.is_still() && self.reel.is_moving() {
+            self.playback.step();
         } else {
+            self.playback.pause();
             self.finish_beat();
             let mut left = SLICES_AT_ONCE;
-            self.reel.stepping = true;
+            self.playback.step();
             self.start_beat(|| {
                 left -= 1;
                 left > 0
@@ -305,11 +314,11 @@ impl Model {
 
     /// Pauses and shows the last frame of the next beat. Returns whether there is one.
     fn jump_beat(&mut self) -> bool {
-        self.player.playing = false;
+        self.playback.pause();
         self.finish_beat();
         let started = self.start_beat(|| true) == Next::Started;
         self.finish_beat();
-        self.reel.stepping = false;
+        self.playback.end_step();
         started
     }
 
@@ -325,10 +334,11 @@ impl Model {
 
     /// Pauses and shows the last frame of the beat before the current one.
     pub(super) fn previous_beat(&mut self) {
-        self.player.playing = false;
+        self.playback.pause();
         let until = self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.from);
         (self.activity.hooks().show_before)(self, until);
-        self.revisit_result();
+        self.playback.report(Report::SteppedBack);
+        self.deliver_reports();
     }
 
     pub(crate) fn show_before(&mut self, until: Position) {
@@ -339,7 +349,8 @@ impl Model {
         self.find_key_records();
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
-        let time = self.reel.show_before(&mut self.session, until, floor, finder, workload);
+        let time =
+            self.reel.show_before(&mut self.session, &mut self.playback, until, floor, finder, workload);
         self.player.jump(time);
     }
 }

@@ -4,7 +4,7 @@ use super::plain;
 use crate::i18n::caption::{self, Caption};
 use crate::i18n::{t, tr};
 use crate::model::Model;
-use crate::model::experiment::Scope;
+use crate::model::experiment::{self, Scope};
 use crate::run::reel::{self, Shot};
 use crate::run::sending;
 use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout};
@@ -28,13 +28,12 @@ impl Model {
             let shot = self.reel.shot()?;
             self.pending_caption(shot).or_else(|| self.routine_caption(&shot.beat))
         };
-        self.prompt_caption().or_else(stand_in).or_else(|| self.caption())
+        experiment::prompt_caption(self).or_else(stand_in).or_else(|| self.caption())
     }
 
     /// Whether the caption will change once the moving picture has reached its result.
     pub fn has_pending_caption(&self) -> bool {
-        (self.player.playing || self.reel.stepping)
-            && self.reel.shot().and_then(|shot| self.pending_caption(shot)).is_some()
+        !self.playback.is_still() && self.reel.shot().and_then(|shot| self.pending_caption(shot)).is_some()
     }
 
     /// What is happening, while the picture has yet to reach the result. Without motion, it shows that at once.
@@ -69,16 +68,17 @@ impl Model {
 
     /// One steady sentence for a series of idle beats.
     fn routine_caption(&self, beat: &Beat) -> Option<Caption> {
-        let is_endless = self.player.stop_at.is_none() && (self.scope().is_some() || !self.is_guided());
+        let is_endless =
+            self.playback.end().is_none() && (experiment::scope(self).is_some() || !self.is_guided());
         if beat.kind != Kind::Idle || !is_endless || beat.to.time.since(beat.from.time) < UNEVENTFUL_SPAN {
             return None;
         }
-        let text = match self.time_to_goal() {
+        let text = match experiment::time_to_goal(self) {
             Some(span) => {
                 let span = self.words(|words| words.span(caption::rounded(span)));
                 t(self.lang, "moment.goal-ahead", &[("span", span)])
             }
-            None if self.awaits_result() => return Some(self.settling_caption()),
+            None if experiment::awaits_result(self) => return Some(self.settling_caption()),
             // In a Raft group, the routine is worth its own caption.
             None if beat.subject.partition().is_some()
                 && !beat.pulses.is_empty()
@@ -102,7 +102,7 @@ impl Model {
         let view = self.session.view();
         let is_idle = sending::producer(&view).is_some_and(|it| it.queued == 0 && it.in_flight.is_empty());
         let has_clients = !matches!(self.subject(), Subject::Quorum | Subject::Voters(_) | Subject::METADATA);
-        is_idle && has_clients && !sending::is_steady(&view) && self.scope() == Some(Scope::Free)
+        is_idle && has_clients && !sending::is_steady(&view) && experiment::scope(self) == Some(Scope::Free)
     }
 
     /// How the producer has chosen among several partitions for the records that the user sends in this beat.
@@ -157,7 +157,7 @@ impl Model {
                 .iter()
                 .any(|part| matches!(part.kind, Some(Kind::PreVote | Kind::Candidate | Kind::Ballot)));
         if !is_election || !self.subject().is_raft_group(self.session.genesis().mode) {
-            return beat.stopped_sender().is_some() || (!beat.is_lapse() && self.is_recovering());
+            return beat.stopped_sender().is_some() || (!beat.is_lapse() && experiment::is_recovering(self));
         }
         let view = self.session.view();
         self.subject().partitions(&view).any(|row| {
@@ -168,7 +168,8 @@ impl Model {
     /// Makes what blocks the cluster the caption of an idle beat, which has nothing else to say.
     pub fn blocked_caption(&self, warning: &str) -> Option<Caption> {
         let beat = self.reel.shot().map(|shot| &*shot.beat).or(self.reel.latest.beat())?;
-        let is_idle = beat.kind == Kind::Idle && !self.shows_sequence() && self.time_to_goal().is_none();
+        let is_idle =
+            beat.kind == Kind::Idle && !self.shows_sequence() && experiment::time_to_goal(self).is_none();
         is_idle.then(|| plain(warning.to_owned(), String::new()))
     }
 

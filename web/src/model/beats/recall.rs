@@ -2,6 +2,8 @@
 
 use super::SLICES_AT_ONCE;
 use crate::model::Model;
+use crate::model::experiment;
+use crate::run::playback::Report;
 use crate::run::reel::{Latest, Recall, SLICES, Shot};
 use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Position, Stretch, Subject};
@@ -16,7 +18,7 @@ impl Model {
             return;
         }
         let has_beat = self.reel.shot().is_some() || self.reel.recall.is_some();
-        if has_beat && self.reel.stepping {
+        if has_beat && self.playback.is_stepping() {
             self.finish_beat();
         }
         self.show_scene(subject);
@@ -55,8 +57,7 @@ impl Model {
 
     /// Whether a still picture lacks the beat for its caption.
     pub(in crate::model) fn lacks_latest_beat(&self) -> bool {
-        let is_busy =
-            self.player.moves() || self.reel.stepping || self.job.is_some() || self.reel.recall.is_some();
+        let is_busy = self.is_moving() || self.job.is_some() || self.reel.recall.is_some();
         let is_known = self.reel.shot().is_some() || matches!(self.reel.latest, Latest::Found(_));
         !is_busy && !is_known && self.page.is_none() && !self.shows_events() && !self.profile().is_narrated
     }
@@ -77,13 +78,14 @@ impl Model {
             }
         }
         self.reel.latest = Latest::Found(recall.into_shot(&self.session).map(|shot| shot.beat));
+        self.playback.report(Report::Jumped);
         true
     }
 
     pub(crate) fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
         self.find_key_records();
         // The beats before a result are folded, and those after it are not.
-        let workload = stretch.workload && !self.is_between_beats();
+        let workload = stretch.workload && !experiment::is_between_beats(self);
         self.reel.recall = Some(self.new_recall(Stretch { workload, ..stretch }));
         self.reel.is_recall_exact = is_exact;
         let mut slices = if self.session.is_large() { 0..0 } else { 0..SLICES_AT_ONCE };
@@ -94,7 +96,7 @@ impl Model {
     pub(in crate::model) fn continue_recall(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
         let Some(mut recall) = self.reel.recall.take() else { return false };
         // Playback finds its own beats.
-        if self.player.playing || self.reel.stepping || self.job.is_some() {
+        if !self.playback.is_still() || self.job.is_some() {
             return false;
         }
         let events = (self.session.slice_events() / SLICES).max(1);
@@ -138,7 +140,7 @@ impl Model {
         if let Some(shot) = shot
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
-            self.reel.show_past(shot);
+            self.reel.show_past(&mut self.playback, shot);
         }
     }
 }

@@ -88,7 +88,7 @@ fn the_picture_never_freezes_for_two_seconds_during_playback() {
         for scene in ["cluster", "partition orders-0", "quorum", "log orders-0"] {
             let mut model = Model::after(RunMsg::Mode(mode));
             model.send(PageMsg::Scene(scene.into()));
-            model.experiment.driver = crate::model::experiment::Driver::Call;
+            model.experiment.begin_call();
             act(&mut model, "crash broker-1");
             model.send(TimeMsg::Play);
             let end = model.session.now().0 + 22_000_000;
@@ -134,9 +134,9 @@ fn the_arrow_keys_stay_within_a_card() {
     model.send(LessonMsg::Answer(0));
     (0..20).for_each(|_| _ = press(&mut model, TimeMsg::Forward));
     let end = model.session.event();
-    assert!(card(&model) == Some(2) && model.player.stop_at.is_none() && end > start);
+    assert!(card(&model) == Some(2) && model.playback.end().is_none() && end > start);
     press(&mut model, TimeMsg::Back);
-    assert!(model.player.stop_at.is_some() && model.caption().is_some(), "the last beat is shown again");
+    assert!(model.playback.end().is_some() && model.caption().is_some(), "the last beat is shown again");
     (0..20).for_each(|_| _ = press(&mut model, TimeMsg::Back));
     assert_eq!((card(&model), model.session.event()), (Some(2), start));
     (0..20).for_each(|_| _ = press(&mut model, TimeMsg::Forward));
@@ -162,7 +162,7 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
                 model.send(TimeMsg::Forward);
             }
             model.complete_step();
-            let is_watched = model.player.stop_at.is_some()
+            let is_watched = model.playback.end().is_some()
                 && model.activity.lesson().is_some_and(|lesson_state| lesson_state.step == 2);
             if is_watched {
                 seen.extend(model.caption().map(|caption| caption.sentence()));
@@ -183,7 +183,7 @@ fn a_summary_without_its_own_cluster_shows_the_one_that_the_student_left() {
     act(&mut model, "start broker-2");
     while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {
         model.send(TimeMsg::Play);
-        play(&mut model, |model| !model.player.playing);
+        play(&mut model, |model| !model.playback.is_playing());
     }
     model.send(LessonMsg::Next);
     assert!(model.session.holds("down broker-3") && !model.session.holds("down broker-2"));
@@ -248,7 +248,7 @@ fn a_large_cluster_shows_the_same_beats_when_each_frame_has_time_for_one_step() 
         assert!(model.session.is_large());
         model.show_scene(Subject::Cluster);
         let next = |_| {
-            model.reel.stepping = true;
+            model.playback.insert_step();
             while model.start_beat(|| has_time) == crate::run::reel::Next::Searching {}
             while model.reel.is_moving() {
                 model.pass(FRAME, || has_time);

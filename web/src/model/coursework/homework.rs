@@ -197,7 +197,7 @@ mod tests {
     fn a_lesson_is_solved_by_the_students_own_actions_only() {
         let act = |model: &mut Model, lines: &[String]| {
             model.session.play(lines).expect("the script runs");
-            (model.activity.hooks().on_moved)(model);
+            model.report_move();
         };
         assert_eq!(complete_lesson(act), Verdict::Solved);
         let watch = |model: &mut Model, _: &[String]| {

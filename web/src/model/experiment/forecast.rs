@@ -1,6 +1,6 @@
 //! What becomes of a goal if the user only waits.
 
-use super::Scope;
+use super::{Scope, scope};
 use crate::model::Model;
 use crate::run::session::Session;
 use kraftscope_core::beats::Position;
@@ -68,35 +68,33 @@ impl Forecast {
     }
 }
 
-impl Model {
-    fn forecast(&mut self) -> Option<&Forecast> {
-        let (Scope::Challenge(goal) | Scope::Task(goal)) = self.activity.scope()? else { return None };
-        if !self.experiment.forecast.as_ref().is_some_and(|known| known.applies_to(&self.session)) {
-            self.experiment.forecast = Some(Forecast::of(&self.session, &goal, self.profile().goal));
-        }
-        self.experiment.forecast.as_ref()
+fn forecast(model: &mut Model) -> Option<&Forecast> {
+    let (Scope::Challenge(goal) | Scope::Task(goal)) = model.activity.scope()? else { return None };
+    if !model.experiment.forecast.as_ref().is_some_and(|known| known.applies_to(&model.session)) {
+        model.experiment.forecast = Some(Forecast::of(&model.session, &goal, model.profile().goal));
     }
+    model.experiment.forecast.as_ref()
+}
 
-    /// The event at which the whole goal is met without a further action.
-    pub(crate) fn goal_event(&mut self) -> Option<StepId> {
-        Some(self.forecast().filter(|it| it.is_reached)?.last_advance?.event)
-    }
+/// The event at which the whole goal is met without a further action.
+pub(crate) fn goal_event(model: &mut Model) -> Option<StepId> {
+    Some(forecast(model).filter(|it| it.is_reached)?.last_advance?.event)
+}
 
-    /// Whether another part of the goal will be met without a further action.
-    pub(crate) fn advances_by_waiting(&mut self) -> bool {
-        let cursor = self.session.event();
-        self.forecast().and_then(|it| it.last_advance).is_some_and(|advance| advance.event > cursor)
-    }
+/// Whether another part of the goal will be met without a further action.
+pub(crate) fn advances_by_waiting(model: &mut Model) -> bool {
+    let cursor = model.session.event();
+    forecast(model).and_then(|it| it.last_advance).is_some_and(|advance| advance.event > cursor)
+}
 
-    /// The time from the start of the beat on the screen to the goal, if waiting is known to reach it.
-    pub(in crate::model) fn time_to_goal(&self) -> Option<Span> {
-        let forecast =
-            self.experiment.forecast.as_ref().filter(|it| it.is_reached && it.applies_to(&self.session))?;
-        Some(forecast.last_advance?.time.since(self.reel.shot()?.beat.from.time))
-    }
+/// The time from the start of the beat on the screen to the goal, if waiting is known to reach it.
+pub(in crate::model) fn time_to_goal(model: &Model) -> Option<Span> {
+    let forecast =
+        model.experiment.forecast.as_ref().filter(|it| it.is_reached && it.applies_to(&model.session))?;
+    Some(forecast.last_advance?.time.since(model.reel.shot()?.beat.from.time))
+}
 
-    /// Whether a lesson's task needs no further action.
-    pub(super) fn is_task_finishing(&mut self) -> bool {
-        matches!(self.scope(), Some(Scope::Task(_))) && self.forecast().is_some_and(|it| it.is_reached)
-    }
+/// Whether a lesson's task needs no further action.
+pub(super) fn is_task_finishing(model: &mut Model) -> bool {
+    matches!(scope(model), Some(Scope::Task(_))) && forecast(model).is_some_and(|it| it.is_reached)
 }

@@ -1,4 +1,4 @@
-//! The stops of an experiment, and the state of the latest one. The parent module decides where to stop.
+//! The stops of an experiment, and the state of the latest one. `conditions` decides where to stop.
 
 use super::Prompt;
 use kraftscope_core::beats::Position;
@@ -30,8 +30,6 @@ pub(super) struct Stops {
     state: StopState,
     /// The version of the run at the latest stop.
     latest_version: u64,
-    /// Where playback was interrupted, which a move there resumes. It outlasts the stop, because the user can step back.
-    interrupted_at: Option<Position>,
 }
 
 impl Stops {
@@ -59,15 +57,9 @@ impl Stops {
         }
     }
 
-    /// The page pauses for a stop, or for messages on the wire.
-    pub(super) fn on_pause(&mut self, at: Position, was_playing: bool) {
-        self.interrupted_at = was_playing.then_some(at);
-    }
-
     /// The user acts at this position.
     pub(super) fn on_move(&mut self, at: Position) {
         self.forget_after(at);
-        self.interrupted_at = None;
         if let StopState::Revisited { version } = self.state {
             self.state = StopState::Reached { version };
         }
@@ -80,7 +72,6 @@ impl Stops {
             self.all.push(Stop { at, prompt: Prompt::Turn(None) });
         }
         self.state = StopState::Revisited { version };
-        self.interrupted_at = Some(at);
     }
 
     pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &Stop> {
@@ -103,10 +94,6 @@ impl Stops {
 
     pub(super) const fn is_revisited(&self) -> bool {
         matches!(self.state, StopState::Revisited { .. })
-    }
-
-    pub(super) fn is_interrupted_at(&self, at: Position) -> bool {
-        self.interrupted_at == Some(at)
     }
 
     fn forget_after(&mut self, at: Position) {

@@ -118,7 +118,7 @@ impl Model {
             Horizon::Event(last) => Some(last),
             Horizon::Future => is_complete.then(|| self.session.end()),
         };
-        let last = self.player.stop_at.or(self.bounds().end).or(last);
+        let last = self.playback.end().or(self.bounds().end).or(last);
         last.map_or(Horizon::Future, |last| Horizon::Event(last.max(self.session.event())))
     }
 
@@ -153,7 +153,7 @@ impl Model {
         }
         self.unfollow();
         self.freeze();
-        self.reel.clear();
+        self.reel.clear(&mut self.playback);
         self.viewpoint = None;
         self.overlay = None;
         self.panels.sheet = None;

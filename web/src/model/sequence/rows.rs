@@ -22,10 +22,13 @@ impl Model {
             return false;
         }
         match msg {
-            TimeMsg::Toggle | TimeMsg::Play if !self.player.playing && self.has_row_pace() => {
+            TimeMsg::Toggle | TimeMsg::Play if !self.playback.is_playing() && self.has_row_pace() => {
                 self.sequence_view.held_ms = ROW_MS;
-                self.player.playing = self.next_row().is_some();
-                self.player.playing
+                let has_row = self.next_row().is_some();
+                if has_row {
+                    self.playback.play();
+                }
+                has_row
             }
             // A live cluster takes its own steps.
             TimeMsg::Forward | TimeMsg::ForwardNotable if self.session.follows() => false,
@@ -48,7 +51,7 @@ impl Model {
 
     /// Whether playback moves by rows.
     pub(in crate::model) fn plays_rows(&self) -> bool {
-        self.player.playing && self.job.is_none() && self.has_row_pace() && self.shows_sequence()
+        self.playback.is_playing() && self.job.is_none() && self.has_row_pace() && self.shows_sequence()
     }
 
     fn has_row_pace(&self) -> bool {
@@ -59,7 +62,8 @@ impl Model {
 
     /// Whether the cursor moves in every frame, beneath the sequence.
     pub(super) fn sequence_follows_clock(&self) -> bool {
-        self.shows_sequence() && (self.session.follows() || (self.player.playing && !self.has_row_pace()))
+        self.shows_sequence()
+            && (self.session.follows() || (self.playback.is_playing() && !self.has_row_pace()))
     }
 
     /// Lets `wall` milliseconds pass at a clock's pace. Returns whether the sequence is due to catch up.
@@ -84,11 +88,14 @@ impl Model {
             return false;
         }
         self.sequence_view.held_ms = 0.0;
-        self.player.playing = self.maybe_go_to_next_row();
-        if !self.player.playing {
+        if self.maybe_go_to_next_row() {
+            // Going to a row pauses.
+            self.playback.play();
+        } else {
+            self.playback.pause();
             self.maybe_go_past_rows();
         }
-        (self.activity.hooks().on_moved)(self);
+        self.report_move();
         true
     }
 
@@ -123,7 +130,7 @@ impl Model {
 
     /// Ends a script, or lets time pass in a run without an end.
     fn maybe_go_past_rows(&mut self) -> bool {
-        if self.player.stop_at.is_some() {
+        if self.playback.end().is_some() {
             self.skip();
         } else if self.horizon() == Horizon::Future {
             self.hold(|model| model.session.seek_time(model.session.now() + IDLE_STEP));

@@ -104,9 +104,9 @@ fn playback_shows_each_row_and_stops_when_nothing_more_happens() {
     let count = shown(&model).rows.len();
     model.send(TimeMsg::Play);
     play_rows(&mut model, 2);
-    assert_eq!((row(&model), model.player.playing), (Some(2), true));
+    assert_eq!((row(&model), model.playback.is_playing()), (Some(2), true));
     play_rows(&mut model, count);
-    assert_eq!((row(&model), model.player.playing), (Some(count - 1), false));
+    assert_eq!((row(&model), model.playback.is_playing()), (Some(count - 1), false));
     assert_eq!(model.notice.map(|notice| notice.key), Some("sequence.settled"));
 }
 
@@ -118,7 +118,7 @@ fn playback_follows_a_workload_without_going_back_in_time() {
     for _ in 0..16 {
         let before = model.session.event();
         play_rows(&mut model, 1);
-        assert!(model.session.event() > before && model.player.playing);
+        assert!(model.session.event() > before && model.playback.is_playing());
     }
     assert!(shown(&model).episode.start > first);
 }

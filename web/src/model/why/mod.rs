@@ -176,11 +176,11 @@ impl Model {
             }
             return Vec::new();
         }
-        self.player.playing = false;
+        self.playback.pause();
         if self.reel.shot().is_some_and(|shot| !shot.beat.is_lapse()) {
             self.finish_beat();
         }
-        self.reel.stepping = false;
+        self.playback.interrupt();
         self.overlay = None;
         self.panels.sheet = None;
         let contents = self.answer_why(query);
@@ -253,7 +253,7 @@ impl Model {
         }
         let mut contents = card.contents.borrow_mut();
         let moment = self.moment();
-        let is_moving = if self.plays_beats() { self.reel.is_moving() } else { self.player.playing };
+        let is_moving = if self.plays_beats() { self.reel.is_moving() } else { self.playback.is_playing() };
         let query = match &*contents {
             _ if self.job.is_some() => return contents.clone(),
             Some(old) if is_moving || old.moment == moment => return contents.clone(),
@@ -311,8 +311,7 @@ impl Model {
     /// Pauses, and keeps the changed contents wherever `change` leaves the cursor.
     fn change_why(&mut self, change: impl FnOnce(&mut Model, &mut Contents)) {
         let Some(mut contents) = self.why_contents() else { return };
-        self.player.playing = false;
-        self.reel.stepping = false;
+        self.playback.interrupt();
         change(self, &mut contents);
         contents.moment = self.moment();
         self.why.get_or_insert_default().contents.replace(Some(contents));

@@ -11,6 +11,7 @@ mod recall;
 pub use recall::{Latest, Recall};
 
 use super::deadline::{Deadline, DeadlineSearch};
+use super::playback::{Playback, Report};
 use super::session::Session;
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::sim::Sim;
@@ -99,13 +100,11 @@ enum Preparation {
     Waiting(Box<Beat>, Box<DeadlineSearch>),
 }
 
-/// The player's state.
+/// The beat on the screen, those before it, and the search for the next one.
 #[derive(Debug, Default)]
 pub struct Reel {
     /// The scene that is shown.
     pub subject: Subject,
-    /// The current beat plays to its end even though the run is paused.
-    pub stepping: bool,
     /// The timing of the current beat, if it is not [`Timing::of`].
     pub timing: Option<Timing>,
     /// How long the run has played since the user last did anything, in milliseconds of real time.
@@ -167,7 +166,8 @@ impl Reel {
     }
 
     /// Discards the beats after the cursor has moved or the run has changed.
-    pub fn clear(&mut self) {
+    pub fn clear(&mut self, playback: &mut Playback) {
+        playback.jump();
         *self = Reel { subject: self.subject, ..Reel::default() };
     }
 
@@ -187,7 +187,6 @@ impl Reel {
             return Some(session.now());
         }
         shot.progress = progress;
-        self.stepping &= progress < 1.0;
         Some(time.max(session.now()))
     }
 
@@ -274,7 +273,7 @@ impl Reel {
     }
 
     /// Shows the intervention that was just made as a beat. `before` is the cluster without it.
-    pub fn show_action(&mut self, session: &Session, before: Sim) {
+    pub fn show_action(&mut self, session: &Session, playback: &mut Playback, before: Sim) {
         let history = session.history();
         let subject = self.subject;
         let ends = Some((session.snapshot_of(&before, subject), session.snapshot(subject)));
@@ -284,7 +283,8 @@ impl Reel {
         {
             self.last_search = Some((beat.from, Finder::new(subject), stretch));
             self.start(*beat, ends);
-            self.stepping = true;
+            playback.insert_step();
+            playback.report(Report::BeatStarted);
         }
     }
 
@@ -351,6 +351,7 @@ impl Reel {
     pub fn show_before(
         &mut self,
         session: &mut Session,
+        playback: &mut Playback,
         until: Position,
         floor: Option<Position>,
         finder: Finder,
@@ -364,13 +365,14 @@ impl Reel {
             self.trail = beats.into_iter().map(Rc::new).collect();
         }
         let beats = std::mem::take(&mut self.trail);
-        self.show_last(session, beats, floor)
+        self.show_last(session, playback, beats, floor)
     }
 
     /// Like [`Reel::show_before`], for the last of these consecutive beats.
     pub fn show_last(
         &mut self,
         session: &mut Session,
+        playback: &mut Playback,
         beats: Vec<Rc<Beat>>,
         floor: Option<Position>,
     ) -> Time {
@@ -378,11 +380,11 @@ impl Reel {
         self.recall = None;
         self.trail = beats;
         self.search = None;
-        self.stepping = false;
+        playback.jump();
         self.timing = None;
         self.held = 0.0;
         let Some(beat) = self.trail.pop() else {
-            self.clear();
+            self.clear(playback);
             let floor = floor.unwrap_or_default();
             session.seek(floor.event);
             session.wait(floor.time);
@@ -404,8 +406,8 @@ impl Reel {
     }
 
     /// Shows the last frame of a beat that has led to the cursor, which stays where it is.
-    pub fn show_past(&mut self, shot: Shot) {
-        self.clear();
+    pub fn show_past(&mut self, playback: &mut Playback, shot: Shot) {
+        self.clear(playback);
         self.shot = Some(shot);
     }
 

@@ -12,6 +12,7 @@ use kraftscope_tutorials::compared;
 
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, side_title, t, tr};
+use crate::run::playback::Playback;
 use crate::run::player::Player;
 use crate::run::reel::Shot;
 use crate::run::session::{MAX_STEP_EVENTS, Session};
@@ -109,11 +110,11 @@ impl Beside {
     }
 
     /// The bars. Both are whole once the card's own write or its script has ended.
-    pub fn chart(&self, lang: Lang, player: &Player) -> GrowingChart {
+    pub fn chart(&self, lang: Lang, player: &Player, playback: &Playback) -> GrowingChart {
         let is_other = |mode: Mode| Some(mode) == self.variant.mode;
         let own = self.writes.iter().find(|(mode, _)| !is_other(*mode)).and_then(|(_, wait)| wait.as_ref());
         let is_over = own.is_some_and(|wait| {
-            player.time() >= wait.end.time || (player.stop_at.is_none() && player.time() > wait.start)
+            player.time() >= wait.end.time || (playback.end().is_none() && player.time() > wait.start)
         });
         let mut growing = GrowingChart::default();
         growing.chart.heading = tr(lang, "compare.question.write");
@@ -132,9 +133,15 @@ impl Beside {
     }
 
     /// Brings it to the time of the card's own run.
-    pub fn follow(mut self, own: &Session, player: &Player, subject: Subject) -> Option<Beside> {
+    pub fn follow(
+        mut self,
+        own: &Session,
+        player: &Player,
+        playback: &Playback,
+        subject: Subject,
+    ) -> Option<Beside> {
         // While the user plays on, the run grows in every frame, and only a new action needs a replay.
-        let is_scripted = player.stop_at.is_some() && self.repeated.1 != own.end();
+        let is_scripted = playback.end().is_some() && self.repeated.1 != own.end();
         if self.repeated.0 != own.past() || is_scripted {
             let has_bars = self.has_bars();
             self = Beside::of(own, self.variant, self.start, subject)?;

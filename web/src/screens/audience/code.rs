@@ -56,7 +56,7 @@ impl Invitation {
 
 pub(super) fn open(screens: &mut Screens, cx: &mut Context<'_>) {
     cx.send(PresentMsg::Light);
-    cx.model.player.playing = false;
+    cx.model.playback.pause();
     let url = |address| files::shared_link(&Address { lang: Some(cx.model.lang), ..address }.to_string());
     let links: Vec<_> =
         targets(screens, cx.model).into_iter().map(|(name, address)| (name, url(address))).collect();

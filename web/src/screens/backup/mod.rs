@@ -115,8 +115,7 @@ impl Backup {
             self.stage = Stage::Start;
         }
         if self.restore.take_if(|restore| restore.advance(cx)).is_some() {
-            self.has_warned |=
-                cx.model.notice.as_ref().is_some_and(|notice| notice.key == restore::NOT_STORED);
+            self.has_warned |= cx.model.notice().is_some_and(|notice| notice.key == restore::NOT_STORED);
         }
     }
 }

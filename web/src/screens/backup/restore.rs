@@ -48,7 +48,7 @@ impl Restore {
             has_newer |= put(screens, name, text, cx) == Err(ReadError::Newer);
         }
         cx.model.overlay = None;
-        cx.model.notice = None;
+        cx.model.dismiss_notice();
         let outcome = if has_newer {
             Notice::bad("backup.loaded.newer", Vec::new())
         } else if super::is_stored() {
@@ -62,11 +62,11 @@ impl Restore {
     /// Takes the steps that are possible now. Returns whether loading is over.
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) -> bool {
         while cx.model.job.is_none() && !cx.model.assets.is_waiting() {
-            let is_problem = |notice: &mut Notice| {
+            let is_problem = |notice: &Notice| {
                 ["notice.not-loaded", "notice.not-fetched", "notice.refused", "notice.unplayed"]
                     .contains(&notice.key)
             };
-            if let Some(problem) = cx.model.notice.take_if(is_problem) {
+            if let Some(problem) = cx.model.take_notice_if(is_problem) {
                 self.outcome = problem;
             }
             match self.steps.pop_front() {

@@ -80,7 +80,7 @@ fn a_run_keeps_its_warning() {
     let text = saved(&mut page);
     let mut other = other_browser("sandbox");
     drop_file(&mut other, &text);
-    assert_eq!(other.model.notice.map(|notice| notice.key), Some("gap.log-dirs"));
+    assert_eq!(other.model.notice().map(|notice| notice.key), Some("gap.log-dirs"));
 }
 
 #[test]
@@ -235,7 +235,7 @@ fn load_piece(page: &mut TestPage, name: &str, text: &str) -> Option<&'static st
     if matches!(page.screens.backup.stage, Stage::Choosing(_)) {
         page.send(BackupMsg::Replace);
     }
-    page.model.notice.as_ref().map(|notice| notice.key)
+    page.model.notice().map(|notice| notice.key)
 }
 
 #[test]
@@ -294,7 +294,7 @@ fn a_wrong_damaged_or_newer_file_changes_nothing() {
 fn a_run_that_does_not_load_is_reported() {
     let mut page = TestPage::open("learn");
     drop_file(&mut page, &file_with(&[("run", "format 99\n")]));
-    assert_eq!(page.model.notice.map(|notice| notice.key), Some("notice.not-loaded"));
+    assert_eq!(page.model.notice().map(|notice| notice.key), Some("notice.not-loaded"));
 }
 
 #[test]

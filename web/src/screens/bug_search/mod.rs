@@ -236,7 +236,7 @@ mod tests {
         let SearchStatus::Found(found) = &page.screens.bug_search.status else {
             panic!("{:?}", page.screens.bug_search.status)
         };
-        assert_eq!(page.model.player.stop_at, Some(StepId(found.event)));
+        assert_eq!(page.model.playback.end(), Some(StepId(found.event)));
     }
 
     #[test]

@@ -48,7 +48,7 @@ impl RoundView<'_> {
     pub(super) fn playback(&self, stage: Html) -> Html {
         let round = &self.active_round.round;
         let button = match round.position {
-            _ if self.model.player.playing => {
+            _ if self.model.playback.is_playing() => {
                 self.main_button("story-skip", "story.skip", TimeMsg::ToEnd.into())
             }
             0 => self.main_button("story-play", "story.start", TimeMsg::Play.into()),

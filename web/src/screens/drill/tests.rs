@@ -147,7 +147,7 @@ fn a_missed_lesson_question_returns_with_its_picture_until_it_is_answered_right(
     page.send(TimeMsg::ToEnd);
     assert_eq!((page.model.session.history().digest(), page.model.subject(), page.model.hidden()), picture);
     answer(&mut page, false);
-    assert!(page.model.player.playing);
+    assert!(page.model.playback.is_playing());
     assert_eq!(missed(&page), ["02-election:vote"]);
     page.go("drill=02-election");
     answer(&mut page, true);
@@ -234,7 +234,7 @@ fn play(role: Role) -> Vec<Conclusion> {
     let mut page = TestPage::open(&RoundKind::Story(role).place().to_string());
     let stops = active_round(&page).story.as_ref().expect("a story").stops.clone();
     let watch = |page: &mut TestPage| {
-        while page.model.player.playing {
+        while page.model.playback.is_playing() {
             page.model.pass(100.0, || true);
             if let Some(caption) = page.model.caption() {
                 let sentence = caption.sentence();

@@ -114,7 +114,7 @@ impl Editor {
     }
 
     fn play(&mut self, text: &str, cx: &mut Context<'_>) {
-        cx.model.notice = None;
+        cx.model.dismiss_notice();
         cx.send(OpenMsg::Text(text.to_owned()));
         self.show_error(text, cx);
     }

@@ -241,7 +241,7 @@ mod tests {
             })
         };
         assert_eq!(export(&mut page), [false; 2]);
-        assert_eq!(page.model.notice.as_ref().map(|notice| notice.key), Some("export.unanswered"));
+        assert_eq!(page.model.notice().map(|notice| notice.key), Some("export.unanswered"));
         page.send(lesson::LessonMsg::Answer(0));
         assert_eq!(export(&mut page), [true; 2]);
     }

@@ -209,7 +209,7 @@ mod tests {
     #[test]
     fn the_start_of_a_file_that_is_too_large_is_not_opened() {
         let page = drop_file(&vec![b' '; MAX_FILE_BYTES + 1]);
-        assert_eq!(page.model.notice.map(|it| it.key), Some("files.too-large"));
+        assert_eq!(page.model.notice().map(|it| it.key), Some("files.too-large"));
     }
 
     #[test]
@@ -224,7 +224,7 @@ mod tests {
             (&Some(Overlay::Import), "a")
         );
         assert_eq!(
-            drop_file(b"\x89PNG\r\n\x1a\n\xff\0").model.notice.map(|it| it.key),
+            drop_file(b"\x89PNG\r\n\x1a\n\xff\0").model.notice().map(|it| it.key),
             Some("files.foreign")
         );
     }

@@ -69,7 +69,7 @@ impl Import {
     pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
         match response {
             Ok(Reply::Imported(imported)) => {
-                cx.model.notice = None;
+                cx.model.dismiss_notice();
                 cx.send(OpenMsg::Text(imported.text.clone()));
                 cx.model.overlay = Some(Overlay::Import);
                 match cx.model.refusal() {

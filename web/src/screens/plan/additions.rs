@@ -67,7 +67,7 @@ impl Plans {
     pub(super) fn rehearse(&mut self, cx: &mut Context<'_>) {
         cx.send(PageMsg::Sandbox);
         cx.send(CompareMsg::Close);
-        cx.model.player.playing = false;
+        cx.model.playback.pause();
         self.rehearsal.restart();
         self.is_rehearsing = true;
     }

@@ -286,7 +286,7 @@ impl Plans {
             Msg::Page(PageMsg::Return) => true,
             // A remote leaves an answer that has played.
             Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_)) => {
-                model.cue().is_none() && model.player.stop_at.is_none()
+                model.cue().is_none() && model.playback.end().is_none()
             }
             _ => false,
         };

@@ -114,7 +114,7 @@ pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Run> {
     let Some(attempt) = model
         .activity
         .get::<ChallengeState>()
-        .filter(|it| it.solved.is_some() && model.player.stop_at.is_none())
+        .filter(|it| it.solved.is_some() && model.playback.end().is_none())
     else {
         return Vec::new();
     };

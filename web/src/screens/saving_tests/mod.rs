@@ -142,7 +142,7 @@ fn an_older_tab_of_an_incident_switches_to_the_newer_attempt() {
     assert!(finished.best.is_some());
     older.send(IncidentMsg::Run("help".into()));
     assert_eq!(Logbook::load(INCIDENT), finished);
-    assert_eq!(older.model.notice.map(|notice| notice.key), Some("notice.other-tab"));
+    assert_eq!(older.model.notice().map(|notice| notice.key), Some("notice.other-tab"));
 }
 
 #[test]

@@ -289,7 +289,8 @@ fn the_commands_of_an_open_box_follow_the_language() {
 #[test]
 fn a_passage_rests_at_its_answer_in_any_language_and_after_a_reload() {
     let mut page = TestPage::open("passage=03-leader-dies&card=successor");
-    let shown = |model: &Model| (model.place(), model.session.event(), model.caption(), model.player.playing);
+    let shown =
+        |model: &Model| (model.place(), model.session.event(), model.caption(), model.playback.is_playing());
     let english = shown(&page.model);
     assert!(english.2.is_some() && !english.3);
     assert!(page.model.activity.get::<LessonState>().is_some_and(LessonState::is_done));

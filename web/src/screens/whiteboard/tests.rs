@@ -144,7 +144,7 @@ fn a_run_starts_at_the_drawing_can_be_edited_again_and_keeps_the_sandbox() {
     page.send(ActMsg::Line("crash broker-3".into()));
     let own = page.model.text();
     page.go("whiteboard=lagging-followers&play=start");
-    assert_eq!((staged(&page), page.model.player.playing), (board(&page).state(), false));
+    assert_eq!((staged(&page), page.model.playback.is_playing()), (board(&page).state(), false));
     page.send(ActMsg::Line("crash broker-2".into()));
     let mut reloaded = Model::reading(page.model.stored_text(), Lang::English, Theme::Auto).expect("a run");
     reloaded.restore_own_run(page.model.own_text().expect("a suspended run").to_string());
@@ -296,7 +296,8 @@ fn actions_after_a_drawing_are_shared_and_kept_as_the_previous_run() {
             Some(continuation) => page.send(BoardMsg::Request(Errand::Run(continuation))),
             None => page.go("sandbox"),
         }
-        let (_, restore) = page.model.notice.take().and_then(|notice| notice.back).expect("a way back");
+        let (_, restore) =
+            page.model.take_notice_if(|_| true).and_then(|notice| notice.back).expect("a way back");
         page.go(&format!("{BOARD}&play=next"));
         page.send(*restore);
         assert!(staged(&page).rows[1].down && !page.model.is_guided(), "{continuation:?}");

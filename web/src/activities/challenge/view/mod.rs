@@ -153,7 +153,7 @@ pub(crate) fn challenge_view(model: &Model) -> Option<ChallengeView> {
         let wanted = goals.map(|(goal, reached)| GoalStatus {
             words: capital(&goal::condition(words, goal)),
             // A solution is judged only at its end, but the list follows the picture.
-            reached: if model.player.stop_at.is_some() { model.session.holds(goal) } else { *reached },
+            reached: if model.playback.end().is_some() { model.session.holds(goal) } else { *reached },
         });
         wanted.collect()
     });
@@ -173,7 +173,7 @@ pub fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let props = CardProps {
         lang: model.lang,
         challenge: challenge_view(model)?,
-        is_watching: model.player.stop_at.is_some(),
+        is_watching: model.playback.end().is_some(),
         send: send.clone(),
     };
     Some(memo(

@@ -179,7 +179,7 @@ fn a_click_on_a_phase_plays_its_beats_and_stops() {
     for _ in 0..200 {
         model.pass(100.0, || true);
     }
-    assert_eq!((model.player.playing, model.session.genesis().mode), (false, Mode::KRaft));
+    assert_eq!((model.playback.is_playing(), model.session.genesis().mode), (false, Mode::KRaft));
     assert!((election.end..election.end + Span::millis(100)).contains(&model.player.time()));
 }
 
@@ -277,7 +277,7 @@ fn a_closed_comparison_reopens_unchanged() {
     let mut model = built_in("follower-slow");
     let text = model.text();
     model.update(CompareMsg::Close.into());
-    let back = model.notice.as_ref().and_then(|notice| notice.back.clone());
+    let back = model.notice().and_then(|notice| notice.back.clone());
     model.update(*back.expect("a button to go back").1);
     assert_eq!(model.text(), text);
 }
@@ -336,7 +336,7 @@ fn a_card_that_writes_has_a_bar_for_each_cluster() {
     let mut model = card("crash broker-1\ncrash broker-3\nsend producer-1 orders-0\nuntil acked = 1");
     model.send(ShowBeside(1));
     let beside = model.beside.as_ref().expect("the card compares");
-    let bars = beside.chart(Lang::English, &model.player).at(model.player.time()).bars;
+    let bars = beside.chart(Lang::English, &model.player, &model.playback).at(model.player.time()).bars;
     assert!(bars[0].segments[0].labels[0].contains("session"), "{bars:?}");
     assert!(bars[1].is_current && bars[1].total.starts_with("still waiting"), "{bars:?}");
 }
@@ -358,8 +358,13 @@ fn the_lessons_show_their_claims_in_the_bars() {
             model.send(msg);
             model.follow_beside();
         }
-        let bars =
-            model.beside.as_ref().expect("the card compares").chart(Lang::English, &model.player).chart.bars;
+        let bars = model
+            .beside
+            .as_ref()
+            .expect("the card compares")
+            .chart(Lang::English, &model.player, &model.playback)
+            .chart
+            .bars;
         assert!(!bars[0].total.contains("wait"), "{bars:?}");
         assert!(bars.iter().zip(expected).all(|(bar, start)| bar.total.starts_with(start)), "{bars:?}");
     }
@@ -383,7 +388,7 @@ fn a_stand_in_release_is_reported_for_any_file_without_hiding_another_warning() 
         let mut model = Model::sample();
         model.update(OpenMsg::Text(text.to_owned()).into());
         model.work(|| true);
-        let notice = model.notice.expect("a notice");
+        let notice = model.notice().expect("a notice");
         crate::i18n::t(Lang::English, notice.key, &notice.args)
     };
     let run = "release 3.2.1\nset retry.backoff.max.ms 2000\n----\n";

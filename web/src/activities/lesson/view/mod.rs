@@ -11,6 +11,7 @@ use crate::i18n::decision::Fact;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::model::activity::{CARD_HEADING, MAIN_BUTTON};
+use crate::model::experiment;
 use crate::platform::focus;
 use crate::view::caption::{Controls, caption, controls};
 use crate::view::props::Dispatcher;
@@ -58,10 +59,10 @@ pub struct LessonProps {
 pub fn card(model: &Model, send: &Dispatcher) -> Html {
     let Some(lesson_state) = model.activity.get::<LessonState>().cloned() else { return Html::default() };
     let controls = model.is_quiet().then(|| Controls {
-        playing: model.player.playing,
+        playing: model.playback.is_playing(),
         enabled: model.with_row_controls(time::lesson_controls(model)),
     });
-    let watching = model.player.stop_at.is_some();
+    let watching = model.playback.end().is_some();
     let has_why = lesson_state.lesson.why(lesson_state.step, &model.session.names()).is_some();
     // Beside both Why and More, or the homework's button, this button would be one too many. The page's menu has it too.
     let has_why_and_more =
@@ -74,11 +75,11 @@ pub fn card(model: &Model, send: &Dispatcher) -> Html {
             lang: model.lang,
             lesson_state,
             watching,
-            playing: model.player.playing,
+            playing: model.playback.is_playing(),
             has_what_ifs,
             is_homework: model.homework_item().is_some(),
             caption: model.shown_caption(),
-            prompt_buttons: model.prompt_buttons(),
+            prompt_buttons: experiment::prompt_buttons(model),
             is_resting: storyboard::rests_on_key_beat(model) && is_card_concluded(model),
             has_why,
             values: model.lesson_values(),

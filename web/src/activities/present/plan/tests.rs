@@ -47,12 +47,12 @@ fn a_remote_steps_through_the_planned_cards_and_all_other_cues_in_both_direction
 fn the_next_key_steps_through_a_solution_one_beat_at_a_time() {
     let mut model = lesson_state(3);
     let mut presses = 0;
-    while presses == 0 || model.player.stop_at.is_some() {
+    while presses == 0 || model.playback.end().is_some() {
         let announced = stops::coming_beat(&model).map(|beat| beat.kind);
         model.send(PresentMsg::Advance(TimeMsg::Forward));
         model.complete_step();
         presses += 1;
-        assert!(!model.player.playing && presses < 40);
+        assert!(!model.playback.is_playing() && presses < 40);
         assert!(announced.is_none() || announced == model.reel.shot().map(|shot| shot.beat.kind));
     }
     assert!(presses > 2, "{presses}");

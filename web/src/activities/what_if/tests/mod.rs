@@ -62,7 +62,7 @@ fn state(model: &Model) -> impl PartialEq + use<> {
     let run = (
         model.session.history().digest(),
         model.position(),
-        model.player.stop_at,
+        model.playback.end(),
         model.reel.shot().cloned(),
     );
     (

@@ -7,6 +7,7 @@ use crate::activities::challenge::ChallengeMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::Lang;
 use crate::input::menu;
+use crate::model::experiment;
 use crate::model::{ActMsg, Model, PageMsg, RunMsg, StepSize, Theme, TimeMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use crate::view::app::narration;
@@ -62,12 +63,15 @@ fn watch(model: &mut Model, seconds: u32) -> Vec<String> {
 /// Plays until the next stop, and returns its caption.
 fn next_stop(model: &mut Model) -> String {
     let seen = watch(model, 60);
-    assert!(!model.player.playing && model.prompt().is_some(), "no stop within a minute: {seen:#?}");
+    assert!(
+        !model.playback.is_playing() && experiment::prompt(model).is_some(),
+        "no stop within a minute: {seen:#?}"
+    );
     text(model)
 }
 
 fn press(model: &mut Model, id: &str) {
-    let button = model.prompt_buttons().into_iter().find(|button| button.id == id);
+    let button = experiment::prompt_buttons(model).into_iter().find(|button| button.id == id);
     model.send(button.unwrap_or_else(|| panic!("no button {id} beside '{}'", text(model))).msg);
 }
 
@@ -76,7 +80,7 @@ fn result(model: &mut Model) -> String {
     for _ in 0..6 {
         model.send(TimeMsg::Play);
         next_stop(model);
-        if matches!(model.prompt(), Some(Prompt::Result(_))) {
+        if matches!(experiment::prompt(model), Some(Prompt::Result(_))) {
             return whole_result(model);
         }
     }
@@ -101,7 +105,7 @@ fn step_to_result(model: &mut Model) -> Vec<String> {
         model.send(TimeMsg::Forward);
         model.complete_step();
         seen.push(text(model));
-        if matches!(model.prompt(), Some(Prompt::Result(_))) {
+        if matches!(experiment::prompt(model), Some(Prompt::Result(_))) {
             return seen;
         }
     }
@@ -174,7 +178,7 @@ fn an_open_menu_holds_the_picture_and_a_crash_stops_at_the_wire() {
     act(&mut model, "crash broker-1");
     assert!(next_stop(&mut model).contains("already left"));
     press(&mut model, "lose-copies");
-    assert!(model.player.playing);
+    assert!(model.playback.is_playing());
 }
 
 #[test]
@@ -192,7 +196,9 @@ fn a_deadline_comes_true_at_the_time_that_its_stop_names() {
         model.send(TimeMsg::Play);
         act(&mut model, fault);
         let caption = next_stop(&mut model);
-        let Some(Prompt::Deadline(deadline)) = model.prompt() else { panic!("{fault}: {caption}") };
+        let Some(Prompt::Deadline(deadline)) = experiment::prompt(&model) else {
+            panic!("{fault}: {caption}")
+        };
         assert_eq!(model.session.end(), model.session.event(), "an action here would not fork the run");
         model.send(TimeMsg::Until(effect.into()));
         assert_eq!(model.session.now(), deadline.time, "{fault}");
@@ -238,7 +244,7 @@ fn the_first_screen_a_program_and_the_switch_play_through() {
     {
         act(&mut model, "crash broker-1");
         let seen = watch(&mut model, 90);
-        assert!(model.player.playing && model.session.holds("leader orders-0 = broker-2"));
+        assert!(model.playback.is_playing() && model.session.holds("leader orders-0 = broker-2"));
         assert_eq!(seen.iter().filter(|caption| caption.starts_with("Result")).count(), results);
     }
 }
@@ -361,7 +367,7 @@ fn a_task_that_settles_short_of_its_goal_says_what_happened_and_leads_back() {
     act(&mut model, "crash broker-1");
     let missed = result(&mut model);
     assert!(missed.starts_with("Goal not reached yet.") && missed.contains("roker 1"), "{missed}");
-    while model.prompt_buttons().iter().any(|button| button.id == "last-stop") {
+    while experiment::prompt_buttons(&model).iter().any(|button| button.id == "last-stop") {
         press(&mut model, "last-stop");
     }
     assert_eq!(model.session.interventions().len(), start);
@@ -392,7 +398,7 @@ fn enabling_unclean_election_offers_the_wait_for_the_controllers_check() {
     model.send(TimeMsg::Play);
     assert!(next_stop(&mut model).contains("checks only every"), "{}", text(&model));
     press(&mut model, "next-check");
-    assert!(model.player.playing);
+    assert!(model.playback.is_playing());
     let result = step_to_result(&mut model).pop().unwrap();
     assert!(result.contains("lost") && result.contains("not in sync"), "{result}");
 }

@@ -1,6 +1,7 @@
 //! Experiments by pointing, in a new sandbox and under steady traffic.
 
 use super::*;
+use crate::model::experiment;
 use crate::run::sending::{is_send, is_steady};
 use crate::run::session::{Session, has_actions};
 use kraftscope_scenes::Hit;
@@ -132,9 +133,9 @@ fn every_entry_of_break_something_sends_one_record_and_stops_at_most_once_before
             let mut stops = 0;
             for _ in 0..3000 {
                 model.pass(FRAME_MS, || true);
-                if matches!(model.prompt(), Some(Prompt::Result(_))) {
+                if matches!(experiment::prompt(&model), Some(Prompt::Result(_))) {
                     break;
-                } else if !model.player.playing {
+                } else if !model.playback.is_playing() {
                     stops += 1;
                     model.send(TimeMsg::Play);
                 }

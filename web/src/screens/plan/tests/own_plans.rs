@@ -86,7 +86,7 @@ fn a_plan_outlasts_its_tab_and_an_older_link_never_replaces_it() {
     assert_eq!(titles(), ["Newer", "Older"]);
     page.send(PlanEditorMsg::Reset);
     assert_eq!(titles(), ["Older"]);
-    let (_, undo) = page.model.notice.clone().and_then(|notice| notice.back).expect("a way back");
+    let (_, undo) = page.model.notice().cloned().and_then(|notice| notice.back).expect("a way back");
     page.send(*undo);
     assert_eq!(titles(), ["Newer", "Older"]);
 }

@@ -3,6 +3,7 @@
 use super::*;
 use crate::activities::demonstration;
 use crate::activities::what_if::{self, WhatIfMsg, what_if_offers};
+use crate::model::experiment;
 use crate::model::{ActMsg, Theme};
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::NodeId;
@@ -39,10 +40,10 @@ fn look(page: &TestPage) -> Screen {
         return Screen { caption, picture: format!("{chart:?}") };
     }
     let mut still = model.still();
-    if model.is_between_beats() {
+    if experiment::is_between_beats(model) {
         still.shot = None;
     }
-    let is_warned = !model.profile().is_narrated && model.prompt().is_none();
+    let is_warned = !model.profile().is_narrated && experiment::prompt(model).is_none();
     let warning = model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next();
     let caption = if is_warned { crate::view::app::narration(model, warning).sentence } else { caption };
     let picture = svg::document(&still.draw(model.lang, (1280.0, 520.0)));
@@ -152,7 +153,7 @@ fn rehearse_loss(is_steady: bool) -> (TestPage, String) {
     step_until(&mut page, |model| model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Append));
     let write = sentence(&page);
     settle(&mut page, ActMsg::Line("crash broker-1".into()));
-    let lose = page.model.prompt_buttons().remove(0).msg;
+    let lose = experiment::prompt_buttons(&page.model).remove(0).msg;
     settle(&mut page, lose);
     step_until(&mut page, |model| model.report().is_some());
     (page, write)

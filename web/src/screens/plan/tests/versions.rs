@@ -18,7 +18,7 @@ fn title(page: &TestPage) -> &str {
 }
 
 fn notice(page: &TestPage) -> Option<&str> {
-    page.model.notice.as_ref().map(|notice| notice.key)
+    page.model.notice().map(|notice| notice.key)
 }
 
 /// The titles that a new tab lists under *Teach*.
