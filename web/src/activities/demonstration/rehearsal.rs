@@ -11,10 +11,10 @@ use crate::i18n::{Lang, t};
 use crate::model::Model;
 use crate::model::beats::plain;
 use crate::model::experiment::{self, Prompt};
+use crate::run::playback::Report;
 use crate::run::sending::is_steady;
-use kraftscope_core::beats::{Beat, Kind, Position, Subject};
+use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_core::history::Intervention;
-use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_messages::demonstration::{BeatSearch, Demonstration, Frame, View};
 use kraftscope_scenes::Hit;
@@ -31,7 +31,10 @@ pub(crate) struct Rehearsal {
     /// The lesson whose what-ifs they are; `None` for the sandbox.
     origin: Option<Place>,
     was_presented: bool,
-    last_sighting: Option<Sighting>,
+    /// No report has come since the picture on the stage was last considered.
+    is_up_to_date: bool,
+    /// The latest picture that was considered, whether or not it has an entry.
+    latest: Option<Frame>,
 }
 
 #[derive(Debug)]
@@ -52,16 +55,6 @@ struct RunVersion {
     genesis: Genesis,
     interventions: Vec<Intervention>,
     text: String,
-}
-
-/// What is compared in every animation frame, to notice a new picture cheaply.
-#[derive(Debug, PartialEq)]
-struct Sighting {
-    at: Position,
-    past: u64,
-    subject: Subject,
-    viewpoint: Option<NodeId>,
-    flags: [bool; 8],
 }
 
 impl Rehearsal {
@@ -98,37 +91,41 @@ impl Rehearsal {
         Some(Demonstration { title, runs, frames })
     }
 
-    /// Records the picture on the stage, if it is new.
-    pub(crate) fn observe(&mut self, model: &Model) {
-        if !is_recordable(model) {
+    /// Records the picture on the stage, if playback has reported a new one. During a search or a job, that has to wait for
+    /// a later call.
+    pub(crate) fn on_reports(&mut self, reports: &[Report], model: &Model) {
+        // A beat's motion belongs to the picture that it leads to.
+        self.is_up_to_date &= reports.iter().all(|report| *report == Report::Moved);
+        if self.is_up_to_date || !is_recordable(model) {
             return;
         }
         if model.presentation.is_on && !self.was_presented {
             self.restart();
             self.was_presented = true;
         }
-        let sighting = Some(Sighting::of(model));
-        if self.last_sighting == sighting {
-            return;
+        self.is_up_to_date = true;
+        if !is_background(model) {
+            self.record(model);
         }
-        self.last_sighting = sighting;
-        if is_background(model) {
-            return;
-        }
+    }
+
+    fn record(&mut self, model: &Model) {
         let origin = model.place_of_activity();
         if origin != self.origin {
             self.entries.clear();
             self.origin = origin;
         }
-        let caption = resting_caption(model);
-        let is_invitation = caption.phrases == model.invitation().phrases;
-        let frame = self.capture(model, caption);
+        let frame = self.capture(model, resting_caption(model));
+        // After `clear`, the picture that is still on the stage belongs to the previous rehearsal.
+        if self.latest.replace(frame.clone()).is_some_and(|it| it == frame) && self.entries.is_empty() {
+            return;
+        }
         let is_plain_still = frame.beat.is_none()
             && frame.verdict.is_empty()
             && !experiment::is_between_beats(model)
             && !model.shows_sequence();
         let entry = Entry {
-            is_invitation,
+            is_invitation: is_invitation(model),
             frame,
             is_plain_still,
             run: self.version(model),
@@ -289,27 +286,6 @@ impl Entry {
     }
 }
 
-impl Sighting {
-    fn of(model: &Model) -> Sighting {
-        Sighting {
-            at: resting_position(model),
-            past: model.session.past(),
-            subject: model.subject(),
-            viewpoint: model.viewpoint,
-            flags: [
-                drawn_beat(model).is_some(),
-                experiment::is_between_beats(model),
-                model.reel.is_moving(),
-                model.reel.latest.beat().is_some(),
-                model.playback.is_playing(),
-                model.shows_form(),
-                model.shows_sequence(),
-                model.excursion.is_some(),
-            ],
-        }
-    }
-}
-
 fn is_recordable(model: &Model) -> bool {
     let is_staged = model.page.is_none() && model.presentation.plan.is_none() && !model.welcome;
     let is_busy = model.job.is_some() || model.reel.is_searching() || model.reel.recall.is_some();
@@ -353,11 +329,24 @@ fn resting_caption(model: &Model) -> Caption {
     }
     let shown = if model.reel.is_caption_pending() { model.caption() } else { model.shown_caption() };
     let caption = shown.unwrap_or_else(|| model.still_caption());
-    if model.profile().is_narrated || model.reel.is_moving() || model.prefers_reason() {
-        return caption;
-    }
-    match model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next() {
+    match warning(model) {
         Some(warning) => model.blocked_caption(&warning).unwrap_or(Caption { why: warning, ..caption }),
         None => caption,
     }
+}
+
+/// What blocks the cluster, if the caption has room for it.
+fn warning(model: &Model) -> Option<String> {
+    if model.profile().is_narrated || model.reel.is_moving() || model.prefers_reason() {
+        return None;
+    }
+    model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next()
+}
+
+/// Whether the cluster is idle, with no stop, result or warning to show.
+fn is_invitation(model: &Model) -> bool {
+    model.invites_action()
+        && experiment::prompt(model).is_none()
+        && model.report().is_none()
+        && warning(model).is_none()
 }

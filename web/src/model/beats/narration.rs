@@ -18,6 +18,19 @@ use kraftscope_scenes::states_result;
 /// An idle beat of this length leads to nothing in a run without an end: the search for a fact has given up.
 pub(in crate::model) const UNEVENTFUL_SPAN: Span = Span::secs(4);
 
+/// What a series of idle beats amounts to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Routine {
+    /// The goal is this far ahead, and needs no further action.
+    GoalAhead(Span),
+    /// The result of the user's action is yet to come.
+    Settling,
+    /// The producer has nothing to send, so the user is invited to act.
+    Invitation,
+    /// The cluster works as usual.
+    Steady,
+}
+
 impl Model {
     /// The caption to show now, if there is a beat, a row or a prompt.
     pub fn shown_caption(&self) -> Option<Caption> {
@@ -68,17 +81,26 @@ impl Model {
 
     /// One steady sentence for a series of idle beats.
     fn routine_caption(&self, beat: &Beat) -> Option<Caption> {
+        Some(match self.routine(beat)? {
+            Routine::GoalAhead(span) => {
+                let span = self.words(|words| words.span(caption::rounded(span)));
+                plain(t(self.lang, "moment.goal-ahead", &[("span", span)]), String::new())
+            }
+            Routine::Settling => self.settling_caption(),
+            Routine::Invitation => self.words(|words| caption::from_key(words, "moment.quiet", &[], &[])),
+            Routine::Steady => plain(tr(self.lang, "moment.routine"), String::new()),
+        })
+    }
+
+    fn routine(&self, beat: &Beat) -> Option<Routine> {
         let is_endless =
             self.playback.end().is_none() && (experiment::scope(self).is_some() || !self.is_guided());
         if beat.kind != Kind::Idle || !is_endless || beat.to.time.since(beat.from.time) < UNEVENTFUL_SPAN {
             return None;
         }
-        let text = match experiment::time_to_goal(self) {
-            Some(span) => {
-                let span = self.words(|words| words.span(caption::rounded(span)));
-                t(self.lang, "moment.goal-ahead", &[("span", span)])
-            }
-            None if experiment::awaits_result(self) => return Some(self.settling_caption()),
+        Some(match experiment::time_to_goal(self) {
+            Some(span) => Routine::GoalAhead(span),
+            None if experiment::awaits_result(self) => Routine::Settling,
             // In a Raft group, the routine is worth its own caption.
             None if beat.subject.partition().is_some()
                 && !beat.pulses.is_empty()
@@ -86,15 +108,15 @@ impl Model {
             {
                 return None;
             }
-            None if self.waits_for_record() => return Some(self.invitation()),
-            None => tr(self.lang, "moment.routine"),
-        };
-        Some(plain(text, String::new()))
+            None if self.waits_for_record() => Routine::Invitation,
+            None => Routine::Steady,
+        })
     }
 
-    /// The caption that invites the user to act on an idle cluster.
-    pub(crate) fn invitation(&self) -> Caption {
-        self.words(|words| caption::from_key(words, "moment.quiet", &[], &[]))
+    /// Whether the picture shows a cluster that has nothing to do until the user acts.
+    pub(crate) fn invites_action(&self) -> bool {
+        let beat = self.reel.shot().map(|shot| &*shot.beat).or(self.reel.latest.beat());
+        !self.shows_sequence() && beat.and_then(|beat| self.routine(beat)) == Some(Routine::Invitation)
     }
 
     /// Whether the scene of a sandbox has a producer with nothing to do.

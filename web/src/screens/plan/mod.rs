@@ -243,7 +243,8 @@ impl Plans {
             cx.ask(Client::Plan, Request::Plan { address, texts: cx.texts(), rehearse: false });
             cx.load_catalog();
         }
-        self.rehearsal.observe(cx.model);
+        let reports = cx.model.take_reports();
+        self.rehearsal.on_reports(&reports, cx.model);
         if matches!(cx.model.page, Some(Page::Plan(_))) {
             self.is_rehearsing = false;
         } else {

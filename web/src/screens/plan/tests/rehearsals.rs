@@ -343,3 +343,15 @@ fn a_what_if_in_a_demonstration_says_that_nobody_acts_again() {
     let (heading, _) = what_if::view::projected(&page.model).expect("a what-if");
     assert_eq!(heading, "What-if: the outcome if nobody acts again");
 }
+
+#[test]
+fn a_what_if_that_is_extended_before_it_has_moved_is_recorded_at_once() {
+    let mut page = rehearse(false, SCENES[0]);
+    let crash = what_if_offers(&page.model).all.into_iter().find(|offer| offer.name == "crash");
+    page.send(WhatIfMsg::Suppose(Box::new(crash.expect("a crash"))));
+    let question = |page: &TestPage| page.screens.plan.rehearsed_frames().last().map(|it| it.what_if.clone());
+    let first = question(&page);
+    page.send(ActMsg::Line("crash controller".into()));
+    assert!(question(&page).is_some_and(|text| text.contains("controller")), "{:?}", question(&page));
+    assert_ne!(question(&page), first);
+}
