@@ -232,7 +232,7 @@ pub mod node {
     pub use kraftscope_protocol::node::*;
     #[doc(inline)]
     pub use kraftscope_protocol::node::{
-        Command, Effect, Input, Loss, Out, Outcome, SendOptions, Timer, TransactionCommand,
+        Command, CommandResult, Effect, Input, Loss, Out, SendOptions, Timer, TransactionCommand,
     };
 }
 

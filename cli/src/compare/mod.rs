@@ -7,7 +7,7 @@ use crate::arguments::{mode, pair, read, release};
 use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::account::Phase;
-use kraftscope_core::compare::{Dimension, Figure, Outcome, Unit, Variant, play, play_with_phases};
+use kraftscope_core::compare::{Dimension, Figure, Unit, Variant, VariantResult, play, play_with_phases};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::scenario::Scenario;
@@ -87,7 +87,7 @@ type Column = (String, Result<Vec<Run>, String>);
 #[derive(Debug, serde::Serialize)]
 struct Run {
     #[serde(flatten)]
-    outcome: Outcome,
+    outcome: VariantResult,
     /// The phases of the longest wait, if they were requested.
     #[serde(skip_serializing_if = "Option::is_none", serialize_with = "phases::serialize")]
     phases: Option<Vec<Phase>>,

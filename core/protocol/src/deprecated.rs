@@ -1,6 +1,9 @@
 //! Former names of public items, and items that are no longer used, grouped by their top-level module.
 //!
 //! Each is re-exported from the module where it used to be, so existing programs still compile.
+//!
+//! An enum's former name can be a re-export, because `use Old::*` does not work through a type alias. The compiler
+//! does not warn about such a name.
 
 #[allow(deprecated)]
 pub(crate) mod fragments;
@@ -57,6 +60,12 @@ pub(crate) mod values {
 }
 
 pub(crate) mod contract {
+    /// The former name of [`CommandResult`](crate::node::CommandResult).
+    pub use crate::node::CommandResult as Outcome;
+
+    /// The former name of [`NoteLane`](crate::note::NoteLane).
+    pub use crate::note::NoteLane as Lane;
+
     /// The former name of [`Subsystem`](crate::node::Subsystem).
     #[deprecated(note = "renamed to Subsystem")]
     pub type Part = crate::node::Subsystem;
@@ -167,6 +176,9 @@ pub(crate) mod replication {
 }
 
 pub(crate) mod zookeeper {
+    /// The former name of [`ApplyResult`](crate::zookeeper::database::ApplyResult).
+    pub use crate::zookeeper::database::ApplyResult as Outcome;
+
     /// The former name of [`Caller`](crate::zookeeper::client::Caller).
     #[deprecated(note = "renamed to Caller")]
     pub type Asker = crate::zookeeper::client::Caller;

@@ -129,7 +129,7 @@ pub(crate) mod sim {
 pub(crate) mod view {
     use alloc::vec::Vec;
     use kraftscope_protocol::id::{CallId, NodeId, Text, TopicId};
-    use kraftscope_protocol::node::Outcome;
+    use kraftscope_protocol::node::CommandResult;
     use serde::Serialize;
 
     /// The outcome of a user's command.
@@ -141,7 +141,7 @@ pub(crate) mod view {
         /// The node that replied.
         pub node: NodeId,
         /// The reply.
-        pub outcome: Outcome,
+        pub outcome: CommandResult,
     }
 
     /// Topic names by id.
@@ -153,4 +153,8 @@ pub(crate) mod compare {
     /// The former name of [`Dimension`](crate::compare::variant::Dimension).
     #[deprecated(note = "renamed to Dimension")]
     pub type Differ = crate::compare::variant::Dimension;
+
+    /// The former name of [`VariantResult`](crate::compare::VariantResult).
+    #[deprecated(note = "renamed to VariantResult")]
+    pub type Outcome = crate::compare::VariantResult;
 }

@@ -2,17 +2,17 @@
 //!
 //! Each variant is listed here, so adding or renaming one is a compile error until it has a key.
 
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 use kraftscope_core::{check, client, config, note, record, replication, view, znode};
 
 /// The lane's name as used in keys.
-pub const fn lane_name(lane: Lane) -> &'static str {
+pub const fn lane_name(lane: NoteLane) -> &'static str {
     match lane {
-        Lane::Elections => "elections",
-        Lane::Isr => "isr",
-        Lane::Commits => "commits",
-        Lane::Clients => "clients",
-        Lane::Faults => "faults",
+        NoteLane::Elections => "elections",
+        NoteLane::Isr => "isr",
+        NoteLane::Commits => "commits",
+        NoteLane::Clients => "clients",
+        NoteLane::Faults => "faults",
     }
 }
 

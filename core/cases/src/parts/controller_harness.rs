@@ -13,7 +13,7 @@ use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::id::{CallId, Correlation, DirectoryId, NodeId, Offset, ReplicaKey};
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
 use kraftscope_protocol::metadata::controller::QuorumController;
-use kraftscope_protocol::node::{Command, Effect, Out, Outcome, Timer};
+use kraftscope_protocol::node::{Command, CommandResult, Effect, Out, Timer};
 use kraftscope_protocol::record::MetadataRecord;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::voters::VoterSet;
@@ -78,8 +78,8 @@ impl ControllerHarness {
             for effect in effects {
                 match effect {
                     Effect::Send { message, .. } => self.replies.push(show_reply(&message, names)),
-                    Effect::Reply(_, Outcome::Done) => self.replies.push(String::from("NONE")),
-                    Effect::Reply(_, Outcome::Refused(error)) => {
+                    Effect::Reply(_, CommandResult::Done) => self.replies.push(String::from("NONE")),
+                    Effect::Reply(_, CommandResult::Refused(error)) => {
                         self.replies.push(String::from(error.name()))
                     }
                     Effect::Arm(timer, range) => {

@@ -12,7 +12,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::id::{CallId, Correlation, NodeId, NodeList, TopicId};
-use kraftscope_protocol::node::{Command, Effect, Out, Outcome, Timer};
+use kraftscope_protocol::node::{Command, CommandResult, Effect, Out, Timer};
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{
     ControlMessage, Envelope, ErrorCode, Message, Proposal, WatchKind, ZkReply, ZkRequest,
@@ -20,7 +20,7 @@ use kraftscope_protocol::wire::{
 use kraftscope_protocol::zk_controller::{KafkaController, ZooKeeper};
 use kraftscope_protocol::znode::{Op, Path, SessionId, ZooKeeperError, Zxid};
 use kraftscope_protocol::zookeeper::client::{Caller, ClientEvent};
-use kraftscope_protocol::zookeeper::database::{Database, Outcome as Applied};
+use kraftscope_protocol::zookeeper::database::{ApplyResult, Database};
 use kraftscope_protocol::zookeeper::tree::Tree;
 use kraftscope_protocol::zookeeper::watches::WatchManager;
 use kraftscope_simulator::scenario::words::Names;
@@ -61,7 +61,7 @@ impl Ensemble {
         self.database.tree()
     }
 
-    fn apply(&mut self, proposal: &Proposal) -> Applied {
+    fn apply(&mut self, proposal: &Proposal) -> ApplyResult {
         let mut changes = Vec::new();
         let zxid = Zxid(self.database.zxid().0 + 1);
         let applied = self.database.apply(zxid, Some(proposal), &mut changes);
@@ -81,14 +81,14 @@ impl Ensemble {
             return *id;
         }
         let opened = self.apply(&Proposal::CreateSession { client: broker, timeout: Span::secs(18) });
-        if let Applied::Opened(session) = opened { session } else { SessionId(0) }
+        if let ApplyResult::Opened(session) = opened { session } else { SessionId(0) }
     }
 
     /// Executes a write on behalf of a broker.
     pub(super) fn write(&mut self, broker: NodeId, ops: Vec<Op>) -> Result<(), String> {
         let session = self.session_of(broker);
         match self.apply(&Proposal::Write { session, ops }) {
-            Applied::Written(Err((_, error))) => {
+            ApplyResult::Written(Err((_, error))) => {
                 Err(alloc::format!("ZooKeeper rejected the write: {error:?}"))
             }
             _ => Ok(()),
@@ -143,7 +143,7 @@ impl Ensemble {
 
     fn write_as_client(&mut self, ops: Vec<Op>) -> kraftscope_protocol::zookeeper::tree::WriteResult {
         match self.apply(&Proposal::Write { session: self.session, ops }) {
-            Applied::Written(written) => written,
+            ApplyResult::Written(written) => written,
             _ => Err((0, ZooKeeperError::SessionExpired)),
         }
     }
@@ -299,8 +299,10 @@ impl Harness {
         for effect in core::mem::take(&mut self.out.effects) {
             match effect {
                 Effect::Send { to, correlation, message } => self.sent(to, correlation, &message, names),
-                Effect::Reply(_, Outcome::Done) => self.printed.push(String::from("NONE")),
-                Effect::Reply(_, Outcome::Refused(error)) => self.printed.push(String::from(error.name())),
+                Effect::Reply(_, CommandResult::Done) => self.printed.push(String::from("NONE")),
+                Effect::Reply(_, CommandResult::Refused(error)) => {
+                    self.printed.push(String::from(error.name()))
+                }
                 Effect::Note(note) => self.printed.push(plain::note(&note, names)),
                 Effect::Arm(timer, range) => self.clock.arm(timer, *range.start()),
                 Effect::Disarm(timer) => self.clock.disarm(timer),

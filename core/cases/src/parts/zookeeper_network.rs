@@ -10,7 +10,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
 use kraftscope_protocol::id::{CallId, NodeId, NodeKind, NodeList};
-use kraftscope_protocol::node::{Command, Effect, Input, Out, Outcome, Timer};
+use kraftscope_protocol::node::{Command, CommandResult, Effect, Input, Out, Timer};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{Envelope, ZkRequest};
@@ -331,9 +331,11 @@ impl TestNetwork {
                         node.timers.remove(&timer);
                     }
                 }
-                Effect::Reply(_, Outcome::Refused(error)) => self.emit(&format!("refused: {}", error.name())),
+                Effect::Reply(_, CommandResult::Refused(error)) => {
+                    self.emit(&format!("refused: {}", error.name()))
+                }
                 Effect::Note(note) => self.on_note(id, &note),
-                Effect::Reply(_, Outcome::Done) | Effect::Exit { .. } => {}
+                Effect::Reply(_, CommandResult::Done) | Effect::Exit { .. } => {}
             }
         }
     }

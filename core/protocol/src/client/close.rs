@@ -8,7 +8,7 @@ use super::producer::Producer;
 use super::transactional::Phase;
 use crate::config::Settings;
 use crate::id::CallId;
-use crate::node::{Input, Out, Outcome, Timer};
+use crate::node::{CommandResult, Input, Out, Timer};
 use crate::time::Time;
 
 impl Producer {
@@ -16,7 +16,7 @@ impl Producer {
     pub(super) fn begin_closing(&mut self, call: CallId, out: &mut Out) {
         self.closing = true;
         self.blocked.retain(|send| send.call.is_some());
-        out.reply(call, Outcome::Done);
+        out.reply(call, CommandResult::Done);
     }
 
     /// Does the remaining work and exits when none is left. An application that also consumes closes its consumer last.

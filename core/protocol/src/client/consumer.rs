@@ -18,7 +18,7 @@ use super::retriable::is_invalid_metadata;
 use super::subscription::{AbortedRecords, Consumed, Position};
 use crate::config::{IsolationLevel, Settings};
 use crate::id::{Correlation, NodeId, NodeList, Offset, Text, TopicPartition};
-use crate::node::{Command, Input, Out, Outcome, Timer};
+use crate::node::{Command, CommandResult, Input, Out, Timer};
 use crate::note::Note;
 use crate::rare::Rare;
 use crate::record::{Entry, Record};
@@ -197,7 +197,7 @@ impl Consumer {
             Input::Fire(timer) => self.network.alarms.fired(timer),
             Input::Call(call, Command::ShutDown) => {
                 self.close(out);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Input::Call(call, Command::Busy(takes)) => self.begin_work(call, takes, now, out),
             Input::Call(call, Command::CommitOffset { partition, offset }) => {
@@ -206,7 +206,7 @@ impl Consumer {
             Input::Call(call, Command::ListOffsets { partition, offset }) => {
                 self.begin_listing(call, (partition, offset), now);
             }
-            Input::Call(call, _) => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            Input::Call(call, _) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
         }
         self.poll(&settings, now, out);
     }

@@ -12,7 +12,7 @@ use super::producer::BatchState;
 use crate::config::Acks;
 use crate::group::record::has_room;
 use crate::id::{CallId, Correlation, LONGEST_NAME, NodeId, Text, TopicPartition};
-use crate::node::{Command, Input, Out, Outcome};
+use crate::node::{Command, CommandResult, Input, Out};
 use crate::note::Note;
 use crate::rare::Rare;
 use crate::time::Time;
@@ -111,10 +111,10 @@ impl ExternalClient {
             }
             Input::Call(call, Command::SetClientId(name)) => {
                 self.name = Rare(name);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Input::Call(call, Command::Guest(to, fragment)) => self.on_fragment(now, call, to, fragment, out),
-            Input::Call(call, _) => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            Input::Call(call, _) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
             Input::Deliver(envelope) => self.on_response(envelope, out),
             Input::Disconnected(node) => {
                 let (failed, others): (Vec<_>, _) =
@@ -164,12 +164,12 @@ impl ExternalClient {
         } else {
             let count = pending.batches.iter().map(|batch| batch.count).sum();
             self.unanswered = self.unanswered.saturating_add(count);
-            out.reply(call, Outcome::Done);
+            out.reply(call, CommandResult::Done);
         }
     }
 
     fn fail(&mut self, call: CallId, error: ErrorCode, out: &mut Out) {
-        out.reply(call, Outcome::Refused(error));
+        out.reply(call, CommandResult::Refused(error));
         self.answers.push((call, None));
     }
 
@@ -212,7 +212,7 @@ impl ExternalClient {
                 }
             }
         }
-        out.reply(pending.call, Outcome::Done);
+        out.reply(pending.call, CommandResult::Done);
         self.answers.push((pending.call, Some(message)));
     }
 }

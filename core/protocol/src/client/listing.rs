@@ -7,7 +7,7 @@
 use super::consumer::Consumer;
 use crate::config::Settings;
 use crate::id::{CallId, Correlation, TopicPartition};
-use crate::node::{Out, Outcome};
+use crate::node::{CommandResult, Out};
 use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, ListOffsetsRequest, ListOffsetsResponse, Message, OffsetSpec};
@@ -49,7 +49,7 @@ impl Consumer {
         let fetcher = self.fetcher();
         listings.retain_mut(|listing| {
             if listing.until <= now {
-                out.reply(listing.call, Outcome::Refused(ErrorCode::RequestTimedOut));
+                out.reply(listing.call, CommandResult::Refused(ErrorCode::RequestTimedOut));
                 return false;
             }
             if listing.asked.is_some() || listing.retry_at > now {
@@ -91,7 +91,7 @@ impl Consumer {
         if response.error.is_none() {
             let listing = self.listings.remove(at);
             out.note(crate::replication::listed(response));
-            out.reply(listing.call, Outcome::Done);
+            out.reply(listing.call, CommandResult::Done);
         } else {
             self.listings[at].asked = None;
             self.listings[at].retry_at = now + self.settings.retry_backoff;

@@ -18,7 +18,7 @@ use super::transaction::TransactionManager;
 use super::transactional::{Transactional, TransactionalSpec};
 use crate::config::{Acks, Settings};
 use crate::id::{CallId, NodeId, NodeList, Text, TopicId, TopicPartition};
-use crate::node::{Command, Input, Out, Outcome, SendOptions, Timer};
+use crate::node::{Command, CommandResult, Input, Out, SendOptions, Timer};
 use crate::note::Note;
 use crate::rare::Rare;
 use crate::record::RecordAttributes;
@@ -315,7 +315,7 @@ impl Producer {
 
     fn on_command(&mut self, call: CallId, command: Command, now: Time, out: &mut Out) {
         match command {
-            _ if self.closing => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            _ if self.closing => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
             Command::ShutDown => self.begin_closing(call, out),
             Command::Send { .. }
             | Command::SendValue { .. }
@@ -327,22 +327,22 @@ impl Producer {
                     offset: Span::millis(millis.unsigned_abs()),
                     ahead: millis >= 0,
                 });
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::SetRate { interval } => {
                 self.spec.interval = interval;
                 self.set_interval(interval, now);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::Transaction(what) => self.on_transaction_command(call, what, now, out),
             // A transactional producer needs acks=all.
             Command::SetAcks(_) if self.transaction.is_some() => {
-                out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest));
+                out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest));
             }
             Command::SetAcks(acks) => {
                 self.acks = acks;
                 self.set_idempotence(self.settings.is_idempotent(acks));
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::Resign
             | Command::CreateTopic { .. }
@@ -370,7 +370,7 @@ impl Producer {
             | Command::Guest(..)
             | Command::Request(..)
             | Command::SetClientId(_)
-            | Command::Append(_) => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            | Command::Append(_) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
         }
     }
 

@@ -10,7 +10,7 @@ use super::accumulator::ProducerRecord;
 use super::producer::{BlockedSend, MAX_RECORDS_PER_SEND, Producer, Target};
 use crate::config::Settings;
 use crate::id::{CallId, TopicId, TopicPartition};
-use crate::node::{Command, Out, Outcome};
+use crate::node::{Command, CommandResult, Out};
 use crate::note::Note;
 use crate::record::{Record, RecordAttributes};
 use crate::sizes::{MAX_VALUE_BYTES, record_bytes, upper_bound};
@@ -38,14 +38,14 @@ impl Producer {
             Command::SendWith { topic, partition, key, value, count, options } => {
                 BlockedSend { value, count, options, ..one(topic, partition, key) }
             }
-            _ => return out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            _ => return out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
         };
         if send.count > MAX_RECORDS_PER_SEND {
-            out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest));
+            out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest));
         } else if self.is_send_allowed() {
             self.send(send);
         } else {
-            out.reply(call, Outcome::Refused(ErrorCode::InvalidTxnState));
+            out.reply(call, CommandResult::Refused(ErrorCode::InvalidTxnState));
         }
     }
 
@@ -93,7 +93,7 @@ impl Producer {
                 (None, None) if timed_out => {}
                 (None, None) => self.network.metadata.request_update(),
             }
-            let outcome = outcome.or(timed_out.then_some(Outcome::Refused(ErrorCode::RequestTimedOut)));
+            let outcome = outcome.or(timed_out.then_some(CommandResult::Refused(ErrorCode::RequestTimedOut)));
             outcome.inspect(|&outcome| self.finish(send, outcome, now, out)).is_none()
         });
         self.blocked = waiting;
@@ -137,7 +137,7 @@ impl Producer {
         settings: &Settings,
         now: Time,
         out: &mut Out,
-    ) -> Option<Outcome> {
+    ) -> Option<CommandResult> {
         self.want(topic);
         let (size, bytes) = self.sizes(send, settings);
         let for_buffer = bytes <= settings.max_request_size;
@@ -148,7 +148,7 @@ impl Producer {
             let bytes = if for_buffer { memory } else { bytes };
             out.note(Note::RecordTooLarge { topic, count: send.count, bytes, limit, for_buffer });
             self.fail_transaction(ErrorCode::MessageTooLarge, now, out);
-            return Some(Outcome::Refused(ErrorCode::MessageTooLarge));
+            return Some(CommandResult::Refused(ErrorCode::MessageTooLarge));
         }
         let marks = match self.transaction.is_some() {
             true => send.marks.with(RecordAttributes::TRANSACTIONAL),
@@ -175,7 +175,7 @@ impl Producer {
             send.count -= count;
             send.since = now;
         }
-        Some(Outcome::Done)
+        Some(CommandResult::Done)
     }
 
     /// Starts tracking this topic's leaders (`ProducerMetadata.add`).
@@ -188,8 +188,8 @@ impl Producer {
         }
     }
 
-    fn finish(&mut self, send: &BlockedSend, outcome: Outcome, now: Time, out: &mut Out) {
-        if let Outcome::Refused(error) = outcome {
+    fn finish(&mut self, send: &BlockedSend, outcome: CommandResult, now: Time, out: &mut Out) {
+        if let CommandResult::Refused(error) = outcome {
             self.failed = self.failed.saturating_add(send.count);
             self.last_error = error;
         }

@@ -28,7 +28,7 @@ use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 use serde::Serialize;
 
-pub use crate::deprecated::contract::Part;
+pub use crate::deprecated::contract::{Outcome, Part};
 pub use crate::deprecated::fragments::{GuestHeartbeat, GuestRecords, GuestRequest, GuestTransaction};
 
 /// An input to a node.
@@ -271,7 +271,7 @@ pub enum TransactionCommand {
 /// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub enum Outcome {
+pub enum CommandResult {
     /// This node has done its part.
     Done,
     /// The command was rejected with this error.
@@ -296,7 +296,7 @@ pub enum Effect {
     /// Cancel a timer.
     Disarm(Timer),
     /// Reply to a command.
-    Reply(CallId, Outcome),
+    Reply(CallId, CommandResult),
     /// Report an event.
     Note(Note),
     /// The process exits on its own, for example after a clean shutdown or a registration timeout.
@@ -360,7 +360,7 @@ impl Out {
     }
 
     /// Replies to a command.
-    pub fn reply(&mut self, call: CallId, outcome: Outcome) {
+    pub fn reply(&mut self, call: CallId, outcome: CommandResult) {
         self.effects.push(Effect::Reply(call, outcome));
     }
 

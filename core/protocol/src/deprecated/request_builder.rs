@@ -7,7 +7,7 @@ use super::fragments::{GuestHeartbeat, GuestRecords, GuestRequest, GuestTransact
 use crate::client::producer::MAX_RECORDS_PER_SEND;
 use crate::client::{ExternalClient, Producer};
 use crate::id::{CallId, NodeId, Offset, Text, TopicId, TopicPartition};
-use crate::node::{Input, Out, Outcome};
+use crate::node::{CommandResult, Input, Out};
 use crate::rare::Rare;
 use crate::record::{Record, RecordAttributes};
 use crate::sequence::{BatchHeader, ProducerIdAndEpoch};
@@ -50,7 +50,7 @@ impl ExternalClient {
             self.name = Rare(name);
         }
         match self.fragments.add(self.id, fragment) {
-            Some(()) => out.reply(call, Outcome::Done),
+            Some(()) => out.reply(call, CommandResult::Done),
             None => self.send(now, call, to, None, out),
         }
     }

@@ -13,7 +13,7 @@
 use super::Quorum;
 use super::role::Role;
 use crate::id::{CallId, Correlation, DirectoryId, NodeId, NodeKind, Offset, ReplicaKey};
-use crate::node::{Out, Outcome, Timer};
+use crate::node::{CommandResult, Out, Timer};
 use crate::note::{Note, ResignReason};
 use crate::record::{Entry, MetadataRecord};
 use crate::time::{Span, Time};
@@ -70,8 +70,8 @@ impl VoterChange {
 fn answer(asker: VoterChangeRequester, adds: bool, error: ErrorCode, out: &mut Out) {
     let response = RaftVoterResponse { error };
     match asker {
-        VoterChangeRequester::Call(call) if error.is_none() => out.reply(call, Outcome::Done),
-        VoterChangeRequester::Call(call) => out.reply(call, Outcome::Refused(error)),
+        VoterChangeRequester::Call(call) if error.is_none() => out.reply(call, CommandResult::Done),
+        VoterChangeRequester::Call(call) => out.reply(call, CommandResult::Refused(error)),
         VoterChangeRequester::Node(to, correlation) if adds => {
             out.respond(to, correlation, Message::AddRaftVoterResponse(response));
         }

@@ -4,7 +4,7 @@
 //! read-only reply also waits while any write is pending, because it may reflect uncommitted records.
 
 use crate::id::{CallId, Correlation, NodeId, Offset};
-use crate::node::{Out, Outcome};
+use crate::node::{CommandResult, Out};
 use crate::wire::{
     AllocateProducerIdsResponse, AlterPartitionResponse, BrokerHeartbeatResponse, BrokerRegistrationResponse,
     ErrorCode, Message,
@@ -29,7 +29,7 @@ pub enum Reply {
         message: Message,
     },
     /// The outcome of a user's command.
-    Caller(CallId, Outcome),
+    Caller(CallId, CommandResult),
 }
 
 impl Reply {
@@ -47,7 +47,7 @@ impl Reply {
     pub fn not_controller(self) -> Reply {
         match self {
             Reply::Nobody => Reply::Nobody,
-            Reply::Caller(call, _) => Reply::Caller(call, Outcome::Refused(ErrorCode::NotController)),
+            Reply::Caller(call, _) => Reply::Caller(call, CommandResult::Refused(ErrorCode::NotController)),
             Reply::Broker { to, correlation, message } => {
                 Reply::Broker { to, correlation, message: error_response(&message, ErrorCode::NotController) }
             }

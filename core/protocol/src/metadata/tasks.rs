@@ -21,7 +21,7 @@ use crate::metadata::topics::{
     NewTopic, add_partitions, configure_topic, create_topic, create_topic_on, delete_topic,
 };
 use crate::mode::ReplicationPlane;
-use crate::node::{Command, Out, Outcome, Timer};
+use crate::node::{Command, CommandResult, Out, Timer};
 use crate::note::{ChangeReason, Note};
 use crate::record::MetadataRecord;
 use crate::time::{Span, Time};
@@ -94,7 +94,7 @@ impl QuorumController {
     ) {
         match self.decide(command, out) {
             Ok(decision) => {
-                self.write(now, quorum, decision, Reply::Caller(call, Outcome::Done), out);
+                self.write(now, quorum, decision, Reply::Caller(call, CommandResult::Done), out);
             }
             Err(error) => {
                 match command {
@@ -106,7 +106,7 @@ impl QuorumController {
                     }
                     _ => {}
                 }
-                out.reply(call, Outcome::Refused(error));
+                out.reply(call, CommandResult::Refused(error));
             }
         }
         self.on_progress(now, quorum, out);

@@ -13,7 +13,7 @@ use crate::metadata::image::Image;
 use crate::metadata::lifecycle::{BrokerState, Lifecycle};
 use crate::metadata::producer_id_manager::{Controller as ControllerOfBroker, ProducerIdManager};
 use crate::mode::MetadataPlane;
-use crate::node::{Command, Input, Out, Outcome, Subsystem, Timer};
+use crate::node::{Command, CommandResult, Input, Out, Subsystem, Timer};
 use crate::rare::Rare;
 use crate::replication::{Ctx, ReplicaManager};
 use crate::time::Time;
@@ -310,7 +310,7 @@ impl Broker {
             Command::FailAppend(partition) => self.replicas.fail_append(call, partition, out),
             Command::AbortTransaction { partition, offset } => {
                 let outcome = self.replicas.abort_transaction(now, &self.image, (partition, offset), out);
-                out.reply(call, outcome.map_or_else(Outcome::Refused, |()| Outcome::Done));
+                out.reply(call, outcome.map_or_else(CommandResult::Refused, |()| CommandResult::Done));
             }
             Command::DeleteRecords { partition, offset } => {
                 self.replicas.delete_records(&self.image, call, partition, offset, out);
@@ -335,7 +335,7 @@ impl Broker {
                 if self.replicas.has_election_timer(partition) =>
             {
                 self.replicas.expire_election_timer(now, &self.image, partition, out);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::ShutDown => {
                 self.replicas.begin_controlled_shutdown();
@@ -343,7 +343,7 @@ impl Broker {
                     Plane::KRaft(plane) => plane.lifecycle.begin_shutdown(out),
                     Plane::ZooKeeper(plane) => plane.begin_shutdown(now, out),
                 }
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::Snapshot { clean } => {
                 let done = match &mut self.plane {
@@ -353,7 +353,7 @@ impl Broker {
                 out.reply(call, super::done_or_not(done));
             }
             _ => match &mut self.plane {
-                Plane::KRaft(_) => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+                Plane::KRaft(_) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
                 Plane::ZooKeeper(plane) => {
                     plane.controller.on_command(now, &mut plane.client, call, command, out);
                 }

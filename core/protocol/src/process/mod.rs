@@ -20,7 +20,7 @@ use crate::id::{BrokerEpoch, CallId, NodeId, TopicPartition};
 use crate::kraft::{Quorum, QuorumDisk};
 use crate::log::Log;
 use crate::metadata::controller::QuorumController;
-use crate::node::{Command, Effect, Input, Loss, Out, Outcome, Timer};
+use crate::node::{Command, CommandResult, Effect, Input, Loss, Out, Timer};
 use crate::record::MetadataRecord;
 use crate::replication::ReplicaDisk;
 use crate::time::{Span, Time};
@@ -169,13 +169,13 @@ impl Controller {
         match command {
             Command::Resign => {
                 let resigned = self.quorum.resign(now, out);
-                let refused = Outcome::Refused(ErrorCode::NotLeaderOrFollower);
-                out.reply(call, if resigned { Outcome::Done } else { refused });
+                let refused = CommandResult::Refused(ErrorCode::NotLeaderOrFollower);
+                out.reply(call, if resigned { CommandResult::Done } else { refused });
             }
             Command::FailController => {
                 let failed = self.control.fail(&mut self.quorum, out);
-                let refused = Outcome::Refused(ErrorCode::NotController);
-                out.reply(call, if failed { Outcome::Done } else { refused });
+                let refused = CommandResult::Refused(ErrorCode::NotController);
+                out.reply(call, if failed { CommandResult::Done } else { refused });
             }
             Command::Snapshot { clean } => {
                 let made = self.control.make_snapshot(&mut self.quorum, out).is_some();
@@ -185,13 +185,13 @@ impl Controller {
             Command::ShutDown => {
                 self.quorum.shut_down(now, out);
                 out.arm(Timer::ControlledShutdown, CONTROLLER_SHUTDOWN_TIMEOUT);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             Command::Append(count) => {
                 let noops: Vec<_> = (0..count).map(|_| MetadataRecord::NoOp).collect();
                 let appended = self.quorum.append(now, &noops, out);
-                let refused = Outcome::Refused(ErrorCode::NotLeaderOrFollower);
-                out.reply(call, if appended.is_some() { Outcome::Done } else { refused });
+                let refused = CommandResult::Refused(ErrorCode::NotLeaderOrFollower);
+                out.reply(call, if appended.is_some() { CommandResult::Done } else { refused });
             }
             Command::AddVoter(key) => self.quorum.add_voter(call, key, out),
             Command::RemoveVoter(id) => self.quorum.remove_voter(now, call, id, out),
@@ -224,15 +224,15 @@ impl Controller {
             | Command::Request(..)
             | Command::SetClientId(_)
             | Command::ResetOffsets { .. } => {
-                out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest));
+                out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest));
             }
         }
     }
 }
 
 /// The outcome of a command that may have nothing to do.
-const fn done_or_not(done: bool) -> Outcome {
-    if done { Outcome::Done } else { Outcome::Refused(ErrorCode::InvalidRequest) }
+const fn done_or_not(done: bool) -> CommandResult {
+    if done { CommandResult::Done } else { CommandResult::Refused(ErrorCode::InvalidRequest) }
 }
 
 impl Process {

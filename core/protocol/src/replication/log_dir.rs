@@ -15,7 +15,7 @@ use crate::directories::{LogDirSet, MAX_LOG_DIRS};
 use crate::id::{CallId, TopicPartition};
 use crate::metadata::image::Image;
 use crate::mode::MetadataPlane;
-use crate::node::{Effect, Out, Outcome, Timer};
+use crate::node::{CommandResult, Effect, Out, Timer};
 use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::ErrorCode;
@@ -129,9 +129,9 @@ impl ReplicaManager {
         let outcome = match self.disk.replicas.get_mut(&id) {
             Some(replica) => {
                 replica.fault = DiskFault::FailsNext;
-                Outcome::Done
+                CommandResult::Done
             }
-            None => Outcome::Refused(ErrorCode::UnknownTopicOrPartition),
+            None => CommandResult::Refused(ErrorCode::UnknownTopicOrPartition),
         };
         out.reply(call, outcome);
     }

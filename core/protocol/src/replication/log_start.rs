@@ -19,7 +19,7 @@ use super::manager::ReplicaManager;
 use super::partition::{Partition, Role};
 use crate::id::{CallId, Offset, TopicPartition};
 use crate::metadata::image::{Image, TopicImage};
-use crate::node::{Out, Outcome, Timer};
+use crate::node::{CommandResult, Out, Timer};
 use crate::note::Note;
 use crate::time::Span;
 use crate::wire::ErrorCode;
@@ -79,7 +79,7 @@ impl ReplicaManager {
         out: &mut Out,
     ) {
         match self.delete_on_leader(image, id, offset, out) {
-            Err(error) => out.reply(call, Outcome::Refused(error)),
+            Err(error) => out.reply(call, CommandResult::Refused(error)),
             Ok(offset) => {
                 let key = self.deletes.park(DelayedDelete { call, partition: id, offset, checked: None });
                 out.arm(Timer::DelayedDelete(key), DELETE_TIMEOUT);
@@ -141,8 +141,8 @@ impl ReplicaManager {
             waiting.checked = self.partitions.get(&partition).map(Partition::progress);
             let has_moved = waiting.checked != checked;
             let outcome = match self.low_watermark(image, partition) {
-                Err(error) => Outcome::Refused(error),
-                Ok(Some(low)) if has_moved && low >= offset => Outcome::Done,
+                Err(error) => CommandResult::Refused(error),
+                Ok(Some(low)) if has_moved && low >= offset => CommandResult::Done,
                 Ok(_) => continue,
             };
             self.deletes.take(key);
@@ -154,7 +154,7 @@ impl ReplicaManager {
     /// Times out a deletion that a follower did not apply in time. The leader's records stay deleted.
     pub(super) fn expire_delete(&mut self, key: u32, out: &mut Out) {
         if let Some(waiting) = self.deletes.take(key) {
-            out.reply(waiting.call, Outcome::Refused(ErrorCode::RequestTimedOut));
+            out.reply(waiting.call, CommandResult::Refused(ErrorCode::RequestTimedOut));
         }
     }
 }

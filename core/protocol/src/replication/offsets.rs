@@ -15,7 +15,7 @@ use super::seam;
 use super::tiered::StoreCondition;
 use crate::id::{CallId, Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
-use crate::node::{Effect, Out, Outcome};
+use crate::node::{CommandResult, Effect, Out};
 use crate::note::Note;
 use crate::time::{Time, Timestamp};
 use crate::wire::{ErrorCode, Fetcher, ListOffsetsRequest, ListOffsetsResponse, OffsetSpec};
@@ -208,11 +208,11 @@ pub(super) fn reply_to_admin(
     match result {
         Ok(response) => {
             out.note(listed(&response));
-            out.reply(call, Outcome::Done);
+            out.reply(call, CommandResult::Done);
         }
         Err(error) => {
             out.note(Note::OffsetNotListed { partition, error });
-            out.reply(call, Outcome::Refused(error));
+            out.reply(call, CommandResult::Refused(error));
         }
     }
 }

@@ -17,7 +17,7 @@ use crate::config::{Racks, Settings};
 use crate::id::{CallId, NODE_LIST_CAPACITY, NodeId, NodeList, Text, TopicId};
 use crate::log_config::LogOverrides;
 use crate::metadata::topic_name;
-use crate::node::{Command, Out, Outcome};
+use crate::node::{Command, CommandResult, Out};
 use crate::note::Note;
 use crate::record::TopicConfig;
 use crate::wire::{ErrorCode, ZkReply, ZkRequest};
@@ -99,7 +99,7 @@ impl KafkaController {
             }
             Command::ConfigureTopic { topic, key, value } => {
                 if !key.allows(value) && !key.is_unset(value) {
-                    return io.out.reply(call, Outcome::Refused(ErrorCode::InvalidConfig));
+                    return io.out.reply(call, CommandResult::Refused(ErrorCode::InvalidConfig));
                 }
                 let requests = [
                     ZkRequest::GetData(Path::Topic(topic), false),
@@ -128,7 +128,7 @@ impl KafkaController {
     fn create_topic(&mut self, call: CallId, new: NewTopic, io: &mut Io<'_>) {
         match new.is_valid() {
             Ok(()) => self.list(call, new, io),
-            Err(error) => io.out.reply(call, Outcome::Refused(error)),
+            Err(error) => io.out.reply(call, CommandResult::Refused(error)),
         }
     }
 
@@ -159,7 +159,7 @@ impl KafkaController {
         match stage {
             Stage::List(new) => {
                 let (Some(brokers), Some(topics)) = (children(answers, 0), children(answers, 1)) else {
-                    return io.out.reply(call, Outcome::Refused(ErrorCode::UnknownServerError));
+                    return io.out.reply(call, CommandResult::Refused(ErrorCode::UnknownServerError));
                 };
                 let brokers = brokers.iter().filter_map(|&path| broker_of(path)).collect();
                 let next = next_topic(topics, answers);
@@ -171,13 +171,13 @@ impl KafkaController {
             Stage::ReadNames(new, brokers, topics) => {
                 match new.place(&self.settings, &brokers, &topics, answers, io.out) {
                     Ok(placed) => self.enter_stage(call, Stage::Create(new), topic_writes(placed), io),
-                    Err(error) => io.out.reply(call, Outcome::Refused(error)),
+                    Err(error) => io.out.reply(call, CommandResult::Refused(error)),
                 }
             }
             Stage::Create(new) => match answers.last() {
-                Some(Ok(_)) => io.out.reply(call, Outcome::Done),
+                Some(Ok(_)) => io.out.reply(call, CommandResult::Done),
                 Some(Err(ZooKeeperError::NodeExists)) => self.list(call, new, io),
-                _ => io.out.reply(call, Outcome::Refused(ErrorCode::UnknownServerError)),
+                _ => io.out.reply(call, CommandResult::Refused(ErrorCode::UnknownServerError)),
             },
             Stage::ReadConfig(topic, key, value) => {
                 self.configure(call, (topic, key, value), answers, io);
@@ -194,7 +194,7 @@ impl KafkaController {
                     let mark = create(Path::DeleteTopic(topic), Data::Empty);
                     self.enter_stage(call, Stage::MarkDeleted, [mark].into(), io);
                 }
-                _ => io.out.reply(call, Outcome::Refused(ErrorCode::UnknownTopicOrPartition)),
+                _ => io.out.reply(call, CommandResult::Refused(ErrorCode::UnknownTopicOrPartition)),
             },
             Stage::MarkDeleted => {
                 // A topic that is already marked will be deleted, so clients do not get an error.
@@ -208,7 +208,7 @@ impl KafkaController {
                         let write = ZkRequest::Write(Op::SetData(Path::Topic(topic), data, None));
                         self.enter_stage(call, Stage::Grow, [write].into(), io);
                     }
-                    Err(error) => io.out.reply(call, Outcome::Refused(error)),
+                    Err(error) => io.out.reply(call, CommandResult::Refused(error)),
                 }
             }
             Stage::Grow => {
@@ -231,7 +231,7 @@ impl KafkaController {
         io: &mut Io<'_>,
     ) {
         if !matches!(answers.first(), Some(Ok(_))) {
-            return io.out.reply(call, Outcome::Refused(ErrorCode::UnknownTopicOrPartition));
+            return io.out.reply(call, CommandResult::Refused(ErrorCode::UnknownTopicOrPartition));
         }
         let path = Path::TopicConfig(topic);
         let before = match answers.get(1) {
@@ -255,7 +255,7 @@ impl KafkaController {
         let mut logs = LogOverrides::default();
         config.iter().for_each(|&(known, value)| logs.set(known, Some(value)));
         if !logs.accepts(&self.settings, key, value) {
-            return io.out.reply(call, Outcome::Refused(ErrorCode::InvalidConfig));
+            return io.out.reply(call, CommandResult::Refused(ErrorCode::InvalidConfig));
         }
         config.retain(|&(other, _)| other != key);
         if !key.is_unset(value) {
@@ -406,8 +406,8 @@ fn topic_writes((topic, assignment): (TopicId, TopicAssignment)) -> Vec<ZkReques
     ])
 }
 
-const fn done_or(done: bool, error: ErrorCode) -> Outcome {
-    if done { Outcome::Done } else { Outcome::Refused(error) }
+const fn done_or(done: bool, error: ErrorCode) -> CommandResult {
+    if done { CommandResult::Done } else { CommandResult::Refused(error) }
 }
 
 const fn create(path: Path, data: Data) -> ZkRequest {

@@ -49,7 +49,7 @@ pub use thread::ZooKeeper;
 
 use crate::config::Settings;
 use crate::id::{CallId, NodeId, TopicId, TopicPartition};
-use crate::node::{Command, Out, Outcome, Subsystem, Timer};
+use crate::node::{Command, CommandResult, Out, Subsystem, Timer};
 use crate::note::Note;
 use crate::time::Time;
 use crate::wire::{ControlMessage, Envelope, ErrorCode, Message};
@@ -275,7 +275,7 @@ impl KafkaController {
             | Command::Resign => {
                 self.run_admin_command(call, command, &mut Io { now, zk, out });
             }
-            _ => out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest)),
+            _ => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
         }
     }
 

@@ -256,7 +256,7 @@ impl KafkaController {
             return self.refuse_election(id, error, out);
         }
         if let Some(Asker::Call(call)) = self.thread.asker.take() {
-            out.reply(call, node::Outcome::Done);
+            out.reply(call, node::CommandResult::Done);
         }
     }
 

@@ -99,7 +99,7 @@ impl KafkaController {
             Step::AnswerElection(id, unclean) => self.answer_election(id, unclean, io.out),
             Step::AnswerCall => {
                 if let Some(Asker::Call(call)) = self.thread.asker.take() {
-                    io.out.reply(call, crate::node::Outcome::Done);
+                    io.out.reply(call, crate::node::CommandResult::Done);
                 }
             }
             Step::AllocateProducerIds(broker) => self.read_producer_ids(broker, io),

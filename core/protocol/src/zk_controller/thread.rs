@@ -390,7 +390,7 @@ impl KafkaController {
 
 /// Sends an error response to the caller.
 pub(super) fn refuse(asker: Asker, error: ErrorCode, out: &mut Out) {
-    use crate::node::Outcome;
+    use crate::node::CommandResult;
     use crate::sequence::ProducerId;
     use crate::wire::{AllocateProducerIdsResponse, AlterPartitionResponse, ControlMessage, Message};
     use alloc::boxed::Box;
@@ -410,6 +410,6 @@ pub(super) fn refuse(asker: Asker, error: ErrorCode, out: &mut Out) {
             let response = AllocateProducerIdsResponse { error, start: ProducerId(0), len: 0 };
             out.respond(node, correlation, Message::AllocateProducerIdsResponse(response));
         }
-        Asker::Call(call) => out.reply(call, Outcome::Refused(error)),
+        Asker::Call(call) => out.reply(call, CommandResult::Refused(error)),
     }
 }

@@ -3,7 +3,7 @@
 //! Invariant: watch events are sent before the response to the write that triggered them.
 //! Source: `FinalRequestProcessor.processRequest`.
 
-use super::database::{Database, Outcome};
+use super::database::{ApplyResult, Database};
 use super::server::{ServerState, ZooKeeperServer};
 use super::tree::Change;
 use crate::id::NodeId;
@@ -40,7 +40,7 @@ impl ZooKeeperServer {
         self.track(now, &outcome, asker);
         let mine = txn.asked.filter(|(member, _)| *member == self.me);
         let client = mine.and_then(|(_, number)| self.awaiting.remove(&number));
-        let ended = if let Outcome::Ended(session, _) = outcome { Some(session) } else { None };
+        let ended = if let ApplyResult::Ended(session, _) = outcome { Some(session) } else { None };
         if let Some(client) = client {
             self.answer(client, outcome, out);
         }
@@ -50,32 +50,32 @@ impl ZooKeeperServer {
     }
 
     /// The leader tracks each session from its creation until it ends.
-    fn track(&mut self, now: Time, outcome: &Outcome, owner: Option<NodeId>) {
+    fn track(&mut self, now: Time, outcome: &ApplyResult, owner: Option<NodeId>) {
         let ServerState::Leading { tracker, .. } = &mut self.state else { return };
         match outcome {
-            Outcome::Opened(session) => {
+            ApplyResult::Opened(session) => {
                 if let Some(is) = self.database.sessions().get(session) {
                     tracker.add(now, *session, is.timeout, owner);
                 }
             }
-            Outcome::Ended(session, _) => tracker.remove(*session),
-            Outcome::Nothing | Outcome::Written(_) | Outcome::Moved(_) => {}
+            ApplyResult::Ended(session, _) => tracker.remove(*session),
+            ApplyResult::Nothing | ApplyResult::Written(_) | ApplyResult::Moved(_) => {}
         }
     }
 
-    fn answer(&mut self, client: NodeId, outcome: Outcome, out: &mut Out) {
+    fn answer(&mut self, client: NodeId, outcome: ApplyResult, out: &mut Out) {
         match outcome {
-            Outcome::Written(written) => self.on_written(client, written, out),
-            Outcome::Opened(session) => {
+            ApplyResult::Written(written) => self.on_written(client, written, out),
+            ApplyResult::Opened(session) => {
                 let timeout = self.database.sessions().get(&session).map(|is| is.timeout);
                 self.accept(client, session, timeout.unwrap_or_default(), out);
             }
-            Outcome::Ended(..) => {
+            ApplyResult::Ended(..) => {
                 self.send(client, ZooKeeperMessage::SessionClosed, out);
                 self.forget_client(client);
             }
-            Outcome::Moved(_) => self.close_client(client, out),
-            Outcome::Nothing => {}
+            ApplyResult::Moved(_) => self.close_client(client, out),
+            ApplyResult::Nothing => {}
         }
     }
 
@@ -91,12 +91,12 @@ impl ZooKeeperServer {
 
 impl Database {
     /// Emits the notes for the transaction that was applied last.
-    pub fn describe(&self, txn: &Txn, outcome: &Outcome, changes: &[Change], emit: &mut dyn FnMut(Note)) {
+    pub fn describe(&self, txn: &Txn, outcome: &ApplyResult, changes: &[Change], emit: &mut dyn FnMut(Note)) {
         match (outcome, &txn.proposal) {
-            (Outcome::Opened(session), Some(Proposal::CreateSession { client, timeout })) => {
+            (ApplyResult::Opened(session), Some(Proposal::CreateSession { client, timeout })) => {
                 emit(Note::SessionCreated { client: *client, session: *session, timeout: *timeout });
             }
-            (Outcome::Ended(session, Some(is)), Some(Proposal::CloseSession { expired, .. })) => {
+            (ApplyResult::Ended(session, Some(is)), Some(Proposal::CloseSession { expired, .. })) => {
                 let client = is.client;
                 let session = *session;
                 emit(if *expired {
@@ -105,7 +105,7 @@ impl Database {
                     Note::SessionClosed { client, session }
                 });
             }
-            (Outcome::Written(Err((op, error))), Some(Proposal::Write { session, ops })) => {
+            (ApplyResult::Written(Err((op, error))), Some(Proposal::Write { session, ops })) => {
                 let client = self.sessions().get(session).map(|is| is.client);
                 if let (Some(client), Some(path)) = (client, ops.get(*op as usize).map(path_of)) {
                     emit(Note::ZnodeWriteRefused { client, path, error: *error });

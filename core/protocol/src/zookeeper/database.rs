@@ -17,6 +17,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
 
+pub use crate::deprecated::zookeeper::Outcome;
+
 /// The replicated state of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
@@ -37,9 +39,9 @@ pub struct Database {
     zxid: Zxid,
 }
 
-/// The result of a transaction.
+/// The result of applying a transaction.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Outcome {
+pub enum ApplyResult {
     /// A new leader's first transaction, which has no effect.
     Nothing,
     /// A write was applied or rejected.
@@ -69,27 +71,32 @@ impl Database {
     }
 
     /// Applies transaction `zxid` and appends the resulting tree changes to `changes`.
-    pub fn apply(&mut self, zxid: Zxid, proposal: Option<&Proposal>, changes: &mut Vec<Change>) -> Outcome {
+    pub fn apply(
+        &mut self,
+        zxid: Zxid,
+        proposal: Option<&Proposal>,
+        changes: &mut Vec<Change>,
+    ) -> ApplyResult {
         self.zxid = zxid;
         match proposal {
-            None => Outcome::Nothing,
+            None => ApplyResult::Nothing,
             Some(Proposal::Write { session, ops }) => {
                 if !self.sessions.contains_key(session) {
-                    return Outcome::Written(Err((0, ZooKeeperError::SessionExpired)));
+                    return ApplyResult::Written(Err((0, ZooKeeperError::SessionExpired)));
                 }
-                Outcome::Written(Arc::make_mut(&mut self.tree).write(zxid, *session, ops, changes))
+                ApplyResult::Written(Arc::make_mut(&mut self.tree).write(zxid, *session, ops, changes))
             }
             Some(Proposal::CreateSession { client, timeout }) => {
                 let session = SessionId(zxid.0);
                 self.sessions.insert(session, Session { client: *client, timeout: *timeout });
-                Outcome::Opened(session)
+                ApplyResult::Opened(session)
             }
             Some(Proposal::CloseSession { session, .. }) => {
                 let ended = self.sessions.remove(session);
                 Arc::make_mut(&mut self.tree).end_session(zxid, *session, changes);
-                Outcome::Ended(*session, ended)
+                ApplyResult::Ended(*session, ended)
             }
-            Some(Proposal::SessionMoved(session)) => Outcome::Moved(*session),
+            Some(Proposal::SessionMoved(session)) => ApplyResult::Moved(*session),
         }
     }
 }

@@ -26,7 +26,7 @@ use crate::alarms::Alarms;
 use crate::config::Settings;
 use crate::decision::report;
 use crate::id::{CallId, Correlation, LeaderEpoch, NodeId, NodeKind, NodeList, Offset};
-use crate::node::{Command, Input, Out, Outcome, Timer};
+use crate::node::{Command, CommandResult, Input, Out, Timer};
 use crate::note::Note;
 use crate::raft::{RaftEvent, RaftGroup, RaftOptions, RaftOut};
 use crate::short::{ShortMap, ShortSet};
@@ -192,27 +192,27 @@ impl ZooKeeperServer {
         let outcome = match command {
             Command::ShutDown => {
                 out.stop();
-                Outcome::Done
+                CommandResult::Done
             }
             Command::ExpireSession(client) if self.is_serving() => self.expire_client(client),
-            _ => Outcome::Refused(ErrorCode::InvalidRequest),
+            _ => CommandResult::Refused(ErrorCode::InvalidRequest),
         };
         out.reply(call, outcome);
     }
 
     /// Expires this client's sessions even though the client is alive.
-    fn expire_client(&mut self, client: NodeId) -> Outcome {
+    fn expire_client(&mut self, client: NodeId) -> CommandResult {
         let of_client =
             |(session, is): (&SessionId, &super::Session)| (is.client == client).then_some(*session);
         let sessions: Vec<SessionId> = self.database.sessions().iter().filter_map(of_client).collect();
         if sessions.is_empty() {
-            return Outcome::Refused(ErrorCode::InvalidRequest);
+            return CommandResult::Refused(ErrorCode::InvalidRequest);
         }
         seam::expiry_by_operator(client);
         for session in sessions {
             self.propose(None, Proposal::CloseSession { session, expired: true });
         }
-        Outcome::Done
+        CommandResult::Done
     }
 
     fn expire_sessions(&mut self, now: Time) {

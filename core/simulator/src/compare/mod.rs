@@ -9,7 +9,7 @@ pub mod variant;
 
 pub use crate::measure::{Meter, controller_downtime, leaders, producer_stats, size, traffic};
 pub use crate::scenario::target::{self, Inapplicable};
-pub use play::{Outcome, Unmet, play, play_with_phases};
+pub use play::{Unmet, VariantResult, play, play_with_phases};
 pub use summary::{Figure, Summary, Unit, lost};
 pub use variant::{Dimension, Variant};
 
@@ -17,6 +17,6 @@ pub use variant::{Dimension, Variant};
 pub use crate::deprecated::measure::{answers, office};
 
 #[allow(deprecated)]
-pub use crate::deprecated::compare::Differ;
+pub use crate::deprecated::compare::{Differ, Outcome};
 #[allow(deprecated)]
 pub use crate::deprecated::scenario::Nowhere;

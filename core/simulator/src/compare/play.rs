@@ -19,6 +19,9 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use serde::Serialize;
 
+#[allow(deprecated)]
+pub use crate::deprecated::compare::Outcome;
+
 /// A script line that could not be executed as written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Unmet {
@@ -30,9 +33,9 @@ pub struct Unmet {
     pub why: Inapplicable,
 }
 
-/// The result of running a script.
+/// The result of running a script in one variant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Outcome {
+pub struct VariantResult {
     /// The name of the variant.
     pub variant: String,
     /// The figures at the end.
@@ -49,7 +52,7 @@ pub struct Outcome {
 ///
 /// # Errors
 /// Fails if the variant is invalid for this cluster or the script needs more events.
-pub fn play(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<Outcome, String> {
+pub fn play(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<VariantResult, String> {
     run(scenario, variant, max_events).map(|(outcome, _)| outcome)
 }
 
@@ -61,7 +64,7 @@ pub fn play_with_phases(
     scenario: &Scenario,
     variant: &Variant,
     max_events: u64,
-) -> Result<(Outcome, Vec<Phase>), String> {
+) -> Result<(VariantResult, Vec<Phase>), String> {
     let (outcome, actions) = run(scenario, variant, max_events)?;
     let mut history = History::new(variant.of(&scenario.genesis)?).map_err(|error| error.0)?;
     history.set_retention(Retention::Changes);
@@ -81,7 +84,7 @@ pub fn play_with_phases(
 /// The actions of a run, each with the position before it.
 type Actions = Vec<(Position, Action)>;
 
-fn run(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<(Outcome, Actions), String> {
+fn run(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<(VariantResult, Actions), String> {
     let genesis = variant.of(&scenario.genesis)?;
     let mut sim = Sim::new(genesis).map_err(|error| error.0)?;
     sim.measure();
@@ -92,7 +95,7 @@ fn run(scenario: &Scenario, variant: &Variant, max_events: u64) -> Result<(Outco
         player.line(*number, line)?;
     }
     let ledger = player.tracker.finish(&player.sim, Position::default());
-    let outcome = Outcome {
+    let outcome = VariantResult {
         variant: variant.name(&scenario.genesis),
         summary: Summary::with_ledger(&player.sim, &ledger).expect("the run is measured"),
         unmet: player.unmet,

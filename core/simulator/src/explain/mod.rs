@@ -22,7 +22,7 @@ use crate::history::History;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{StepId, TopicPartition};
 use kraftscope_protocol::mode::Mode;
-use kraftscope_protocol::note::{Lane, Note, Value};
+use kraftscope_protocol::note::{Note, NoteLane, Value};
 
 /// The note's key in the language files.
 pub const fn key(note: &Note) -> &'static str {
@@ -30,7 +30,7 @@ pub const fn key(note: &Note) -> &'static str {
 }
 
 /// The note's timeline lane, if any.
-pub const fn lane(note: &Note) -> Option<Lane> {
+pub const fn lane(note: &Note) -> Option<NoteLane> {
     note.row().lane
 }
 

@@ -50,7 +50,7 @@ use alloc::vec::Vec;
 use branch::Branch;
 use core::ops::Range;
 use kraftscope_protocol::id::{CallId, StepId};
-use kraftscope_protocol::node::{Command, Outcome, RequestHandle};
+use kraftscope_protocol::node::{Command, CommandResult, RequestHandle};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::release::StandIn;
 use kraftscope_protocol::time::Time;
@@ -362,7 +362,7 @@ impl History {
 
     /// The replies to calls in the event that [`History::step`] or [`History::act`] has just run. Unlike notes, replies
     /// are not stored.
-    pub fn replies(&self) -> &[(CallId, Outcome)] {
+    pub fn replies(&self) -> &[(CallId, CommandResult)] {
         if self.scratch.event == self.event() { &self.scratch.replies } else { &[] }
     }
 

@@ -3,7 +3,7 @@
 use super::History;
 use super::branch::{NoteLog, StepLog};
 use kraftscope_protocol::id::StepId;
-use kraftscope_protocol::note::{Lane, Note};
+use kraftscope_protocol::note::{Note, NoteLane};
 
 /// The notes that are kept of old events, from most to fewest.
 ///
@@ -37,7 +37,8 @@ impl Retention {
             Retention::Changes => !is_routine(note),
             Retention::Outline => {
                 let row = note.row();
-                row.notable && matches!(row.lane, Some(Lane::Elections | Lane::Isr | Lane::Faults))
+                row.notable
+                    && matches!(row.lane, Some(NoteLane::Elections | NoteLane::Isr | NoteLane::Faults))
             }
         }
     }

@@ -9,7 +9,7 @@ use crate::world::reach::Reach;
 use crate::world::step::Step;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::NodeId;
-use kraftscope_protocol::note::{Lane, Note};
+use kraftscope_protocol::note::{Note, NoteLane};
 use kraftscope_protocol::time::{Span, Time};
 
 #[allow(deprecated)]
@@ -142,7 +142,7 @@ fn is_connected(reach: Reach<'_>, node: NodeId) -> Option<bool> {
 }
 
 const fn may_change_controller(note: &Note) -> bool {
-    matches!(note.row().lane, Some(Lane::Elections | Lane::Faults | Lane::Isr))
+    matches!(note.row().lane, Some(NoteLane::Elections | NoteLane::Faults | NoteLane::Isr))
         || matches!(note, Note::ReplicaHalted { .. })
 }
 

@@ -10,7 +10,7 @@ use crate::world::action::Action;
 use crate::world::adapt::coordinator;
 use crate::world::step::{NotEnabled, Step};
 use kraftscope_protocol::id::{CallId, NodeId};
-use kraftscope_protocol::node::{Command, Outcome};
+use kraftscope_protocol::node::{Command, CommandResult};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::ErrorCode;
@@ -66,11 +66,11 @@ impl Sim {
 
     /// Handles a node's reply to a call. Returns whether the caller sees it: after a broker-side timeout, the tool
     /// keeps waiting and reports its own timeout.
-    pub(super) fn accept_reply(&mut self, call: CallId, outcome: Outcome) -> bool {
+    pub(super) fn accept_reply(&mut self, call: CallId, outcome: CommandResult) -> bool {
         let Some(index) = self.admin_requests.iter().position(|request| request.call == Some(call)) else {
             return true;
         };
-        let is_final = outcome != Outcome::Refused(ErrorCode::RequestTimedOut);
+        let is_final = outcome != CommandResult::Refused(ErrorCode::RequestTimedOut);
         if is_final {
             self.admin_requests.remove(index);
         }

@@ -9,7 +9,7 @@ use crate::world::step::Step;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 use kraftscope_protocol::id::{Correlation, NodeId, StepId};
-use kraftscope_protocol::node::{Effect, Outcome, Timer};
+use kraftscope_protocol::node::{CommandResult, Effect, Timer};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Message;
@@ -39,7 +39,7 @@ impl Sim {
                 }
                 Effect::Reply(call, outcome) => {
                     if self.accept_reply(call, outcome)
-                        && let Outcome::Refused(error) = outcome
+                        && let CommandResult::Refused(error) = outcome
                     {
                         step.notes.push(Note::CommandRefused { node, error });
                     }

@@ -4,7 +4,7 @@ use crate::world::action::Action;
 use crate::world::queue::{InFlight, Parcel};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{CallId, NodeId, StepId};
-use kraftscope_protocol::node::Outcome;
+use kraftscope_protocol::node::CommandResult;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::Api;
@@ -39,7 +39,7 @@ pub struct Step {
     /// The notes emitted.
     pub notes: Vec<Note>,
     /// The replies to calls.
-    pub replies: Vec<(CallId, Outcome)>,
+    pub replies: Vec<(CallId, CommandResult)>,
     /// The evaluations of a student's rule.
     pub rule_calls: Vec<kraftscope_protocol::rule::RuleCall>,
 }

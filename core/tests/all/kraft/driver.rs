@@ -11,7 +11,7 @@ use kraftscope_core::id::{
 use kraftscope_core::kraft::connection::ConnectionState;
 use kraftscope_core::kraft::{LeaderState, Quorum, QuorumDisk};
 use kraftscope_core::log::Log;
-use kraftscope_core::node::{Effect, ElectionState, Out, Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Effect, ElectionState, Out, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{Entry, MetadataRecord};
 use kraftscope_core::release::Release;
@@ -116,7 +116,7 @@ pub struct Replica {
     pub effects: Vec<Effect>,
     pub exited: bool,
     /// The outcomes of calls.
-    pub replies: Vec<Outcome>,
+    pub replies: Vec<CommandResult>,
     out: Out,
     next: u32,
 }

@@ -1,7 +1,7 @@
 //! Adding and removing voters on the leader: Kafka's validation, responses and timing.
 use super::driver::*;
 use kraftscope_core::id::{Address, CallId, Correlation, DirectoryId, NodeId, Offset, ReplicaKey};
-use kraftscope_core::node::{Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Timer};
 use kraftscope_core::note::{Note, ResignReason};
 use kraftscope_core::record::MetadataRecord;
 use kraftscope_core::release::Release;
@@ -348,7 +348,7 @@ fn a_command_adds_a_voter_with_its_directory_and_removes_it_by_id() {
     assert_eq!(leader.q.voters().voter(c(3)).map(|voter| voter.key), Some(other_disk(3)));
     leader.fetch(2, 4, 5);
     leader.call(|q, now, out| q.remove_voter(now, CallId(2), c(4), out));
-    assert_eq!(leader.replies, [Outcome::Done, Outcome::Refused(ErrorCode::VoterNotFound)]);
+    assert_eq!(leader.replies, [CommandResult::Done, CommandResult::Refused(ErrorCode::VoterNotFound)]);
     let set: VoterSet = [key(1), key(2), other_disk(3)].into_iter().collect();
     assert_eq!(leader.q.voters(), &set);
 }

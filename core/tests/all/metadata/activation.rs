@@ -7,7 +7,7 @@ use expect_test::expect;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{LeaderEpoch, Offset};
 use kraftscope_core::metadata::heartbeat::Session;
-use kraftscope_core::node::{Effect, Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Effect, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::{BrokerHeartbeatRequest, BrokerHeartbeatResponse, ErrorCode, Message};
@@ -216,6 +216,6 @@ fn appends_by_other_writers_do_not_affect_the_controller() {
     let mut harness = Harness::new(&three_brokers());
     harness.quorum.append(harness.now, &[kraftscope_core::record::MetadataRecord::NoOp; 3], &mut harness.out);
     assert_eq!(harness.register(4, 40).broker_epoch.0, 10);
-    assert_eq!(harness.call(kraftscope_core::node::Command::Append(2)), Outcome::Done);
+    assert_eq!(harness.call(kraftscope_core::node::Command::Append(2)), CommandResult::Done);
     assert_eq!(harness.register(5, 50).broker_epoch.0, 13);
 }

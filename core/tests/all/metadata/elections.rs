@@ -5,7 +5,7 @@ use super::support::{
 };
 use expect_test::expect;
 use kraftscope_core::id::{LeaderEpoch, PartitionEpoch, TopicId};
-use kraftscope_core::node::{Command, Outcome, Timer};
+use kraftscope_core::node::{Command, CommandResult, Timer};
 use kraftscope_core::note::{ChangeReason, LeaderChoice, Note};
 use kraftscope_core::record::{MetadataRecord, TopicConfig};
 use kraftscope_core::time::Span;
@@ -63,7 +63,7 @@ fn a_preferred_leader_that_is_back_in_the_isr_is_elected() {
     harness.alter(third);
     assert_eq!(harness.registration(2).partition_epoch, PartitionEpoch(1));
     harness.written();
-    assert_eq!(harness.call(elect(0, false)), Outcome::Done);
+    assert_eq!(harness.call(elect(0, false)), CommandResult::Done);
     assert_eq!(
         harness.notes(),
         [Note::LeaderElected {
@@ -76,7 +76,7 @@ fn a_preferred_leader_that_is_back_in_the_isr_is_elected() {
             reason: ChangeReason::PreferredElection,
         }]
     );
-    assert_eq!(harness.call(elect(2, false)), Outcome::Done);
+    assert_eq!(harness.call(elect(2, false)), CommandResult::Done);
     expect![[r#"
         0-0: leader 1
         0-2: leader 0
@@ -92,7 +92,7 @@ fn an_unclean_election_applies_only_to_leaderless_partitions() {
     let mut harness = Harness::new(&seed);
     assert_eq!(harness.call(elect(0, true)), refused(ErrorCode::ElectionNotNeeded));
     assert_eq!(harness.call(elect(2, true)), refused(ErrorCode::EligibleLeadersNotAvailable));
-    assert_eq!(harness.call(elect(1, true)), Outcome::Done);
+    assert_eq!(harness.call(elect(1, true)), CommandResult::Done);
     assert_eq!(
         harness.notes(),
         [
@@ -127,7 +127,7 @@ fn an_unclean_election_prefers_an_in_sync_replica() {
     let mut seed = vec![broker(1, false), broker(2, false), topic("foo")];
     seed.push(leaderless(0, &[1, 2], &[2]));
     let mut harness = Harness::new(&seed);
-    assert_eq!(harness.call(elect(0, true)), Outcome::Done);
+    assert_eq!(harness.call(elect(0, true)), CommandResult::Done);
     expect![[r#"
         0-0: leader 2
     "#]]
@@ -189,7 +189,7 @@ fn enabling_unclean_election_takes_effect_at_the_next_periodic_election() {
     let seed = [broker(1, true), broker(2, false), topic("foo"), leaderless(0, &[1, 2], &[1])];
     let mut harness = Harness::new(&seed);
     let command = Command::ConfigureTopic { topic: TopicId(0), key: UNCLEAN, value: 1 };
-    assert_eq!(harness.call(command), Outcome::Done);
+    assert_eq!(harness.call(command), CommandResult::Done);
     assert_eq!(harness.written(), "config 0 UncleanLeaderElectionEnable 1\n");
     assert_eq!(harness.notes(), [Note::TopicConfigured { topic: TopicId(0), key: UNCLEAN, value: 1 }]);
     harness.fire(Timer::UncleanElection);

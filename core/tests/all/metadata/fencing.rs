@@ -6,7 +6,7 @@ use super::support::{
 };
 use expect_test::expect;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, PartitionEpoch, TopicId};
-use kraftscope_core::node::{Command, Outcome, Timer};
+use kraftscope_core::node::{Command, CommandResult, Timer};
 use kraftscope_core::note::{ChangeReason, LeaderChoice, Note};
 use kraftscope_core::record::{MetadataRecord, PartitionRegistration, TopicConfig};
 use kraftscope_core::time::Span;
@@ -311,8 +311,8 @@ fn fencing_needs_a_registered_broker_and_happens_once() {
         harness.call(Command::FenceBroker(NodeId::broker(9))),
         refused(ErrorCode::BrokerIdNotRegistered)
     );
-    assert_eq!(harness.call(Command::FenceBroker(b(2))), Outcome::Done);
+    assert_eq!(harness.call(Command::FenceBroker(b(2))), CommandResult::Done);
     harness.written();
-    assert_eq!(harness.call(Command::FenceBroker(b(2))), Outcome::Done);
+    assert_eq!(harness.call(Command::FenceBroker(b(2))), CommandResult::Done);
     assert_eq!((harness.written(), harness.notes()), (String::new(), vec![]));
 }

@@ -8,7 +8,7 @@ use kraftscope_core::id::{
 };
 use kraftscope_core::kraft::{Quorum, QuorumDisk};
 use kraftscope_core::metadata::controller::QuorumController;
-use kraftscope_core::node::{Command, Effect, Out, Outcome, Timer};
+use kraftscope_core::node::{Command, CommandResult, Effect, Out, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionRegistration};
 use kraftscope_core::time::{Span, Time};
@@ -201,7 +201,7 @@ impl Harness {
     }
 
     /// Runs a command, commits, and returns the outcome.
-    pub fn call(&mut self, command: Command) -> Outcome {
+    pub fn call(&mut self, command: Command) -> CommandResult {
         self.out.effects.clear();
         self.controller.on_command(self.now, &mut self.quorum, CallId(1), command, &mut self.out);
         self.commit();
@@ -226,7 +226,7 @@ impl Harness {
         sent.collect()
     }
 
-    pub fn outcomes(&self) -> Vec<Outcome> {
+    pub fn outcomes(&self) -> Vec<CommandResult> {
         let told = self.out.effects.iter().filter_map(|effect| match effect {
             Effect::Reply(_, outcome) => Some(*outcome),
             _ => None,
@@ -298,8 +298,8 @@ pub fn elect(n: u16, unclean: bool) -> Command {
     Command::ElectLeader { partition: p(n), unclean }
 }
 
-pub fn refused(error: ErrorCode) -> Outcome {
-    Outcome::Refused(error)
+pub fn refused(error: ErrorCode) -> CommandResult {
+    CommandResult::Refused(error)
 }
 
 fn id(node: Option<NodeId>) -> String {

@@ -3,7 +3,7 @@
 use super::support::{Harness, b, broker, epoch, new_topic, refused, text, topic};
 use expect_test::expect;
 use kraftscope_core::id::{NodeId, TopicId};
-use kraftscope_core::node::{Command, Outcome};
+use kraftscope_core::node::{Command, CommandResult};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{MetadataRecord, TopicConfig};
 use kraftscope_core::wire::ErrorCode;
@@ -21,7 +21,7 @@ fn manual(partitions: u16, replication_factor: u16, first: u16) -> Command {
 #[test]
 fn a_topic_is_written_before_its_partitions() {
     let mut harness = three();
-    assert_eq!(harness.call(new_topic("orders", 3, 2)), Outcome::Done);
+    assert_eq!(harness.call(new_topic("orders", 3, 2)), CommandResult::Done);
     expect![[r#"
         topic 0 orders
         0-0: new, replicas [2, 3] isr [2, 3] leader 2 epochs 0/0
@@ -48,7 +48,7 @@ fn topics_are_numbered_in_the_order_of_creation() {
 #[test]
 fn a_manual_assignment_follows_the_ring_of_brokers() {
     let mut harness = three();
-    assert_eq!(harness.call(manual(4, 3, 2)), Outcome::Done);
+    assert_eq!(harness.call(manual(4, 3, 2)), CommandResult::Done);
     expect![[r#"
         topic 0 t
         0-0: new, replicas [2, 3, 1] isr [2, 3, 1] leader 2 epochs 0/0
@@ -75,7 +75,7 @@ fn a_manual_assignment_must_list_distinct_registered_brokers() {
 fn a_manual_assignment_needs_an_active_replica_in_each_partition() {
     let mut harness = Harness::new(&[broker(1, false), broker(2, true)]);
     assert_eq!(harness.call(manual(2, 1, 1)), refused(ErrorCode::InvalidReplicaAssignment));
-    assert_eq!(harness.call(manual(2, 2, 1)), Outcome::Done);
+    assert_eq!(harness.call(manual(2, 2, 1)), CommandResult::Done);
     expect![[r#"
         topic 0 t
         0-0: new, replicas [1, 2] isr [1] leader 1 epochs 0/0
@@ -93,7 +93,7 @@ fn an_invalid_topic_is_rejected() {
     assert_eq!(harness.call(new_topic("t", 0, 1)), refused(ErrorCode::InvalidPartitions));
     assert_eq!(harness.call(new_topic("t", 10_001, 1)), refused(ErrorCode::InvalidPartitions));
     assert_eq!(harness.call(new_topic("", 1, 1)), refused(ErrorCode::InvalidTopicException));
-    assert_eq!(harness.call(new_topic("t", 1, 1)), Outcome::Done);
+    assert_eq!(harness.call(new_topic("t", 1, 1)), CommandResult::Done);
     assert_eq!(harness.call(new_topic("t", 0, 9)), refused(ErrorCode::TopicAlreadyExists));
 }
 
@@ -136,7 +136,7 @@ fn a_setting_needs_a_topic_and_a_value_within_bounds() {
     assert_eq!(harness.call(set(1, min_isr, 2)), refused(ErrorCode::UnknownTopicOrPartition));
     assert_eq!(harness.call(set(0, min_isr, 0)), refused(ErrorCode::InvalidConfig));
     assert_eq!(harness.call(set(0, unclean, 2)), refused(ErrorCode::InvalidConfig));
-    assert_eq!(harness.call(set(0, min_isr, 2)), Outcome::Done);
+    assert_eq!(harness.call(set(0, min_isr, 2)), CommandResult::Done);
     assert_eq!(harness.written(), "config 0 MinInsyncReplicas 2\nclear elr 0\n");
     assert_eq!(harness.notes(), [Note::TopicConfigured { topic: TopicId(0), key: min_isr, value: 2 }]);
 }
@@ -149,11 +149,11 @@ fn an_unchanged_topic_setting_is_not_written_again() {
     let set = |key, value| Command::ConfigureTopic { topic: TopicId(0), key, value };
     let min_isr = TopicConfig::MinInsyncReplicas;
     let unclean = TopicConfig::UncleanLeaderElectionEnable;
-    assert_eq!(harness.call(set(unclean, 0)), Outcome::Done);
+    assert_eq!(harness.call(set(unclean, 0)), CommandResult::Done);
     assert_eq!(harness.written(), "config 0 UncleanLeaderElectionEnable 0\n");
-    assert_eq!(harness.call(set(min_isr, 2)), Outcome::Done);
+    assert_eq!(harness.call(set(min_isr, 2)), CommandResult::Done);
     assert_eq!(harness.written(), "config 0 MinInsyncReplicas 2\nclear elr 0\n");
-    assert_eq!(harness.call(set(min_isr, 2)), Outcome::Done);
-    assert_eq!(harness.call(set(unclean, 0)), Outcome::Done);
+    assert_eq!(harness.call(set(min_isr, 2)), CommandResult::Done);
+    assert_eq!(harness.call(set(unclean, 0)), CommandResult::Done);
     assert_eq!(harness.written(), "");
 }

@@ -3,7 +3,7 @@
 use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{CallId, Offset};
-use kraftscope_core::node::{Loss, Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Loss, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
@@ -15,7 +15,7 @@ fn failing(fences: bool) -> Harness {
     let mut harness = Harness::with(settings, &[1], &[1], &[1]);
     harness.produce(B1, Acks::All, 2);
     harness.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
-    assert_eq!(std::mem::take(&mut harness.replies), [Outcome::Done]);
+    assert_eq!(std::mem::take(&mut harness.replies), [CommandResult::Done]);
     harness.acks();
     harness.produce(B1, Acks::All, 1);
     harness.produce(B1, Acks::All, 1);

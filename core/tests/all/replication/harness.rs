@@ -8,7 +8,7 @@ use kraftscope_core::id::{
     TopicPartition,
 };
 use kraftscope_core::metadata::image::{BrokerRegistration, Image, TopicImage};
-use kraftscope_core::node::{Effect, Loss, Out, Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Effect, Loss, Out, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{Entry, PartitionChange, PartitionRegistration, Record};
 use kraftscope_core::replication::{
@@ -46,7 +46,7 @@ pub(super) struct Harness {
     /// Brokers that shut themselves down.
     pub(super) exited: Vec<NodeId>,
     /// The outcomes of calls.
-    pub(super) replies: Vec<Outcome>,
+    pub(super) replies: Vec<CommandResult>,
     dead: BTreeMap<NodeId, ReplicaDisk>,
     in_flight: VecDeque<Envelope>,
     timers: BTreeMap<(NodeId, Timer), Time>,
@@ -335,7 +335,7 @@ impl Harness {
     }
 
     /// Asks a broker to delete records from partition 0 and returns the outcomes so far.
-    pub(super) fn delete_records(&mut self, at: NodeId, offset: Option<u64>) -> Vec<Outcome> {
+    pub(super) fn delete_records(&mut self, at: NodeId, offset: Option<u64>) -> Vec<CommandResult> {
         let offset = offset.map(Offset);
         self.drive(at, |manager, _, image, _, out| {
             manager.delete_records(image, CallId(1), TP, offset, out);

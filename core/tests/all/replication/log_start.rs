@@ -3,7 +3,7 @@
 use super::harness::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{LeaderEpoch, Offset};
-use kraftscope_core::node::{Loss, Outcome, Timer};
+use kraftscope_core::node::{CommandResult, Loss, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::release::Release;
 use kraftscope_core::replication::ReplicaDisk;
@@ -30,7 +30,7 @@ fn a_deletion_completes_when_the_followers_reach_the_new_log_start() {
     assert_eq!(harness.timer(B1, Timer::DelayedDelete(0)), Some(Span::secs(60)));
     harness.advance(Span::secs(1));
     assert_eq!(harness.start_of(B2), 3);
-    assert_eq!(harness.replies, [Outcome::Done]);
+    assert_eq!(harness.replies, [CommandResult::Done]);
     assert_eq!(harness.timer(B1, Timer::DelayedDelete(0)), None);
 }
 
@@ -43,7 +43,7 @@ fn a_fenced_follower_does_not_block_a_deletion() {
     harness.image.brokers.get_mut(&B2).unwrap().fenced = true;
     harness.publish();
     assert_eq!(harness.replies, [], "fencing does not check a waiting request again");
-    assert_eq!(harness.delete_records(B1, Some(4)), [Outcome::Done]);
+    assert_eq!(harness.delete_records(B1, Some(4)), [CommandResult::Done]);
 }
 
 /// Source: DelayedDeleteRecords.onExpiration.
@@ -53,7 +53,7 @@ fn a_deletion_times_out_if_a_follower_does_not_apply_it() {
     harness.crash(B2, Loss::Nothing);
     harness.delete_records(B1, Some(3));
     harness.advance(Span::secs(60));
-    assert_eq!(harness.replies, [Outcome::Refused(ErrorCode::RequestTimedOut)]);
+    assert_eq!(harness.replies, [CommandResult::Refused(ErrorCode::RequestTimedOut)]);
     assert_eq!(harness.start_of(B1), 3);
 }
 
@@ -63,7 +63,7 @@ fn only_committed_records_can_be_deleted() {
     let mut harness = five();
     harness.crash(B2, Loss::Nothing);
     harness.produce(B1, Acks::One, 1);
-    let refused = Outcome::Refused(ErrorCode::OffsetOutOfRange);
+    let refused = CommandResult::Refused(ErrorCode::OffsetOutOfRange);
     assert_eq!(harness.delete_records(B1, Some(6)), [refused]);
     assert_eq!(harness.start_of(B1), 0);
     harness.delete_records(B1, None);
@@ -74,7 +74,7 @@ fn only_committed_records_can_be_deleted() {
 #[test]
 fn only_a_leader_deletes() {
     let mut harness = five();
-    let refused = Outcome::Refused(ErrorCode::NotLeaderOrFollower);
+    let refused = CommandResult::Refused(ErrorCode::NotLeaderOrFollower);
     assert_eq!(harness.delete_records(B2, Some(3)), [refused]);
     assert_eq!(harness.delete_records(B1, Some(3)), []);
     harness.elect(Some(B2), &[1, 2]);
@@ -88,7 +88,7 @@ fn the_log_start_never_decreases() {
     harness.delete_records(B1, Some(3));
     harness.advance(Span::secs(1));
     harness.replies.clear();
-    assert_eq!(harness.delete_records(B1, Some(2)), [Outcome::Done]);
+    assert_eq!(harness.delete_records(B1, Some(2)), [CommandResult::Done]);
     assert_eq!(harness.start_of(B1), 3);
     harness.crash(B1, Loss::Nothing);
     harness.restart(B1);

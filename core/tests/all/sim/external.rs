@@ -3,7 +3,7 @@
 use kraftscope_core::client::{Producer, ProducerSpec};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{CallId, NodeId, NodeList, Text};
-use kraftscope_core::node::{Command, Effect, Input, Out, Outcome};
+use kraftscope_core::node::{Command, CommandResult, Effect, Input, Out};
 use kraftscope_core::process::Process;
 use kraftscope_core::rare::Rare;
 use kraftscope_core::record::Record;
@@ -138,7 +138,7 @@ fn a_request_that_a_broker_could_not_handle_is_refused() {
         ["produce 1 1s ; orders-0 0 ; 1 a ; orders-0 1 ; 1 b", &format!("heartbeat {long} {long} 1")]
     {
         let step = sim.apply(parse(request).unwrap()).unwrap();
-        assert_eq!(step.replies[0].1, Outcome::Refused(ErrorCode::InvalidRequest));
+        assert_eq!(step.replies[0].1, CommandResult::Refused(ErrorCode::InvalidRequest));
     }
 }
 

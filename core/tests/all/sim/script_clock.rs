@@ -13,7 +13,7 @@ fn run(script: &str) -> History {
     History::from_text(&format!("{CLUSTER}{script}")).unwrap()
 }
 
-fn compared(script: &str) -> compare::Outcome {
+fn compared(script: &str) -> compare::VariantResult {
     let scenario = Scenario::parse(&format!("{CLUSTER}{script}")).unwrap();
     compare::play(&scenario, &Variant::default(), 100_000).unwrap()
 }

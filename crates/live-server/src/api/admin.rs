@@ -22,7 +22,7 @@ use crate::Notification;
 use crate::cluster::State;
 use kafka_protocol::error::ResponseError;
 use kraftscope_core::id::{NodeId, NodeList, TopicId, TopicPartition};
-use kraftscope_core::node::{Command, Outcome};
+use kraftscope_core::node::{Command, CommandResult};
 use kraftscope_core::world::action::Action;
 use std::time::{Duration, Instant};
 
@@ -47,7 +47,7 @@ impl Caller<'_> {
             self.cluster.with(|state| (state.admin_calls.open(command), state.act(Action::Ask(command))));
         let outcome = asked.ok().and_then(|()| {
             self.cluster.wait(until, |state| match state.admin_calls.outcome(ticket) {
-                Some(Outcome::Refused(error)) => Some(Err(response_error(error))),
+                Some(CommandResult::Refused(error)) => Some(Err(response_error(error))),
                 Some(_) => done(state).then_some(Ok(())),
                 // The broker may already see the result of another client's identical request.
                 None => None,

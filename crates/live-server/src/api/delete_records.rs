@@ -11,7 +11,7 @@ use kafka_protocol::messages::delete_records_response::{
 };
 use kafka_protocol::messages::{DeleteRecordsRequest, DeleteRecordsResponse, TopicName};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
-use kraftscope_core::node::{Command, Outcome};
+use kraftscope_core::node::{Command, CommandResult};
 use kraftscope_core::wire::OffsetSpec;
 use kraftscope_core::world::action::Action;
 use std::collections::BTreeMap;
@@ -85,8 +85,8 @@ fn begin(state: &mut State, broker: NodeId, (topic, index): (&str, i32), offset:
 fn finish(state: &mut State, broker: NodeId, (partition, ticket): (TopicPartition, Ticket)) -> (i16, i64) {
     match state.admin_calls.close(ticket) {
         None => (ResponseError::RequestTimedOut.code(), -1),
-        Some(Outcome::Refused(error)) => (code(error), -1),
-        Some(Outcome::Done) => {
+        Some(CommandResult::Refused(error)) => (code(error), -1),
+        Some(CommandResult::Done) => {
             let leader = state.broker(broker);
             let start = leader.map(|leader| {
                 leader.replicas.offset_for_client(&leader.image, partition, OffsetSpec::Earliest)

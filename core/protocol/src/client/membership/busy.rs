@@ -9,7 +9,7 @@
 use super::{Consumer, GroupRequest, Membership, Phase};
 use crate::config::{GroupProtocol, Settings};
 use crate::id::{CallId, Text};
-use crate::node::{Out, Outcome, Timer};
+use crate::node::{CommandResult, Out, Timer};
 use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{ConsumerGroupHeartbeatRequest, GroupMessage, LeaveGroupRequest, MemberEpoch, Message};
@@ -40,7 +40,7 @@ impl Consumer {
     pub(in super::super) fn begin_work(&mut self, call: CallId, takes: Span, now: Time, out: &mut Out) {
         self.work.begin(takes, now);
         out.note(Note::ApplicationBusy { takes });
-        out.reply(call, Outcome::Done);
+        out.reply(call, CommandResult::Done);
     }
 
     /// Whether the application is busy, in which case only heartbeats are sent.

@@ -10,7 +10,7 @@
 use super::{Consumer, GroupRequest, Membership, Phase};
 use crate::config::Settings;
 use crate::id::{CallId, Offset, TopicPartition};
-use crate::node::{Out, Outcome};
+use crate::node::{CommandResult, Out};
 use crate::note::Note;
 use crate::time::{Span, Time};
 use crate::wire::{CommittedEpochs, ErrorCode};
@@ -32,7 +32,7 @@ pub(super) struct ManualCommit {
 impl Membership {
     pub(super) fn expire_manual_commits(&mut self, now: Time, out: &mut Out) {
         for commit in self.manual.extract_if(.., |commit| commit.deadline <= now) {
-            out.reply(commit.call, Outcome::Refused(ErrorCode::RequestTimedOut));
+            out.reply(commit.call, CommandResult::Refused(ErrorCode::RequestTimedOut));
         }
     }
 
@@ -44,12 +44,12 @@ impl Membership {
         out: &mut Out,
     ) {
         let outcome = match error {
-            ErrorCode::None => Outcome::Done,
+            ErrorCode::None => CommandResult::Done,
             ErrorCode::NotCoordinator
             | ErrorCode::CoordinatorNotAvailable
             | ErrorCode::CoordinatorLoadInProgress
             | ErrorCode::RequestTimedOut => return,
-            error => Outcome::Refused(error),
+            error => CommandResult::Refused(error),
         };
         if self.manual.first().is_some_and(|commit| offsets == [commit.offset]) {
             out.reply(self.manual.remove(0).call, outcome);
@@ -67,7 +67,7 @@ impl Consumer {
         out: &mut Out,
     ) {
         let Some(membership) = &mut self.membership else {
-            return out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest));
+            return out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest));
         };
         out.note(Note::ManualCommitRequested { group: membership.group, partition, offset });
         membership.manual.push(ManualCommit {
@@ -99,7 +99,7 @@ impl Consumer {
             );
         }
         for commit in membership.manual.drain(..) {
-            out.reply(commit.call, Outcome::Refused(ErrorCode::RebalanceInProgress));
+            out.reply(commit.call, CommandResult::Refused(ErrorCode::RebalanceInProgress));
         }
     }
 }

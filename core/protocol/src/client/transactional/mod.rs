@@ -22,7 +22,7 @@ use super::retriable::is_retriable;
 use super::sender::SentBatch;
 use crate::config::Settings;
 use crate::id::{CallId, Correlation, NodeId, Text, TopicPartition};
-use crate::node::{Out, Outcome, TransactionCommand};
+use crate::node::{CommandResult, Out, TransactionCommand};
 use crate::note::Note;
 use crate::rare::Rare;
 use crate::sequence::ProducerIdAndEpoch;
@@ -140,7 +140,7 @@ impl Transactional {
         matches!(self.phase, Phase::Committing | Phase::Aborting)
     }
 
-    fn answer(&mut self, outcome: Outcome, out: &mut Out) {
+    fn answer(&mut self, outcome: CommandResult, out: &mut Out) {
         if let Some(call) = self.caller.take() {
             out.reply(call, outcome);
         }
@@ -157,12 +157,12 @@ impl Producer {
         out: &mut Out,
     ) {
         let Some(transaction) = self.transaction.as_mut() else {
-            return out.reply(call, Outcome::Refused(ErrorCode::InvalidRequest));
+            return out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest));
         };
         match (command, transaction.phase) {
             (TransactionCommand::Begin, Phase::Ready) => {
                 self.begin(out);
-                out.reply(call, Outcome::Done);
+                out.reply(call, CommandResult::Done);
             }
             (TransactionCommand::Commit, Phase::InTransaction) => {
                 transaction.phase = Phase::Committing;
@@ -172,7 +172,7 @@ impl Producer {
                 transaction.caller = Some(call);
                 self.abort(now, out);
             }
-            _ => out.reply(call, Outcome::Refused(ErrorCode::InvalidTxnState)),
+            _ => out.reply(call, CommandResult::Refused(ErrorCode::InvalidTxnState)),
         }
     }
 
@@ -244,7 +244,7 @@ impl Producer {
         transaction.phase = Phase::AbortableError;
         transaction.needs_epoch = !version_2;
         out.note(Note::TransactionFailed { id: transaction.spec.id, error });
-        transaction.answer(Outcome::Refused(error), out);
+        transaction.answer(CommandResult::Refused(error), out);
         if transaction.is_automatic() {
             self.abort(now, out);
         }

@@ -32,7 +32,7 @@ impl Producer {
             TransactionMessage::InitProducerIdResponse(InitProducerIdResponse { producer, .. }) => {
                 transaction.phase = Phase::Ready;
                 transaction.needs_epoch = false;
-                transaction.answer(Outcome::Done, out);
+                transaction.answer(CommandResult::Done, out);
                 self.take_producer(producer);
                 self.resume_workload(now);
             }
@@ -136,7 +136,7 @@ impl Producer {
         } else {
             Note::ProducerFailed { id, error }
         });
-        transaction.answer(Outcome::Refused(error), out);
+        transaction.answer(CommandResult::Refused(error), out);
     }
 
     /// Completes the transaction after the coordinator has decided it, or when the coordinator never knew about it.
@@ -160,7 +160,7 @@ impl Producer {
             return;
         }
         transaction.phase = Phase::Ready;
-        transaction.answer(Outcome::Done, out);
+        transaction.answer(CommandResult::Done, out);
         if let Some(producer) = producer {
             self.take_producer(producer);
         }

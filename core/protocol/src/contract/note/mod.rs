@@ -15,10 +15,12 @@ pub use value::Value;
 use crate::mode::{MetadataPlane, Mode, ReplicationPlane};
 use serde::Serialize;
 
-/// The timeline's lanes.
+pub use crate::deprecated::contract::Lane;
+
+/// The lane in which a timeline of events shows a note.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub enum Lane {
+pub enum NoteLane {
     /// Quorum and partition elections.
     Elections,
     /// ISR changes, and broker fencing and unfencing.
@@ -37,7 +39,7 @@ pub struct Row {
     /// The variant name, which is also the note's key in the language files.
     pub key: &'static str,
     /// The timeline lane that shows the note, if any.
-    pub lane: Option<Lane>,
+    pub lane: Option<NoteLane>,
     /// Whether "one notable step" stops here. A note is notable if it reports a change in leadership, ISR or committed
     /// data, a client failure, or a fault. Routine events such as votes, responses and retries are not.
     pub notable: bool,
@@ -77,7 +79,7 @@ mod tests {
             session_timeout: Span::secs(9),
         };
         let row = fenced.row();
-        assert_eq!((row.key, row.lane, row.notable), ("BrokerFenced", Some(Lane::Isr), true));
+        assert_eq!((row.key, row.lane, row.notable), ("BrokerFenced", Some(NoteLane::Isr), true));
         let names: Vec<&str> = fenced.fields().iter().map(|(name, _)| *name).collect();
         assert_eq!(names, ["broker", "silent", "session_timeout"]);
     }
@@ -87,7 +89,7 @@ mod tests {
         let candidate = NodeId::controller(1);
         let epoch = LeaderEpoch(1);
         let row = Note::VoteGranted { candidate, epoch, pre_vote: false }.row();
-        assert_eq!((row.lane, row.notable), (Some(Lane::Elections), false));
+        assert_eq!((row.lane, row.notable), (Some(NoteLane::Elections), false));
     }
 
     /// Source: a replica in a Raft group becomes leader only through its group's votes.

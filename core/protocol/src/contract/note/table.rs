@@ -4,7 +4,7 @@
 //! To add a note, add a row here and the texts `note.Name` and `why.Name` to each language file. Tests report any that
 //! are missing.
 
-use super::{ChangeReason, HaltReason, Lane, LeaderChoice, ResignReason, Row, Value, VoteRefusal};
+use super::{ChangeReason, HaltReason, LeaderChoice, NoteLane, ResignReason, Row, Value, VoteRefusal};
 use crate::config::Acks;
 use crate::id::{
     BrokerEpoch, DirectoryId, LeaderEpoch, NodeId, NodeList, Offset, PartitionEpoch, Text, TopicId,
@@ -61,7 +61,7 @@ macro_rules! notes {
         }
     };
     (@lane none) => { None };
-    (@lane $lane:ident) => { Some(Lane::$lane) };
+    (@lane $lane:ident) => { Some(NoteLane::$lane) };
     (@weight notable) => { true };
     (@weight routine) => { false };
     (@own) => { None };

@@ -10,7 +10,7 @@ use super::requests::append_error;
 use super::{GroupCoordinator, Host};
 use crate::group::record::{GroupRecord, Kind};
 use crate::id::{CallId, Offset, Text, TopicPartition};
-use crate::node::{Out, Outcome};
+use crate::node::{CommandResult, Out};
 use crate::note::Note;
 use crate::time::Time;
 use crate::wire::{ErrorCode, OffsetCommitRequest};
@@ -20,7 +20,7 @@ impl GroupCoordinator {
     /// Handles `DeleteGroups`.
     pub fn on_delete(&mut self, now: Time, host: &mut Host<'_>, call: CallId, group: Text, out: &mut Out) {
         let done = self.delete(now, host, group, out);
-        out.reply(call, done.map_or_else(Outcome::Refused, |()| Outcome::Done));
+        out.reply(call, done.map_or_else(CommandResult::Refused, |()| CommandResult::Done));
     }
 
     fn delete(&mut self, now: Time, host: &mut Host<'_>, name: Text, out: &mut Out) -> Result<(), ErrorCode> {
@@ -49,7 +49,7 @@ impl GroupCoordinator {
         out: &mut Out,
     ) {
         let done = self.reset(now, host, group, (partition, offset), out);
-        out.reply(call, done.map_or_else(Outcome::Refused, |()| Outcome::Done));
+        out.reply(call, done.map_or_else(CommandResult::Refused, |()| CommandResult::Done));
     }
 
     fn reset(

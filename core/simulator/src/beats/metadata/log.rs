@@ -9,7 +9,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::id::{NodeId, Offset, StepId};
-use kraftscope_protocol::note::{Lane, Note};
+use kraftscope_protocol::note::{Note, NoteLane};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::record::MetadataRecord;
 
@@ -55,7 +55,7 @@ impl Positions {
     /// The steps of the latest event.
     pub(super) fn update(&mut self, replay: &Replay) -> Vec<Part> {
         let parts = self.steps(replay).unwrap_or_default();
-        if replay.step().notes.iter().any(|note| note.row().lane == Some(Lane::Faults)) {
+        if replay.step().notes.iter().any(|note| note.row().lane == Some(NoteLane::Faults)) {
             // A fault can affect several processes.
             self.nodes = Positions::of(replay.sim()).nodes;
         }

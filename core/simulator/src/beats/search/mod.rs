@@ -24,7 +24,7 @@ use alloc::vec::Vec;
 use folding::folds;
 use kraftscope_protocol::id::{StepId, TopicPartition};
 use kraftscope_protocol::node::Command;
-use kraftscope_protocol::note::{Lane, Note};
+use kraftscope_protocol::note::{Note, NoteLane};
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Api;
 
@@ -265,7 +265,7 @@ impl Search {
         }
         let now = self.timers();
         let is_intervention =
-            self.replay.step().notes.iter().any(|note| note.row().lane == Some(Lane::Faults));
+            self.replay.step().notes.iter().any(|note| note.row().lane == Some(NoteLane::Faults));
         let stopped =
             |countdown: &&Countdown| is_intervention || self.replay.step().node == Some(countdown.node);
         let known = self.running.iter().find(|timer| now.contains(timer) || stopped(timer));

@@ -4,7 +4,7 @@
 
 use kraftscope_core::history::History;
 use kraftscope_core::id::CallId;
-use kraftscope_core::node::{Command, Outcome};
+use kraftscope_core::node::{Command, CommandResult};
 use kraftscope_core::world::action::Action;
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ pub(in crate::api) struct Ticket(u64);
 struct Pending {
     command: Command,
     call: Option<CallId>,
-    outcome: Option<Outcome>,
+    outcome: Option<CommandResult>,
 }
 
 /// The admin commands in progress, oldest first.
@@ -35,12 +35,12 @@ impl AdminCalls {
     }
 
     /// The node's reply, if it has replied.
-    pub(in crate::api) fn outcome(&self, ticket: Ticket) -> Option<Outcome> {
+    pub(in crate::api) fn outcome(&self, ticket: Ticket) -> Option<CommandResult> {
         self.pending.get(&ticket)?.outcome
     }
 
     /// Stops tracking a command, and returns its reply if there was one.
-    pub(in crate::api) fn close(&mut self, ticket: Ticket) -> Option<Outcome> {
+    pub(in crate::api) fn close(&mut self, ticket: Ticket) -> Option<CommandResult> {
         self.pending.remove(&ticket)?.outcome
     }
 
