@@ -5,7 +5,7 @@ use crate::progress;
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule, Series};
 use kraftscope_words::Lang;
-use kraftscope_words::drill::{Lane, choice, figure, prompt, reason};
+use kraftscope_words::drill::{FigureNode, choice, figure, prompt, reason};
 use kraftscope_words::words::Words;
 use serde_json::{Value, json};
 
@@ -84,7 +84,7 @@ fn lines(words: &Words<'_>, question: &Question) -> Vec<String> {
     let prompt = prompt(words, situation);
     let figure = figure(words, situation, *level);
     let mut lines = vec![format!("{}. {}", prompt.title, prompt.context)];
-    lines.extend(figure.others.iter().chain([&figure.own]).flat_map(lane));
+    lines.extend(figure.others.iter().chain([&figure.own]).flat_map(node_lines));
     lines.extend(figure.marks.iter().map(|mark| format!("  {}", mark.text)));
     lines.extend(figure.messages.iter().map(|message| format!("{}: {}", message.heading, message.text)));
     lines.push(prompt.question);
@@ -96,11 +96,11 @@ fn lines(words: &Words<'_>, question: &Question) -> Vec<String> {
     lines
 }
 
-fn lane(lane: &Lane) -> Vec<String> {
-    let tags: Vec<&str> = lane.tags.iter().map(|tag| tag.text.as_str()).collect();
-    let mut lines = vec![format!("{}: {}", lane.name, tags.join(", "))];
-    lines.extend(lane.facts.iter().map(|fact| format!("  {fact}")));
-    let epochs: Option<Vec<String>> = lane
+fn node_lines(node: &FigureNode) -> Vec<String> {
+    let tags: Vec<&str> = node.tags.iter().map(|tag| tag.text.as_str()).collect();
+    let mut lines = vec![format!("{}: {}", node.name, tags.join(", "))];
+    lines.extend(node.facts.iter().map(|fact| format!("  {fact}")));
+    let epochs: Option<Vec<String>> = node
         .log
         .iter()
         .flatten()

@@ -7,7 +7,7 @@ use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, Retention};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_words::Lang;
-use kraftscope_words::outcome::{self, LaneKind, Run, Sheet};
+use kraftscope_words::outcome::{self, LaneKind, Run, RunReport};
 use kraftscope_words::words::Words;
 use serde_json::{Value, json};
 
@@ -29,7 +29,7 @@ pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Re
     let outcome = outcome::of_run(&words, subject, Run::new(&history, start));
     outln!("{}", outcome.headline);
     outcome.reasons.iter().for_each(|reason| outln!("{reason}"));
-    outcome.sheets.iter().for_each(print_sheet);
+    outcome.sheets.iter().for_each(print_report);
     if !is_final {
         outln!("The run ends before the cluster has settled. To see more, add a 'run' line.");
     }
@@ -59,12 +59,12 @@ fn seconds(time: Time) -> String {
     format!("{:.1} s", time.0 as f64 / 1e6)
 }
 
-fn print_sheet(sheet: &Sheet) {
-    outln!("\nFrom {} to {}:", seconds(sheet.start.time), seconds(sheet.end));
-    for mark in &sheet.marks {
+fn print_report(report: &RunReport) {
+    outln!("\nFrom {} to {}:", seconds(report.start.time), seconds(report.end));
+    for mark in &report.marks {
         outln!("{:>9}  {}", seconds(mark.at.time), mark.label);
     }
-    for lane in &sheet.lanes {
+    for lane in &report.lanes {
         let name =
             if lane.scope.is_empty() { lane.name.clone() } else { format!("{} ({})", lane.name, lane.scope) };
         if matches!(lane.kind, LaneKind::Writes | LaneKind::Reads) {
@@ -80,8 +80,8 @@ fn print_sheet(sheet: &Sheet) {
             outln!("{name}: {}{}", first.labels[0], changes.collect::<Vec<_>>().concat());
         }
     }
-    if !sheet.counts.is_empty() {
-        let harms = sheet.harms.iter().map(|harm| {
+    if !report.counts.is_empty() {
+        let harms = report.harms.iter().map(|harm| {
             let mut values = Vec::from_iter(harm.records.iter().map(|(value, _)| value.as_str()));
             if values.is_empty() {
                 return harm.label.clone();
@@ -90,10 +90,10 @@ fn print_sheet(sheet: &Sheet) {
             format!("{} ({})", harm.label, values.join(", "))
         });
         let parts =
-            Vec::from_iter([sheet.counts.clone()].into_iter().chain(harms).chain(sheet.intact.clone()));
+            Vec::from_iter([report.counts.clone()].into_iter().chain(harms).chain(report.intact.clone()));
         outln!("Records: {}", parts.join(" · "));
     }
-    sheet.notes.iter().for_each(|note| outln!("{note}"));
+    report.notes.iter().for_each(|note| outln!("{note}"));
 }
 
 /// Each list begins with the interval in which the first action falls.

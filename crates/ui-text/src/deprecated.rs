@@ -8,6 +8,22 @@ pub(crate) mod caption {
     pub const MOST_WORDS: usize = crate::caption::MAX_CAPTION_WORDS;
 }
 
+pub(crate) mod drill {
+    /// The former name of [`FigureNode`](crate::drill::FigureNode).
+    #[deprecated(note = "renamed to FigureNode")]
+    pub type Lane = crate::drill::FigureNode;
+}
+
+pub(crate) mod outcome {
+    /// The former name of [`LabelledLane`](crate::outcome::LabelledLane).
+    #[deprecated(note = "renamed to LabelledLane")]
+    pub type Lane = crate::outcome::LabelledLane;
+
+    /// The former name of [`RunReport`](crate::outcome::RunReport).
+    #[deprecated(note = "renamed to RunReport")]
+    pub type Sheet = crate::outcome::RunReport;
+}
+
 pub(crate) mod sentence {
     /// The former name of [`NoteArgs`](crate::sentence::NoteArgs).
     #[deprecated(note = "renamed to NoteArgs")]

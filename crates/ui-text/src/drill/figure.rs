@@ -13,20 +13,20 @@ use std::ops::Range;
 #[non_exhaustive]
 pub struct Figure {
     /// The other nodes.
-    pub others: Vec<Lane>,
+    pub others: Vec<FigureNode>,
     /// The messages that the decision is about.
     pub messages: Vec<Message>,
     /// The deciding node.
-    pub own: Lane,
+    pub own: FigureNode,
     /// Offsets that are marked in its log.
     pub marks: Vec<Mark>,
 }
 
-/// One node.
+/// One node of a figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Lane {
-    /// The node. Only the default lane has none.
+pub struct FigureNode {
+    /// The node. It is `None` only in the default value.
     pub node: Option<NodeId>,
     /// Its name.
     pub name: String,
@@ -118,15 +118,15 @@ struct Builder<'a> {
 
 impl Builder<'_> {
     fn vote(&self, vote: &Vote) -> Figure {
-        let lane = |voter: &Voter, role| {
-            let mut lane = self.lane(voter.id, &[role], Some(voter.log_end));
-            if let Some(last) = lane.log.iter_mut().flatten().next_back() {
+        let with_role = |voter: &Voter, role| {
+            let mut node = self.node(voter.id, &[role], Some(voter.log_end));
+            if let Some(last) = node.log.iter_mut().flatten().next_back() {
                 last.epoch = Some(voter.last_epoch);
-                lane.facts.push(self.number("last-epoch", voter.last_epoch));
+                node.facts.push(self.number("last-epoch", voter.last_epoch));
             }
-            lane
+            node
         };
-        let mut own = lane(&vote.me, "voter");
+        let mut own = with_role(&vote.me, "voter");
         own.facts.push(match vote.voted_for {
             None => self.number("not-voted", vote.epoch),
             Some(voted) if voted == vote.me.id => self.number("voted-self", vote.epoch),
@@ -140,7 +140,7 @@ impl Builder<'_> {
             is_own: false,
         };
         Figure {
-            others: vec![lane(&vote.candidate, "candidate")],
+            others: vec![with_role(&vote.candidate, "candidate")],
             messages: vec![request],
             own,
             marks: Vec::new(),
@@ -148,7 +148,7 @@ impl Builder<'_> {
     }
 
     fn election(&self, election: &Election) -> Figure {
-        let mut figure = Figure { own: self.lane(election.me, &["active"], None), ..Figure::default() };
+        let mut figure = Figure { own: self.node(election.me, &["active"], None), ..Figure::default() };
         for replica in &election.replicas {
             let membership = match replica.in_isr {
                 true => "in-isr",
@@ -156,9 +156,9 @@ impl Builder<'_> {
                 false if replica.in_elr => "in-elr",
                 false => "neither",
             };
-            let lane =
-                self.lane(replica.id, &[if replica.alive { "alive" } else { "fenced" }, membership], None);
-            figure.others.push(Lane { choice: Some(Choice::Broker(replica.id)), ..lane });
+            let node =
+                self.node(replica.id, &[if replica.alive { "alive" } else { "fenced" }, membership], None);
+            figure.others.push(FigureNode { choice: Some(Choice::Broker(replica.id)), ..node });
         }
         let order: Vec<String> =
             election.replicas.iter().map(|replica| replica.id.number().to_string()).collect();
@@ -173,7 +173,7 @@ impl Builder<'_> {
     fn replication(&self, partition: &Replication) -> Figure {
         Figure {
             others: partition.followers.iter().map(|follower| self.follower(follower)).collect(),
-            own: self.lane(partition.me.id, &["leader", "in-isr"], Some(partition.me.log_end)),
+            own: self.node(partition.me.id, &["leader", "in-isr"], Some(partition.me.log_end)),
             ..Figure::default()
         }
     }
@@ -185,7 +185,7 @@ impl Builder<'_> {
             0 => self.text("fetched-now", &[]),
             since => seconds("fetched", since),
         });
-        let mut own = self.lane(it.me.id, &["leader"], Some(it.me.log_end));
+        let mut own = self.node(it.me.id, &["leader"], Some(it.me.log_end));
         if it.follower.in_isr {
             follower.facts.extend(it.since_caught_up.map(|since| seconds("caught-up", since)));
             own.facts.push(seconds("max-lag", it.max_lag));
@@ -223,11 +223,11 @@ impl Builder<'_> {
     }
 
     fn truncation(&self, it: &Truncation) -> Figure {
-        let mut own = self.lane(it.me, &["follower"], Some(it.log_end()));
+        let mut own = self.node(it.me, &["follower"], Some(it.log_end()));
         for record in own.log.iter_mut().flatten() {
             record.epoch = it.epochs.iter().find(|epoch| record.offset < epoch.end).map(|epoch| epoch.number);
         }
-        let mut leader = self.lane(it.leader, &["leader"], None);
+        let mut leader = self.node(it.leader, &["leader"], None);
         leader.facts.push(self.text("unknown-log", &[]));
         let position = |key, epoch: u64, offset: u64| {
             self.text(key, &[("epoch", epoch.to_string()), ("n", offset.to_string())])
@@ -251,15 +251,15 @@ impl Builder<'_> {
         }
     }
 
-    fn follower(&self, follower: &Replica) -> Lane {
-        self.lane(follower.id, &[if follower.in_isr { "in-isr" } else { "outside" }], Some(follower.log_end))
+    fn follower(&self, follower: &Replica) -> FigureNode {
+        self.node(follower.id, &[if follower.in_isr { "in-isr" } else { "outside" }], Some(follower.log_end))
     }
 
-    fn lane(&self, node: NodeId, tags: &[&'static str], log_end: Option<u64>) -> Lane {
+    fn node(&self, node: NodeId, tags: &[&'static str], log_end: Option<u64>) -> FigureNode {
         let tag =
             |&kind: &&'static str| Tag { kind, text: self.words.tell(&format!("drill.tag.{kind}"), &[]) };
         let record = |offset| Record { offset, epoch: None, in_batch: false };
-        Lane {
+        FigureNode {
             node: Some(node),
             name: capital(&self.words.node(node)),
             tags: tags.iter().map(tag).collect(),

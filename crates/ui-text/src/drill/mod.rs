@@ -6,7 +6,10 @@ mod rule_tests;
 #[cfg(test)]
 mod sentence_tests;
 
-pub use figure::{Figure, Lane, Mark, Message, Record, Tag, figure};
+pub use figure::{Figure, FigureNode, Mark, Message, Record, Tag, figure};
+
+#[allow(deprecated)]
+pub use crate::deprecated::drill::Lane;
 
 use crate::capital;
 use crate::words::Words;

@@ -2,7 +2,7 @@
 //!
 //! Each solver is looked up by its rule's wording, so a rule cannot be reworded without checking its solver.
 
-use super::{Figure, Lane, figure, stated_rule};
+use super::{Figure, FigureNode, figure, stated_rule};
 use crate::Lang;
 use crate::words::Words;
 use kraftscope_core::mode::Mode;
@@ -67,20 +67,20 @@ fn find<'a>(mut lines: impl Iterator<Item = &'a String>, label: &str) -> f64 {
     numbers(lines.find(|line| line.starts_with(label)).expect(label))[0]
 }
 
-fn fact(lane: &Lane, label: &str) -> f64 {
-    find(lane.facts.iter(), label)
+fn fact(node: &FigureNode, label: &str) -> f64 {
+    find(node.facts.iter(), label)
 }
 
 fn own(figure: &Figure, label: &str) -> f64 {
     find(figure.own.facts.iter().chain(figure.marks.iter().map(|mark| &mark.text)), label)
 }
 
-fn is(lane: &Lane, tag: &str) -> bool {
-    lane.tags.iter().any(|it| it.text == tag)
+fn is(node: &FigureNode, tag: &str) -> bool {
+    node.tags.iter().any(|it| it.text == tag)
 }
 
-fn members(figure: &Figure) -> impl Iterator<Item = &Lane> {
-    figure.others.iter().chain([&figure.own]).filter(|lane| is(lane, "in the ISR"))
+fn members(figure: &Figure) -> impl Iterator<Item = &FigureNode> {
+    figure.others.iter().chain([&figure.own]).filter(|node| is(node, "in the ISR"))
 }
 
 fn vote(figure: &Figure) -> Choice {
@@ -95,10 +95,10 @@ fn vote(figure: &Figure) -> Choice {
 
 fn first_alive(figure: &Figure, tag: &str) -> Choice {
     let list = figure.own.facts.iter().find(|line| line.starts_with("Replica list")).expect("a list");
-    let lane =
-        |id: f64| figure.others.iter().find(|lane| lane.name.ends_with(&id.to_string())).expect("a lane");
-    let elected = numbers(list).into_iter().map(lane).find(|lane| is(lane, "alive") && is(lane, tag));
-    elected.and_then(|lane| lane.choice).unwrap_or(Choice::Nobody)
+    let node =
+        |id: f64| figure.others.iter().find(|node| node.name.ends_with(&id.to_string())).expect("a node");
+    let elected = numbers(list).into_iter().map(node).find(|node| is(node, "alive") && is(node, tag));
+    elected.and_then(|node| node.choice).unwrap_or(Choice::Nobody)
 }
 
 fn leader(figure: &Figure) -> Choice {
@@ -110,7 +110,7 @@ fn leader_from_isr(figure: &Figure) -> Choice {
 }
 
 fn high_watermark(figure: &Figure) -> Choice {
-    let smallest = members(figure).map(|lane| fact(lane, "Log end")).fold(f64::MAX, f64::min);
+    let smallest = members(figure).map(|node| fact(node, "Log end")).fold(f64::MAX, f64::min);
     Choice::Offset(smallest.max(own(figure, "High watermark so far")) as u64)
 }
 
@@ -127,7 +127,7 @@ fn isr(figure: &Figure) -> Choice {
 fn is_replicated(figure: &Figure) -> bool {
     let mut batch = figure.own.log.iter().flatten().filter(|record| record.in_batch);
     batch.all(|record| {
-        members(figure).all(|lane| lane.log.iter().flatten().any(|it| it.offset == record.offset))
+        members(figure).all(|node| node.log.iter().flatten().any(|it| it.offset == record.offset))
     })
 }
 

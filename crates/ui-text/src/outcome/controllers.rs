@@ -1,7 +1,7 @@
 //! The lines about the controllers: whether one can act, how it won, and how many more may fail.
 
 use super::changes::Line;
-use super::finding::{Arg, Finding, Notice, Study, count};
+use super::finding::{Analysis, Arg, Finding, Notice, count};
 use kraftscope_core::account::{Majority, Remedy, minority, reached, voters, working_controller};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
@@ -10,104 +10,106 @@ use kraftscope_core::quorum::majority;
 pub(super) const LINES: [Line; 5] = [vacancy, size, split, election, spare];
 
 /// A number of voters, with the size of the quorum and of its majority.
-fn share(study: &Study<'_>, number: u32) -> Vec<Arg> {
-    let total = voters(study.sim()).len();
+fn share(analysis: &Analysis<'_>, number: u32) -> Vec<Arg> {
+    let total = voters(analysis.sim()).len();
     vec![count(number), ("of", total.to_string()), ("min", majority(total).to_string())]
 }
 
 /// A finding about the time without a controller. If none could act at the start, the run has only the rest of that time.
-fn without_controller(study: &Study<'_>, key: &str, args: &[Arg]) -> Finding {
-    let ending = if working_controller(study.account.before()).is_none() { ".another" } else { "" };
-    study.finding(&format!("{key}{ending}"), args).lasting(study.account.vacancy())
+fn without_controller(analysis: &Analysis<'_>, key: &str, args: &[Arg]) -> Finding {
+    let ending = if working_controller(analysis.account.before()).is_none() { ".another" } else { "" };
+    analysis.finding(&format!("{key}{ending}"), args).lasting(analysis.account.vacancy())
 }
 
 /// No controller can act at the end, or the quorum has been lost meanwhile.
-fn vacancy(study: &Study<'_>) -> Option<Finding> {
-    let sim = study.sim();
+fn vacancy(analysis: &Analysis<'_>) -> Option<Finding> {
+    let sim = analysis.sim();
     if working_controller(sim).is_none() {
         let is_erased = sim.world().ensemble().is_some_and(|ensemble| ensemble.has_lost_writes());
-        let reason =
-            minority(sim, voters(sim)).map(|largest| study.say("no-controller.why", &share(study, largest)));
+        let reason = minority(sim, voters(sim))
+            .map(|largest| analysis.say("no-controller.why", &share(analysis, largest)));
         return Some(
-            study
+            analysis
                 .finding("no-controller", &[])
-                .because(reason.or_else(|| is_erased.then(|| study.say("no-controller.erased", &[])))),
+                .because(reason.or_else(|| is_erased.then(|| analysis.say("no-controller.erased", &[])))),
         );
     }
-    study
+    analysis
         .account
         .timeline()
         .vacancy
         .iter()
         .find(|(time, remedy)| *remedy == Some(Remedy::Quorum) && time.0 > 0)?;
-    let finding = without_controller(study, "vacancy", &[study.span(study.account.vacancy())]);
-    Some(finding.because(study.say("vacancy.why", &share(study, 0))).noticed(Notice::Drawn))
+    let finding = without_controller(analysis, "vacancy", &[analysis.span(analysis.account.vacancy())]);
+    Some(finding.because(analysis.say("vacancy.why", &share(analysis, 0))).noticed(Notice::ShownInLane))
 }
 
-fn size(study: &Study<'_>) -> Option<Finding> {
-    study.view.controllers.first()?;
-    let total = voters(study.sim()).len();
-    let args = share(study, total.checked_sub(majority(total))?);
+fn size(analysis: &Analysis<'_>) -> Option<Finding> {
+    analysis.view.controllers.first()?;
+    let total = voters(analysis.sim()).len();
+    let args = share(analysis, total.checked_sub(majority(total))?);
     let notice =
-        if voters(study.account.before()).len() == total { Notice::Compared } else { Notice::Listed };
-    Some(study.finding("size", &args).because(study.say("size.why", &args)).noticed(notice))
+        if voters(analysis.account.before()).len() == total { Notice::Compared } else { Notice::Listed };
+    Some(analysis.finding("size", &args).because(analysis.say("size.why", &args)).noticed(notice))
 }
 
 /// Running voters that the active controller's whole side cannot reach.
-fn split(study: &Study<'_>) -> Option<Finding> {
-    let Majority { leader, side, apart, .. } = study.account.majority()?;
+fn split(analysis: &Analysis<'_>) -> Option<Finding> {
+    let Majority { leader, side, apart, .. } = analysis.account.majority()?;
     let apart = apart?;
     let epoch =
-        |node: NodeId| study.view.controllers.iter().find(|it| it.id == node).map_or(0, |it| it.epoch.0);
-    Some(if epoch(apart) > epoch(leader) && !study.run.history.genesis().settings.features.pre_vote {
-        study
-            .finding("inflated", &[study.node(apart), count(epoch(apart))])
-            .because(study.say("rule.inflated", &[]))
+        |node: NodeId| analysis.view.controllers.iter().find(|it| it.id == node).map_or(0, |it| it.epoch.0);
+    Some(if epoch(apart) > epoch(leader) && !analysis.run.history.genesis().settings.features.pre_vote {
+        analysis
+            .finding("inflated", &[analysis.node(apart), count(epoch(apart))])
+            .because(analysis.say("rule.inflated", &[]))
     } else {
-        study
-            .finding("sides", &[study.node(leader)])
-            .because(study.say("split.why", &share(study, side.len())))
+        analysis
+            .finding("sides", &[analysis.node(leader)])
+            .because(analysis.say("split.why", &share(analysis, side.len())))
     })
 }
 
-fn election(study: &Study<'_>) -> Option<Finding> {
-    let active = working_controller(study.sim())?;
-    let span = study.account.vacancy();
-    let args = [study.node(active), study.span(span)];
-    let Some(election) = study.account.controller_election() else {
+fn election(analysis: &Analysis<'_>) -> Option<Finding> {
+    let active = working_controller(analysis.sim())?;
+    let span = analysis.account.vacancy();
+    let args = [analysis.node(active), analysis.span(span)];
+    let Some(election) = analysis.account.controller_election() else {
         let challenge =
-            study.account.challenger().map(|node| study.say("stays.refused", &[study.node(node)]));
-        let notice = if challenge.is_some() { Notice::Drawn } else { Notice::Compared };
-        return Some(match study.account.vacancies() {
-            [] => study.finding("stays", &args).because(challenge).noticed(notice),
-            _ => study.finding("stays.back", &args).lasting(span).noticed(Notice::Drawn),
+            analysis.account.challenger().map(|node| analysis.say("stays.refused", &[analysis.node(node)]));
+        let notice = if challenge.is_some() { Notice::ShownInLane } else { Notice::Compared };
+        return Some(match analysis.account.vacancies() {
+            [] => analysis.finding("stays", &args).because(challenge).noticed(notice),
+            _ => analysis.finding("stays.back", &args).lasting(span).noticed(Notice::ShownInLane),
         });
     };
     let reason = match (election.split_epoch, election.behind, election.votes) {
-        (Some(epoch), ..) => study.say("elected.split", &[count(epoch)]),
-        (_, Some(node), _) => study.say("elected.behind", &[study.node(node)]),
+        (Some(epoch), ..) => analysis.say("elected.split", &[count(epoch)]),
+        (_, Some(node), _) => analysis.say("elected.behind", &[analysis.node(node)]),
         (.., Some((epoch, nodes))) => {
-            let mut args = share(study, epoch.0);
-            args.push(("nodes", study.words.list(nodes.sorted().as_slice())));
-            study.say("elected.votes", &args)
+            let mut args = share(analysis, epoch.0);
+            args.push(("nodes", analysis.words.list(nodes.sorted().as_slice())));
+            analysis.say("elected.votes", &args)
         }
-        (.., None) => study.say("rule.race", &[]),
+        (.., None) => analysis.say("rule.race", &[]),
     };
-    let is_in_scene = matches!(study.subject, Subject::Quorum | Subject::METADATA);
-    let notice = if is_in_scene { Notice::Stated } else { Notice::Drawn };
-    Some(without_controller(study, "elected.late", &args).because(reason).noticed(notice))
+    let is_in_scene = matches!(analysis.subject, Subject::Quorum | Subject::METADATA);
+    let notice = if is_in_scene { Notice::Stated } else { Notice::ShownInLane };
+    Some(without_controller(analysis, "elected.late", &args).because(reason).noticed(notice))
 }
 
-fn spare(study: &Study<'_>) -> Option<Finding> {
-    let Majority { leader, side, spare, .. } = study.account.majority()?;
+fn spare(analysis: &Analysis<'_>) -> Option<Finding> {
+    let Majority { leader, side, spare, .. } = analysis.account.majority()?;
     let key = if spare? == 0 { "no-spare-controller" } else { "spare-controllers" };
-    let mut args = share(study, side.len());
-    args.push(study.node(leader));
-    let before = study.account.before();
+    let mut args = share(analysis, side.len());
+    args.push(analysis.node(leader));
+    let before = analysis.account.before();
     let is_same = reached(before, leader, voters(before)).len() == side.len();
-    Some(study.finding(key, &[count(spare?)]).because(study.say("support", &args)).noticed(if is_same {
-        Notice::Compared
-    } else {
-        Notice::Drawn
-    }))
+    Some(
+        analysis.finding(key, &[count(spare?)]).because(analysis.say("support", &args)).noticed(if is_same {
+            Notice::Compared
+        } else {
+            Notice::ShownInLane
+        }),
+    )
 }

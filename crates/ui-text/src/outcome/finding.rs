@@ -13,7 +13,8 @@ use kraftscope_core::view::{ClusterView, PartitionView};
 
 pub(super) type Arg = (&'static str, String);
 
-pub(super) struct Study<'a> {
+/// One run with its account, and the findings from which its verdict and its report are written.
+pub(super) struct Analysis<'a> {
     pub(super) words: Words<'a>,
     pub(super) subject: Subject,
     pub(super) run: Run<'a>,
@@ -44,7 +45,7 @@ pub(super) enum Notice {
     /// Below the timeline, and in a verdict that has nothing worse.
     Listed,
     /// Only in such a verdict, because a lane shows it. A stop that no record has met counts as such a line.
-    Drawn,
+    ShownInLane,
     /// Only if another run differs, because nothing has changed or another finding implies it.
     Compared,
 }
@@ -73,16 +74,16 @@ pub(super) fn main_partition(
         .or_else(|| account.timeline().partitions.keys().next().copied())
 }
 
-impl<'a> Study<'a> {
-    pub(super) fn of(words: &Words<'a>, subject: Subject, run: Run<'a>) -> Study<'a> {
+impl<'a> Analysis<'a> {
+    pub(super) fn of(words: &Words<'a>, subject: Subject, run: Run<'a>) -> Analysis<'a> {
         let account = Account::new(run.history, run.start);
         let view = run.history.sim().view(0);
         let partition = main_partition(&account, &view, subject);
         let words = Words { mode: view.mode, ..*words };
-        let mut study = Study { words, subject, run, account, view, partition, findings: Vec::new() };
-        study.findings =
-            [harms::findings(&study), stops::findings(&study), changes::findings(&study)].concat();
-        study
+        let mut analysis = Analysis { words, subject, run, account, view, partition, findings: Vec::new() };
+        analysis.findings =
+            [harms::findings(&analysis), stops::findings(&analysis), changes::findings(&analysis)].concat();
+        analysis
     }
 
     pub(super) fn sim(&self) -> &'a Sim {

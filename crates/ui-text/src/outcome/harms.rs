@@ -1,7 +1,7 @@
 //! The ledger in words: its counts, the harmed records, and the reason for each harm.
 
 use super::HarmEntry;
-use super::finding::{Arg, Finding, Study, Topic, count};
+use super::finding::{Analysis, Arg, Finding, Topic, count};
 use crate::words::Word;
 use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, Reader, RecordClass, Track};
 use kraftscope_core::time::Span;
@@ -19,9 +19,9 @@ struct Group<'a> {
     records: Vec<Track>,
 }
 
-fn groups<'a>(study: &'a Study<'_>) -> impl Iterator<Item = Group<'a>> {
-    study.account.ledger().harms.chunk_by(|one, next| one.kind == next.kind).filter_map(|harms| {
-        let harms = harms.iter().filter(|harm| !is_discarded(study, harm));
+fn groups<'a>(analysis: &'a Analysis<'_>) -> impl Iterator<Item = Group<'a>> {
+    analysis.account.ledger().harms.chunk_by(|one, next| one.kind == next.kind).filter_map(|harms| {
+        let harms = harms.iter().filter(|harm| !is_discarded(analysis, harm));
         let main = harms.clone().rev().max_by_key(|harm| harm.count)?;
         let own = harms.filter(|harm| harm.reader == main.reader);
         let records = own.clone().flat_map(|harm| &harm.records).copied().take(MAX_NAMED).collect();
@@ -30,21 +30,28 @@ fn groups<'a>(study: &'a Study<'_>) -> impl Iterator<Item = Group<'a>> {
 }
 
 /// Whether the records ended with a transaction that was never committed, which is what a transaction promises.
-fn is_discarded(study: &Study<'_>, harm: &Harm) -> bool {
-    let genesis = study.run.history.genesis();
+fn is_discarded(analysis: &Analysis<'_>, harm: &Harm) -> bool {
+    let genesis = analysis.run.history.genesis();
     let mut producers = genesis.producer_ids().zip(&genesis.producers);
     producers.any(|(producer, spec)| {
         spec.transactional.is_some() && harm.cause == Some(HarmCause::ProducerCrashed { producer })
     })
 }
 
-fn discarded(study: &Study<'_>) -> u64 {
-    study.account.ledger().harms.iter().filter(|harm| is_discarded(study, harm)).map(|harm| harm.count).sum()
+fn discarded(analysis: &Analysis<'_>) -> u64 {
+    analysis
+        .account
+        .ledger()
+        .harms
+        .iter()
+        .filter(|harm| is_discarded(analysis, harm))
+        .map(|harm| harm.count)
+        .sum()
 }
 
 /// The harm that a verdict leads with.
-pub(super) fn worst<'a>(study: &'a Study<'_>) -> Option<&'a Harm> {
-    groups(study).next().map(|group| group.main)
+pub(super) fn worst<'a>(analysis: &'a Analysis<'_>) -> Option<&'a Harm> {
+    groups(analysis).next().map(|group| group.main)
 }
 
 const fn name(kind: HarmKind) -> &'static str {
@@ -59,54 +66,54 @@ const fn name(kind: HarmKind) -> &'static str {
     }
 }
 
-pub(super) fn reader_name(study: &Study<'_>, reader: Reader) -> String {
+pub(super) fn reader_name(analysis: &Analysis<'_>, reader: Reader) -> String {
     match reader {
-        Reader::Group(group) => study.phrase("word.group", &[("group", group.to_string())]),
-        Reader::Consumer(node) => study.words.node(node),
-        _ => study.phrase("word.client", &[]),
+        Reader::Group(group) => analysis.phrase("word.group", &[("group", group.to_string())]),
+        Reader::Consumer(node) => analysis.words.node(node),
+        _ => analysis.phrase("word.client", &[]),
     }
 }
 
 impl Group<'_> {
-    fn label(&self, study: &Study<'_>) -> String {
-        let mut args = self.args(study);
-        let label = study.phrase(&format!("ledger.{}", name(self.kind)), &args);
-        if self.main.reader.is_none() || study.account.ledger().readers.len() == 1 {
+    fn label(&self, analysis: &Analysis<'_>) -> String {
+        let mut args = self.args(analysis);
+        let label = analysis.phrase(&format!("ledger.{}", name(self.kind)), &args);
+        if self.main.reader.is_none() || analysis.account.ledger().readers.len() == 1 {
             return label;
         }
         args.push(("text", label));
-        study.phrase("ledger.of", &args)
+        analysis.phrase("ledger.of", &args)
     }
 
-    fn args(&self, study: &Study<'_>) -> Vec<Arg> {
-        let reader = self.main.reader.map(|reader| reader_name(study, reader));
+    fn args(&self, analysis: &Analysis<'_>) -> Vec<Arg> {
+        let reader = self.main.reader.map(|reader| reader_name(analysis, reader));
         vec![count(self.count), ("client", reader.unwrap_or_default())]
     }
 }
 
-fn value(study: &Study<'_>, record: Track) -> String {
-    study.words.record(study.sim().value_of(record.producer, record.value))
+fn value(analysis: &Analysis<'_>, record: Track) -> String {
+    analysis.words.record(analysis.sim().value_of(record.producer, record.value))
 }
 
-pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
+pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {
     let finding = |group: Group<'_>| {
-        let finding = study.finding(&format!("harm.{}", name(group.kind)), &group.args(study));
+        let finding = analysis.finding(&format!("harm.{}", name(group.kind)), &group.args(analysis));
         // How many writes time out during an outage depends on the length of the run.
-        let is_ongoing = group.kind == HarmKind::Failed && study.account.ledger().waiting > 0;
+        let is_ongoing = group.kind == HarmKind::Failed && analysis.account.ledger().waiting > 0;
         Finding {
             topic: Topic::Harm(group.kind),
-            reason: reason(study, &group),
+            reason: reason(analysis, &group),
             span: is_ongoing.then_some(Span::ZERO),
             ..finding
         }
     };
-    groups(study).map(finding).collect()
+    groups(analysis).map(finding).collect()
 }
 
 /// Whether the worst harm is only that writes have waited for too long. Their obstacle is then the reason.
-pub(super) fn is_timeout(study: &Study<'_>) -> bool {
-    let Some(harm) = worst(study) else { return false };
-    let lanes = study
+pub(super) fn is_timeout(analysis: &Analysis<'_>) -> bool {
+    let Some(harm) = worst(analysis) else { return false };
+    let lanes = analysis
         .account
         .timeline()
         .partitions
@@ -118,10 +125,10 @@ pub(super) fn is_timeout(study: &Study<'_>) -> bool {
         && states.any(|interval| interval.state.flow() > Flow::Normal)
 }
 
-fn reason(study: &Study<'_>, group: &Group<'_>) -> Option<String> {
-    let node = |id| vec![study.node(id)];
-    let pair = |id, other| vec![study.node(id), study.other(other)];
-    let failure = |id, error: ErrorCode| vec![study.node(id), ("error", error.word(&study.words))];
+fn reason(analysis: &Analysis<'_>, group: &Group<'_>) -> Option<String> {
+    let node = |id| vec![analysis.node(id)];
+    let pair = |id, other| vec![analysis.node(id), analysis.other(other)];
+    let failure = |id, error: ErrorCode| vec![analysis.node(id), ("error", error.word(&analysis.words))];
     let (key, mut args) = match group.main.cause? {
         HarmCause::Unreplicated { leader, successor } => ("unreplicated", pair(leader, successor)),
         HarmCause::StaleLeader { leader, successor } => ("stale-leader", pair(leader, successor)),
@@ -156,17 +163,17 @@ fn reason(study: &Study<'_>, group: &Group<'_>) -> Option<String> {
         _ => return None,
     };
     let records = match group.records[..] {
-        [only] if group.count == 1 => format!("“{}”", value(study, only)),
-        _ if group.main.count == group.count => study.phrase("word.them", &[count(group.count)]),
-        _ => study.phrase("word.some", &[count(group.main.count)]),
+        [only] if group.count == 1 => format!("“{}”", value(analysis, only)),
+        _ if group.main.count == group.count => analysis.phrase("word.them", &[count(group.count)]),
+        _ => analysis.phrase("word.some", &[count(group.main.count)]),
     };
     args.push(("records", records));
     args.push(("acks", u8::from(group.kind == HarmKind::Lost).to_string()));
-    Some(study.say(&format!("origin.{key}"), &args))
+    Some(analysis.say(&format!("origin.{key}"), &args))
 }
 
 /// The finding that a harm of the run `without` does not occur in the run `with`.
-pub(super) fn spared(with: &Study<'_>, without: &Study<'_>, kind: HarmKind) -> Option<Finding> {
+pub(super) fn spared(with: &Analysis<'_>, without: &Analysis<'_>, kind: HarmKind) -> Option<Finding> {
     let group = groups(without).find(|group| group.kind == kind)?;
     let finding = with.finding(&format!("harm.{}.none", name(kind)), &[]);
     let Some(&record) = group.records.first() else { return Some(finding) };
@@ -182,9 +189,9 @@ pub(super) fn spared(with: &Study<'_>, without: &Study<'_>, kind: HarmKind) -> O
 }
 
 /// "5 sent · 5 acknowledged · 4 read", without the counts that have an entry.
-pub(super) fn counts(study: &Study<'_>) -> String {
-    let ledger = study.account.ledger();
-    let part = |key: &str, number: u64| study.phrase(&format!("ledger.{key}"), &[count(number)]);
+pub(super) fn counts(analysis: &Analysis<'_>) -> String {
+    let ledger = analysis.account.ledger();
+    let part = |key: &str, number: u64| analysis.phrase(&format!("ledger.{key}"), &[count(number)]);
     let mut parts = vec![part("sent", ledger.sent), part("acknowledged", ledger.acknowledged)];
     if ledger.stored != ledger.acknowledged {
         parts.push(part("stored", ledger.stored));
@@ -197,7 +204,7 @@ pub(super) fn counts(study: &Study<'_>) -> String {
         ("waiting", ledger.waiting),
         ("removed", ledger.removed),
         ("aborted", ledger.aborted),
-        ("discarded", discarded(study)),
+        ("discarded", discarded(analysis)),
         ("doubtful", ledger.failed_but_written),
         ("lost-earlier", lost),
         ("failed-earlier", failed),
@@ -205,12 +212,12 @@ pub(super) fn counts(study: &Study<'_>) -> String {
     parts.extend(rare.into_iter().filter(|(_, number)| *number > 0).map(|(key, number)| part(key, number)));
     let is_alike = ledger.readers.windows(2).all(|pair| pair[0].read == pair[1].read);
     for reading in ledger.readers.iter().take(if is_alike { 1 } else { MAX_NAMED }) {
-        let args = [count(reading.read), ("client", reader_name(study, reading.reader))];
-        let read = study.phrase(if is_alike { "ledger.read" } else { "ledger.read-by" }, &args);
+        let args = [count(reading.read), ("client", reader_name(analysis, reading.reader))];
+        let read = analysis.phrase(if is_alike { "ledger.read" } else { "ledger.read-by" }, &args);
         parts.push(match ledger.since {
-            Some(time) => study.phrase("ledger.since", &[("text", read), study.span(Span(time.0))]),
+            Some(time) => analysis.phrase("ledger.since", &[("text", read), analysis.span(Span(time.0))]),
             None if let Some(prior @ 1..) = reading.prior => {
-                study.phrase("ledger.prior", &[("text", read), count(prior)])
+                analysis.phrase("ledger.prior", &[("text", read), count(prior)])
             }
             None => read,
         });
@@ -218,19 +225,19 @@ pub(super) fn counts(study: &Study<'_>) -> String {
     parts.join(" · ")
 }
 
-pub(super) fn entries(study: &Study<'_>) -> Vec<HarmEntry> {
+pub(super) fn entries(analysis: &Analysis<'_>) -> Vec<HarmEntry> {
     let entry = |group: Group<'_>| HarmEntry {
         kind: group.kind,
         count: group.count,
-        label: group.label(study),
-        records: group.records.iter().map(|record| (value(study, *record), *record)).collect(),
+        label: group.label(analysis),
+        records: group.records.iter().map(|record| (value(analysis, *record), *record)).collect(),
         at: group.main.at,
     };
-    groups(study).map(entry).collect()
+    groups(analysis).map(entry).collect()
 }
 
 /// Whether records were sent, and none is lost.
-pub(super) fn is_intact(study: &Study<'_>) -> bool {
-    let ledger = study.account.ledger();
-    ledger.sent > 0 && ledger.lost == discarded(study)
+pub(super) fn is_intact(analysis: &Analysis<'_>) -> bool {
+    let ledger = analysis.account.ledger();
+    ledger.sent > 0 && ledger.lost == discarded(analysis)
 }

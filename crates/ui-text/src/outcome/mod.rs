@@ -7,22 +7,25 @@ mod changes;
 mod controllers;
 mod finding;
 mod harms;
-mod sheet;
+mod report;
 mod states;
 mod stops;
 #[cfg(test)]
 mod tests;
 mod verdict;
 
-pub use sheet::{HarmEntry, Lane, LaneKind, Mark, Segment, Sheet, Tone};
+pub use report::{HarmEntry, LabelledLane, LaneKind, Mark, RunReport, Segment, Tone};
 pub use states::{state_label, state_reason};
 
 use crate::words::Words;
-use finding::Study;
+use finding::Analysis;
 use kraftscope_core::account::Account;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
+
+#[allow(deprecated)]
+pub use crate::deprecated::outcome::{Lane, Sheet};
 
 /// How many more events than the run itself its baseline may need. A healthy cluster is busier than a broken one.
 const MAX_EXTRA_EVENTS: u64 = 60_000;
@@ -43,8 +46,8 @@ pub struct Outcome {
     /// At most one reason, which belongs to the verdict's harm, state or change.
     pub reasons: Vec<String>,
     /// The timeline and the ledger of each run. Of two, the first is without the change, and both have the same lanes.
-    pub sheets: Vec<Sheet>,
-    /// The main figures of two runs, for programs that show a table instead of the sheets.
+    pub sheets: Vec<RunReport>,
+    /// The main figures of two runs, for programs that show a table instead of the reports.
     pub rows: Vec<Row>,
     /// Whether two runs differ, or anything has happened in a single one.
     pub differs: bool,
@@ -76,11 +79,11 @@ pub struct Setting {
 }
 
 impl Outcome {
-    fn with(self, mut sheets: Vec<Sheet>) -> Outcome {
-        for sheet in &mut sheets {
-            sheet.notes.retain(|note| !self.headline.contains(note));
+    fn with(self, mut reports: Vec<RunReport>) -> Outcome {
+        for report in &mut reports {
+            report.notes.retain(|note| !self.headline.contains(note));
         }
-        Outcome { sheets, ..self }
+        Outcome { sheets: reports, ..self }
     }
 }
 
@@ -105,8 +108,8 @@ pub fn fork(original: &History, event: StepId) -> History {
 
 /// What has happened in one run.
 pub fn of_run(words: &Words<'_>, subject: Subject, run: Run<'_>) -> Outcome {
-    let study = Study::of(words, subject, run);
-    verdict::of_run(&study).with(sheet::of(&[&study]))
+    let analysis = Analysis::of(words, subject, run);
+    verdict::of_run(&analysis).with(report::of(&[&analysis]))
 }
 
 /// Compares two runs.
@@ -117,9 +120,9 @@ pub fn compare(
     without: Run<'_>,
     setting: Option<Setting>,
 ) -> Outcome {
-    let [with, without] = &[with, without].map(|run| Study::of(words, subject, run));
+    let [with, without] = &[with, without].map(|run| Analysis::of(words, subject, run));
     let verdict = verdict::of_difference(with, without, setting.unwrap_or_default());
-    verdict.with(sheet::of(&[without, with]))
+    verdict.with(report::of(&[without, with]))
 }
 
 /// Compares a run with the same cluster, left alone from the start for equally long.
@@ -127,11 +130,15 @@ pub fn of_actions(words: &Words<'_>, subject: Subject, run: Run<'_>) -> Outcome 
     compare(words, subject, run, Run::new(&left_alone(run), run.start), None)
 }
 
-/// The result of each variant of a comparison. Their sheets have the same lanes.
+/// The result of each variant of a comparison. Their reports have the same lanes.
 pub fn of_variants(words: &Words<'_>, subject: Subject, runs: &[Run<'_>]) -> Vec<Outcome> {
-    let studies = Vec::from_iter(runs.iter().map(|run| Study::of(words, subject, *run)));
-    let sheets = sheet::of(&Vec::from_iter(&studies));
-    studies.iter().zip(sheets).map(|(study, sheet)| verdict::of_run(study).with(vec![sheet])).collect()
+    let analyses = Vec::from_iter(runs.iter().map(|run| Analysis::of(words, subject, *run)));
+    let reports = report::of(&Vec::from_iter(&analyses));
+    analyses
+        .iter()
+        .zip(reports)
+        .map(|(analysis, report)| verdict::of_run(analysis).with(vec![report]))
+        .collect()
 }
 
 /// The first event from `earliest` on at which the scene shows what the run's outcome states.

@@ -1,6 +1,6 @@
 //! How long writes and reads stopped or were slow, for the client and the partition that have suffered most.
 
-use super::finding::{Finding, Notice, Study, Topic, count};
+use super::finding::{Analysis, Finding, Notice, Topic, count};
 use super::{harms, state_reason};
 use crate::caption::distinct;
 use kraftscope_core::account::{Flow, Interval, Lane, NOTICEABLE, Reader, SHORT_WAIT, State, notes_after};
@@ -35,11 +35,11 @@ pub(super) struct Service<'a> {
 }
 
 /// The lanes of the scene for writes or for reads, the worst first.
-pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a>> {
+pub(super) fn services<'a>(analysis: &'a Analysis<'_>, topic: Topic) -> Vec<Service<'a>> {
     let mut all = Vec::new();
-    let partitions = study.account.timeline().partitions.iter();
+    let partitions = analysis.account.timeline().partitions.iter();
     for (&partition, own) in
-        partitions.filter(|(id, _)| study.subject.partition().is_none_or(|shown| shown == **id))
+        partitions.filter(|(id, _)| analysis.subject.partition().is_none_or(|shown| shown == **id))
     {
         let service = |lane: &'a Lane| {
             let outline = lane.outline();
@@ -50,7 +50,7 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
                 reader: None,
                 name: None,
                 lane,
-                counted: without_startups(study, partition, &outline),
+                counted: without_startups(analysis, partition, &outline),
                 outline,
             }
         };
@@ -66,12 +66,12 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
             for it in &mut all[first..] {
                 it.name = it
                     .producer
-                    .map(|node| study.words.node(node))
-                    .or(it.reader.map(|reader| harms::reader_name(study, reader)));
+                    .map(|node| analysis.words.node(node))
+                    .or(it.reader.map(|reader| harms::reader_name(analysis, reader)));
             }
         }
     }
-    let harm = harms::worst(study);
+    let harm = harms::worst(analysis);
     all.sort_by_cached_key(|it| {
         let is_harmed = harm.is_some_and(|harm| {
             let producer = harm.records.first().map(|record| record.producer);
@@ -86,27 +86,27 @@ pub(super) fn services<'a>(study: &'a Study<'_>, topic: Topic) -> Vec<Service<'a
             is_felt && seconds > 0,
             stopped,
             seconds,
-            Some(it.partition) == study.partition,
+            Some(it.partition) == analysis.partition,
             it.has_client(),
         ))
     });
     all
 }
 
-pub(super) fn findings(study: &Study<'_>) -> Vec<Finding> {
+pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {
     let of_topic = |topic| {
-        let all = services(study, topic);
-        let worst = all.first().filter(|it| it.has_client() || study.subject != Subject::Quorum)?;
-        Some(Finding { topic, ..worst.finding(study)? })
+        let all = services(analysis, topic);
+        let worst = all.first().filter(|it| it.has_client() || analysis.subject != Subject::Quorum)?;
+        Some(Finding { topic, ..worst.finding(analysis)? })
     };
     let writes = of_topic(Topic::Writes);
-    let reads = if do_reads_matter(study, writes.is_some()) { of_topic(Topic::Reads) } else { None };
+    let reads = if do_reads_matter(analysis, writes.is_some()) { of_topic(Topic::Reads) } else { None };
     writes.into_iter().chain(reads).collect()
 }
 
 /// Whether the reads have a story of their own. Usually they just stop when the writes do.
-fn do_reads_matter(study: &Study<'_>, have_writes_suffered: bool) -> bool {
-    let [writes, reads] = [Topic::Writes, Topic::Reads].map(|topic| services(study, topic));
+fn do_reads_matter(analysis: &Analysis<'_>, have_writes_suffered: bool) -> bool {
+    let [writes, reads] = [Topic::Writes, Topic::Reads].map(|topic| services(analysis, topic));
     let Some((writes, reads)) = writes.first().zip(reads.first()) else { return false };
     let stopped = writes.time(Flow::Stopped);
     let is_longer = reads.time(Flow::Stopped) > stopped + stopped / 2 + BRIEF;
@@ -118,12 +118,12 @@ fn do_reads_matter(study: &Study<'_>, have_writes_suffered: bool) -> bool {
 }
 
 /// The sentence for writes that have had at most a brief stop. `None` if no producer was writing.
-pub(super) fn continuity(study: &Study<'_>) -> Option<String> {
-    let all = services(study, Topic::Writes);
+pub(super) fn continuity(analysis: &Analysis<'_>) -> Option<String> {
+    let all = services(analysis, Topic::Writes);
     let is_present = |it: &Service<'_>| it.time(Flow::Absent) == Span::ZERO;
     if !all.iter().any(Service::has_client)
         || !all.iter().all(is_present)
-        || study.find(Topic::Writes).is_some()
+        || analysis.find(Topic::Writes).is_some()
     {
         return None;
     }
@@ -132,34 +132,38 @@ pub(super) fn continuity(study: &Study<'_>) -> Option<String> {
     }
     let stops =
         all.iter().flat_map(|it| it.stretches(Flow::Stopped)).filter(|stop| length(stop) >= SHORT_WAIT);
-    let are_waits_known = study.view.producers.iter().all(|producer| producer.acks != Acks::Zero);
-    let waited = study.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default();
+    let are_waits_known = analysis.view.producers.iter().all(|producer| producer.acks != Acks::Zero);
+    let waited = analysis.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default();
     Some(match stops.map(|stop| (stop.iter().any(|it| it.has_records), length(stop))).max() {
-        None => study.say("flow.unbroken", &[]),
+        None => analysis.say("flow.unbroken", &[]),
         Some((is_felt, _)) if waited < SHORT_WAIT && (are_waits_known || !is_felt) => {
-            study.say("flow.brief.idle", &[])
+            analysis.say("flow.brief.idle", &[])
         }
-        Some((_, span)) => study.say("flow.brief", &[study.span(span)]),
+        Some((_, span)) => analysis.say("flow.brief", &[analysis.span(span)]),
     })
 }
 
 /// Why writes have had a brief stop, if they have.
-pub(super) fn brief_reason(study: &Study<'_>) -> Option<String> {
-    let all = services(study, Topic::Writes);
+pub(super) fn brief_reason(analysis: &Analysis<'_>) -> Option<String> {
+    let all = services(analysis, Topic::Writes);
     let worst = all.first()?;
-    worst.reason(study, worst.stretches(Flow::Stopped).find(|stop| length(stop) >= NOTICEABLE)?)
+    worst.reason(analysis, worst.stretches(Flow::Stopped).find(|stop| length(stop) >= NOTICEABLE)?)
 }
 
 /// The sentence that counts the partitions whose writes have stopped, if there are several.
-pub(super) fn extent(study: &Study<'_>) -> Option<String> {
-    let all = services(study, Topic::Writes);
+pub(super) fn extent(analysis: &Analysis<'_>) -> Option<String> {
+    let all = services(analysis, Topic::Writes);
     let stopped = distinct(all.iter().filter(|it| it.time(Flow::Stopped) >= BRIEF).map(|it| it.partition));
-    let total = ("of", study.account.timeline().partitions.len().to_string());
-    (stopped.len() > 1).then(|| study.say("flow.extent", &[count(stopped.len()), total]))
+    let total = ("of", analysis.account.timeline().partitions.len().to_string());
+    (stopped.len() > 1).then(|| analysis.say("flow.extent", &[count(stopped.len()), total]))
 }
 
 /// The outline without the time that a client or a partition needs to start.
-fn without_startups(study: &Study<'_>, partition: TopicPartition, outline: &[Interval]) -> Vec<Interval> {
+fn without_startups(
+    analysis: &Analysis<'_>,
+    partition: TopicPartition,
+    outline: &[Interval],
+) -> Vec<Interval> {
     let is_starting = |it: &&Interval| {
         matches!(
             it.state,
@@ -174,8 +178,11 @@ fn without_startups(study: &Study<'_>, partition: TopicPartition, outline: &[Int
     let mut counted: Vec<Interval> = Vec::new();
     for life in outline.split_inclusive(|interval| interval.state == State::ClientDown) {
         let (startup, rest) = life.split_at(life.iter().take_while(is_starting).count());
-        let kept =
-            if length(startup) < MAX_STARTUP && !is_inherited(study, partition, life) { rest } else { life };
+        let kept = if length(startup) < MAX_STARTUP && !is_inherited(analysis, partition, life) {
+            rest
+        } else {
+            life
+        };
         // If the client comes back to an obstacle, its absence is part of that stop.
         if let (Some(absence), Some(next)) = (counted.last_mut(), kept.first())
             && next.state.flow() == Flow::Stopped
@@ -191,21 +198,21 @@ fn without_startups(study: &Study<'_>, partition: TopicPartition, outline: &[Int
 }
 
 /// Whether a stop had begun before the start, so that its length is unknown.
-fn is_inherited(study: &Study<'_>, partition: TopicPartition, stop: &[Interval]) -> bool {
+fn is_inherited(analysis: &Analysis<'_>, partition: TopicPartition, stop: &[Interval]) -> bool {
     let Interval { start, state, .. } = stop[0];
-    if start == study.run.start {
+    if start == analysis.run.start {
         // A cluster that is only starting has neither of these states.
-        return matches!(state, State::OpenTransaction | State::ClientFailed) || has_earlier_fault(study);
+        return matches!(state, State::OpenTransaction | State::ClientFailed) || has_earlier_fault(analysis);
     }
     // The wait for a workload's next commit is no obstacle, until an action prevents that commit.
     state == State::OpenTransaction
-        && start.time == study.run.start.time
-        && study.account.transaction_age(partition) >= Some(BRIEF)
+        && start.time == analysis.run.start.time
+        && analysis.account.transaction_age(partition) >= Some(BRIEF)
 }
 
-fn has_earlier_fault(study: &Study<'_>) -> bool {
+fn has_earlier_fault(analysis: &Analysis<'_>) -> bool {
     let mut earlier =
-        study.run.history.interventions().iter().take_while(|done| done.event <= study.run.start.event);
+        analysis.run.history.interventions().iter().take_while(|done| done.event <= analysis.run.start.event);
     earlier.any(|done| done.action.is_fault())
 }
 
@@ -229,8 +236,8 @@ impl Service<'_> {
             .filter(|stretch| !stretch.is_empty())
     }
 
-    fn finding(&self, study: &Study<'_>) -> Option<Finding> {
-        let own = study
+    fn finding(&self, analysis: &Analysis<'_>) -> Option<Finding> {
+        let own = analysis
             .account
             .waits()
             .iter()
@@ -238,26 +245,26 @@ impl Service<'_> {
         let wait = own.map(|wait| wait.span()).max().unwrap_or_default();
         let felt = self.stretches(Flow::Stopped).filter(|stop| stop.iter().any(|it| it.has_records));
         let is_mostly_slow = wait > felt.map(length).fold(SHORT_WAIT, Span::max) * 2;
-        let slow = self.slow(study, wait);
+        let slow = self.slow(analysis, wait);
         let is_inherited = self
             .stretches(Flow::Stopped)
             .next()
-            .is_some_and(|stop| is_inherited(study, self.partition, stop));
+            .is_some_and(|stop| is_inherited(analysis, self.partition, stop));
         if (self.time(Flow::Stopped) < BRIEF && !is_inherited)
             || (slow.is_some() && is_mostly_slow && self.outline.last()?.state.flow() != Flow::Stopped)
         {
             slow
         } else {
-            self.stop(study)
+            self.stop(analysis)
         }
     }
 
-    fn stop(&self, study: &Study<'_>) -> Option<Finding> {
+    fn stop(&self, analysis: &Analysis<'_>) -> Option<Finding> {
         let stops = Vec::from_iter(self.stretches(Flow::Stopped));
         let last = *stops.last()?;
-        let is_open = last.last()?.end == study.run.history.now()
+        let is_open = last.last()?.end == analysis.run.history.now()
             && length(last) >= LASTING.min(self.time(Flow::Stopped) / 2);
-        let is_old = is_inherited(study, self.partition, last);
+        let is_old = is_inherited(analysis, self.partition, last);
         let told = if is_open { last.to_vec() } else { stops.concat() };
         // A reader without a leader has nothing to wait for, but it does poll.
         let is_real = told.iter().any(|it| it.has_records) || self.reader.is_some();
@@ -266,16 +273,16 @@ impl Service<'_> {
             (true, false) if is_misled => "flow.misled",
             (true, false) => "flow.open.idle",
             (true, true) if is_old => "flow.still",
-            (true, true) if self.has_delivered_since(study, &last[0]) => "flow.open.mostly",
+            (true, true) if self.has_delivered_since(analysis, &last[0]) => "flow.open.mostly",
             (true, true) => "flow.open",
             (false, _) if is_old && self.outline.last()?.state.flow() != Flow::Absent => "flow.resumed",
             (false, false) => "flow.stopped.idle",
             (false, true) => "flow.stopped",
         };
-        let args = [("what", self.what(study)), study.span(length(&told)), count(stops.len())];
-        let reason = self.reason(study, if is_open { &told[told.len() - 1..] } else { &told });
-        let notice = if is_real || (is_open && !is_misled) { Notice::Listed } else { Notice::Drawn };
-        Some(study.finding(key, &args).noticed(notice).because(reason).lasting(if is_open {
+        let args = [("what", self.what(analysis)), analysis.span(length(&told)), count(stops.len())];
+        let reason = self.reason(analysis, if is_open { &told[told.len() - 1..] } else { &told });
+        let notice = if is_real || (is_open && !is_misled) { Notice::Listed } else { Notice::ShownInLane };
+        Some(analysis.finding(key, &args).noticed(notice).because(reason).lasting(if is_open {
             Span::ZERO
         } else {
             length(&told)
@@ -283,8 +290,8 @@ impl Service<'_> {
     }
 
     /// Whether a record has got through after the onset of a stop, in a state too fleeting for the outline.
-    fn has_delivered_since(&self, study: &Study<'_>, onset: &Interval) -> bool {
-        notes_after(study.run.history, onset.start.event).any(|log| match (log.note, self.topic) {
+    fn has_delivered_since(&self, analysis: &Analysis<'_>, onset: &Interval) -> bool {
+        notes_after(analysis.run.history, onset.start.event).any(|log| match (log.note, self.topic) {
             (Note::ProduceAcknowledged { partition, .. }, Topic::Writes)
             | (Note::RecordsConsumed { partition, .. }, Topic::Reads) => {
                 partition == self.partition
@@ -295,24 +302,24 @@ impl Service<'_> {
         })
     }
 
-    fn slow(&self, study: &Study<'_>, wait: Span) -> Option<Finding> {
+    fn slow(&self, analysis: &Analysis<'_>, wait: Span) -> Option<Finding> {
         let impaired = self.stretches(Flow::Impaired).flatten();
         let slow = Vec::from_iter(
             impaired.filter(|it| !matches!(it.state, State::StaleLeader(_) | State::Rejected(_))).copied(),
         );
-        let is_open = slow.last()?.end == study.run.history.now();
+        let is_open = slow.last()?.end == analysis.run.history.now();
         let (key, span) = match is_open {
             _ if length(&slow) < BRIEF => return None,
             _ if wait >= SHORT_WAIT => ("flow.slow.wait", wait),
             true => ("flow.slow.open", Span::ZERO),
             false => ("flow.slow", length(&slow)),
         };
-        let finding = study.finding(key, &[("what", self.what(study)), study.span(span)]);
-        Some(finding.because(self.reason(study, &slow)).lasting(span))
+        let finding = analysis.finding(key, &[("what", self.what(analysis)), analysis.span(span)]);
+        Some(finding.because(self.reason(analysis, &slow)).lasting(span))
     }
 
     /// Explains the state that has taken the most time.
-    fn reason(&self, study: &Study<'_>, intervals: &[Interval]) -> Option<String> {
+    fn reason(&self, analysis: &Analysis<'_>, intervals: &[Interval]) -> Option<String> {
         let mut totals = BTreeMap::<&str, u64>::new();
         for interval in intervals {
             *totals.entry(interval.state.name()).or_default() += interval.span().0;
@@ -321,40 +328,40 @@ impl Service<'_> {
         if main.remedy.is_none()
             && matches!(main.state, State::LeaderDown(_) | State::LeaderFrozen(_) | State::LeaderCutOff(_))
         {
-            return Some(study.say("why.no-successor", &[study.node(main.state.nodes().first()?)]));
+            return Some(analysis.say("why.no-successor", &[analysis.node(main.state.nodes().first()?)]));
         }
-        let mut unclean = study
+        let mut unclean = analysis
             .view
             .partitions
             .iter()
             .filter(|row| row.partition == self.partition && row.unclean_election);
         if main.remedy.is_none() && unclean.any(|row| main.state == State::Leaderless(row.replicas.sorted()))
         {
-            return Some(study.say("why.unclean-check", &[]));
+            return Some(analysis.say("why.unclean-check", &[]));
         }
-        let is_active = |node| study.sim().world().truth().is_some_and(|image| image.is_active(node));
+        let is_active = |node| analysis.sim().world().truth().is_some_and(|image| image.is_active(node));
         if let State::Leaderless(candidates) = main.state
             && main.remedy.is_none()
-            && main.end == study.view.now
+            && main.end == analysis.view.now
             && !candidates.is_empty()
             && candidates.iter().all(is_active)
         {
-            return Some(study.say("why.distrusted", &[]));
+            return Some(analysis.say("why.distrusted", &[]));
         }
-        let remedy =
-            main.effective_remedy(main.end == study.run.history.now() && main.state.flow() == Flow::Stopped);
-        Some(state_reason(&study.words, main.state, remedy, main.client))
+        let remedy = main
+            .effective_remedy(main.end == analysis.run.history.now() && main.state.flow() == Flow::Stopped);
+        Some(state_reason(&analysis.words, main.state, remedy, main.client))
     }
 
     /// "Writes", or "producer 2’s writes to orders-1".
-    fn what(&self, study: &Study<'_>) -> String {
+    fn what(&self, analysis: &Analysis<'_>) -> String {
         let key = if self.topic == Topic::Writes { "word.writes" } else { "word.reads" };
-        let what = match study.place(self.partition) {
-            Some(partition) => study.phrase(&format!("{key}.of"), &[("partition", partition)]),
-            None => study.phrase(key, &[]),
+        let what = match analysis.place(self.partition) {
+            Some(partition) => analysis.phrase(&format!("{key}.of"), &[("partition", partition)]),
+            None => analysis.phrase(key, &[]),
         };
         match &self.name {
-            Some(client) => study.phrase("word.by", &[("what", what), ("client", client.clone())]),
+            Some(client) => analysis.phrase("word.by", &[("what", what), ("client", client.clone())]),
             None => what,
         }
     }

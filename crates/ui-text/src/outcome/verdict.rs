@@ -1,6 +1,6 @@
 //! The verdict on one run, and on the difference between two.
 
-use super::finding::{Finding, Notice, Study, Topic};
+use super::finding::{Analysis, Finding, Notice, Topic};
 use super::{Outcome, Row, Setting, harms, stops};
 use crate::Lang;
 use crate::caption::distinct;
@@ -11,38 +11,38 @@ use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
 
 /// The harm, the stops or else the first change, with the reason for the first of them.
-pub(super) fn of_run(study: &Study<'_>) -> Outcome {
-    let harm = study.findings.first().filter(|finding| matches!(finding.topic, Topic::Harm(_)));
-    let stops = [Topic::Reads, Topic::Writes].into_iter().filter_map(|topic| study.find(topic));
-    let timeout = if harms::is_timeout(study) { study.find(Topic::Writes) } else { None };
+pub(super) fn of_run(analysis: &Analysis<'_>) -> Outcome {
+    let harm = analysis.findings.first().filter(|finding| matches!(finding.topic, Topic::Harm(_)));
+    let stops = [Topic::Reads, Topic::Writes].into_iter().filter_map(|topic| analysis.find(topic));
+    let timeout = if harms::is_timeout(analysis) { analysis.find(Topic::Writes) } else { None };
     let stops = stops.filter(|stop| harm.is_none() || stop.notice == Notice::Listed);
     let mut told = Vec::from_iter(harm.into_iter().chain(timeout).chain(stops).take(2));
     let ending = match told.first() {
-        None => stops::continuity(study),
-        Some(_) if harm.is_some() || !harms::is_intact(study) => None,
-        Some(stop) if stop.span == Some(Span::ZERO) => Some(study.say("intact.open", &[])),
-        Some(_) => Some(study.say("intact", &[])),
+        None => stops::continuity(analysis),
+        Some(_) if harm.is_some() || !harms::is_intact(analysis) => None,
+        Some(stop) if stop.span == Some(Span::ZERO) => Some(analysis.say("intact.open", &[])),
+        Some(_) => Some(analysis.say("intact", &[])),
     };
-    if told.iter().all(|finding| finding.notice == Notice::Drawn) {
-        let mut changes = study.findings.iter().filter(|finding| finding.topic > Topic::Reads);
+    if told.iter().all(|finding| finding.notice == Notice::ShownInLane) {
+        let mut changes = analysis.findings.iter().filter(|finding| finding.topic > Topic::Reads);
         told.extend(changes.find(|finding| finding.notice != Notice::Compared));
     } else if told.len() == 1 && harm.is_none() {
-        told.extend(study.findings.iter().find(|finding| finding.notice == Notice::Stated));
+        told.extend(analysis.findings.iter().find(|finding| finding.notice == Notice::Stated));
     }
-    let mut sentences = Vec::from_iter(refusal(study));
+    let mut sentences = Vec::from_iter(refusal(analysis));
     sentences.extend(told.iter().map(|finding| finding.text.clone()));
     let differs = !sentences.is_empty();
     if !differs {
-        sentences.push(study.say("word.nothing", &[]));
+        sentences.push(analysis.say("word.nothing", &[]));
     }
     sentences.extend(ending);
     let mut reason = timeout.or(told.first().copied()).and_then(|finding| finding.reason.clone());
     if reason.is_none() && harm.is_none() {
-        reason = stops::brief_reason(study)
-            .or_else(|| has_absorbed_fault(study).then(|| study.say("rule.majority", &[])));
+        reason = stops::brief_reason(analysis)
+            .or_else(|| has_absorbed_fault(analysis).then(|| analysis.say("rule.majority", &[])));
     }
     Outcome {
-        headline: join(study, &sentences),
+        headline: join(analysis, &sentences),
         reasons: Vec::from_iter(reason),
         differs,
         is_minor: !differs,
@@ -51,7 +51,7 @@ pub(super) fn of_run(study: &Study<'_>) -> Outcome {
 }
 
 /// The first finding in which two runs differ, and the worst that they share.
-pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Setting) -> Outcome {
+pub(super) fn of_difference(with: &Analysis<'_>, without: &Analysis<'_>, setting: Setting) -> Outcome {
     let own = Outcome { rows: rows(with, without), ..of_run(with) };
     let is_uneventful = without.findings.iter().all(|finding| finding.notice == Notice::Compared);
     if own.differs && is_uneventful && setting.old.is_none() {
@@ -110,7 +110,12 @@ pub(super) fn of_difference(with: &Study<'_>, without: &Study<'_>, setting: Sett
     }
 }
 
-fn difference(with: &Study<'_>, without: &Study<'_>, topic: Topic, setting: &Setting) -> Option<Finding> {
+fn difference(
+    with: &Analysis<'_>,
+    without: &Analysis<'_>,
+    topic: Topic,
+    setting: &Setting,
+) -> Option<Finding> {
     match (with.find(topic), without.find(topic), topic) {
         (Some(own), Some(other), _) if own.is_like(other) => None,
         (Some(own), Some(other), _)
@@ -134,57 +139,55 @@ fn difference(with: &Study<'_>, without: &Study<'_>, topic: Topic, setting: &Set
 }
 
 /// Two findings without an end are alike whatever their wording, so the sentence of one may be false for the other run.
-fn shared_sentence(study: &Study<'_>, own: &Finding, other: &Finding) -> String {
+fn shared_sentence(analysis: &Analysis<'_>, own: &Finding, other: &Finding) -> String {
     if own.span == Some(Span::ZERO) && own.text != other.text {
         return own.text.clone();
     }
-    study.phrase("word.both", &[("text", own.text.clone())])
+    analysis.phrase("word.both", &[("text", own.text.clone())])
 }
 
 /// Whether the only news is that a Raft group has continued without one of its followers.
-fn has_absorbed_fault(study: &Study<'_>) -> bool {
-    let Some((row, lanes)) = study.row().zip(study.lanes()) else { return false };
-    let faults = study.account.actions().iter().filter(|done| done.action.is_fault());
+fn has_absorbed_fault(analysis: &Analysis<'_>) -> bool {
+    let Some((row, lanes)) = analysis.row().zip(analysis.lanes()) else { return false };
+    let faults = analysis.account.actions().iter().filter(|done| done.action.is_fault());
     let mut victims = faults.flat_map(|done| done.action.nodes());
     lanes.isr.is_empty()
         && lanes.leader.len() == 1
-        && study.findings.iter().all(|finding| finding.notice > Notice::Listed)
+        && analysis.findings.iter().all(|finding| finding.notice > Notice::Listed)
         && victims.any(|node| row.replicas.contains(node) && Some(node) != row.leader)
 }
 
 /// The errors with which the user's requests were refused, or else that some are lost or have no answer yet.
-fn refusal(study: &Study<'_>) -> Option<String> {
+fn refusal(analysis: &Analysis<'_>) -> Option<String> {
     let errors =
-        Vec::from_iter(notes_after(study.run.history, study.run.start.event).filter_map(
-            |log| match log.note {
-                Note::CommandRefused { error, .. } => Some(error.word(&study.words)),
-                Note::AdminTimedOut { .. } => Some(ErrorCode::RequestTimedOut.word(&study.words)),
+        Vec::from_iter(notes_after(analysis.run.history, analysis.run.start.event).filter_map(|log| {
+            match log.note {
+                Note::CommandRefused { error, .. } => Some(error.word(&analysis.words)),
+                Note::AdminTimedOut { .. } => Some(ErrorCode::RequestTimedOut.word(&analysis.words)),
                 _ => None,
-            },
-        ));
+            }
+        }));
     if errors.is_empty() {
-        let lost = study.account.lost_requests();
+        let lost = analysis.account.lost_requests();
         if lost > 0 {
-            return Some(study.say("undelivered", &[("n", lost.to_string())]));
+            return Some(analysis.say("undelivered", &[("n", lost.to_string())]));
         }
-        let open = study.sim().open_requests();
-        return (open > 0).then(|| study.say("unanswered", &[("n", open.to_string())]));
+        let open = analysis.sim().open_requests();
+        return (open > 0).then(|| analysis.say("unanswered", &[("n", open.to_string())]));
     }
-    Some(
-        study.say(
-            "refused",
-            &[("n", errors.len().to_string()), ("error", study.words.join(&distinct(errors)))],
-        ),
-    )
+    Some(analysis.say(
+        "refused",
+        &[("n", errors.len().to_string()), ("error", analysis.words.join(&distinct(errors)))],
+    ))
 }
 
-fn rows(with: &Study<'_>, without: &Study<'_>) -> Vec<Row> {
-    let studies = [with, without];
-    let lost = studies.map(|study| study.account.ledger().lost);
-    let waits =
-        studies.map(|study| study.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default());
+fn rows(with: &Analysis<'_>, without: &Analysis<'_>) -> Vec<Row> {
+    let analyses = [with, without];
+    let lost = analyses.map(|analysis| analysis.account.ledger().lost);
+    let waits = analyses
+        .map(|analysis| analysis.account.waits().iter().map(|wait| wait.span()).max().unwrap_or_default());
     let row = |key: &str, [with, without]: [String; 2], is_worse| Row {
-        label: studies[0].phrase(key, &[]),
+        label: analyses[0].phrase(key, &[]),
         without,
         with,
         is_worse,
@@ -195,6 +198,6 @@ fn rows(with: &Study<'_>, without: &Study<'_>) -> Vec<Row> {
     ]
 }
 
-fn join(study: &Study<'_>, sentences: &[String]) -> String {
-    sentences.join(if study.words.lang == Lang::Chinese { "" } else { " " })
+fn join(analysis: &Analysis<'_>, sentences: &[String]) -> String {
+    sentences.join(if analysis.words.lang == Lang::Chinese { "" } else { " " })
 }

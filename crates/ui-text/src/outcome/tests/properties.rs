@@ -205,8 +205,8 @@ fn either_way_covers_only_what_holds_in_both_runs() {
                 let Some((_, shared)) = headline.split_once("Either way: ") else { return };
                 checked += 1;
                 for run in [&history, &usual] {
-                    let study = Study::of(words, Subject::Cluster, Run::new(run, start));
-                    if study.findings.iter().all(|finding| wording(&finding.text) != wording(shared)) {
+                    let analysis = Analysis::of(words, Subject::Cluster, Run::new(run, start));
+                    if analysis.findings.iter().all(|finding| wording(&finding.text) != wording(shared)) {
                         failures.push(format!("{line}: {headline}"));
                     }
                 }

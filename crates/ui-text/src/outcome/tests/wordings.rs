@@ -22,12 +22,12 @@ fn pattern(text: &str) -> String {
 
 /// The verdict with its reason, the labels of the states, and the notes.
 fn wordings(outcome: &Outcome) -> Vec<String> {
-    let sheet = &outcome.sheets[0];
+    let report = &outcome.sheets[0];
     let mut all = vec![format!("Verdict: {} {}", outcome.headline, outcome.reasons.concat())];
-    for lane in sheet.lanes.iter().filter(|lane| matches!(lane.kind, LaneKind::Writes | LaneKind::Reads)) {
+    for lane in report.lanes.iter().filter(|lane| matches!(lane.kind, LaneKind::Writes | LaneKind::Reads)) {
         all.extend(lane.segments.iter().map(|segment| format!("State: {}", segment.labels[0])));
     }
-    all.extend(sheet.notes.iter().map(|note| format!("Note: {note}")));
+    all.extend(report.notes.iter().map(|note| format!("Note: {note}")));
     all.iter().map(|text| pattern(text.trim_end())).collect()
 }
 

@@ -1,6 +1,6 @@
 //! The timeline and the ledger of a result, worded and ready to be drawn or printed.
 
-use super::finding::{Notice, Study, Topic};
+use super::finding::{Analysis, Notice, Topic};
 use super::stops::{self, Service};
 use super::{harms, state_label, states};
 use crate::caption::ActionGroup;
@@ -11,10 +11,10 @@ use kraftscope_core::node::Command;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 
-/// One run of a result.
+/// The timeline and the ledger of one run, which a result shows below its verdict.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Sheet {
+pub struct RunReport {
     /// Where the timeline starts, usually just before the first action.
     pub start: Position,
     /// Where it ends.
@@ -22,7 +22,7 @@ pub struct Sheet {
     /// The user's actions, with one mark for each instant. Sending a record is not marked.
     pub marks: Vec<Mark>,
     /// The lanes that matter, from the top.
-    pub lanes: Vec<Lane>,
+    pub lanes: Vec<LabelledLane>,
     /// The ledger's counts in one line. Empty if no record was sent.
     pub counts: String,
     /// The harmed records, the worst first.
@@ -43,10 +43,10 @@ pub struct Mark {
     pub label: String,
 }
 
-/// One row of the timeline.
+/// One row of the timeline, with its texts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Lane {
+pub struct LabelledLane {
     /// What it shows.
     pub kind: LaneKind,
     /// Such as "Writes".
@@ -133,54 +133,59 @@ const KINDS: [(LaneKind, &str); 6] = [
     (LaneKind::Controller, "controller"),
 ];
 
-/// A sheet for each run, with the lanes that matter in any of them.
-pub(super) fn of(studies: &[&Study<'_>]) -> Vec<Sheet> {
-    let mut sheets = Vec::from_iter(studies.iter().map(|study| whole(study)));
+/// A report for each run, with the lanes that matter in any of them.
+pub(super) fn of(analyses: &[&Analysis<'_>]) -> Vec<RunReport> {
+    let mut reports = Vec::from_iter(analyses.iter().map(|analysis| whole(analysis)));
     let mut shown = Vec::new();
-    for (study, sheet) in studies.iter().zip(&sheets) {
-        shown.extend(sheet.lanes.iter().filter(|lane| matters(study, lane)).map(|lane| lane.kind));
+    for (analysis, report) in analyses.iter().zip(&reports) {
+        shown.extend(report.lanes.iter().filter(|lane| matters(analysis, lane)).map(|lane| lane.kind));
     }
-    for sheet in &mut sheets {
-        sheet.lanes.retain(|lane| shown.contains(&lane.kind));
+    for report in &mut reports {
+        report.lanes.retain(|lane| shown.contains(&lane.kind));
     }
-    sheets
+    reports
 }
 
-fn matters(study: &Study<'_>, lane: &Lane) -> bool {
+fn matters(analysis: &Analysis<'_>, lane: &LabelledLane) -> bool {
     let has_changed = lane.segments.len() > 1;
-    let is_group = matches!(study.subject, Subject::Group(_));
+    let is_group = matches!(analysis.subject, Subject::Group(_));
     match lane.kind {
         LaneKind::Writes => {
-            study.find(Topic::Writes).is_some() || (!is_group && !study.view.producers.is_empty())
+            analysis.find(Topic::Writes).is_some() || (!is_group && !analysis.view.producers.is_empty())
         }
         LaneKind::Reads => {
-            let has_harm = study.account.ledger().harms.iter().any(|harm| harm.reader.is_some());
-            let has_gap = !study.view.consumers.is_empty()
+            let has_harm = analysis.account.ledger().harms.iter().any(|harm| harm.reader.is_some());
+            let has_gap = !analysis.view.consumers.is_empty()
                 && lane.segments.iter().any(|segment| segment.tone == Tone::Neutral);
-            is_group || has_harm || has_gap || study.find(Topic::Reads).is_some()
+            is_group || has_harm || has_gap || analysis.find(Topic::Reads).is_some()
         }
         LaneKind::Owner => is_group || lane.segments.iter().filter(|it| it.tone == Tone::Neutral).count() > 1,
-        LaneKind::Leader => has_changed || study.lanes().is_some_and(|own| own.isr.len() > 1),
+        LaneKind::Leader => has_changed || analysis.lanes().is_some_and(|own| own.isr.len() > 1),
         LaneKind::Isr => has_changed,
-        LaneKind::Controller => has_changed || matches!(study.subject, Subject::Quorum | Subject::METADATA),
+        LaneKind::Controller => {
+            has_changed || matches!(analysis.subject, Subject::Quorum | Subject::METADATA)
+        }
     }
 }
 
-fn whole(study: &Study<'_>) -> Sheet {
-    let listed = study.findings.iter().filter(|it| it.topic > Topic::Reads && it.notice <= Notice::Listed);
-    Sheet {
-        start: study.run.start,
-        end: study.view.now,
-        marks: marks(study),
-        lanes: KINDS.into_iter().filter_map(|(kind, name)| lane(study, kind, name)).collect(),
-        counts: if study.account.ledger().sent > 0 { harms::counts(study) } else { String::new() },
-        harms: harms::entries(study),
-        intact: harms::is_intact(study).then(|| study.phrase("ledger.intact", &[])),
-        notes: stops::extent(study).into_iter().chain(listed.map(|finding| finding.text.clone())).collect(),
+fn whole(analysis: &Analysis<'_>) -> RunReport {
+    let listed = analysis.findings.iter().filter(|it| it.topic > Topic::Reads && it.notice <= Notice::Listed);
+    RunReport {
+        start: analysis.run.start,
+        end: analysis.view.now,
+        marks: marks(analysis),
+        lanes: KINDS.into_iter().filter_map(|(kind, name)| lane(analysis, kind, name)).collect(),
+        counts: if analysis.account.ledger().sent > 0 { harms::counts(analysis) } else { String::new() },
+        harms: harms::entries(analysis),
+        intact: harms::is_intact(analysis).then(|| analysis.phrase("ledger.intact", &[])),
+        notes: stops::extent(analysis)
+            .into_iter()
+            .chain(listed.map(|finding| finding.text.clone()))
+            .collect(),
     }
 }
 
-fn marks(study: &Study<'_>) -> Vec<Mark> {
+fn marks(analysis: &Analysis<'_>) -> Vec<Mark> {
     let is_send = |action: &Action| {
         matches!(
             action,
@@ -195,64 +200,65 @@ fn marks(study: &Study<'_>) -> Vec<Mark> {
         )
     };
     let mut marks = Vec::new();
-    for instant in study.account.actions().chunk_by(|one, next| one.time == next.time) {
+    for instant in analysis.account.actions().chunk_by(|one, next| one.time == next.time) {
         let actions =
             Vec::from_iter(instant.iter().map(|done| done.action).filter(|action| !is_send(action)));
         let phrases =
-            Vec::from_iter(ActionGroup::all(&actions).iter().map(|group| group.phrase(&study.words)));
+            Vec::from_iter(ActionGroup::all(&actions).iter().map(|group| group.phrase(&analysis.words)));
         if let (Some(last), false) = (instant.last(), phrases.is_empty()) {
-            let label = phrases.join(&study.phrase("word.comma", &[]));
+            let label = phrases.join(&analysis.phrase("word.comma", &[]));
             marks.push(Mark { at: Position { event: last.event, time: last.time }, label });
         }
     }
     marks
 }
 
-fn lane(study: &Study<'_>, kind: LaneKind, name: &str) -> Option<Lane> {
-    let worst = |topic| stops::services(study, topic).into_iter();
+fn lane(analysis: &Analysis<'_>, kind: LaneKind, name: &str) -> Option<LabelledLane> {
+    let worst = |topic| stops::services(analysis, topic).into_iter();
     let service = match kind {
         LaneKind::Writes => Some(worst(Topic::Writes).next()?),
         LaneKind::Reads => Some(worst(Topic::Reads).next()?),
         LaneKind::Owner => Some(worst(Topic::Reads).find(|it| matches!(it.reader, Some(Reader::Group(_))))?),
         LaneKind::Leader | LaneKind::Isr | LaneKind::Controller => None,
     };
-    let tenures = |all: &[Tenure]| roles(study, kind, all.iter().map(|tenure| (tenure.start, tenure.nodes)));
+    let tenures =
+        |all: &[Tenure]| roles(analysis, kind, all.iter().map(|tenure| (tenure.start, tenure.nodes)));
     let (partition, segments) = match (&service, kind) {
         (Some(Service { partition, lane, .. }), LaneKind::Owner) => {
             let known = lane.intervals.iter().filter(|it| it.state != State::Coordinator);
             let owners = known.map(|it| (it.start, NodeList::from_iter(it.client)));
-            (Some(*partition), roles(study, kind, owners))
+            (Some(*partition), roles(analysis, kind, owners))
         }
         (Some(service), _) => {
-            (Some(service.partition), service.outline.iter().map(|it| segment(study, it)).collect())
+            (Some(service.partition), service.outline.iter().map(|it| segment(analysis, it)).collect())
         }
-        (None, LaneKind::Leader) => (study.partition, tenures(&study.lanes()?.leader)),
-        (None, LaneKind::Isr) => (study.partition, tenures(&study.lanes()?.isr)),
-        (None, _) => (None, tenures(&study.account.timeline().controller)),
+        (None, LaneKind::Leader) => (analysis.partition, tenures(&analysis.lanes()?.leader)),
+        (None, LaneKind::Isr) => (analysis.partition, tenures(&analysis.lanes()?.isr)),
+        (None, _) => (None, tenures(&analysis.account.timeline().controller)),
     };
     segments.first()?;
     let scope = Vec::from_iter(
-        partition.and_then(|own| study.place(own)).into_iter().chain(service.and_then(|it| it.name)),
+        partition.and_then(|own| analysis.place(own)).into_iter().chain(service.and_then(|it| it.name)),
     );
-    Some(Lane {
+    Some(LabelledLane {
         kind,
-        name: study.phrase(&format!("lane.{name}"), &[]),
+        name: analysis.phrase(&format!("lane.{name}"), &[]),
         scope: scope.join(" · "),
         partition,
         segments,
     })
 }
 
-fn segment(study: &Study<'_>, interval: &Interval) -> Segment {
+fn segment(analysis: &Analysis<'_>, interval: &Interval) -> Segment {
     let Interval { state, remedy, start, end, .. } = *interval;
-    let label = state_label(&study.words, state, remedy);
+    let label = state_label(&analysis.words, state, remedy);
     let mut labels = Vec::new();
     if state.flow() == Flow::Normal || interval.span() == Span::ZERO {
         labels.push(label);
     } else {
-        let (_, span) = study.span(interval.span());
+        let (_, span) = analysis.span(interval.span());
         let timed = format!("{label} · {span}");
-        labels.extend(states::with_expiry(&study.words, &timed, interval));
+        labels.extend(states::with_expiry(&analysis.words, &timed, interval));
         labels.extend([timed, label, span]);
     }
     Segment { start, end, tone: states::tone(state, remedy), labels }
@@ -260,7 +266,7 @@ fn segment(study: &Study<'_>, interval: &Interval) -> Segment {
 
 /// The holders of a role, without those that had it only for a moment.
 fn roles(
-    study: &Study<'_>,
+    analysis: &Analysis<'_>,
     kind: LaneKind,
     changes: impl Iterator<Item = (Position, NodeList)>,
 ) -> Vec<Segment> {
@@ -276,12 +282,12 @@ fn roles(
             holders.push((start, nodes));
         }
     }
-    let ends = holders.iter().skip(1).map(|(start, _)| start.time).chain([study.view.now]);
+    let ends = holders.iter().skip(1).map(|(start, _)| start.time).chain([analysis.view.now]);
     let segment = |(&(start, nodes), end): (&(Position, NodeList), Time)| {
         let labels = match kind {
-            _ if nodes.is_empty() => vec![study.phrase("word.none", &[])],
-            LaneKind::Isr => vec![study.words.nodes(&nodes)],
-            _ => vec![study.words.list(nodes.as_slice()), study.words.nodes(&nodes)],
+            _ if nodes.is_empty() => vec![analysis.phrase("word.none", &[])],
+            LaneKind::Isr => vec![analysis.words.nodes(&nodes)],
+            _ => vec![analysis.words.list(nodes.as_slice()), analysis.words.nodes(&nodes)],
         };
         Segment { start, end, tone: if nodes.is_empty() { Tone::Failover } else { Tone::Neutral }, labels }
     };
