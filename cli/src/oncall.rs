@@ -4,7 +4,7 @@ use crate::arguments::read;
 use crate::progress;
 use kraftscope_core::keyboard::fold;
 use kraftscope_oncall::{
-    Breakdown, Damage, Debrief, INCIDENTS, Incident, Outcome, Shift, builtin, is_complete,
+    Breakdown, Damage, Debrief, INCIDENTS, Incident, IncidentResult, Shift, builtin, is_complete,
 };
 use kraftscope_tutorials::Language;
 use kraftscope_tutorials::keyboard::fold_shell;
@@ -56,7 +56,7 @@ pub(crate) fn command(options: &Options) -> Result<bool, String> {
         outln!("[+{}] $ {}\n{}", minutes(entry.at), entry.command, entry.output);
         if let Some(debrief) = shift.debrief() {
             print(&debrief);
-            return Ok(debrief.outcome == Outcome::Solved);
+            return Ok(debrief.outcome == IncidentResult::Solved);
         }
     }
     outln!("The incident is still open.\n{}", shift.status());
@@ -94,9 +94,9 @@ fn print_breakdown(breakdown: &Breakdown) {
 
 fn print(debrief: &Debrief) {
     let outcome = match debrief.outcome {
-        Outcome::Solved => "Solved",
-        Outcome::Costly => "Recovered, with avoidable damage,",
-        Outcome::TimeUp => "Not solved",
+        IncidentResult::Solved => "Solved",
+        IncidentResult::Costly => "Recovered, with avoidable damage,",
+        IncidentResult::TimeUp => "Not solved",
     };
     outln!("{outcome} after {}: {}", minutes(debrief.elapsed), cost(&debrief.damage));
     for (harm, topic, records, allowed) in &debrief.exceeded {

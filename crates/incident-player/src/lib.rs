@@ -16,6 +16,7 @@
 //! replay those commands.
 
 mod damage;
+mod deprecated;
 mod incident;
 mod latency;
 mod logs;
@@ -36,5 +37,7 @@ pub use kraftscope_tutorials::incidents::{INCIDENTS, builtin};
 pub use report::{Chapter, Chart, Debrief, Decision, GoalState, Moment, Screen, Summary};
 pub use review::review;
 pub use safeguards::Safeguard;
-pub use shift::{Entry, Outcome, Shift};
+pub use shift::{Entry, IncidentResult, Shift};
 pub use terminal::is_complete;
+
+pub use deprecated::Outcome;

@@ -6,7 +6,7 @@ use crate::incident::{Incident, fill};
 use crate::logs::clock;
 use crate::metrics::METRICS;
 use crate::metrics::name_of;
-use crate::shift::{Entry, HOLD, Outcome, Shift};
+use crate::shift::{Entry, HOLD, IncidentResult, Shift};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::task::ReplayedShift;
 use kraftscope_tutorials::{Language, html, read_prose};
@@ -44,7 +44,7 @@ pub struct Screen {
     /// The names that `logs` accepts.
     pub logs: Vec<String>,
     pub entries: Vec<Entry>,
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<IncidentResult>,
     /// The applications and jobs that the player has stopped and must start again to solve the incident.
     pub stopped: Vec<String>,
 }
@@ -75,7 +75,7 @@ pub struct Chart {
 #[derive(Clone, Debug, Serialize)]
 pub struct Debrief {
     /// How it ended.
-    pub outcome: Outcome,
+    pub outcome: IncidentResult,
     /// The seconds from the alert to the end.
     pub elapsed: u64,
     /// The damage since the alert.
@@ -289,12 +289,12 @@ impl Shift {
         let shift = Incident::read(source, seed).and_then(|incident| Shift::replay(incident, commands));
         let shift = shift.map_err(|error| error.to_string())?;
         let failure = match shift.outcome() {
-            Some(Outcome::Solved) => None,
-            Some(Outcome::Costly) | None if !shift.stopped().is_empty() => {
+            Some(IncidentResult::Solved) => None,
+            Some(IncidentResult::Costly) | None if !shift.stopped().is_empty() => {
                 Some("an application was left stopped")
             }
-            Some(Outcome::Costly) => Some("the service recovered, but at an avoidable cost"),
-            Some(Outcome::TimeUp) | None => Some("the service did not recover"),
+            Some(IncidentResult::Costly) => Some("the service recovered, but at an avoidable cost"),
+            Some(IncidentResult::TimeUp) | None => Some("the service did not recover"),
         };
         Ok(ReplayedShift {
             failure: failure.map(str::to_owned),

@@ -3,7 +3,7 @@
 use crate::damage::Harm;
 use crate::incident::{Incident, Line, fill};
 use crate::metrics::Metric;
-use crate::shift::{Outcome, Shift};
+use crate::shift::{IncidentResult, Shift};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 
@@ -56,16 +56,16 @@ fn problems(incident: &Incident) -> Result<Vec<String>, String> {
             incident.harms
         ));
     }
-    if mistaken.outcome() == Some(Outcome::Solved) {
+    if mistaken.outcome() == Some(IncidentResult::Solved) {
         found.push("the mistake solves the incident".to_owned());
     }
     idle.enter("wait 60m");
-    if idle.outcome() != Some(Outcome::TimeUp) {
+    if idle.outcome() != Some(IncidentResult::TimeUp) {
         found.push(format!("the service recovers by itself after {} s", idle.elapsed()));
     }
     let mut solved = play(incident, DIAGNOSIS, &incident.solution)?;
     solved.enter("wait 60m");
-    if solved.outcome() != Some(Outcome::Solved) {
+    if solved.outcome() != Some(IncidentResult::Solved) {
         let unmet = incident.goals.iter().filter(|goal| !solved.measure(goal).1);
         let unmet: Vec<_> =
             unmet.map(|goal| (goal.metric.definition().name, solved.measure(goal).0)).collect();

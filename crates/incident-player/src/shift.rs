@@ -29,7 +29,7 @@ const MAX_EVENTS: u64 = 3_000_000;
 /// How an incident ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Outcome {
+pub enum IncidentResult {
     /// The service is healthy, and the damage is within the incident's budget.
     Solved,
     /// The service is healthy, but more records were lost than necessary, a safeguard was given up, or an application
@@ -92,7 +92,7 @@ pub struct Shift {
     /// The safeguards at the alert.
     pub(crate) first_safeguards: Vec<Safeguard>,
     next_sample: Option<Time>,
-    outcome: Option<Outcome>,
+    outcome: Option<IncidentResult>,
 }
 
 impl Shift {
@@ -200,7 +200,7 @@ impl Shift {
     }
 
     /// How the incident ended, once it has.
-    pub const fn outcome(&self) -> Option<Outcome> {
+    pub const fn outcome(&self) -> Option<IncidentResult> {
         self.outcome
     }
 
@@ -252,7 +252,7 @@ impl Shift {
             self.now = self.now.max(self.history.now());
             self.observe();
             if self.history.event().0 > MAX_EVENTS {
-                self.outcome = Some(Outcome::TimeUp);
+                self.outcome = Some(IncidentResult::TimeUp);
             }
             return true;
         }
@@ -334,16 +334,16 @@ impl Shift {
     }
 
     /// The outcome, if the incident ends at this sample.
-    fn verdict(&self, is_late: bool) -> Option<Outcome> {
-        let Some(since) = self.healthy_since else { return is_late.then_some(Outcome::TimeUp) };
+    fn verdict(&self, is_late: bool) -> Option<IncidentResult> {
+        let Some(since) = self.healthy_since else { return is_late.then_some(IncidentResult::TimeUp) };
         let Some(held) = self.held() else {
             let hold = if is_late { HOLD } else { MAX_STOPPED_HOLD };
-            return (self.now.since(since) >= hold).then_some(Outcome::Costly);
+            return (self.now.since(since) >= hold).then_some(IncidentResult::Costly);
         };
         (held >= HOLD).then(|| {
             let is_kept = |budget: &Budget| self.spent(budget) <= budget.records;
             let is_clean = self.incident.budgets.iter().all(is_kept) && self.weakened().is_empty();
-            if is_clean { Outcome::Solved } else { Outcome::Costly }
+            if is_clean { IncidentResult::Solved } else { IncidentResult::Costly }
         })
     }
 
@@ -390,6 +390,6 @@ impl Shift {
 
     /// Ends the incident now, as a failure.
     pub(crate) fn give_up(&mut self) {
-        self.outcome.get_or_insert(Outcome::TimeUp);
+        self.outcome.get_or_insert(IncidentResult::TimeUp);
     }
 }

@@ -52,19 +52,19 @@ struct Options {
 
 /// The result of a scenario, from the best to the worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Outcome {
+enum ScenarioResult {
     Agrees,
     KnownDifference,
     Differs,
     Unplayable,
 }
 
-impl Outcome {
+impl ScenarioResult {
     fn exit_status(self) -> u8 {
         match self {
-            Outcome::Agrees | Outcome::KnownDifference => 0,
-            Outcome::Differs => 1,
-            Outcome::Unplayable => 2,
+            ScenarioResult::Agrees | ScenarioResult::KnownDifference => 0,
+            ScenarioResult::Differs => 1,
+            ScenarioResult::Unplayable => 2,
         }
     }
 }
@@ -88,23 +88,25 @@ fn main() -> ExitCode {
     });
     let files = files.chain(runs.map(|run| run.and_then(|run| options.play(&run.name, &run.scenario))));
     // These runs are kept as tests, and a case file with a known difference fails like any other.
-    let strict = |outcome| if outcome == Outcome::KnownDifference { Outcome::Differs } else { outcome };
+    let strict =
+        |outcome| if outcome == ScenarioResult::KnownDifference { ScenarioResult::Differs } else { outcome };
     let files = files.map(|result| result.map(strict));
     let seeds = (0..options.random.unwrap_or(0)).map(|number| options.seed.wrapping_add(number));
-    let report = |result: Result<Outcome>| {
-        result.inspect_err(|error| eprintln!("error: {error:#}")).unwrap_or(Outcome::Unplayable)
+    let report = |result: Result<ScenarioResult>| {
+        result.inspect_err(|error| eprintln!("error: {error:#}")).unwrap_or(ScenarioResult::Unplayable)
     };
-    let outcomes: Vec<Outcome> =
+    let outcomes: Vec<ScenarioResult> =
         files.chain(seeds.map(|seed| options.play_random(seed))).map(report).collect();
     if outcomes.len() > 1 && !options.dry_run {
         let count = |outcome| outcomes.iter().filter(|other| **other == outcome).count();
-        let [agree, differ, other] = [Outcome::Agrees, Outcome::Differs, Outcome::Unplayable].map(count);
+        let [agree, differ, other] =
+            [ScenarioResult::Agrees, ScenarioResult::Differs, ScenarioResult::Unplayable].map(count);
         println!("{agree} agree, {differ} differ, {other} could not be played");
-        if let known @ 1.. = count(Outcome::KnownDifference) {
+        if let known @ 1.. = count(ScenarioResult::KnownDifference) {
             println!("{known} more showed only a known difference");
         }
     }
-    ExitCode::from(outcomes.into_iter().max().unwrap_or(Outcome::Agrees).exit_status())
+    ExitCode::from(outcomes.into_iter().max().unwrap_or(ScenarioResult::Agrees).exit_status())
 }
 
 /// The runs that `NAME[:CARD]` selects among the subjects whose names start with `prefix`.
@@ -128,7 +130,7 @@ fn twin(script: &Script, name: &str) -> Result<(Comparison, Option<KnownDifferen
 }
 
 impl Options {
-    fn play(&self, name: &str, text: &str) -> Result<Outcome> {
+    fn play(&self, name: &str, text: &str) -> Result<ScenarioResult> {
         let script = Script::read(text).with_context(|| name.to_owned())?;
         println!("{name}: Apache Kafka {}", Kafka::version_for(script.genesis.mode));
         for remark in &script.remarks {
@@ -137,11 +139,12 @@ impl Options {
         for line in &script.unplayable {
             println!("cannot be played: {line}");
         }
-        let best = if script.unplayable.is_empty() { Outcome::Agrees } else { Outcome::Unplayable };
-        if self.dry_run || (best == Outcome::Unplayable && !script.has_actions()) {
+        let best =
+            if script.unplayable.is_empty() { ScenarioResult::Agrees } else { ScenarioResult::Unplayable };
+        if self.dry_run || (best == ScenarioResult::Unplayable && !script.has_actions()) {
             return Ok(best);
         }
-        if best == Outcome::Unplayable {
+        if best == ScenarioResult::Unplayable {
             println!("The twin stops before the first of these lines.");
         }
         let (comparison, known, logs) = twin(&script, name).with_context(|| name.to_owned())?;
@@ -161,17 +164,17 @@ impl Options {
         }
         if let Some(known) = known {
             println!("{name} shows a known difference: {known}. See docs/twin.md.\n");
-            return Ok(Outcome::KnownDifference);
+            return Ok(ScenarioResult::KnownDifference);
         }
-        Ok(if comparison.agrees() { best } else { Outcome::Differs })
+        Ok(if comparison.agrees() { best } else { ScenarioResult::Differs })
     }
 
-    fn play_random(&self, seed: u64) -> Result<Outcome> {
+    fn play_random(&self, seed: u64) -> Result<ScenarioResult> {
         let mode = if self.mode == "zookeeper" { Mode::ZooKeeper } else { Mode::KRaft };
         let name = format!("{}-{seed}", self.mode);
         let text = random::script(mode, seed)?;
         let outcome = self.play(&name, &text)?;
-        if outcome == Outcome::Differs {
+        if outcome == ScenarioResult::Differs {
             let differs = |text: &str| {
                 let played =
                     Script::read(text).and_then(|script| twin(&script, &format!("{name}-shrinking")));

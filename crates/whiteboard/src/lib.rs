@@ -36,6 +36,7 @@
 
 mod answers;
 mod ballot;
+mod deprecated;
 mod drawing;
 mod epoch_plan;
 mod examples;
@@ -52,7 +53,7 @@ mod step;
 mod text;
 mod verdict;
 
-pub use answers::{Answers, Candidate, Commitment, Outcome, Repair, Threat, Watch};
+pub use answers::{Answers, Candidate, Commitment, Repair, SettledRun, Threat, Watch};
 pub use ballot::Ballot;
 pub use drawing::{Drawing, Epoch, Kind, Limit, MAX_EPOCH, MAX_EPOCHS, MAX_RECORDS, Row};
 pub use examples::{Credit, EXAMPLES, Example};
@@ -63,3 +64,6 @@ pub use rules::{Cell, Rule, Violation};
 pub use step::{Change, Step};
 pub use text::{Advice, FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Remark, Warning};
 pub use verdict::{Hint, Solution, Verdict, solve};
+
+#[allow(deprecated)]
+pub use deprecated::Outcome;

@@ -1,6 +1,6 @@
 //! Runs jobs in parallel lanes. A failure stops only the jobs that need the failed one, so one run reports every problem.
 use crate::screen::Screen;
-use crate::summary::{JobTime, Outcome, Summary};
+use crate::summary::{JobResult, JobTime, Summary};
 use std::io::{BufRead, BufReader, Write, pipe};
 use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -59,32 +59,32 @@ impl<W: Write> Run<W> {
     }
 
     fn job(&self, Job { title, command, needs, budget }: Job) {
-        let can_run = needs.iter().all(|title| self.wait_for(title) == Some(Outcome::Passed));
+        let can_run = needs.iter().all(|title| self.wait_for(title) == Some(JobResult::Passed));
         let start = self.started.elapsed();
-        let outcome = if can_run { self.execute(title, command) } else { Outcome::NotRun };
+        let outcome = if can_run { self.execute(title, command) } else { JobResult::NotRun };
         self.summary().jobs.push(JobTime { title, start, end: self.started.elapsed(), budget, outcome });
         self.job_ended.notify_all();
     }
 
-    fn wait_for(&self, title: &str) -> Option<Outcome> {
+    fn wait_for(&self, title: &str) -> Option<JobResult> {
         let summary = self.job_ended.wait_while(self.summary(), |summary| summary.outcome(title).is_none());
         summary.unwrap_or_else(PoisonError::into_inner).outcome(title)
     }
 
     /// The output of a job that fails is shown at once.
-    fn execute(&self, title: &str, command: Command) -> Outcome {
+    fn execute(&self, title: &str, command: Command) -> JobResult {
         let number = self.screen.begin(title);
         let reason = match self.watch(command, number) {
             Ok(status) if status.success() => {
                 self.screen.end(number);
-                return Outcome::Passed;
+                return JobResult::Passed;
             }
             Ok(status) => status.to_string(),
             Err(error) => error.to_string(),
         };
         self.screen.print(number, format!("{title}: FAILED ({reason})\n").as_bytes());
         self.screen.show_now(number);
-        Outcome::Failed
+        JobResult::Failed
     }
 
     /// Starts a command and forwards its output until it ends.
@@ -134,7 +134,7 @@ mod tests {
         let summary = run(lanes, sink());
         assert_eq!(
             ["wrong", "direct", "indirect", "other"].map(|title| summary.outcome(title)),
-            [Outcome::Failed, Outcome::NotRun, Outcome::NotRun, Outcome::Passed].map(Some)
+            [JobResult::Failed, JobResult::NotRun, JobResult::NotRun, JobResult::Passed].map(Some)
         );
         assert!(!summary.has_passed());
     }

@@ -20,7 +20,7 @@ pub(crate) struct Summary {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Outcome {
+pub(crate) enum JobResult {
     Passed,
     Failed,
     /// A job that it needs has not passed.
@@ -34,7 +34,7 @@ pub(crate) struct JobTime {
     pub(crate) start: Duration,
     pub(crate) end: Duration,
     pub(crate) budget: Duration,
-    pub(crate) outcome: Outcome,
+    pub(crate) outcome: JobResult,
 }
 
 impl Summary {
@@ -49,12 +49,12 @@ impl Summary {
     }
 
     /// `None` until the job has ended.
-    pub(crate) fn outcome(&self, title: &str) -> Option<Outcome> {
+    pub(crate) fn outcome(&self, title: &str) -> Option<JobResult> {
         self.jobs.iter().find(|job| job.title == title).map(|job| job.outcome)
     }
 
     pub(crate) fn has_passed(&self) -> bool {
-        self.jobs.iter().all(|job| job.outcome == Outcome::Passed)
+        self.jobs.iter().all(|job| job.outcome == JobResult::Passed)
     }
 
     /// `budget` is for the whole run.
@@ -62,9 +62,9 @@ impl Summary {
         let mut lines = vec![format!("{:<28}{:>8}{:>8}{:>8}", "== summary", "start", "time", "budget")];
         for JobTime { title, start, end, budget, outcome } in &self.jobs {
             let mark = match outcome {
-                Outcome::Passed => "",
-                Outcome::Failed => "  FAILED",
-                Outcome::NotRun => "  not run",
+                JobResult::Passed => "",
+                JobResult::Failed => "  FAILED",
+                JobResult::NotRun => "  not run",
             };
             lines.push(format!("{title:<28}{:>8}{}{mark}", clock(*start), against(*end - *start, *budget)));
         }
@@ -109,7 +109,10 @@ mod tests {
             outcome,
         };
         let mut summary = Summary {
-            jobs: vec![job("clippy", 5, 70, Outcome::Failed), job("browser tests", 60, 725, Outcome::Passed)],
+            jobs: vec![
+                job("clippy", 5, 70, JobResult::Failed),
+                job("browser tests", 60, 725, JobResult::Passed),
+            ],
             ..Summary::default()
         };
         for line in [

@@ -1,7 +1,7 @@
 //! The checks that can catch a mutant. Each is compiled when the first mutant reaches it.
 
 use super::copy::WorkingCopy;
-use super::program::{Outcome, Program};
+use super::program::{Program, TestResult};
 use crate::shell;
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
@@ -45,7 +45,7 @@ impl Check {
     }
 
     /// Runs the check on the mutant at this index. It is an error if it does not compile, or fails without a mutant.
-    pub(super) fn judge(&mut self, copy: &WorkingCopy, mutant: usize) -> Result<Outcome> {
+    pub(super) fn judge(&mut self, copy: &WorkingCopy, mutant: usize) -> Result<TestResult> {
         if self.programs.is_empty() {
             self.prepare(copy)?;
         }
@@ -57,23 +57,23 @@ impl Check {
         self.programs = copy.build(self.build)?;
         let began = Instant::now();
         match self.run(None)? {
-            Outcome::Passed => {
+            TestResult::Passed => {
                 println!("-- {}: passed without a mutant ({})", self.name, shell::seconds(began))
             }
-            Outcome::Failed(line) => bail!("{}: failed without a mutant: {line}", self.name),
-            Outcome::Unfinished => bail!("{}: timed out or was killed without a mutant", self.name),
+            TestResult::Failed(line) => bail!("{}: failed without a mutant: {line}", self.name),
+            TestResult::Unfinished => bail!("{}: timed out or was killed without a mutant", self.name),
         }
         self.timeout = MIN_TIMEOUT.max(began.elapsed() * MAX_SLOWDOWN);
         Ok(())
     }
 
-    fn run(&self, mutant: Option<usize>) -> Result<Outcome> {
-        let mut outcome = Outcome::Passed;
+    fn run(&self, mutant: Option<usize>) -> Result<TestResult> {
+        let mut outcome = TestResult::Passed;
         for program in &self.programs {
             match program.run(self.arguments, mutant, self.timeout)? {
-                Outcome::Passed => {}
-                Outcome::Unfinished => outcome = Outcome::Unfinished,
-                failed @ Outcome::Failed(_) => return Ok(failed),
+                TestResult::Passed => {}
+                TestResult::Unfinished => outcome = TestResult::Unfinished,
+                failed @ TestResult::Failed(_) => return Ok(failed),
             }
         }
         Ok(outcome)

@@ -22,7 +22,7 @@ use anyhow::{Result, bail, ensure};
 use checks::Check;
 use copy::WorkingCopy;
 use patch::Patch;
-use program::Outcome;
+use program::TestResult;
 use serde_json::json;
 use std::time::{Duration, Instant};
 
@@ -66,11 +66,11 @@ fn judge(copy: &WorkingCopy, checks: &mut [Check], index: usize, patch: &Patch) 
             continue;
         }
         match check.judge(copy, index)? {
-            Outcome::Passed => {}
-            Outcome::Unfinished => {
+            TestResult::Passed => {}
+            TestResult::Unfinished => {
                 println!("    {}: timed out or was killed, which does not count", check.name)
             }
-            Outcome::Failed(line) => {
+            TestResult::Failed(line) => {
                 println!("    caught by {} ({}): {line}", check.name, shell::seconds(began));
                 return Ok(Some(check.name));
             }

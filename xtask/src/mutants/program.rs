@@ -17,7 +17,7 @@ pub(super) struct Program {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Outcome {
+pub(super) enum TestResult {
     Passed,
     /// With the line of output that names the failure.
     Failed(String),
@@ -32,7 +32,7 @@ impl Program {
         arguments: &[&str],
         mutant: Option<usize>,
         timeout: Duration,
-    ) -> Result<Outcome> {
+    ) -> Result<TestResult> {
         let (reader, writer) = std::io::pipe()?;
         let mut child = Command::new(&self.path)
             .args(arguments)
@@ -47,15 +47,15 @@ impl Program {
         let (sender, receiver) = mpsc::channel();
         std::thread::spawn(move || sender.send(first_failed_test_or_line(BufReader::new(reader))));
         let outcome = match receiver.recv_timeout(timeout) {
-            Ok(line) if is_failed_test(&line) => Outcome::Failed(line),
+            Ok(line) if is_failed_test(&line) => TestResult::Failed(line),
             Ok(line) => {
                 return Ok(match child.wait()?.code() {
-                    Some(0) => Outcome::Passed,
-                    Some(_) => Outcome::Failed(line),
-                    None => Outcome::Unfinished,
+                    Some(0) => TestResult::Passed,
+                    Some(_) => TestResult::Failed(line),
+                    None => TestResult::Unfinished,
                 });
             }
-            Err(_) => Outcome::Unfinished,
+            Err(_) => TestResult::Unfinished,
         };
         child.kill()?;
         child.wait()?;
@@ -87,26 +87,26 @@ fn is_failed_test(line: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn run(script: &str, timeout_ms: u64) -> Outcome {
+    fn run(script: &str, timeout_ms: u64) -> TestResult {
         let shell = Program { path: "sh".into(), folder: ".".into() };
         shell.run(&["-c", script], Some(7), Duration::from_millis(timeout_ms)).unwrap()
     }
 
     #[test]
     fn the_exit_status_decides_the_outcome() {
-        assert_eq!(run("echo fine", 60_000), Outcome::Passed);
-        assert_eq!(run("echo $KRAFTSCOPE_MUTANT >&2; exit 1", 60_000), Outcome::Failed("7".into()));
+        assert_eq!(run("echo fine", 60_000), TestResult::Passed);
+        assert_eq!(run("echo $KRAFTSCOPE_MUTANT >&2; exit 1", 60_000), TestResult::Failed("7".into()));
     }
 
     #[test]
     fn the_first_failed_test_ends_the_program() {
         let script = "echo test a ... ok; echo test b ... FAILED; exec sleep 600";
-        assert_eq!(run(script, 60_000), Outcome::Failed("test b ... FAILED".into()));
+        assert_eq!(run(script, 60_000), TestResult::Failed("test b ... FAILED".into()));
     }
 
     #[test]
     fn a_timeout_or_a_signal_is_not_a_failure() {
-        assert_eq!(run("exec sleep 600", 10), Outcome::Unfinished);
-        assert_eq!(run("kill -9 $$", 60_000), Outcome::Unfinished);
+        assert_eq!(run("exec sleep 600", 10), TestResult::Unfinished);
+        assert_eq!(run("kill -9 $$", 60_000), TestResult::Unfinished);
     }
 }

@@ -3,7 +3,7 @@
 use crate::dashboard::latest;
 use crate::terminal::{output, start};
 use kraftscope_core::history::History;
-use kraftscope_oncall::{Incident, Outcome, Shift, builtin};
+use kraftscope_oncall::{Incident, IncidentResult, Shift, builtin};
 use kraftscope_tutorials::Language;
 
 const RATE: &str = "kafka-configs --alter --entity-type brokers --entity-default \
@@ -25,7 +25,7 @@ fn a_rate_throttles_only_the_listed_replicas() {
     assert!(output(&mut shift, "kafka-configs --describe --topic archive").contains("replicas=0:1,0:2,0:3 "));
     shift.enter("wait 3m");
     let debrief = shift.debrief().expect("it is over");
-    assert_eq!(debrief.outcome, Outcome::Solved);
+    assert_eq!(debrief.outcome, IncidentResult::Solved);
     assert!(History::from_text(&debrief.run).expect("the run opens").unplayed().is_empty());
 }
 
@@ -88,7 +88,7 @@ fn a_clients_own_quota_takes_precedence_over_the_default() {
     let own = shift.solution().remove(0);
     shift.enter(&format!("{own}; {default} --add-config consumer_byte_rate=80000000"));
     shift.enter(&format!("{default} --delete-config consumer_byte_rate; wait 5m"));
-    assert_eq!(shift.outcome(), Some(Outcome::Solved));
+    assert_eq!(shift.outcome(), Some(IncidentResult::Solved));
 }
 
 /// Source: `DynamicBrokerConfig` (KIP-226): topic, then broker, then cluster-wide default.

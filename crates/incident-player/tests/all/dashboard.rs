@@ -1,7 +1,7 @@
 //! The dashboard's metrics.
 
 use crate::terminal::{output, start};
-use kraftscope_oncall::{INCIDENTS, Incident, Outcome, Shift, builtin};
+use kraftscope_oncall::{INCIDENTS, Incident, IncidentResult, Shift, builtin};
 use kraftscope_tutorials::Language;
 
 /// The current value of each series of a metric that has one, as `metrics` prints it.
@@ -152,6 +152,6 @@ fn low_latency_is_not_healthy_if_writes_are_throttled_or_rejected() {
         let mut shift = start("8");
         let fix = shift.solution().remove(0);
         output(&mut shift, &format!("{command}; {fix}; wait 60m"));
-        assert_eq!(shift.outcome(), Some(Outcome::TimeUp), "{command}");
+        assert_eq!(shift.outcome(), Some(IncidentResult::TimeUp), "{command}");
     }
 }

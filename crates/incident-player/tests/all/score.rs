@@ -4,7 +4,7 @@ use crate::terminal::{incident, start};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::scenario::Condition;
-use kraftscope_oncall::{Debrief, Harm, INCIDENTS, Outcome, Shift};
+use kraftscope_oncall::{Debrief, Harm, INCIDENTS, IncidentResult, Shift};
 
 fn debrief(number: &str, commands: &[&str]) -> Debrief {
     Shift::replay(incident(number), commands).expect("it starts").debrief().expect("it is over")
@@ -27,7 +27,7 @@ fn no_incident_is_solved_while_an_application_is_left_stopped() {
             }
             shift.enter("wait 60m");
             let debrief = shift.debrief().expect("it is over");
-            assert_ne!(debrief.outcome, Outcome::Solved, "{name}: {stop}");
+            assert_ne!(debrief.outcome, IncidentResult::Solved, "{name}: {stop}");
             assert_eq!(debrief.stopped, [app], "{name}");
         }
     }
@@ -37,7 +37,7 @@ fn no_incident_is_solved_while_an_application_is_left_stopped() {
 fn scaling_to_zero_is_stopping() {
     let commands = ["app scale checkout 0", "app set shipping max.poll.interval.ms=300000", "wait 10m"];
     let debrief = debrief("4", &commands);
-    assert_eq!((debrief.outcome, debrief.stopped), (Outcome::Costly, vec!["checkout".to_owned()]));
+    assert_eq!((debrief.outcome, debrief.stopped), (IncidentResult::Costly, vec!["checkout".to_owned()]));
     let graded = Shift::grade("4", 1, &commands.map(str::to_owned)).expect("it replays");
     assert_eq!(graded.failure.as_deref(), Some("an application was left stopped"));
 }
@@ -52,16 +52,16 @@ fn an_application_may_be_stopped_until_the_cause_is_fixed() {
     shift.enter(&shift.solution()[0]);
     shift.enter("app start search");
     shift.enter("wait 5m");
-    assert_eq!(shift.outcome(), Some(Outcome::Solved));
+    assert_eq!(shift.outcome(), Some(IncidentResult::Solved));
 
     let unfixed = debrief("10", &["app stop search", "wait 2m", "app start search", "wait 60m"]);
-    assert_eq!(unfixed.outcome, Outcome::TimeUp);
+    assert_eq!(unfixed.outcome, IncidentResult::TimeUp);
 }
 
 #[test]
 fn an_application_that_was_not_running_at_the_alert_may_stay_stopped() {
     let commands = ["app start importer", "app stop importer", "app stop fleet-agent", "wait 10m"];
-    assert_eq!(debrief("9", &commands).outcome, Outcome::Solved);
+    assert_eq!(debrief("9", &commands).outcome, IncidentResult::Solved);
 }
 
 #[test]
@@ -119,9 +119,12 @@ fn the_right_and_the_wrong_election_differ_in_their_own_lines() {
 fn pausing_every_job_is_not_a_solution() {
     let all = "app stop cert-renewer; app stop fleet-agent; app stop log-pruner";
     let blunt = debrief("9", &[all, "wait 10m"]);
-    assert_eq!((blunt.outcome, blunt.stopped.join(" ")), (Outcome::Costly, "cert-renewer log-pruner".into()));
+    assert_eq!(
+        (blunt.outcome, blunt.stopped.join(" ")),
+        (IncidentResult::Costly, "cert-renewer log-pruner".into())
+    );
     let resumed = debrief("9", &[all, "app start cert-renewer; app start log-pruner", "wait 10m"]);
-    assert_eq!(resumed.outcome, Outcome::Solved);
+    assert_eq!(resumed.outcome, IncidentResult::Solved);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use crate::dashboard::latest;
 use crate::terminal::{output, start};
-use kraftscope_oncall::Outcome;
+use kraftscope_oncall::IncidentResult;
 
 #[test]
 fn ping_finds_the_cut_link_and_a_site_is_unreachable_only_after_its_power_down() {
@@ -30,7 +30,7 @@ fn the_solution_puts_every_order_in_two_sites_and_survives_the_power_down() {
     }
     shift.enter("wait 10m");
     assert!(shift.elapsed() > 720);
-    assert_eq!((shift.outcome(), shift.damage().lost, exposed(&shift)), (Some(Outcome::Solved), 0, 0));
+    assert_eq!((shift.outcome(), shift.damage().lost, exposed(&shift)), (Some(IncidentResult::Solved), 0, 0));
 }
 
 #[test]

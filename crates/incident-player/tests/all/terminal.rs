@@ -2,7 +2,7 @@
 
 use kraftscope_core::history::History;
 use kraftscope_core::rng::Rng;
-use kraftscope_oncall::{Incident, Outcome, Shift, builtin};
+use kraftscope_oncall::{Incident, IncidentResult, Shift, builtin};
 use kraftscope_tutorials::Language;
 
 pub(crate) fn incident(number: &str) -> Incident {
@@ -120,7 +120,7 @@ fn clearing_the_alert_by_giving_up_a_safeguard_is_not_a_solution() {
             .expect("it starts")
             .debrief()
             .expect("it is over");
-        assert_eq!((debrief.outcome, debrief.weakened[0].setting), (Outcome::Costly, setting));
+        assert_eq!((debrief.outcome, debrief.weakened[0].setting), (IncidentResult::Costly, setting));
     }
 }
 
@@ -173,7 +173,7 @@ fn the_debrief_shows_the_cost_of_each_decision_and_a_branch_replays_the_same_shi
     )
     .expect("it starts");
     let debrief = shift.debrief().expect("the incident is over");
-    assert_eq!(debrief.outcome, Outcome::Costly);
+    assert_eq!(debrief.outcome, IncidentResult::Costly);
     let skipped: Vec<bool> =
         debrief.decisions.iter().map(|decision| decision.damage.skipped > 1000).collect();
     assert_eq!((skipped, debrief.before_first.downtime), (vec![false, true, false], 90));
@@ -188,7 +188,7 @@ fn the_debrief_shows_the_cost_of_each_decision_and_a_branch_replays_the_same_shi
     for command in branch.solution()[1..].iter().map(String::as_str).chain(["wait 5m"]) {
         branch.enter(command);
     }
-    assert_eq!((branch.outcome(), branch.damage().skipped), (Some(Outcome::Solved), 1));
+    assert_eq!((branch.outcome(), branch.damage().skipped), (Some(IncidentResult::Solved), 1));
 }
 
 /// It takes no time, so a stored answer in which `hint` was rejected keeps its score.

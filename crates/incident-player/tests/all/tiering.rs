@@ -2,7 +2,7 @@
 
 use crate::dashboard::latest;
 use crate::terminal::{output, start};
-use kraftscope_oncall::{Outcome, Shift};
+use kraftscope_oncall::{IncidentResult, Shift};
 
 /// The id of the broker whose upload hangs. It leads the partition with the number before it.
 fn stuck_broker(shift: &Shift) -> usize {
@@ -45,7 +45,7 @@ fn a_lower_local_retention_does_not_help_but_a_new_leader_does() {
     output(&mut shift, "kafka-reassign-partitions --execute --reassignment-json-file plan.json");
     output(&mut shift, "kafka-leader-election --election-type preferred --all-topic-partitions");
     shift.enter("wait 5m");
-    assert_eq!(shift.outcome(), Some(Outcome::Solved));
+    assert_eq!(shift.outcome(), Some(IncidentResult::Solved));
 }
 
 /// Source: `LogConfigTest`.

@@ -3,7 +3,7 @@
 mod outcome;
 mod safety;
 
-pub use outcome::{Outcome, Repair, Watch};
+pub use outcome::{Repair, SettledRun, Watch};
 pub use safety::Threat;
 
 use crate::drawing::{Drawing, Epoch, Kind};
@@ -33,9 +33,9 @@ pub struct Answers {
     /// What is committed, and what is safe?
     pub commitment: Commitment,
     /// What if the leader crashes now? `None` without a running leader. In Raft, the timers pick one of the winners.
-    pub leader_crash: Option<Outcome>,
+    pub leader_crash: Option<SettledRun>,
     /// What happens if nobody intervenes, and so where does each follower cut?
-    pub continuation: Outcome,
+    pub continuation: SettledRun,
 }
 
 /// An election in which one row has the first chance: its Raft timer runs out first, or it is first in the replica list.
@@ -49,7 +49,7 @@ pub struct Candidate {
     /// The rows that vote for it, including itself. Empty for a partition, whose controller decides.
     pub votes: Vec<usize>,
     /// The election and its consequences.
-    pub outcome: Outcome,
+    pub outcome: SettledRun,
 }
 
 /// How much of a log will last, in numbers of records.

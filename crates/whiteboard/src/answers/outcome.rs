@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 /// Where a continuation of the drawn state ends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
-pub struct Outcome {
+pub struct SettledRun {
     /// The final state, with its leader, if any. A winner's no-op may take it beyond the limits of a drawing.
     pub state: Drawing,
     /// The final leader epoch.
@@ -58,7 +58,7 @@ impl Watch {
 }
 
 impl Start<'_> {
-    pub(super) fn outcome(&self, run: &mut Recorder<'_>, max_time: Span) -> Option<Outcome> {
+    pub(super) fn outcome(&self, run: &mut Recorder<'_>, max_time: Span) -> Option<SettledRun> {
         let setup = run.script().to_owned();
         let began = run.sim.now();
         let mut state = observe(&run.sim, ORDERS)?;
@@ -86,7 +86,7 @@ impl Start<'_> {
             .rows_where(|row| !row.down)
             .into_iter()
             .filter(|&row| leader.is_some_and(|leader| leader != row));
-        Some(Outcome {
+        Some(SettledRun {
             epoch: epoch.0,
             repairs: followers.map(|row| self.repair(run, row, &logs[row])).collect(),
             lost: drawn.len() - kept,
