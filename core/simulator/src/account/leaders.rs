@@ -81,6 +81,7 @@ impl Account<'_> {
     }
 
     /// A running replica of a leaderless partition that was eligible to lead until it restarted.
+    #[deprecated(note = "use partition_status, whose State::Leaderless lists the replicas that may lead")]
     pub fn distrusted_replica(&self, own: TopicPartition) -> Option<NodeId> {
         self.notes().find_map(|log| match log.note {
             Note::ElrChanged { partition, old, new, isr } if partition == own && isr.is_empty() => {
@@ -91,11 +92,13 @@ impl Account<'_> {
     }
 
     /// Whether the deletion of a topic has been completed.
+    #[deprecated(note = "look for Note::TopicDeleted in notes_after")]
     pub fn has_deleted_topic(&self) -> bool {
         self.notes().any(|log| matches!(log.note, Note::TopicDeleted { .. }))
     }
 
     /// Whether the deletion of the partition's topic has begun.
+    #[deprecated(note = "use partition_status, which reports State::Deleted")]
     pub fn is_being_deleted(&self, partition: TopicPartition) -> bool {
         let deletion = Command::DeleteTopic(partition.topic);
         let request = self.history.interventions().iter().find(|done| match done.action {

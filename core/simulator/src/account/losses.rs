@@ -38,6 +38,7 @@ pub enum LossCause {
 }
 
 /// Explains one of the [`lost_records`](super::lost_records). `None` until a broker leads without it.
+#[deprecated(note = "use Ledger::fate, which has the cause")]
 pub fn explain_loss(history: &History, partition: TopicPartition, lost: &Acknowledged) -> Option<LossReport> {
     let is_lost =
         |sim: &Sim| sim.checker().is_some_and(|checker| checker.lost().any(|it| it == (partition, lost)));

@@ -40,6 +40,7 @@ pub struct LateRead {
 
 impl Account<'_> {
     /// The reads that had to wait for an obstacle or for their consumer.
+    #[deprecated(note = "use the reads of Account::timeline")]
     pub fn late_reads(&self) -> Vec<LateRead> {
         let mut late = Vec::new();
         for (partition, outline) in self.read_outlines() {
@@ -55,6 +56,7 @@ impl Account<'_> {
     }
 
     /// The consumer of the first stall in this partition.
+    #[deprecated(note = "use the reads of Account::timeline")]
     pub fn stalled_consumer(&self, own: TopicPartition) -> Option<NodeId> {
         self.stalls().into_iter().find(|stall| stall.partition == own).map(|stall| stall.consumer)
     }
@@ -71,6 +73,7 @@ impl Account<'_> {
     }
 
     /// The first consumer that has restarted, and the offset at which it next read this partition.
+    #[deprecated(note = "look for Note::RecordsConsumed in notes_after")]
     pub fn resumption(&self, own: TopicPartition) -> Option<(NodeId, Offset)> {
         let has_run_before =
             |node: NodeId| self.before().world().slot(node).is_some_and(|slot| slot.incarnation.0 > 0);
@@ -97,6 +100,7 @@ impl Account<'_> {
     }
 
     /// Where the high watermark was for all of a write's wait, if consumers read nothing meanwhile.
+    #[deprecated(note = "use Wait::phases for the cause, or World::high_watermark for the offset")]
     pub fn stuck_watermark(&self, wait: &Wait) -> Option<Offset> {
         if wait.is_trial() || wait.span() < DELIVERY * 2 {
             return None;

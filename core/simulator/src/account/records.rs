@@ -65,6 +65,7 @@ pub fn lost_count(sim: &Sim) -> u64 {
 }
 
 /// How many of the records that were sent with `acks=0` are lost.
+#[deprecated(note = "use Ledger::harms of the kind HarmKind::LostUnacknowledged")]
 pub fn unnoticed_losses(history: &History) -> u32 {
     let harms = Ledger::of(history, Position::default()).harms;
     let unnoticed = harms.iter().filter(|harm| {

@@ -41,6 +41,7 @@ impl Account<'_> {
     }
 
     /// Whether a broker has refused a write to this partition with this error.
+    #[deprecated(note = "look for Note::ProduceRefused in notes_after")]
     pub fn has_refused_write(&self, own: TopicPartition, wanted: ErrorCode) -> bool {
         self.notes().any(|log| match log.note {
             Note::ProduceRefused { partition, error, .. } => (partition, error) == (own, wanted),
@@ -49,6 +50,7 @@ impl Account<'_> {
     }
 
     /// Whether a write was refused during this wait, because too few replicas were in sync.
+    #[deprecated(note = "look for Note::ProduceRefused in Wait::notes")]
     pub fn has_lacked_replicas(&self, wait: &Wait) -> bool {
         wait.notes(self.history).iter().any(|log| match log.note {
             Note::ProduceRefused { partition, error: ErrorCode::NotEnoughReplicas, .. } => {
@@ -59,6 +61,7 @@ impl Account<'_> {
     }
 
     /// The first producer that has crashed or frozen, and the time until it ran again.
+    #[deprecated(note = "use the writes of Account::timeline, which report State::ClientDown")]
     pub fn producer_downtime(&self) -> Option<(NodeId, Span)> {
         let mut notes = self.notes();
         let (producer, stopped) = notes.find_map(|log| match log.note {
@@ -83,6 +86,7 @@ impl Account<'_> {
     }
 
     /// Whether the batch that begins with this record has been sent more than once, even before the start.
+    #[deprecated(note = "use Ledger::fate, which has RecordFate::was_resent")]
     pub fn is_retried(&self, record: &Record) -> bool {
         notes_back_from(self.history, self.history.event()).any(|log| {
             log.node == Some(record.producer)

@@ -41,6 +41,7 @@ impl Account<'_> {
     }
 
     /// Tries a write right after each of the latest faults, or at the start if there is none.
+    #[deprecated(note = "use the writes of Account::timeline, or Account::service")]
     pub fn service_after_faults(&self, producer: NodeId, partition: TopicPartition) -> Vec<Trial> {
         let faults = self.faults();
         let latest = faults.iter().skip(faults.len().saturating_sub(MAX_TRIED_FAULTS));

@@ -45,7 +45,9 @@ fn an_earlier_deletion_does_not_hide_the_losses_of_acks_0() {
         sent 87, stored 23, removed 1
         63 LostUnacknowledged: NotDelivered { broker: NodeId(1) }"#]],
     );
-    assert_eq!(account::unnoticed_losses(&run(cluster, script)), 63);
+    #[allow(deprecated)]
+    let unnoticed = account::unnoticed_losses(&run(cluster, script));
+    assert_eq!(unnoticed, 63);
 }
 
 #[test]

@@ -412,6 +412,7 @@ fn phases_follow_the_winner_and_the_waiting_batch() {
 }
 
 #[test]
+#[allow(deprecated)]
 fn the_single_facts_of_release_0_1_1_agree_with_the_timeline() {
     let (history, start) =
         scripted("consumer topics orders | | pause broker-2 5s; write; isolate consumer-1").expect("a run");
