@@ -3,6 +3,10 @@
 //! A probe follows the request's own path: the client, the broker that the client takes for the leader, and that
 //! broker's followers. It reads only the cluster's present state, so tests can check it against the acknowledgements
 //! that follow. If no request is pending, the state is the one that a request would meet.
+//!
+//! The order of the checks matters. A state with [`Flow::Stopped`] claims that no record gets through, so a probe first
+//! looks for a way through, such as a message in flight or a replaced leader that still answers. A wait that looks
+//! normal at any one moment is returned as a `Backlog`, and the timeline reports it only if it lasts.
 
 mod control;
 mod probe;

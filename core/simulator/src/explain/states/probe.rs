@@ -131,8 +131,11 @@ impl<'a> Probe<'a> {
         self.is_up(a) && self.is_up(b) && self.passes(a, b) && self.passes(b, a)
     }
 
+    /// Whether the next message would be late, or an earlier one still is. The latter covers delays that no fault of
+    /// the link or the node shows, such as a queue, a random delay, or a fault that has just been removed.
     pub(super) fn is_slow_towards(&self, from: NodeId, to: NodeId) -> bool {
         let link = Link { from, to };
+        // A slow node delays only the messages that it receives.
         let delay = self.net.state(link).delay + self.net.slow.get(&to).copied().unwrap_or_default();
         delay >= SLOW || self.is_arriving(from, to)
     }
@@ -146,7 +149,8 @@ impl<'a> Probe<'a> {
         self.is_slow_towards(a, b) || self.is_slow_towards(b, a)
     }
 
-    /// `state`, which blames a link or a follower for a delay, unless the leader itself is slow.
+    /// `state`, which blames a link or a follower for a delay, unless the leader itself is slow. A slow leader makes
+    /// all of its links look slow, so its healthy clients and followers would be blamed.
     pub(super) fn delay(&self, leader: NodeId, state: State) -> State {
         let has_queue = self.world.machines.loads.get(&leader).is_some_and(|load| {
             [load.inbound, load.outbound, load.disk, load.requests]
@@ -157,7 +161,8 @@ impl<'a> Probe<'a> {
         if has_queue || is_late { State::SlowLeader(leader) } else { state }
     }
 
-    /// Whether no message is travelling between two nodes.
+    /// Whether no message is travelling between two nodes. It is false without a queue, because callers take silence as
+    /// evidence that a message was lost.
     pub(super) fn is_quiet(&self, a: NodeId, b: NodeId) -> bool {
         let is_used =
             |from, to| self.traffic.binary_search_by_key(&Link { from, to }, |entry| entry.0).is_ok();
@@ -192,6 +197,8 @@ impl<'a> Probe<'a> {
         let Some(slot) = self.world.slot(former) else {
             return false;
         };
+        // A crashed process on a machine with power refuses the connection, and a follower responds with an error. Both
+        // make the client refresh its metadata at once, so neither misleads it.
         slot.health == Health::Paused
             || !slot.powered
             || !self.passes(client, former)
@@ -202,6 +209,8 @@ impl<'a> Probe<'a> {
     /// What holds up a client's connection to a broker that it can reach.
     pub(super) fn connection(&self, client: NodeId, network: &NetworkClient, broker: NodeId) -> State {
         let load = self.world.machines.loads.get(&broker);
+        // Without a limit on requests, `can_send` only tests whether the connection is ready. Until then, its first
+        // request is the handshake. If that is lost, the client waits for a timeout although the link works.
         let attempt = network.connections.get(&broker).filter(|connection| !connection.can_send(u32::MAX));
         let handshake = attempt.and_then(|connection| connection.in_flight.first());
         if load.is_some_and(|load| load.throttle(client, self.world.now) > Span::ZERO) {

@@ -61,15 +61,19 @@ impl Probe<'_> {
 
     pub(crate) fn group_read(&self, group: Text, partition: TopicPartition) -> Sample {
         let running = self.running_members(group);
+        // A member keeps the position of a partition that it is about to revoke, but no longer fetches it.
         let owners =
             running.clone().filter(|it| it.positions.contains_key(&partition) && !it.is_revoking(partition));
-        // A member that has been removed can still believe that it has the partition.
+        // A member that has been removed can still believe that it has the partition. The group reads as long as any
+        // owner does; among equals, the latest epoch marks the real one.
         let best = owners
             .map(|owner| (self.read(Some(owner.id), partition), owner.membership.as_ref().map(|it| it.epoch)))
             .max_by_key(|(sample, epoch)| (!sample.status.is_stopped(), *epoch));
         match (best.map(|(sample, _)| sample), running.count()) {
             (_, 0) => Sample::idle(State::ClientDown, None),
+            // A single member has no other to hand the partition to.
             (Some(sample), 1) => sample,
+            // An unreachable or busy owner can lose the partition to another member, which `handover` examines.
             (Some(sample), _) if !matches!(sample.status.state, State::Unreachable(_) | State::Busy) => {
                 sample
             }
@@ -96,6 +100,7 @@ impl Probe<'_> {
 
     /// How far a group is from giving a partition to a member that can read it.
     fn handover(&self, group: Text, partition: TopicPartition, stuck: Option<Sample>) -> Sample {
+        // No member gets a partition of a deleted topic, which would look like an endless rebalance.
         if self.truth.is_some_and(|image| image.is_deleted(partition.topic)) {
             return Sample::idle(State::Deleted, None);
         }
@@ -104,21 +109,26 @@ impl Probe<'_> {
         };
         let session = |member: &Member| (!member.is_heard).then_some(Remedy::Session(member.node));
         match (members.iter().find(|member| member.has_partition), stuck) {
+            // The coordinator still assigns the partition to the stuck member, so no handover has begun.
             (Some(owner), Some(sample)) if sample.client == Some(owner.node) => {
                 Sample { status: sample.status.state.until(session(owner)), ..sample }
             }
+            // The coordinator knows no member, so it is not rebalancing.
             (_, Some(sample)) if members.is_empty() => sample,
+            // A busy owner that is revoking the partition has no sample, but cannot release it until it polls.
             (Some(owner), _) if self.running_consumer(owner.node).is_some_and(|it| self.is_busy(it)) => {
                 Sample::idle(State::Busy.until(session(owner)), Some(owner.node))
             }
             (Some(owner), _) if !self.is_up(owner.node) => {
                 Sample::idle(State::OwnerDown(owner.node).until(session(owner)), Some(owner.node))
             }
+            // A rebalance can wait for the session of any silent member, not only for that of the owner.
             _ => Sample::idle(State::Rebalance.until(members.iter().find_map(session)), None),
         }
     }
 
-    /// `None` if the group has no coordinator that can store a change.
+    /// `None` if the group has no coordinator that can store a change, or no running member knows and reaches it. The
+    /// group then waits for its coordinator, and not for a rebalance.
     fn group_members(&self, name: Text, partition: TopicPartition) -> Option<Vec<Member>> {
         let offsets = partition_of(self.truth?, name)?;
         if self.write(None, offsets).status.is_stopped() {
@@ -133,6 +143,7 @@ impl Probe<'_> {
         let member = |id: Text, assignment: &[TopicPartition]| {
             let node = member_process(self.world, name, id)?;
             let own = self.running_consumer(node).and_then(|consumer| consumer.membership.as_ref());
+            // A restarted consumer has another member id, so the old member's session expires although its node is up.
             let is_heard = own.is_some_and(|own| own.member == id) && self.connects(node, coordinator);
             Some(Member { node, has_partition: assignment.contains(&partition), is_heard })
         };
@@ -148,6 +159,8 @@ impl Probe<'_> {
         })
     }
 
+    /// Whether the application has stopped polling. One that takes time for each record is at work after every poll
+    /// that returns records, which is `Processing` and not a stop.
     fn is_busy(&self, consumer: &Consumer) -> bool {
         consumer.pace.record_time == Span::ZERO && self.world.time_at(consumer.id) < consumer.work.until
     }
@@ -162,15 +175,19 @@ impl Probe<'_> {
         let requests =
             consumer.fetches.iter().filter(|fetch| fetch.partitions.iter().any(|it| it.0 == partition));
         let asked = requests.map(|request| request.node);
+        // A poll that fails on a record also makes the application wait, which would be reported as `Busy` below.
         if position.paused || consumer.pace.is_stuck() {
             return State::ClientFailed.into();
         }
+        // Buffered records reach the application whatever has happened to the broker.
         if consumer.pace.record_time > Span::ZERO && consumer.pace.has_buffered(partition) {
             return State::Processing.into();
         }
+        // A busy consumer sends no fetch, but still consumes the response to an earlier one.
         if self.is_busy(consumer) && asked.clone().next().is_none() {
             return State::Busy.into();
         }
+        // A delayed response arrives even if its sender has failed since, so this comes before the broker's state.
         if let Some(node) = asked.clone().find(|node| self.is_arriving(*node, id)) {
             return self.delay(node, State::SlowLink(node)).into();
         }
@@ -178,6 +195,9 @@ impl Probe<'_> {
         let at = |node| self.serves(consumer, node, partition, position);
         for node in target.into_iter().chain(asked.clone()) {
             let status = at(node);
+            // A replaced leader that cannot commit still answers fetches without an error. Once the consumer has read
+            // all that it has, that would count as `Works` while the new leader's records go unread. A read replica is
+            // exempt, because it is not meant to be the leader.
             let is_replaced = position.preferred.is_none() && self.leader(partition) != Some(node);
             let has_more = self.replica(node, partition).map(|replica| replica.hw) > position.offset;
             let is_exhausted = is_replaced && !has_more && self.commit(node, partition, false).is_stopped();
@@ -190,11 +210,14 @@ impl Probe<'_> {
                 ))
                 .or_worse(status);
             }
+            // The consumer stays with its read replica until a fetch fails, so a healthy leader does not help it.
             if position.preferred.is_some() && !self.connects(id, node) {
                 return State::Unreachable(node).into();
             }
         }
         let status = self.at_leader(partition, at);
+        // If the true leader works, the consumer's metadata is outdated. A failed connection makes it ask for an
+        // update, so it then no longer waits for the former leader.
         let is_awaited =
             |node: NodeId| consumer.network.connections.get(&node).is_some_and(|it| it.failures == 0);
         match target {
@@ -215,6 +238,7 @@ impl Probe<'_> {
         position: &Position,
     ) -> Status {
         let is_linked = self.connects(consumer.id, node);
+        // A read replica is a follower, which `refusal` would report as a leader that is being elected.
         let is_read_replica = is_linked && position.preferred.is_some_and(|(replica, _)| replica == node);
         if !is_read_replica && let Some(refusal) = self.refusal(node, partition, is_linked) {
             return refusal;
@@ -224,11 +248,14 @@ impl Probe<'_> {
         } else {
             State::Works
         });
+        // Records that are already readable get through, whatever holds up the later ones.
         if position.offset < self.readable_end(consumer, node, partition) {
             link
         } else if consumer.reads_committed() && self.has_long_transaction(node, partition) {
             State::OpenTransaction.into()
         } else if is_read_replica {
+            // A follower learns its high watermark from the leader, so the leader's obstacles apply. If only the
+            // follower is behind, `unread` names it.
             link.or_worse(self.read(None, partition).status)
         } else {
             link.or_worse(self.watermark(node, partition))
@@ -240,6 +267,7 @@ impl Probe<'_> {
         let is_complete =
             self.log_end(leader, partition) == self.replica(leader, partition).map(|replica| replica.hw);
         let status = self.commit(leader, partition, false);
+        // With every record committed, a consumer has nothing to wait for. The stop is then only one of the writes.
         if is_complete && status.is_stopped() { State::Works.into() } else { status }
     }
 
@@ -247,6 +275,9 @@ impl Probe<'_> {
     fn reception(&self, consumer: &Consumer, node: NodeId, position: &Position, is_fetching: bool) -> State {
         let state = self.connection(consumer.id, &consumer.network, node);
         let is_backing_off = position.retry_at > self.world.time_at(consumer.id);
+        // A fetch that is not in the network is lost only if the broker does not hold it. It can wait there for remote
+        // storage, for a Raft group's confirmation, or for records. Only the last is traced to this consumer; the other
+        // two rule out the diagnosis for all.
         let is_lost = consumer.fetches.iter().any(|fetch| fetch.node == node)
             && self.is_quiet(consumer.id, node)
             && self.broker(node).is_some_and(|broker| {
@@ -257,7 +288,9 @@ impl Probe<'_> {
             });
         match state {
             State::Works if is_lost => State::NoResponse(node),
+            // A fetch that is already in flight can still bring records while the consumer waits for metadata.
             State::Works if position.awaits_update && !is_fetching => State::Discovery,
+            // `retry_at` is also in the future while a validation is in flight, which is not a backoff.
             State::Works
                 if position.fetchable().is_none() && is_backing_off && self.is_quiet(consumer.id, node) =>
             {
@@ -278,6 +311,7 @@ impl Probe<'_> {
         let Some(log) = self.log(node, partition) else {
             return false;
         };
+        // The oldest open transaction sets the last stable offset.
         let first =
             log.producers.transactions().open().values().min().and_then(|offset| log.log.record(*offset));
         first.is_some_and(|entry| {
@@ -285,6 +319,7 @@ impl Probe<'_> {
                 Some(Process::Producer(it)) => it.spec.interval == Span::ZERO && it.processor.is_none(),
                 _ => false,
             };
+            // No workload is about to commit for a manual or stopped producer, so those count at once.
             is_manual
                 || !self.is_up(entry.body.producer)
                 || Timestamp::of(self.world.now).since(entry.body.timestamp) > LONG_TRANSACTION
@@ -292,6 +327,7 @@ impl Probe<'_> {
     }
 
     fn unread(&self, consumer: &Consumer, partition: TopicPartition, position: &Position) -> Option<Backlog> {
+        // The true leader's log is the measure. At a lagging replica, the consumer would seem to have read everything.
         let leader = self.leader(partition)?;
         let end = self.readable_end(consumer, leader, partition)?;
         let next = position.offset.unwrap_or_default();

@@ -27,6 +27,8 @@ impl Probe<'_> {
             || self.world.ensemble().is_some_and(|ensemble| ensemble.is_deleting(partition.topic));
         match status {
             Some(status) if !status.is_stopped() => status,
+            // A deletion counts only once the leader has stopped serving. It precedes the other cases, which would
+            // report the stopped replicas as an outage.
             _ if is_deleted => State::Deleted.into(),
             _ if self.is_raft() => self.raft_election(partition, status),
             Some(status) => status,
@@ -37,10 +39,12 @@ impl Probe<'_> {
     /// What keeps a broker from acting as the leader for a client. `is_linked` says whether the client's messages pass.
     pub(super) fn refusal(&self, node: NodeId, partition: TopicPartition, is_linked: bool) -> Option<Status> {
         let failure = |state: State| Some(state.until(self.succession(node, partition)));
+        // A frozen broker keeps its process and its role, so it would pass the checks of its state below.
         if self.world.health(node) == Health::Paused {
             return failure(State::LeaderFrozen(node));
         }
         let Some(broker) = self.broker(node).filter(|broker| broker.accepts_connections()) else {
+            // A restarted broker runs, but refuses connections while it registers. `LeaderDown` would call it stopped.
             let is_restarting = self.broker(node).is_some_and(|broker| broker.broker_epoch().is_none());
             return failure(if is_restarting {
                 State::Registering(NodeList::of(&[node]))
@@ -49,8 +53,12 @@ impl Probe<'_> {
             });
         };
         if broker.replicas.disk.is_offline(partition) {
+            // The broker keeps its session and reports the directory itself, so no timeout is involved.
             return Some(State::DiskFailed(node).until(self.vacancy()));
         }
+        // A leader that is cut off still serves the clients that reach it, so that is tested first. For any other
+        // client, being cut off is the better answer, because it leads to a new leader. A broker that only the client
+        // cannot reach remains the leader.
         if is_linked && self.leads(node, partition) {
             None
         } else if self.is_cut_off(node, partition) {
@@ -76,10 +84,14 @@ impl Probe<'_> {
         let has_minimum = is_acks_all || settings.features.strict_min_isr;
         let minimum = if has_minimum { broker.image.effective_min_isr(partition, settings) } else { 1 };
         if leader.isr.committed().len() < minimum {
+            // A joining follower counts only once a controller has confirmed it. Without such a follower, a missing
+            // controller is not what keeps the ISR small.
             let is_growing = leader.isr.maximal().len() >= minimum;
             return State::SmallIsr(minimum).until(if is_growing { self.vacancy() } else { None });
         }
-        // A leader also waits for a follower that is about to join the ISR.
+        // A leader also waits for a follower that is about to join the ISR (`is_in_isr_or_about_to_join` in
+        // `replication/watermark.rs`). Without the test of eligibility, a fenced or restarted follower would be blamed
+        // until its lag limit, although the high watermark no longer waits for it.
         let is_awaited = |follower: &&FollowerState| {
             let limit = follower.last_caught_up.map(|time| time + settings.replica_lag_time_max);
             let features = &settings.features;
@@ -107,7 +119,8 @@ impl Probe<'_> {
             (false, true) => return State::Works.into(),
         };
         if is_blocked && self.is_cut_off(node, partition) {
-            // It cannot change the ISR either, so only its own replacement helps.
+            // It cannot change the ISR either, so only its own replacement helps. It is blamed only if a link to a
+            // silent follower is broken; a follower that has failed by itself remains the obstacle.
             let is_isolated =
                 silent.iter().any(|other| !self.passes(node, other) || !self.passes(other, node));
             let replacement = self.succession(node, partition);
@@ -123,6 +136,8 @@ impl Probe<'_> {
         let following = self.replica(follower.id, partition).and_then(|replica| replica.as_follower());
         let is_following =
             following.is_some_and(|it| it.leader == Some(leader) && it.fetch == FetchState::Fetching);
+        // A follower that is behind has a fetch or a response in the network, unless the leader holds its fetch. If it
+        // has neither, it is not copying, although its link and its state look healthy.
         let is_idle = follower.leo < self.log_end(leader, partition)
             && self.is_quiet(leader, follower.id)
             && !self.is_batching(follower, leader, partition);
@@ -142,10 +157,13 @@ impl Probe<'_> {
     /// The next step towards an ISR without these followers, if that would be large enough.
     fn shrink(&self, leader: &LeaderState, late: NodeList, minimum: u32) -> Option<Remedy> {
         let rest = leader.isr.maximal().iter().filter(|node| !late.contains(*node)).count() as u32;
+        // Removing them would only replace this obstacle with `SmallIsr`.
         if rest < minimum {
             return None;
         }
         let follower = late.first()?;
+        // The controller removes an ISR member whose session expires, by default well before the lag limit. If the lag
+        // limit comes first after all, the timeline's `Expiry` corrects the remedy.
         if !self.keeps_session(follower)
             && leader.isr.maximal_contains(follower)
             && !leader.isr.is_in_flight()
@@ -153,6 +171,8 @@ impl Probe<'_> {
             return self.removal(follower);
         }
         let vacancy = self.vacancy();
+        // A change in flight only needs the controller's answer. Without a quorum, the lag limit would only lead to a
+        // proposal that cannot be committed.
         if leader.isr.is_in_flight() || vacancy == Some(Remedy::Quorum) {
             vacancy
         } else {
@@ -170,6 +190,8 @@ impl Probe<'_> {
 
     /// The next step towards a successor of this leader, if any replica could be one.
     fn succession(&self, leader: NodeId, partition: TopicPartition) -> Option<Remedy> {
+        // Without a successor, the end of the session only leaves the partition leaderless, and is no remedy. A
+        // restarted leader needs it anyway, because it cannot register while its old session exists.
         let is_restarted = self.broker(leader).is_some_and(|broker| !broker.accepts_connections());
         let has_successor =
             self.candidates(partition).without(leader).iter().any(|node| self.keeps_session(node));
@@ -185,6 +207,7 @@ impl Probe<'_> {
         if self.truth.is_some_and(|image| image.unclean_election_enabled(partition.topic, default)) {
             return registration.replicas;
         }
+        // A controller elects from the ELR only if the ISR is empty, but fencing the leader can bring that about.
         let is_trusted = |node: &NodeId| registration.isr.contains(*node) || registration.elr.contains(*node);
         let trusted = NodeList::from_iter(registration.replicas.iter().filter(is_trusted));
         if trusted.is_empty() { registration.last_known_elr } else { trusted }
@@ -195,9 +218,11 @@ impl Probe<'_> {
             return State::Leaderless(NodeList::EMPTY).into();
         }
         let mut candidates = self.candidates(partition);
+        // An empty list would claim that no replica is running.
         if candidates.is_empty() {
             candidates = self.members(partition);
         }
+        // While every candidate is down, a controller could not elect one either, so its absence is not the cause.
         let is_electable = candidates.iter().any(|node| self.is_up(node));
         State::Leaderless(candidates.sorted()).until(if is_electable { self.vacancy() } else { None })
     }
@@ -214,12 +239,14 @@ impl Probe<'_> {
     fn raft_commit(&self, leader: NodeId, partition: TopicPartition) -> Status {
         let members = self.members(partition);
         let epoch = |node: NodeId| self.replica(node, partition).map(|replica| replica.leader_epoch);
+        // A replica in a later epoch rejects this leader's entries. A response that is already on its way still counts.
         let follows = |node: &NodeId| {
             let is_ready = self.is_voting(*node, partition) && epoch(*node) <= epoch(leader);
             self.is_arriving(*node, leader) || (is_ready && self.connects(leader, *node))
         };
         let followers = NodeList::from_iter(members.without(leader).iter().filter(follows));
         let slow = NodeList::from_iter(followers.iter().filter(|node| self.is_slow(leader, *node)));
+        // The leader itself completes the majority. Slow followers matter only if the others are too few for it.
         let needed = members.len() / 2;
         if followers.len() < needed {
             State::LeaderCutOff(leader).into()
@@ -243,6 +270,7 @@ impl Probe<'_> {
         let reached = |node: NodeId| voters.iter().filter(|other| self.connects(node, *other)).count() as u32;
         let electable = NodeList::from_iter(voters.iter().filter(|node| 2 * reached(*node) > members.len()));
         if electable.is_empty() {
+            // If the running replicas would be a majority, the group only lacks those that have yet to register.
             if self.electorate(members).is_empty() {
                 return State::NoMajority.into();
             }
@@ -250,10 +278,13 @@ impl Probe<'_> {
             return State::Registering(NodeList::from_iter(restarted).sorted()).until(self.vacancy());
         }
         let state = status.map_or(State::Leaderless(electable.sorted()), |status| status.state);
+        // This leader has its majority, and only the client cannot reach it. No election will follow.
         if matches!(state, State::Unreachable(_)) {
             return state.into();
         }
         let group = |node: NodeId| self.broker(node)?.replicas.rafts()?.group(partition);
+        // A candidate keeps its role after a failed round. With no message in flight, it only waits for its timer like
+        // the other replicas, and must not be reported as an election under way.
         let is_campaigning = |node: &NodeId| {
             group(*node)
                 .is_some_and(|it| matches!(it.role(), RaftRole::Prospective(_) | RaftRole::Candidate(_)))
