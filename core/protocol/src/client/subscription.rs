@@ -4,7 +4,7 @@
 //! validated; a position moves only past consumed records, by a reset, or back to the offset where the logs diverge.
 //! Source: `SubscriptionState` (`TopicPartitionState`, `FetchPosition`, `FetchStates`), KIP-320.
 //!
-//! Left out: manual pausing, pending revocation.
+//! Left out: manual pausing.
 
 use super::metadata::LeaderAndEpoch;
 use crate::config::OffsetReset;

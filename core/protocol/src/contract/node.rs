@@ -174,7 +174,7 @@ pub enum Command {
         /// Time between records.
         interval: Span,
     },
-    /// Producer: change `acks` (0, 1, or 2 for all). In Kafka this would require a new producer.
+    /// Producer: change `acks`. In Kafka this would require a new producer.
     SetAcks(crate::config::Acks),
     /// Active controller: `DeleteTopics` for one topic.
     DeleteTopic(TopicId),

@@ -96,7 +96,8 @@ pub const NOTICEABLE: Span = Span::millis(700);
 /// a crashed consumer its group, which then rebalances.
 pub const HORIZON: Span = Span::secs(55);
 
-/// The part of a run from a position to the cursor. It is replayed at most once, when a fact needs that.
+/// The part of a run from a position to the cursor. It is replayed only when a fact needs that: once for the
+/// ledger, and once for the timeline and the waits.
 #[derive(Debug)]
 pub struct Account<'a> {
     history: &'a History,
