@@ -1,7 +1,7 @@
 //! kraftscope's web page.
 //!
 //! Start with [`model::Model`], which is the page's state, and [`store::Store`], which connects it to the browser. Then
-//! read `run::player`, `run::session` and `view::app`.
+//! read `run::playback`, `run::session` and `view::app`.
 //!
 //! ```
 //! use kraftscope_web::i18n::Lang;
@@ -12,20 +12,13 @@
 //! assert!(model.text().contains("crash broker-1"));
 //! ```
 //!
+//! The model and the [`run`] that it plays are in `kraftscope-logic`, which needs no browser and names no activity.
 //! The modules below are layers, and each may use only those declared before it; `cargo xtask tidy` checks this.
-//! [`run`] plays a run. [`model`] holds the run, the player and navigation; it needs no browser and names no activity.
 //! Each of the [`activities`] on the stage and of the other [`screens`] has a folder with its state, messages and view.
 //! [`platform`] wraps browser APIs. [`store`] owns the model and the screens, runs the frame loop and performs the
 //! effects of an update. [`view`] draws the shell, and [`bridge`] connects all of it to JavaScript.
 
-pub use kraftscope_words as i18n;
-
-pub mod run;
-
-pub mod address;
-pub mod why;
-
-pub mod model;
+pub use kraftscope_logic::{address, i18n, model, run, why};
 
 pub mod activities;
 
@@ -42,6 +35,9 @@ pub mod store;
 pub mod view;
 
 pub mod bridge;
+
+#[cfg(test)]
+mod model_tests;
 
 use i18n::Lang;
 use platform::{dom, files, keyboard, storage, texts, welcome};

@@ -1,5 +1,5 @@
 //! The published articles, checked as a crawler or a reader without JavaScript gets them. What needs a browser is in
-//! `xtask/browser/src/cases/articles.rs`.
+//! `web/browser/src/cases/articles.rs`.
 
 use flate2::Compression;
 use flate2::write::GzEncoder;

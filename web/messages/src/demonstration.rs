@@ -9,10 +9,34 @@ use kraftscope_core::beats::{Beat, Finder, KeyRecords, Position, Progress, Stret
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The most events that the page replays to show a frame.
 pub const MAX_EVENTS: u64 = 400_000;
+
+/// Declares a struct that format 1 stores as an array of its fields, in this order.
+macro_rules! stored_as_array {
+    ($(#[$attribute:meta])* $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty,)* }) => {
+        $(#[$attribute])*
+        #[derive(Clone, Debug, PartialEq, Eq)]
+        pub struct $name {
+            $($(#[$doc])* pub $field: $type,)*
+        }
+
+        impl Serialize for $name {
+            fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                ($(&self.$field,)*).serialize(serializer)
+            }
+        }
+
+        impl<'de> Deserialize<'de> for $name {
+            fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                let ($($field,)*) = Deserialize::deserialize(deserializer)?;
+                Ok($name { $($field,)* })
+            }
+        }
+    };
+}
 
 type Switch = fn(Finder) -> Finder;
 
@@ -45,23 +69,57 @@ pub struct Frame {
     /// `None` for a still picture.
     pub beat: Option<BeatSearch>,
     /// The range of the run's interventions whose records stay in view.
-    pub key_actions: Option<(usize, usize)>,
-    /// The caption's phrases, each with its emphasis and the node that it names.
-    pub phrases: Vec<(String, bool, Option<String>)>,
+    pub key_actions: Option<ActionRange>,
+    /// The caption's sentence.
+    pub phrases: Vec<CaptionPhrase>,
     pub reason: String,
     /// The question of the what-if that it belongs to, or empty.
     pub what_if: String,
     /// The verdict if it shows a result, or empty.
     pub verdict: String,
-    /// The partition, the broker and the offset of each record that the result points at.
-    pub marked: Vec<(String, String, u64)>,
+    /// The records that the result points at.
+    pub marked: Vec<MarkedRecord>,
     /// The result's chart, if that takes the place of the scene.
     pub timeline: Option<Timeline>,
 }
 
-/// An event and a microsecond.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Moment(pub u64, pub u64);
+stored_as_array! {
+    /// A position in a run.
+    #[derive(Copy, Default, PartialOrd, Ord)]
+    Moment {
+        event: u64,
+        micros: u64,
+    }
+}
+
+stored_as_array! {
+    /// Indexes into a run's interventions.
+    #[derive(Copy)]
+    ActionRange {
+        first: usize,
+        /// One past the last.
+        end: usize,
+    }
+}
+
+stored_as_array! {
+    /// A part of a caption.
+    CaptionPhrase {
+        text: String,
+        is_strong: bool,
+        /// The node that it names.
+        node: Option<String>,
+    }
+}
+
+stored_as_array! {
+    /// One broker's copy of a record.
+    MarkedRecord {
+        partition: String,
+        broker: String,
+        offset: u64,
+    }
+}
 
 /// How the cluster is drawn.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,19 +147,65 @@ pub struct BeatSearch {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Timeline {
     pub axis: u64,
-    pub lanes: Vec<Lane>,
-    /// Each run's name, and the kind and the text of its entries.
-    pub ledger: Vec<(String, Vec<(String, String)>)>,
+    pub lanes: Vec<TimelineLane>,
+    /// A line for each run.
+    pub ledger: Vec<TimelineLedger>,
     pub remarks: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Lane {
-    /// The title and the marks above it.
-    pub header: Option<(String, Vec<(u64, String)>)>,
+pub struct TimelineLane {
+    pub header: Option<LaneHeader>,
     pub name: String,
-    /// Each segment's length, tone and labels.
-    pub segments: Vec<(u64, String, Vec<String>)>,
+    pub segments: Vec<LaneSegment>,
+}
+
+stored_as_array! {
+    /// The row above a lane.
+    LaneHeader {
+        title: String,
+        marks: Vec<LaneMark>,
+    }
+}
+
+stored_as_array! {
+    /// A labelled instant in that row.
+    LaneMark {
+        at: u64,
+        label: String,
+    }
+}
+
+stored_as_array! {
+    /// A period in which a lane has one state.
+    LaneSegment {
+        length: u64,
+        tone: String,
+        labels: Vec<String>,
+    }
+}
+
+stored_as_array! {
+    /// What has become of one run's records.
+    TimelineLedger {
+        name: String,
+        entries: Vec<LedgerEntry>,
+    }
+}
+
+stored_as_array! {
+    /// A count, a harm or a record in that line.
+    LedgerEntry {
+        kind: String,
+        text: String,
+    }
+}
+
+impl CaptionPhrase {
+    /// A phrase without emphasis.
+    pub const fn plain(text: String) -> CaptionPhrase {
+        CaptionPhrase { text, is_strong: false, node: None }
+    }
 }
 
 impl Demonstration {
@@ -116,25 +220,25 @@ impl Demonstration {
 impl Frame {
     /// The caption as plain text.
     pub fn sentence(&self) -> String {
-        self.phrases.iter().map(|(text, ..)| text.as_str()).collect()
+        self.phrases.iter().map(|phrase| phrase.text.as_str()).collect()
     }
 
     /// The records that stay in view.
     pub fn key_records(&self, history: &History) -> Option<KeyRecords> {
-        let (first, end) = self.key_actions?;
+        let ActionRange { first, end } = self.key_actions?;
         Some(KeyRecords::of(history, history.interventions().get(first..end)?))
     }
 }
 
 impl From<Position> for Moment {
     fn from(position: Position) -> Moment {
-        Moment(position.event.0, position.time.0)
+        Moment { event: position.event.0, micros: position.time.0 }
     }
 }
 
 impl Moment {
     pub const fn position(self) -> Position {
-        Position { event: StepId(self.0), time: Time(self.1) }
+        Position { event: StepId(self.event), time: Time(self.micros) }
     }
 
     /// Moves a run's cursor here. If another release numbers the events differently, the time decides.
@@ -144,7 +248,7 @@ impl Moment {
         if history.now() > time || history.next_due().is_some_and(|due| due < time) {
             history.seek_time(time, MAX_EVENTS.saturating_sub(history.end().0));
         }
-        Moment(history.event().0, self.1)
+        Moment { event: history.event().0, ..self }
     }
 }
 

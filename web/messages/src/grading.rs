@@ -68,12 +68,12 @@ pub struct Report {
     /// The points available.
     pub max: u32,
     /// The gradebook, or why it cannot be read.
-    pub sheet: Option<Result<Sheet, String>>,
+    pub sheet: Option<Result<GradebookState, String>>,
 }
 
 /// The state of the gradebook.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-pub struct Sheet {
+pub struct GradebookState {
     pub students: Vec<String>,
     /// Each column's index and heading, and whether it states its maximum.
     pub columns: Vec<(usize, String, bool)>,

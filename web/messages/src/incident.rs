@@ -68,7 +68,7 @@ pub struct Entry {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Outcome {
+pub enum IncidentResult {
     Solved,
     Costly,
     TimeUp,
@@ -110,7 +110,7 @@ pub struct Period {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Debrief {
-    pub outcome: Outcome,
+    pub outcome: IncidentResult,
     pub elapsed: u64,
     pub damage: Damage,
     pub exceeded: Vec<TopicDamage>,

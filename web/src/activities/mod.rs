@@ -20,15 +20,26 @@ pub mod what_if;
 
 /// Short names for the states that tests look at.
 macro_rules! test_accessors {
-    ($($name:ident: $state:ty),*) => {
+    ($($name:ident: $state:ty,)*) => {
         #[cfg(test)]
-        impl dyn crate::model::activity::Activity {
-            $(pub(crate) fn $name(&self) -> Option<&$state> {
+        pub(crate) trait States {
+            $(fn $name(&self) -> Option<&$state>;)*
+        }
+
+        #[cfg(test)]
+        impl States for dyn crate::model::activity::Activity {
+            $(fn $name(&self) -> Option<&$state> {
                 self.get()
             })*
         }
     };
 }
 
-test_accessors!(lesson: lesson::LessonState, challenge: challenge::ChallengeState, claim: claim::ClaimState);
-test_accessors!(comparison: compare::Compare, exercise: exercise::ExerciseState, what_if: what_if::WhatIfState);
+test_accessors! {
+    lesson: lesson::LessonState,
+    challenge: challenge::ChallengeState,
+    claim: claim::ClaimState,
+    comparison: compare::Compare,
+    exercise: exercise::ExerciseState,
+    what_if: what_if::WhatIfState,
+}

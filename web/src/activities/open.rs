@@ -58,9 +58,14 @@ impl ActivityMsg for OpenMsg {
     }
 }
 
-impl Place {
-    /// The message that opens this target.
-    pub fn open(self) -> Msg {
+/// Something that a link can lead to. A [`Place`] cannot do this itself, because its crate knows no activity.
+pub trait Open {
+    /// The message that opens it.
+    fn open(self) -> Msg;
+}
+
+impl Open for Place {
+    fn open(self) -> Msg {
         match self {
             Place::Run(text) => OpenMsg::Text(text).into(),
             Place::Lesson(name, None) => LessonMsg::Open(name).into(),
@@ -175,16 +180,14 @@ fn resume(model: &mut Model, bookmark: &str) -> Result<(), OpenError> {
     Ok(())
 }
 
+/// The page after a reload, which keeps only the runs and the bookmark.
 #[cfg(test)]
-impl Model {
-    /// The page after a reload, which keeps only the runs and the bookmark.
-    pub(crate) fn reloaded(&self) -> Model {
-        let mut later = Model::reading(self.stored_text(), self.lang, self.theme).expect("a stored run");
-        later.work(|| true);
-        if let Some(own) = self.own_text() {
-            later.restore_own_run(own.to_string());
-        }
-        later.send(OpenMsg::Resume(self.bookmark().expect("an activity is open")));
-        later
+pub(crate) fn reloaded(model: &Model) -> Model {
+    let mut later = Model::reading(model.stored_text(), model.lang, model.theme).expect("a stored run");
+    later.work(|| true);
+    if let Some(own) = model.own_text() {
+        later.restore_own_run(own.to_string());
     }
+    later.send(OpenMsg::Resume(model.bookmark().expect("an activity is open")));
+    later
 }

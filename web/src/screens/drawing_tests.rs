@@ -4,6 +4,7 @@ use super::Command;
 use super::editor::{DRAFT, EditorMsg};
 use super::plan::{Entry, PickerMsg, PlanEditorMsg, Source};
 use super::test_page::TestPage;
+use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::Place;

@@ -1,6 +1,7 @@
 //! How views send messages.
 
 use super::AppMsg;
+use crate::activities::open::Open;
 use crate::address::Place;
 use crate::platform::dom;
 use yew::prelude::*;

@@ -91,7 +91,7 @@ messages! {
     Plan(plan::PlanEditorMsg),
     BugSearch(bug_search::BugSearchMsg),
     Setup(setup::SetupMsg),
-    Tools(kraftscope_messages::files::Tool),
+    Tools(tools::ChooseTool),
     Override(overrides::Attempt),
     Whiteboard(whiteboard::BoardMsg),
 }
@@ -228,7 +228,7 @@ impl Screens {
             AppMsg::Plan(msg) => self.plan.update(msg, cx),
             AppMsg::BugSearch(msg) => self.bug_search.update(msg, cx),
             AppMsg::Setup(msg) => self.setup.update(msg, cx),
-            AppMsg::Tools(tool) => self.tools.choose(tool),
+            AppMsg::Tools(tools::ChooseTool(tool)) => self.tools.choose(tool),
             AppMsg::Whiteboard(msg) => self.whiteboard.update(msg, cx),
             AppMsg::Override(attempt) => self.overrides.update(attempt, cx),
         }

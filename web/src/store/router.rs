@@ -4,6 +4,7 @@
 //! a history entry, so the back button goes to the previous card, and from the first card to the user's suspended run.
 
 use crate::activities::lesson::LessonMsg;
+use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::address::{Address, MAX_FRAGMENT_LEN, Page, Place};
 use crate::model::{LinkMsg, Model, Msg, RunMsg};

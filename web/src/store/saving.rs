@@ -5,7 +5,7 @@ use super::startup::{SCENE_FORMAT, is_fresh};
 use crate::model::Model;
 use crate::model::coursework::homework::Homework;
 use crate::platform::storage;
-use crate::platform::storage::run::{HOMEWORK, Outcome};
+use crate::platform::storage::run::{HOMEWORK, SaveResult};
 use crate::screens::Input;
 use std::rc::Rc;
 
@@ -47,7 +47,7 @@ impl Store {
     }
 
     /// Saves the run, the open lesson and the user's suspended run. Returns the run's text too.
-    fn save_state(&self) -> (String, Outcome) {
+    fn save_state(&self) -> (String, SaveResult) {
         self.has_unsaved_changes.set(false);
         let model = self.model.borrow();
         let text = model.stored_text();

@@ -6,6 +6,7 @@ use super::props::Dispatcher;
 use super::sequence;
 use crate::activities::compare::CompareMsg;
 use crate::activities::drawn::DrawnState;
+use crate::activities::open::Open;
 use crate::address::Place;
 use crate::i18n::{Lang, tr};
 use crate::model::activity::Profile;

@@ -2,7 +2,7 @@
 
 use kraftscope_messages::Reply;
 use kraftscope_messages::incident::{
-    Attempt, Chapter, Chart, Damage, Debrief, Decision, Entry, Goal, Moment, Outcome, Period, Screen,
+    Attempt, Chapter, Chart, Damage, Debrief, Decision, Entry, Goal, IncidentResult, Moment, Period, Screen,
     TopicDamage,
 };
 use kraftscope_oncall::{self as oncall, Incident, Shift, builtin};
@@ -119,9 +119,9 @@ fn debrief(shift: &Shift, it: oncall::Debrief) -> Debrief {
     };
     Debrief {
         outcome: match it.outcome {
-            oncall::Outcome::Solved => Outcome::Solved,
-            oncall::Outcome::Costly => Outcome::Costly,
-            oncall::Outcome::TimeUp => Outcome::TimeUp,
+            oncall::IncidentResult::Solved => IncidentResult::Solved,
+            oncall::IncidentResult::Costly => IncidentResult::Costly,
+            oncall::IncidentResult::TimeUp => IncidentResult::TimeUp,
         },
         elapsed: it.elapsed,
         damage: damage(it.damage),

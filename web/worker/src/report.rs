@@ -1,7 +1,7 @@
 //! Turns graded answers into the table and the filled-in gradebook. Nothing is replayed, so the page asks again
 //! whenever the instructor scores a reply or chooses a column.
 
-use kraftscope_messages::grading::{Report, ReportQuery, Sheet, SheetQuery};
+use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
 use kraftscope_tutorials::task::{
     Gradebook, Mark, Say, Target, Task, csv_with_maximum, max_points, missed_with_answers, table,
 };
@@ -21,7 +21,12 @@ pub(crate) fn report(
     Ok(Report { csv, table, missed, max, sheet })
 }
 
-fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, translate: &Say<'_>) -> Result<Sheet, String> {
+fn fill(
+    task: &Task,
+    marks: &mut [Mark],
+    request: SheetQuery,
+    translate: &Say<'_>,
+) -> Result<GradebookState, String> {
     let book = Gradebook::read(&request.bytes).map_err(|error| translate(error.key(), &[]))?;
     let students = book.students();
     let columns = book.columns();
@@ -32,14 +37,14 @@ fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, translate: &Say<'_
         names.filter_map(|name| places.get(name).copied()).collect()
     };
     let recipients = book.recipients(marks, &assigned);
-    let mut sheet = Sheet {
+    let mut sheet = GradebookState {
         students: students.clone(),
         columns: columns
             .into_iter()
             .map(|column| (column.index, column.heading, column.max.is_some()))
             .collect(),
         recipients: (0..marks.len()).map(|answer| recipients.names(answer)).collect(),
-        ..Sheet::default()
+        ..GradebookState::default()
     };
     let target = match (request.target, book.column_by_title(&task.title)) {
         (Some(target), _) => target,
@@ -65,7 +70,7 @@ fn fill(task: &Task, marks: &mut [Mark], request: SheetQuery, translate: &Say<'_
         let answer = remark.answer.filter(|answer| remark.is_uncertain || !assigned(*answer).is_empty());
         sheet.notes.push((remark.text, answer.filter(|answer| offered.insert(*answer))));
     }
-    Ok(Sheet { out_of: Some(out_of), graded: filled.graded, bytes: filled.bytes, ..sheet })
+    Ok(GradebookState { out_of: Some(out_of), graded: filled.graded, bytes: filled.bytes, ..sheet })
 }
 
 #[cfg(test)]

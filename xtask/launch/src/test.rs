@@ -294,7 +294,7 @@ impl<'a> Options<'a> {
             build.args(["--test", "*"]);
         }
         if self.tests_page() {
-            build.args(["--bin", "xtask-browser"]);
+            build.args(["--bin", "browser-tests"]);
         }
         if self.tests_page() && !self.excludes_packages() {
             let programs = ["kraftscope", "kraftscope-articles", "kraftscope-catalog"];
@@ -337,7 +337,7 @@ impl<'a> Options<'a> {
     }
 
     fn browser(&self, title: &'static str, budget_seconds: u64, args: &[&str]) -> Job {
-        let mut browser = cargo::built("xtask-browser");
+        let mut browser = cargo::built("browser-tests");
         browser.args(args).args(self.strict.then_some("--strict"));
         browser.env("KRAFTSCOPE_CLI", program("kraftscope"));
         Job::new(title, budget_seconds, browser)

@@ -32,10 +32,10 @@ impl Tool {
             "lockstep" => ("kraftscope-lockstep", None),
             "twin" => ("kraftscope-twin", None),
             "dist" | "package" => ("xtask-dist", Some("wasm-release")),
-            "shots" | "picture" | "manual" | "animation" => ("xtask-browser", Some("wasm-dev")),
-            "browser-bench" if has("--loading") => ("xtask-browser", None),
+            "shots" | "picture" | "manual" | "animation" => ("browser-tests", Some("wasm-dev")),
+            "browser-bench" if has("--loading") => ("browser-tests", None),
             "browser-bench" => {
-                ("xtask-browser", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
+                ("browser-tests", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
             }
             _ => return None,
         };

@@ -8,7 +8,7 @@ use xtask::shell;
 const ITEMS: &str = "xtask/src/docs/items.txt";
 /// Selects every library, and the programs that have none. Cargo ignores `doc = false` for selected targets.
 const INTERNAL_ARGS: [&str; 5] =
-    ["--features=internal-docs", "--lib", "--bin=kraftscope", "--bin=xtask-browser", "--bin=xtask-dist"];
+    ["--features=internal-docs", "--lib", "--bin=kraftscope", "--bin=browser-tests", "--bin=xtask-dist"];
 
 pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let write = args.flag("--write");

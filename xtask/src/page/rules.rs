@@ -2,7 +2,7 @@
 use crate::shell;
 use anyhow::{Context, Result};
 
-/// The file's name among the page's texts. `web/src/model/why/source.rs` reads it.
+/// The file's name among the page's texts. `web/logic/src/model/why/source.rs` reads it.
 pub(super) const FILE: &str = "rules.txt";
 
 const PROTOCOL: &str = "core/protocol/src";

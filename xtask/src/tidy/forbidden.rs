@@ -12,23 +12,11 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
     if path.starts_with("web/src/view/") || path.starts_with("web/src/activities/") {
         forbid(source, "web_sys", "only web/src/platform may access the browser", findings);
     }
-    if path.starts_with("web/src/activities/") {
-        no_model_methods(source, findings);
-    }
-    if path.starts_with("web/src/") {
+    if path.starts_with("web/src/") || path.starts_with("web/logic/src/") {
         no_colours(source, findings);
     }
     if path.starts_with("crates/scenes/src/motion/") {
         forbid(source, "Subject", "motion knows no scene, only its `Conventions`", findings);
-    }
-}
-
-/// The model could call such a method without naming its module, which would hide it from the check of the layers.
-fn no_model_methods(source: &Source, findings: &mut Findings) {
-    let code = source.product();
-    if let Some(at) = code.find("impl Model {") {
-        let what = "an activity adds methods to `Model`: write functions that take the model".to_owned();
-        findings.add(&source.path, line_of(code, at), what);
     }
 }
 

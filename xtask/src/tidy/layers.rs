@@ -9,7 +9,8 @@ use super::source::{Source, line_of, words};
 use std::collections::BTreeSet;
 
 /// The crates whose layering is checked.
-const CRATES: [&str; 4] = ["core/protocol/src/", "core/simulator/src/", "crates/scenes/src/", "web/src/"];
+const CRATES: [&str; 5] =
+    ["core/protocol/src/", "core/simulator/src/", "crates/scenes/src/", "web/logic/src/", "web/src/"];
 /// Every layer may re-export its own former names from this one, and serve them.
 const DEPRECATED: &str = "deprecated";
 
@@ -181,10 +182,10 @@ mod tests {
     }
 
     #[test]
-    fn the_model_may_not_name_an_activity() {
+    fn an_activity_may_not_name_a_screen() {
         let files = [
-            ("web/src/lib.rs", "mod model;\n\nmod activities;\n"),
-            ("web/src/model/time.rs", "use crate::activities::lesson;\n"),
+            ("web/src/lib.rs", "mod activities;\n\nmod screens;\n"),
+            ("web/src/activities/open.rs", "use crate::screens::plan;\n"),
         ];
         let mut findings = Findings::default();
         check_crate(

@@ -1,7 +1,7 @@
 //! Puts a decision into words: an answer, the values that decided, and one question per check.
 //!
 //! A [`Card`] says only what the deciding node knows. `cause` and `remark` add what an observer sees. Each sentence
-//! has a condition in `web/src/model/why/sentences`.
+//! has a condition in `web/logic/src/model/why/sentences`.
 
 mod answer;
 mod cause;

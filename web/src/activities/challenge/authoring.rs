@@ -41,85 +41,82 @@ impl Draft {
     }
 }
 
-impl Session {
-    /// The run up to the first user action. The error describes what is missing.
-    fn before_actions(&self) -> Result<History, String> {
-        let first = self.user_interventions().first().map(|done| done.event).ok_or("")?;
-        let before = self.interventions().iter().filter(|done| done.event < first).count();
-        let text = self.text();
-        let (genesis, script) = text.split_once("----\n").unwrap_or((text.as_str(), ""));
-        let kept = script.lines().filter(|line| line.starts_with('@')).take(before);
-        let text: String =
-            [genesis, "----\n"].into_iter().chain(kept.flat_map(|line| [line, "\n"])).collect();
-        let mut history = History::from_text(&text).map_err(|error| error.to_string())?;
-        history.seek(StepId(first.0.saturating_sub(1)));
-        Ok(history)
-    }
+/// The run up to the first user action. The error describes what is missing.
+fn before_actions(session: &Session) -> Result<History, String> {
+    let first = session.user_interventions().first().map(|done| done.event).ok_or("")?;
+    let before = session.interventions().iter().filter(|done| done.event < first).count();
+    let text = session.text();
+    let (genesis, script) = text.split_once("----\n").unwrap_or((text.as_str(), ""));
+    let kept = script.lines().filter(|line| line.starts_with('@')).take(before);
+    let text: String = [genesis, "----\n"].into_iter().chain(kept.flat_map(|line| [line, "\n"])).collect();
+    let mut history = History::from_text(&text).map_err(|error| error.to_string())?;
+    history.seek(StepId(first.0.saturating_sub(1)));
+    Ok(history)
+}
 
-    /// The candidate goals: conditions that hold now but did not hold before the first user action.
-    pub fn reached_since(&self) -> Vec<String> {
-        let Ok(before) = self.before_actions() else { return Vec::new() };
-        let view = self.view();
-        let mut all = Vec::new();
-        for row in &view.partitions {
-            let name = format!("{}-{}", row.topic, row.partition.partition);
-            let leader = row.leader.map_or_else(|| "none".to_owned(), |leader| leader.to_string());
-            let members: Vec<String> = row.isr.iter().map(|id| id.number().to_string()).collect();
-            all.push(format!("leader {name} = {leader}"));
-            if !members.is_empty() {
-                all.push(format!("isr {name} = {}", members.join(",")));
-            }
+/// The candidate goals: conditions that hold now but did not hold before the first user action.
+pub(super) fn reached_since(session: &Session) -> Vec<String> {
+    let Ok(before) = before_actions(session) else { return Vec::new() };
+    let view = session.view();
+    let mut all = Vec::new();
+    for row in &view.partitions {
+        let name = format!("{}-{}", row.topic, row.partition.partition);
+        let leader = row.leader.map_or_else(|| "none".to_owned(), |leader| leader.to_string());
+        let members: Vec<String> = row.isr.iter().map(|id| id.number().to_string()).collect();
+        all.push(format!("leader {name} = {leader}"));
+        if !members.is_empty() {
+            all.push(format!("isr {name} = {}", members.join(",")));
         }
-        for id in self.genesis().broker_ids() {
-            all.extend([format!("down {id}"), format!("running {id}"), format!("fenced {id}")]);
-        }
-        all.extend(
-            view.controllers
-                .iter()
-                .filter(|found| found.active)
-                .map(|found| format!("controller = {}", found.id)),
-        );
-        let was =
-            |condition: &String| self.condition(condition).is_ok_and(|condition| before.holds(&condition));
-        all.retain(|condition| self.holds(condition) && !was(condition));
-        all
     }
+    for id in session.genesis().broker_ids() {
+        all.extend([format!("down {id}"), format!("running {id}"), format!("fenced {id}")]);
+    }
+    all.extend(
+        view.controllers
+            .iter()
+            .filter(|found| found.active)
+            .map(|found| format!("controller = {}", found.id)),
+    );
+    let was =
+        |condition: &String| session.condition(condition).is_ok_and(|condition| before.holds(&condition));
+    all.retain(|condition| session.holds(condition) && !was(condition));
+    all
+}
 
-    /// Builds the challenge that starts before the first user action.
-    pub(crate) fn definition(&self, draft: Draft) -> Result<Level, String> {
-        let before = self.before_actions()?;
-        let mut now = before.now();
-        let mut solution = Vec::new();
-        let wait = |solution: &mut Vec<String>, span: Span| {
-            if span != Span::ZERO {
-                solution.push(format!("run {}", show_span(span)));
-            }
-        };
-        for done in self.user_interventions() {
-            wait(&mut solution, done.time.since(now));
-            now = done.time;
-            solution.push(self.line(&done.action));
+/// Builds the challenge that starts before the first user action.
+pub(super) fn definition(session: &Session, draft: Draft) -> Result<Level, String> {
+    let before = before_actions(session)?;
+    let mut now = before.now();
+    let mut solution = Vec::new();
+    let wait = |solution: &mut Vec<String>, span: Span| {
+        if span != Span::ZERO {
+            solution.push(format!("run {}", show_span(span)));
         }
-        wait(&mut solution, self.now().since(now));
-        let Draft { title, task, goals } = draft;
-        let mut definition = Level {
-            title,
-            task,
-            goals,
-            par: self.user_interventions().len() as u32,
-            scenario: before.to_text(),
-            ..Level::default()
-        };
-        definition.set_declares_timing(true);
-        definition.solutions = vec![solution];
-        // A solution that depends on exact timing is too fragile to offer.
-        if !definition.review().is_empty() {
-            definition.solutions.clear();
-        }
-        // One click cuts a link in both directions.
-        definition.par = self.action_count();
-        Ok(definition)
+    };
+    for done in session.user_interventions() {
+        wait(&mut solution, done.time.since(now));
+        now = done.time;
+        solution.push(session.line(&done.action));
     }
+    wait(&mut solution, session.now().since(now));
+    let Draft { title, task, goals } = draft;
+    let mut definition = Level {
+        title,
+        task,
+        goals,
+        par: session.user_interventions().len() as u32,
+        scenario: before.to_text(),
+        ..Level::default()
+    };
+    definition.set_declares_timing(true);
+    definition.solutions = vec![solution];
+    // A solution that depends on exact timing is too fragile to offer.
+    if !definition.review().is_empty() {
+        definition.solutions.clear();
+    }
+    // One click cuts a link in both directions.
+    definition.par = session.action_count();
+    Ok(definition)
 }
 
 /// Creates the challenge, then either starts it or shares a link to it.
@@ -128,7 +125,7 @@ pub(super) fn make_challenge(model: &mut Model, draft: Draft, tries: bool) -> Ve
         model.notify(Notice::bad("make.no-goal", Vec::new()));
         return Vec::new();
     }
-    match model.session.definition(draft) {
+    match definition(&model.session, draft) {
         Ok(definition) if tries => ChallengeMsg::Play(definition.text()).apply(model),
         Ok(definition) => model.link_to(Place::Run(definition.text())),
         Err(what) => model.refuse(what),
@@ -145,10 +142,10 @@ mod tests {
     #[test]
     fn the_users_actions_become_a_challenge_that_they_solve() {
         let mut model = Model::sample();
-        assert_eq!(model.session.reached_since(), Vec::<String>::new());
+        assert_eq!(reached_since(&model.session), Vec::<String>::new());
         model.send(ActMsg::Line("crash broker-1".into()));
         model.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
-        let reached = model.session.reached_since();
+        let reached = reached_since(&model.session);
         assert!(reached.contains(&"leader orders-0 = broker-2".to_owned()), "{reached:?}");
         let goals = vec!["leader orders-0 = broker-2".to_owned()];
         let draft = Draft { title: "Another leader".into(), task: String::new(), goals };
@@ -177,7 +174,8 @@ mod tests {
         assert_eq!((model.session.action_count(), model.session.user_interventions().len()), (1, 2));
         model.send(TimeMsg::Until("isr orders-0 lacks broker-3".into()));
         let goals = vec!["isr orders-0 = 1,2".to_owned()];
-        let definition = model.session.definition(Draft { goals, ..Draft::default() }).expect("a challenge");
+        let definition =
+            definition(&model.session, Draft { goals, ..Draft::default() }).expect("a challenge");
         let cuts = definition.solutions.concat().iter().filter(|line| line.starts_with("cut ")).count();
         assert_eq!((definition.par, cuts), (1, 2));
     }

@@ -426,6 +426,7 @@ fn causes(model: &Model) -> Vec<Hit> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::model::{ActMsg, TimeMsg};
     use kraftscope_core::history::ScriptTiming;
@@ -489,12 +490,12 @@ mod tests {
             let mut model = Model::after(open);
             model.send(ChallengeMsg::Hint);
             model.send(ActMsg::Line("crash broker-3".into()));
-            let mut later = model.reloaded();
+            let mut later = crate::activities::open::reloaded(&model);
             assert_eq!((attempt(&later).hints, attempt(&later).actions), (1, 1));
             assert_eq!(later.place(), model.place());
             later.send(ChallengeMsg::Solve);
             later.send(LessonMsg::Skip);
-            let shown = later.reloaded();
+            let shown = crate::activities::open::reloaded(&later);
             assert_eq!(attempt(&shown).solved, attempt(&later).solved);
             assert!(attempt(&shown).shown && attempt(&shown).record().is_none());
         }
@@ -508,7 +509,7 @@ mod tests {
         assert_ne!(old.interventions(), model.session.interventions());
         model.session = Session::of(old);
         model.session.play(&["start broker-1".to_owned()]).expect("the broker is down");
-        let later = model.reloaded();
+        let later = crate::activities::open::reloaded(&model);
         assert_eq!((attempt(&later).actions, attempt(&later).is_before_start), (1, false));
     }
 

@@ -6,6 +6,7 @@
 use super::authoring::Draft;
 use super::{ChallengeMsg, ChallengeState, own_words, resume_attempt, start_attempt, translate_challenge};
 use crate::activities::exercise;
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::tr;
 use crate::model::coursework::homework::{Homework, Start};
@@ -183,7 +184,7 @@ impl ActivityMsg for TaskMsg {
                 }
             }
             TaskMsg::Set => return set_task(model),
-            TaskMsg::SetMade(draft) => match model.session.definition(draft) {
+            TaskMsg::SetMade(draft) => match super::authoring::definition(&model.session, draft) {
                 Ok(definition) => return assign(model, Some(Start::Own(hidden(&definition).text()))),
                 Err(what) => return model.refuse(what),
             },
@@ -309,6 +310,7 @@ fn open_item(model: &mut Model, item: &str) -> Vec<Effect> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::model::{ActMsg, TimeMsg};
     use kraftscope_tutorials::task::{Grader, Submission, Verdict};
 
@@ -434,7 +436,7 @@ mod tests {
         let mut model = student();
         model.send(ActMsg::Line("crash broker-1".into()));
         model.send(TaskMsg::Enter("Anna".into()));
-        let mut later = model.reloaded();
+        let mut later = crate::activities::open::reloaded(&model);
         let kept = |model: &Model| {
             (homework(model).replies.clone(), homework(model).step, homework(model).who.clone())
         };

@@ -126,6 +126,7 @@ fn translate(model: &mut Model) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::activities::lesson::LessonMsg;
     use crate::i18n::Lang;
     use crate::model::PageMsg;
@@ -194,7 +195,7 @@ mod tests {
     fn a_reload_reopens_the_claim() {
         let mut model = Model::sample();
         open(&mut model, "05-stale-reads");
-        let later = model.reloaded();
+        let later = crate::activities::open::reloaded(&model);
         assert_eq!(shown(&later), Some("05-stale-reads"));
         assert_eq!(later.session.history().digest(), model.session.history().digest());
     }

@@ -4,7 +4,7 @@
 use super::findings::{Findings, picture_of};
 use super::{Compare, VariantRun, captions, lessons};
 use crate::i18n::caption::{Caption, distinct};
-use crate::i18n::outcome::{self, LaneKind, Outcome, Run, Sheet};
+use crate::i18n::outcome::{self, LaneKind, Outcome, Run, RunReport};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
@@ -145,7 +145,7 @@ fn details(
     words: &Words<'_>,
     history: &History,
     findings: &Findings,
-    sheet: &Sheet,
+    sheet: &RunReport,
 ) -> Vec<(LaneKind, Vec<Period>)> {
     let periods = |wait: &Breakdown| {
         let period = |phase: &Phase| Period {

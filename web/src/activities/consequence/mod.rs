@@ -6,6 +6,7 @@
 
 pub mod view;
 
+use crate::activities::open::Open;
 use crate::address::{Address, Place};
 use crate::i18n::caption::Caption;
 use crate::i18n::{capital, tr, what_if};
@@ -74,7 +75,7 @@ pub(crate) fn open(model: &mut Model, run: String, harm: Option<Harm>) -> Vec<Ef
     };
     model.leave_excursion();
     let focus = model.why.is_some().then_some(CARD);
-    let mut origin = Origin { focus, ..model.suspend() };
+    let mut origin = model.suspend(focus);
     if model.welcome {
         origin = closed_origin(origin.place);
     }
@@ -101,7 +102,7 @@ pub(crate) fn resume(model: &mut Model, bookmark: &str) {
 
 /// An origin that has to be opened again.
 fn closed_origin(place: Option<Place>) -> Origin {
-    Origin { reopen: place.clone().map(Place::open), place, ..Origin::default() }
+    Origin::closed(place.clone(), place.map(Place::open))
 }
 
 /// Plays the run that has just loaded.

@@ -16,7 +16,7 @@ use crate::model::{Effect, Model, Notice, PresentMsg, TimeMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_messages::demonstration::{Demonstration, Frame};
+use kraftscope_messages::demonstration::{CaptionPhrase, Demonstration, Frame, MarkedRecord};
 use kraftscope_scenes::Hit;
 use kraftscope_scenes::chart::Chart;
 use kraftscope_tutorials::Sign;
@@ -144,9 +144,9 @@ pub(crate) fn coming_sentence(model: &Model) -> Option<String> {
 }
 
 fn stored_caption(frame: &Frame) -> Caption {
-    let phrases = frame.phrases.iter().map(|(text, strong, node)| Phrase {
+    let phrases = frame.phrases.iter().map(|CaptionPhrase { text, is_strong, node }| Phrase {
         text: text.clone(),
-        strong: *strong,
+        strong: *is_strong,
         node: node.as_deref().and_then(|name| NodeId::parse(name).ok()),
     });
     Caption { phrases: phrases.collect(), why: frame.reason.clone() }
@@ -154,7 +154,7 @@ fn stored_caption(frame: &Frame) -> Caption {
 
 fn causes(model: &Model) -> Vec<Hit> {
     let Some(state) = model.activity.get::<DemonstrationState>() else { return Vec::new() };
-    let record = |(partition, broker, offset): &(String, String, u64)| {
+    let record = |MarkedRecord { partition, broker, offset }: &MarkedRecord| {
         let partition =
             Subject::parse(&format!("partition {partition}"), &model.session.names()).ok()?.partition()?;
         Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))

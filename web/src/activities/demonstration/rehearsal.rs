@@ -16,7 +16,9 @@ use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_core::history::Intervention;
 use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_messages::demonstration::{BeatSearch, Demonstration, Frame, View};
+use kraftscope_messages::demonstration::{
+    ActionRange, BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord, View,
+};
 use kraftscope_scenes::Hit;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
@@ -152,7 +154,7 @@ impl Rehearsal {
             .is_some()
         {}
         let is_here =
-            |old: &&Entry| old.frame.what_if == new.frame.what_if && old.frame.at.0 == new.frame.at.0;
+            |old: &&Entry| old.frame.what_if == new.frame.what_if && old.frame.at.event == new.frame.at.event;
         if !entries.iter().rev().take_while(is_here).any(|old| old.covers(&new)) {
             entries.push(new);
         }
@@ -180,9 +182,11 @@ impl Rehearsal {
     fn capture(&self, model: &Model, Caption { phrases, why }: Caption) -> Frame {
         let names = model.session.names();
         let mark = |hit| match hit {
-            Hit::Record(partition, broker, offset) => {
-                Some((names.show(partition), broker.to_string(), offset.0))
-            }
+            Hit::Record(partition, broker, offset) => Some(MarkedRecord {
+                partition: names.show(partition),
+                broker: broker.to_string(),
+                offset: offset.0,
+            }),
             _ => None,
         };
         Frame {
@@ -195,10 +199,14 @@ impl Rehearsal {
                 is_sequence: model.shows_sequence(),
             },
             beat: drawn_beat(model).map(|beat| self.search_of(beat, model)),
-            key_actions: model.session.key_actions(),
+            key_actions: model.session.key_actions().map(|(first, end)| ActionRange { first, end }),
             phrases: phrases
                 .into_iter()
-                .map(|it| (it.text, it.strong, it.node.map(|node| node.to_string())))
+                .map(|it| CaptionPhrase {
+                    text: it.text,
+                    is_strong: it.strong,
+                    node: it.node.map(|node| node.to_string()),
+                })
                 .collect(),
             reason: why,
             what_if: model
@@ -236,7 +244,7 @@ impl Entry {
         let is_same_run = self.frame.what_if == new.frame.what_if && self.run.genesis == new.run.genesis;
         let has_acted = self.run.interventions != new.run.interventions
             && new.run.interventions.last()?.event > at.position().event;
-        let is_cut_short = self.is_moving && start.0 <= at.0 && self.gives_way_to(new);
+        let is_cut_short = self.is_moving && start.event <= at.event && self.gives_way_to(new);
         if !is_same_run || !has_acted || !is_cut_short {
             return None;
         }
@@ -244,7 +252,7 @@ impl Entry {
         let frame = Frame {
             at,
             view: self.frame.view.clone(),
-            phrases: vec![(text, false, None)],
+            phrases: vec![CaptionPhrase::plain(text)],
             what_if: self.frame.what_if.clone(),
             ..Frame::default()
         };
@@ -265,8 +273,11 @@ impl Entry {
             &all[..all.partition_point(|done| done.event <= event)]
         });
         // A run that is resumed lacks the time since its last event.
-        let is_later =
-            if new.is_plain_still { self.frame.at.0 > new.frame.at.0 } else { self.frame.at > new.frame.at };
+        let is_later = if new.is_plain_still {
+            self.frame.at.event > new.frame.at.event
+        } else {
+            self.frame.at > new.frame.at
+        };
         let is_idle = self.frame.beat.as_ref().is_some_and(|beat| beat.kind == Kind::Idle.name());
         let has_landed =
             self.is_moving && self.frame.at == new.frame.at && (self.frame.beat == new.frame.beat || is_idle);

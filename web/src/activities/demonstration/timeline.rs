@@ -1,7 +1,9 @@
 //! Converts the chart of a result to its stored form, and back.
 
 use kraftscope_core::time::Span;
-use kraftscope_messages::demonstration::{Frame, Lane, Timeline};
+use kraftscope_messages::demonstration::{
+    Frame, LaneHeader, LaneMark, LaneSegment, LedgerEntry, Timeline, TimelineLane, TimelineLedger,
+};
 use kraftscope_scenes::Paint;
 use kraftscope_scenes::chart::{Bar, Chart, Entry, Header, LedgerLine, Segment};
 
@@ -18,16 +20,23 @@ const ENTRIES: [(&str, Entry); 4] =
     [("counts", Entry::Counts), ("intact", Entry::Intact), ("harm", Entry::Harm), ("record", Entry::Record)];
 
 pub(super) fn of(chart: Chart) -> Timeline {
-    let header =
-        |header: Header| (header.title, header.marks.into_iter().map(|(at, label)| (at.0, label)).collect());
-    let segment = |it: Segment| (it.span.0, name_of(&TONES, it.paint).unwrap_or_default(), it.labels);
-    let lane = |bar: Bar| Lane {
+    let mark = |(at, label): (Span, String)| LaneMark { at: at.0, label };
+    let header = |it: Header| LaneHeader { title: it.title, marks: it.marks.into_iter().map(mark).collect() };
+    let segment = |it: Segment| LaneSegment {
+        length: it.span.0,
+        tone: name_of(&TONES, it.paint).unwrap_or_default(),
+        labels: it.labels,
+    };
+    let lane = |bar: Bar| TimelineLane {
         header: bar.header.map(header),
         name: bar.name,
         segments: bar.segments.into_iter().map(segment).collect(),
     };
-    let entry = |(kind, text)| Some((name_of(&ENTRIES, kind)?, text));
-    let line = |line: LedgerLine| (line.name, line.entries.into_iter().filter_map(entry).collect());
+    let entry = |(kind, text)| Some(LedgerEntry { kind: name_of(&ENTRIES, kind)?, text });
+    let line = |line: LedgerLine| TimelineLedger {
+        name: line.name,
+        entries: line.entries.into_iter().filter_map(entry).collect(),
+    };
     Timeline {
         axis: chart.axis.0,
         lanes: chart.bars.into_iter().map(lane).collect(),
@@ -46,20 +55,22 @@ pub(super) fn chart(frame: &Frame) -> Option<Chart> {
         remarks,
         ..Chart::default()
     };
-    for Lane { header, name, segments } in lanes {
-        let header = header.map(|(title, marks)| Header {
+    for TimelineLane { header, name, segments } in lanes {
+        let header = header.map(|LaneHeader { title, marks }| Header {
             title,
-            marks: marks.into_iter().map(|(at, label)| (Span(at), label)).collect(),
+            marks: marks.into_iter().map(|LaneMark { at, label }| (Span(at), label)).collect(),
         });
-        let segments = segments.into_iter().map(|(length, tone, labels)| Segment {
+        let segments = segments.into_iter().map(|LaneSegment { length, tone, labels }| Segment {
             span: Span(length),
             paint: named(&TONES, &tone).unwrap_or(Paint::None),
             labels,
         });
         chart.bars.push(Bar { header, name, segments: segments.collect(), ..Bar::default() });
     }
-    for (name, entries) in ledger {
-        let entries = entries.into_iter().filter_map(|(kind, text)| Some((named(&ENTRIES, &kind)?, text)));
+    for TimelineLedger { name, entries } in ledger {
+        let entries = entries
+            .into_iter()
+            .filter_map(|LedgerEntry { kind, text }| Some((named(&ENTRIES, &kind)?, text)));
         chart.ledger.push(LedgerLine { name, entries: entries.collect() });
     }
     Some(chart)

@@ -150,7 +150,7 @@ fn on_loaded(model: &mut Model, is_loaded: bool) {
     model.follow();
     if let Some(start) = start_of_answer(model) {
         let reopen = model.activity.get::<DrawnState>().map(DrawnState::way_back);
-        let origin = Some(Origin { reopen, ..Origin::default() });
+        let origin = Some(Origin::closed(None, reopen));
         model.excursion = Some(Excursion { origin, ending: Ending::Verdict, ..Excursion::default() });
         model.start_excursion(scene(), start, model.session.event());
         model.playback.play();

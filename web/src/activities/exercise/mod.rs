@@ -339,7 +339,9 @@ pub(crate) fn set_round_seed(model: &mut Model, seed: Option<u32>) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::activities::challenge::task::TaskMsg;
+    use crate::activities::open::Open;
     use crate::activities::open::OpenMsg;
     use crate::i18n::Lang;
     use crate::model::{ActMsg, Msg, Theme, TimeMsg};

@@ -2,6 +2,7 @@
 
 use super::{Attempt, LessonMsg, LessonState};
 use crate::activities::challenge::task::TaskMsg;
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::model::{Msg, TimeMsg};
 

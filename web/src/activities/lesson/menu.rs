@@ -58,6 +58,7 @@ fn sends_many(goal: &Goal) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::activities::lesson::pacing_tests::open;
     use crate::i18n::Lang;
     use crate::model::{ActMsg, PageMsg};

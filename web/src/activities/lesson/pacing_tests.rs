@@ -2,6 +2,7 @@
 
 use super::pacing::{MAX_UNATTENDED_MS, reading_ms};
 use super::{Attempt, LessonMsg, LessonState, goal, storyboard};
+use crate::activities::States;
 use crate::i18n::Lang;
 use crate::model::coursework::State;
 use crate::model::experiment;

@@ -64,7 +64,7 @@ fn a_custom_lesson_that_needs_the_old_timing_plays_every_card() {
         assert_eq!(play_card(&mut model), None, "{}", state(&model).now().title);
         model.send(LessonMsg::Next);
     }
-    assert_eq!(state(&model.reloaded()).lesson, state(&model).lesson);
+    assert_eq!(state(&crate::activities::open::reloaded(&model)).lesson, state(&model).lesson);
 }
 
 #[test]

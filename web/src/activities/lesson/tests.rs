@@ -1,6 +1,7 @@
 //! Lessons, driven by messages alone.
 
 use super::*;
+use crate::activities::States;
 use crate::activities::open::OpenMsg;
 use crate::model::Theme;
 use kraftscope_tutorials::CHAPTERS;

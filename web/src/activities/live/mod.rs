@@ -117,7 +117,7 @@ impl ActivityMsg for LiveMsg {
 
 /// Makes the page wait for the run of a live cluster.
 pub(crate) fn wait_for_cluster(model: &mut Model) {
-    model.activity = Box::new(Live { guests: Rc::default(), servers: "".into(), is_running: true });
+    model.replace_sandbox(Live { guests: Rc::default(), servers: "".into(), is_running: true });
     model.welcome = false;
     model.playback.pause();
     model.panels.dock_open = true;

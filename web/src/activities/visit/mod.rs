@@ -13,7 +13,7 @@ use crate::i18n::capital;
 use crate::i18n::caption::Caption;
 use crate::model::activity::{Act, Activity, Hooks, Intent, Permissions, Profile, Rank, Status};
 use crate::model::beats::plain;
-use crate::model::excursion::{Ending, Excursion, Origin};
+use crate::model::excursion::{Ending, Excursion};
 use crate::model::result::FORM;
 use crate::model::{ActivityMsg, Effect, Model, Msg};
 use crate::run::report::{Destination, Sight};
@@ -104,7 +104,7 @@ fn start(model: &mut Model, destination: Destination) -> Option<()> {
         status: model.activity.status(),
     };
     let hidden = model.hidden();
-    let origin = Some(Origin { focus: Some(FORM), ..model.suspend() });
+    let origin = Some(model.suspend(Some(FORM)));
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Verdict, hidden, ..Excursion::default() });
     model.dismiss_notice();

@@ -4,7 +4,7 @@
 
 use super::VisitState;
 use crate::i18n::caption::Caption;
-use crate::i18n::outcome::{LaneKind, Sheet, Tone};
+use crate::i18n::outcome::{LaneKind, RunReport, Tone};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, capital};
 use crate::model::Model;
@@ -44,7 +44,7 @@ pub(super) struct Step {
 pub(super) fn steps(
     words: &Words<'_>,
     history: &History,
-    sheet: &Sheet,
+    sheet: &RunReport,
     destination: &Destination,
 ) -> Vec<Step> {
     let Sight::Record(value, track) = &destination.sight else { return Vec::new() };

@@ -28,7 +28,7 @@ use crate::model::activity::{
     Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
 };
 use crate::model::beats::plain;
-use crate::model::excursion::{Ending, Excursion, Origin};
+use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::presentation::Cue;
 use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
@@ -314,7 +314,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     let needs_readers = model.hidden().contains(&Sign::HighWatermark);
     let is_revealed = |sign: &Sign| REVEALED.contains(sign) || (needs_readers && *sign == Sign::Readers);
     let hidden = Rc::new(model.hidden().iter().copied().filter(|sign| !is_revealed(sign)).collect());
-    let origin = Some(Origin { focus: Some(MAIN_BUTTON), ..model.suspend() });
+    let origin = Some(model.suspend(Some(MAIN_BUTTON)));
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Outcome, hidden, ..Excursion::default() });
     model.dismiss_notice();

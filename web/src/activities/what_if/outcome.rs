@@ -6,7 +6,7 @@
 use super::WhatIfState;
 use super::route::{Route, settle};
 use super::variation::Variation;
-use crate::i18n::outcome::{self, Outcome, Run, Setting, Sheet, Tone};
+use crate::i18n::outcome::{self, Outcome, Run, RunReport, Setting, Tone};
 use crate::i18n::words::Words;
 use crate::model::Model;
 use crate::run::report::{Report, attributed};
@@ -80,7 +80,7 @@ fn new_setting(Route { run, choices, .. }: &Route, words: &Words<'_>) -> Option<
 }
 
 /// Whether a run has nothing to show beyond the lead-in of the other one.
-fn is_uneventful(sheet: &Sheet) -> bool {
+fn is_uneventful(sheet: &RunReport) -> bool {
     sheet.harms.is_empty()
         && sheet.lanes.iter().all(
             |lane| matches!(&lane.segments[..], [only] if matches!(only.tone, Tone::Works | Tone::Neutral)),
@@ -127,7 +127,7 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
 }
 
 fn differs_in_harm(outcome: &Outcome) -> bool {
-    let harms = |sheet: &Sheet| Vec::from_iter(sheet.harms.iter().map(|harm| harm.kind));
+    let harms = |sheet: &RunReport| Vec::from_iter(sheet.harms.iter().map(|harm| harm.kind));
     outcome.sheets.windows(2).any(|pair| harms(&pair[0]) != harms(&pair[1]))
 }
 

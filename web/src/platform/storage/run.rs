@@ -31,7 +31,7 @@ pub struct RunSlot {
 
 /// The result of saving a run.
 #[derive(Clone, Copy, Debug)]
-pub struct Outcome {
+pub struct SaveResult {
     /// This tab has the run after a reload.
     pub survives_reload: bool,
     /// The browser refused the copy for the next tab.
@@ -52,7 +52,7 @@ impl RunSlot {
     }
 
     /// Stores all values, or none if they do not fit.
-    pub fn save(&mut self, texts: &Texts) -> Outcome {
+    pub fn save(&mut self, texts: &Texts) -> SaveResult {
         let survives_reload = store(Area::Tab, texts);
         let edits = Edits::of(texts);
         let mut is_refused = false;
@@ -63,7 +63,7 @@ impl RunSlot {
         if !is_refused {
             self.known = edits;
         }
-        Outcome { survives_reload, is_refused }
+        SaveResult { survives_reload, is_refused }
     }
 
     fn may_replace(&self, copy: &Edits, edits: &Edits) -> bool {

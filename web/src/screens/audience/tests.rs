@@ -1,4 +1,5 @@
 use super::*;
+use crate::activities::States;
 use crate::activities::consequence::{self, ConsequenceState};
 use crate::activities::lesson::{LessonMsg, stops};
 use crate::activities::open::OpenMsg;

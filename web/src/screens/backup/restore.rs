@@ -2,6 +2,7 @@
 
 use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, WHITEBOARD, Work};
 use crate::activities::compare::CompareMsg;
+use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::address::{Page, Place};
 use crate::model::coursework::PROGRESS;

@@ -1,6 +1,7 @@
 use super::*;
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::compare::CompareMsg;
+use crate::activities::open::Open;
 use crate::address::Place;
 use crate::model::ActMsg;
 use crate::screens::assign::{self, AssignMsg};

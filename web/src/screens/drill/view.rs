@@ -6,6 +6,7 @@ use super::exercise::Exercise;
 use super::overview::{rules, storage_warning};
 use super::round::{Reply, Round, Source, result_name};
 use crate::activities::challenge::task::TaskMsg;
+use crate::activities::open::Open;
 use crate::address::round::RoundKind;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};

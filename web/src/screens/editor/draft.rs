@@ -84,6 +84,7 @@ fn refuse(key: &'static str, arguments: Vec<(&'static str, String)>, cx: &mut Co
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::activities::States;
     use crate::model::{ActMsg, RunMsg};
     use crate::screens::test_page::TestPage;
 

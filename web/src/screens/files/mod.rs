@@ -6,6 +6,7 @@ use super::grading::GradingMsg;
 use super::import::ImportMsg;
 use super::plan::{PickerMsg, Source};
 use super::{AppMsg, Client, Command, Context, Link};
+use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};

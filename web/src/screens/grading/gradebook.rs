@@ -4,7 +4,7 @@ use super::{Grading, GradingMsg, Marks};
 use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::widgets::{self, message, parent, row, share, tagged, text};
-use kraftscope_messages::grading::{Report, Sheet};
+use kraftscope_messages::grading::{GradebookState, Report};
 use kraftscope_tutorials::task::Target;
 use yew::prelude::*;
 
@@ -35,7 +35,14 @@ pub(super) fn view(grading: &Grading, marks: &Marks, report: &Report, lang: Lang
     html! { <div class="group hw-gradebook" data-testid="gradebook" aria-busy={grading.is_stale.to_string()}>{ for parts }</div> }
 }
 
-fn controls(sheet: &Sheet, marks: &Marks, points: u32, typed: &str, lang: Lang, link: &Link) -> Html {
+fn controls(
+    sheet: &GradebookState,
+    marks: &Marks,
+    points: u32,
+    typed: &str,
+    lang: Lang,
+    link: &Link,
+) -> Html {
     let title = if marks.task.title.is_empty() { tr(lang, "homework") } else { marks.task.title.clone() };
     let mut targets =
         Vec::from_iter(sheet.target.is_none().then(|| (None, tr(lang, "gradebook.choose-column"))));
@@ -82,7 +89,7 @@ fn controls(sheet: &Sheet, marks: &Marks, points: u32, typed: &str, lang: Lang, 
     ])
 }
 
-fn notes(grading: &Grading, marks: &Marks, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
+fn notes(grading: &Grading, marks: &Marks, sheet: &GradebookState, lang: Lang, link: &Link) -> Html {
     let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
         let choice =
             answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
@@ -115,7 +122,7 @@ struct StudentChoice<'a> {
 }
 
 impl StudentChoice<'_> {
-    fn view(&self, sheet: &Sheet, lang: Lang, link: &Link) -> Html {
+    fn view(&self, sheet: &GradebookState, lang: Lang, link: &Link) -> Html {
         let answer = self.answer;
         let current = match sheet.recipients.get(answer) {
             Some(found) if self.assigned.is_empty() => found,

@@ -11,7 +11,7 @@ use crate::screens::Link;
 use crate::screens::homework::hand_in_form;
 use crate::widgets::{self, button, markup, note, parent, row, tagged, text};
 use kraftscope_messages::incident::{
-    Chapter, Damage, Debrief, HARMS, Moment, Outcome, Period, Screen, TopicDamage,
+    Chapter, Damage, Debrief, HARMS, IncidentResult, Moment, Period, Screen, TopicDamage,
 };
 use kraftscope_tutorials::incidents::INCIDENTS;
 use yew::prelude::*;
@@ -48,7 +48,7 @@ pub(super) fn debrief(
             link,
         ));
     } else if is_homework {
-        let look = if result.outcome == Outcome::Solved { "primary" } else { "" };
+        let look = if result.outcome == IncidentResult::Solved { "primary" } else { "" };
         parts.push(row(vec![button(
             "oncall-homework",
             look,

@@ -4,7 +4,7 @@ use crate::platform;
 use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::homework::{Form, read_form, write_form};
 use crate::screens::json::{self, object};
-use kraftscope_messages::incident::{Damage, Debrief, Outcome};
+use kraftscope_messages::incident::{Damage, Debrief, IncidentResult};
 use serde_json::Value;
 
 const FORMAT: u64 = 1;
@@ -47,9 +47,9 @@ pub struct Summary {
 impl Summary {
     pub(super) fn of(debrief: &Debrief) -> Summary {
         let result = match debrief.outcome {
-            Outcome::Solved => "solved",
-            Outcome::Costly => "costly",
-            Outcome::TimeUp => "time-up",
+            IncidentResult::Solved => "solved",
+            IncidentResult::Costly => "costly",
+            IncidentResult::TimeUp => "time-up",
         };
         let decisions = debrief.decisions.iter().map(|decision| decision.command.clone()).collect();
         Summary { result, elapsed: debrief.elapsed, damage: debrief.damage.clone(), decisions }

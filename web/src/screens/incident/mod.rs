@@ -19,6 +19,7 @@ pub use units::duration;
 use super::homework::{FormMsg, attempt_key, to_replies};
 use super::{Client, Command, Context};
 use crate::activities::exercise::{ExerciseMsg, ExerciseState, Moment};
+use crate::activities::open::Open;
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::Notice;
@@ -27,7 +28,7 @@ use crate::platform::{dom, files};
 use crate::run::same::Same;
 use crate::widgets::HEADING;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_messages::incident::{self, Attempt, Debrief, Outcome, Screen};
+use kraftscope_messages::incident::{self, Attempt, Debrief, IncidentResult, Screen};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::task::{Answer, Task};
 use logbook::Progress;
@@ -365,7 +366,7 @@ impl Incident {
             self.logbook.finish(debrief);
             cx.model.report_work(Work {
                 shift,
-                solved: Some(debrief.outcome == Outcome::Solved),
+                solved: Some(debrief.outcome == IncidentResult::Solved),
                 ..Work::default()
             });
             cx.focus(HEADING);
@@ -388,7 +389,7 @@ impl Incident {
 
     /// Whether the debrief explains the cause. Homework withholds that until the incident is solved.
     fn is_explained(&self, debrief: &Debrief, is_homework: bool) -> bool {
-        debrief.outcome == Outcome::Solved || !(is_homework || self.task.is_some())
+        debrief.outcome == IncidentResult::Solved || !(is_homework || self.task.is_some())
     }
 
     /// Lifts the cover if the incident is over, and shows the first moment of the debrief.

@@ -4,6 +4,7 @@
 use super::units::{clock, minutes, quantity};
 use super::{Incident, IncidentMsg, dashboard, debrief, terminal};
 use crate::activities::challenge::task::TaskMsg;
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;

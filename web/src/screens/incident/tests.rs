@@ -1,4 +1,5 @@
 use super::*;
+use crate::activities::States;
 use crate::platform::storage;
 use crate::screens::test_page::TestPage;
 
@@ -97,7 +98,11 @@ fn the_solution_in_each_debrief_solves_a_new_attempt() {
         let solution = incident(&page).debrief.as_ref().expect("a debrief").solution.clone();
         page.send(IncidentMsg::Branch(0));
         solution.into_iter().chain(["wait 60m".into()]).for_each(|it| page.send(IncidentMsg::Run(it)));
-        assert_eq!(incident(&page).debrief.as_ref().map(|it| it.outcome), Some(Outcome::Solved), "{name}");
+        assert_eq!(
+            incident(&page).debrief.as_ref().map(|it| it.outcome),
+            Some(IncidentResult::Solved),
+            "{name}"
+        );
     }
 }
 

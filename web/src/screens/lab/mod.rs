@@ -32,8 +32,8 @@ const FIELD: &str = "lab-rule";
 pub enum LabMsg {
     /// Load the lab again after a failure.
     Retry,
-    /// Show this sheet.
-    Turn(Sheet),
+    /// Show this tab.
+    Turn(LabTab),
     /// The rule was edited. The caret's byte offset is given if text was inserted there.
     Edit(String, Option<usize>),
     /// Suggest names for the word that ends at this byte offset.
@@ -59,7 +59,7 @@ pub enum LabMsg {
 /// A tab of the lab's panel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the names are those on the page")]
-pub enum Sheet {
+pub enum LabTab {
     #[default]
     Task,
     Verdict,
@@ -87,7 +87,7 @@ pub struct Lab {
     /// `None` while it is loading.
     brief: Option<Result<Box<Brief>, String>>,
     notebook: Notebook,
-    sheet: Sheet,
+    tab: LabTab,
     rule: String,
     /// The rule's value on the example, or its error.
     value: Option<Result<String, Problem>>,
@@ -137,7 +137,7 @@ impl Lab {
                 cx.ask(Client::Brief, Request::Brief(self.name.clone(), self.lang));
                 cx.run(Command::Render);
             }
-            LabMsg::Turn(sheet) => self.turn(sheet, cx),
+            LabMsg::Turn(tab) => self.turn(tab, cx),
             LabMsg::Edit(rule, caret) => {
                 let known = self.rule.clone();
                 let edited = rule.clone();
@@ -282,8 +282,8 @@ impl Lab {
         self.highlighted = 0;
     }
 
-    fn turn(&mut self, sheet: Sheet, cx: &mut Context<'_>) {
-        self.sheet = sheet;
+    fn turn(&mut self, tab: LabTab, cx: &mut Context<'_>) {
+        self.tab = tab;
         cx.run(Command::Scroll("lab-sheet", false));
     }
 
@@ -303,7 +303,7 @@ impl Lab {
                 });
                 let detail = serde_json::json!({ "name": self.name, "rule": rule, "passed": passed });
                 self.verdict = Some((rule, verdict));
-                self.turn(Sheet::Verdict, cx);
+                self.turn(LabTab::Verdict, cx);
                 self.reveal(cx);
                 if is_current {
                     cx.focus("lab-outcome");

@@ -1,9 +1,10 @@
-//! A lab's panel: its sheets above the editor.
+//! A lab's panel: its tabs above the editor.
 
 use super::editor::editor;
-use super::{Lab, LabMsg, Point, Sheet};
+use super::{Lab, LabMsg, LabTab, Point};
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::exercise::ExerciseMsg;
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
@@ -13,12 +14,12 @@ use kraftscope_messages::lab::{Brief, Counterexample, Input, Verdict};
 use kraftscope_tutorials::labs::NAMES;
 use yew::prelude::*;
 
-const SHEETS: [(Sheet, &str); 5] = [
-    (Sheet::Task, "task"),
-    (Sheet::Verdict, "verdict"),
-    (Sheet::Hints, "hints"),
-    (Sheet::Attempts, "attempts"),
-    (Sheet::Syntax, "syntax"),
+const TABS: [(LabTab, &str); 5] = [
+    (LabTab::Task, "task"),
+    (LabTab::Verdict, "verdict"),
+    (LabTab::Hints, "hints"),
+    (LabTab::Attempts, "attempts"),
+    (LabTab::Syntax, "syntax"),
 ];
 
 /// The panel.
@@ -34,21 +35,21 @@ pub fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
         }
     };
     let label = |name: &str| tr(lang, &format!("lab.tab.{name}"));
-    let tab = |(sheet, name)| {
+    let tab_button = |(tab, name)| {
         widgets::toggle(
             &format!("lab-tab-{name}"),
             "quiet",
             label(name),
-            sheet == lab.sheet,
-            link.on_click(LabMsg::Turn(sheet)),
+            tab == lab.tab,
+            link.on_click(LabMsg::Turn(tab)),
         )
     };
-    let content = match lab.sheet {
-        Sheet::Task => task(lang, brief),
-        Sheet::Verdict => verdict(lab, brief, model, link),
-        Sheet::Hints => hints(lab, brief, link),
-        Sheet::Attempts => attempts(lab, brief, link),
-        Sheet::Syntax => vec![prose(&brief.syntax_html), note(tr(lang, "lab.keys"))],
+    let content = match lab.tab {
+        LabTab::Task => task(lang, brief),
+        LabTab::Verdict => verdict(lab, brief, model, link),
+        LabTab::Hints => hints(lab, brief, link),
+        LabTab::Attempts => attempts(lab, brief, link),
+        LabTab::Syntax => vec![prose(&brief.syntax_html), note(tr(lang, "lab.keys"))],
     };
     let back = link.on_click(Place::Page(Page::Labs).open());
     let keys = link.clone();
@@ -65,8 +66,8 @@ pub fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
     html! {
         <div class="lab" data-testid="lab" {onkeydown}>
             { parent("div", "lab-head", vec![widgets::sign_button("lab-list", "‹", tr(lang, "labs.all"), Some(back)), widgets::heading(brief.title.clone())]) }
-            <div class="lab-tabs" role="group" aria-label={tr(lang, "lab.tabs")}>{ for SHEETS.map(tab) }</div>
-            <div class="oc-scroll" id="lab-sheet" data-testid="lab-sheet" tabindex="0" role="group" aria-label={label(SHEETS[lab.sheet as usize].1)}>{ for content }</div>
+            <div class="lab-tabs" role="group" aria-label={tr(lang, "lab.tabs")}>{ for TABS.map(tab_button) }</div>
+            <div class="oc-scroll" id="lab-sheet" data-testid="lab-sheet" tabindex="0" role="group" aria-label={label(TABS[lab.tab as usize].1)}>{ for content }</div>
             { parent("div", "lab-desk", vec![editor(lab, link), actions(lab, link)]) }
         </div>
     }

@@ -3,6 +3,7 @@
 use super::PlanEditorMsg;
 use crate::activities::demonstration::Rehearsal;
 use crate::activities::lesson;
+use crate::activities::open::Open;
 use crate::address::round::RoundKind;
 use crate::address::{Address, AddressError, Page, Place};
 use crate::i18n::{Lang, t, tr};

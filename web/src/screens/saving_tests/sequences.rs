@@ -4,9 +4,10 @@
 //! - A verdict is about the first answer, and that answer is stored unless the page says that it cannot save.
 //! - While a tab says that it saves, a new tab would find all of its work.
 //!
-//! The browser case in `xtask/browser/src/cases/course_sequences.js` does the same in a course system.
+//! The browser case in `web/browser/src/cases/course_sequences.js` does the same in a course system.
 
 use super::*;
+use crate::activities::States;
 use crate::model::coursework::record::Record;
 use crate::screens::grading::Decisions;
 use crate::screens::{Input, assign};

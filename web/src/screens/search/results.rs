@@ -8,6 +8,7 @@ use super::label::{Fit, Label, Pattern};
 use super::library::{Library, Loader};
 use crate::activities::lesson::LessonState;
 use crate::activities::lesson::passage::is_withheld;
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{ActMsg, Model, Msg};

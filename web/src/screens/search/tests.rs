@@ -2,6 +2,7 @@ use super::results::{MAX_QUERY_CHARS, Results};
 use super::{SearchMsg, answers, commands, library};
 use crate::activities::lesson::passage::{OpenPassage, Start};
 use crate::activities::lesson::{LessonMsg, LessonState};
+use crate::activities::open::Open;
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, tr};
 use crate::model::{Model, Overlay, PageMsg, Theme};
@@ -294,7 +295,7 @@ fn a_passage_rests_at_its_answer_in_any_language_and_after_a_reload() {
     let english = shown(&page.model);
     assert!(english.2.is_some() && !english.3);
     assert!(page.model.activity.get::<LessonState>().is_some_and(LessonState::is_done));
-    assert_eq!(shown(&page.model.reloaded()), english);
+    assert_eq!(shown(&crate::activities::open::reloaded(&page.model)), english);
     page.send(PageMsg::SetLang(Lang::Chinese));
     assert!(page.model.caption().is_some_and(|caption| !caption.sentence().is_ascii()));
     page.send(OpenPassage { name: "03-leader-dies".into(), card: 4, start: Start::Sandbox });

@@ -25,6 +25,10 @@ const TOOLS: [(Tool, &str, &str); 9] = [
     (Tool::Done, "done", ""),
 ];
 
+/// The message that shows this tool's output.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ChooseTool(pub Tool);
+
 /// The tab's state.
 #[derive(Debug, Default)]
 pub struct Tools {
@@ -90,7 +94,8 @@ pub(super) fn panel(controls: Vec<Html>, label: String, content: Html) -> Html {
 pub fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
     let label = |command: &str| if command.is_empty() { tr(lang, "tools.done") } else { command.to_owned() };
     let options = TOOLS.iter().map(|(_, name, command)| ((*name).to_owned(), label(command))).collect();
-    let named = |name: String| TOOLS.iter().find(|it| it.1 == name).map_or(Tool::Topics, |it| it.0);
+    let named =
+        |name: String| ChooseTool(TOOLS.iter().find(|it| it.1 == name).map_or(Tool::Topics, |it| it.0));
     let choice = widgets::select(
         "tools-tool",
         tr(lang, "tools.tool"),
@@ -169,7 +174,7 @@ mod tests {
     fn the_output_follows_the_cursor_and_the_chosen_tool() {
         let mut page = TestPage::open("sandbox");
         page.send(PageMsg::ShowTab(Tab::Tools));
-        page.send(Tool::UnderReplicated);
+        page.send(ChooseTool(Tool::UnderReplicated));
         let printed = |page: &mut TestPage, wall| {
             page.feed(Input::Frame(wall));
             page.screens.tools.output.clone().and_then(|(_, output)| output).expect("an output").printed

@@ -1,6 +1,6 @@
 //! The drawing as a piece of a backup.
 
-use super::{STORED, Sheet, Whiteboard};
+use super::{Contents, STORED, Whiteboard};
 use crate::platform::storage::{self, ReadError};
 use crate::screens::Context;
 use kraftscope_whiteboard::FORMAT;
@@ -9,7 +9,7 @@ impl Whiteboard {
     /// This tab's latest drawing, unless that is an example or the one that the whiteboard starts with.
     pub(in crate::screens) fn own_drawing() -> Option<String> {
         storage::load(STORED)
-            .filter(|address| address.contains('\n') && *address != Sheet::default().address())
+            .filter(|address| address.contains('\n') && *address != Contents::default().address())
     }
 
     /// Replaces the drawing, unless a later release has written either of the two.

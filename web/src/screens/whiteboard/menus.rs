@@ -45,7 +45,7 @@ pub(super) fn opener(menu: BoardMenu, class: &'static str, content: Html, link: 
 
 /// The key of a menu's name, and its entries.
 pub fn menu(menu: BoardMenu, board: &Whiteboard, lang: Lang) -> (&'static str, Vec<Entry>) {
-    let drawing = &board.sheet.drawing;
+    let drawing = &board.contents.drawing;
     let choice =
         |label: String, is_chosen, edit| entry("value", label, Some(is_chosen), BoardMsg::Edit(edit));
     match menu {

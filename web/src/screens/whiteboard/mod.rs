@@ -1,9 +1,10 @@
 //! The whiteboard: the user draws logs, and learns whether they can happen, how, and what follows from them.
 //!
-//! The page's address always names the current `Sheet`. The `Solver` has the worker's verdict on it, and
+//! The page's address always names the current `Contents`. The `Solver` has the worker's verdict on it, and
 //! `activities/drawn` plays the runs that continue it.
 
 mod backup;
+mod contents;
 mod edit;
 mod figure;
 mod keys;
@@ -14,7 +15,6 @@ mod pen;
 mod questions;
 mod sentences;
 mod share;
-mod sheet;
 mod solver;
 #[cfg(test)]
 mod tests;
@@ -33,12 +33,12 @@ use crate::address::{Continuation, Page};
 use crate::i18n::words::Words;
 use crate::model::{Effect, Notice};
 use crate::platform::storage;
+use contents::Contents;
 use edit::Edit;
 use kraftscope_messages::Response;
 use kraftscope_whiteboard::{Drawing, Kind, Limit, Palette, Step, Verdict};
 use pen::{Pen, PenMsg};
 use questions::{Answer, Question};
-use sheet::Sheet;
 use solver::Solver;
 use tour::{Tour, TourMsg};
 use undo::{Gesture, UndoStack};
@@ -97,8 +97,8 @@ pub enum Errand {
 /// The state of the whiteboard.
 #[derive(Debug, Default)]
 pub struct Whiteboard {
-    sheet: Sheet,
-    /// The value of the sheet's link; empty until the whiteboard has been opened.
+    contents: Contents,
+    /// The value of the contents' link; empty until the whiteboard has been opened.
     address: String,
     undo: UndoStack,
     pen: Pen,
@@ -116,22 +116,22 @@ impl Whiteboard {
             BoardMsg::Edit(edit) => self.edit(edit, None, cx),
             BoardMsg::Slide(offset) => self.edit(Edit::HighWatermark(Some(offset)), Some(Gesture::Slide), cx),
             BoardMsg::Type(text) => {
-                self.replace(self.sheet.with_text(text), Some(Gesture::Typing), cx);
-                self.pen = Pen::suiting(&self.sheet.drawing);
+                self.replace(self.contents.with_text(text), Some(Gesture::Typing), cx);
+                self.pen = Pen::suiting(&self.contents.drawing);
             }
             BoardMsg::EndGesture => self.undo.end_gesture(),
             BoardMsg::ShowError => {
-                let line = self.sheet.error_range().unwrap_or_default();
+                let line = self.contents.error_range().unwrap_or_default();
                 cx.run(Command::Select(FIELD, line.start, line.end));
             }
             BoardMsg::Kind(kind) => self.switch_kind(kind, cx),
             BoardMsg::Load(address) => self.load(&address, cx),
             BoardMsg::Undo => {
-                self.undo.undo(&mut self.sheet);
+                self.undo.undo(&mut self.contents);
                 self.publish(cx);
             }
             BoardMsg::Redo => {
-                self.undo.redo(&mut self.sheet);
+                self.undo.redo(&mut self.contents);
                 self.publish(cx);
             }
             BoardMsg::Tour(msg) => self.tour.update(msg, self.steps().len(), cx),
@@ -140,7 +140,7 @@ impl Whiteboard {
                 self.errand = Some(errand);
             }
             BoardMsg::Download => {
-                cx.run(Command::Download("drawing.txt".into(), self.sheet.stored_text().into_bytes()))
+                cx.run(Command::Download("drawing.txt".into(), self.contents.stored_text().into_bytes()))
             }
             BoardMsg::Overdue(number) => self.solver.abandon(number, cx),
             BoardMsg::Retry => self.solver.failure = None,
@@ -181,13 +181,15 @@ impl Whiteboard {
 
     /// The drawing, with the values that are assumed where it states none.
     fn state(&self) -> Drawing {
-        let drawing = &self.sheet.drawing;
+        let drawing = &self.contents.drawing;
         self.solver.state_of(drawing).cloned().unwrap_or_else(|| drawing.completed())
     }
 
     /// The colours of the drawn epochs, and then of those that only the history has.
     fn colours(&self) -> Palette {
-        Palette::default().with(self.sheet.drawing.epochs()).with(self.steps().iter().map(|step| step.epoch))
+        Palette::default()
+            .with(self.contents.drawing.epochs())
+            .with(self.steps().iter().map(|step| step.epoch))
     }
 
     const fn lacks_history(&self) -> bool {
@@ -215,8 +217,8 @@ impl Whiteboard {
     fn follow_address(&mut self, cx: &mut Context<'_>) {
         let Some(Page::Whiteboard(address)) = cx.model.page.clone() else { return };
         if self.address.is_empty() {
-            let stored = storage::load(STORED).and_then(|stored| Sheet::of_address(&stored));
-            self.sheet = stored.or_else(|| Sheet::of_address(&address)).unwrap_or_default();
+            let stored = storage::load(STORED).and_then(|stored| Contents::of_address(&stored));
+            self.contents = stored.or_else(|| Contents::of_address(&address)).unwrap_or_default();
         } else if address == self.address {
             return;
         }
@@ -224,21 +226,21 @@ impl Whiteboard {
     }
 
     fn load(&mut self, address: &str, cx: &mut Context<'_>) {
-        let sheet = Sheet::of_address(address);
-        if sheet.is_none() && !address.is_empty() {
+        let contents = Contents::of_address(address);
+        if contents.is_none() && !address.is_empty() {
             cx.model.report_unknown(address);
         }
         self.tour.close();
-        self.replace(sheet.unwrap_or_else(|| self.sheet.clone()), None, cx);
-        self.pen = Pen::suiting(&self.sheet.drawing);
+        self.replace(contents.unwrap_or_else(|| self.contents.clone()), None, cx);
+        self.pen = Pen::suiting(&self.contents.drawing);
     }
 
     fn edit(&mut self, edit: Edit, gesture: Option<Gesture>, cx: &mut Context<'_>) {
-        let mut drawing = self.sheet.drawing.clone();
+        let mut drawing = self.contents.drawing.clone();
         edit.apply(&mut drawing);
         match drawing.check_limits() {
-            Ok(()) if drawing == self.sheet.drawing => {}
-            Ok(()) => self.replace(Sheet::of(drawing), gesture, cx),
+            Ok(()) if drawing == self.contents.drawing => {}
+            Ok(()) => self.replace(Contents::of(drawing), gesture, cx),
             Err(limit) => refuse(limit, cx),
         }
     }
@@ -247,29 +249,29 @@ impl Whiteboard {
         // A switch drops what the other kind lacks, so switching straight back restores it.
         let original = self.undo.latest().filter(|earlier| {
             earlier.drawing.kind == kind
-                && earlier.to_kind(self.sheet.drawing.kind).as_ref() == Ok(&self.sheet)
+                && earlier.to_kind(self.contents.drawing.kind).as_ref() == Ok(&self.contents)
         });
-        match original.cloned().map_or_else(|| self.sheet.to_kind(kind), Ok) {
-            Ok(sheet) => self.replace(sheet, None, cx),
+        match original.cloned().map_or_else(|| self.contents.to_kind(kind), Ok) {
+            Ok(contents) => self.replace(contents, None, cx),
             Err(limit) => refuse(limit, cx),
         }
-        self.pen = Pen::suiting(&self.sheet.drawing);
+        self.pen = Pen::suiting(&self.contents.drawing);
     }
 
-    fn replace(&mut self, sheet: Sheet, gesture: Option<Gesture>, cx: &mut Context<'_>) {
-        if sheet != self.sheet {
-            self.undo.record(std::mem::replace(&mut self.sheet, sheet), gesture);
+    fn replace(&mut self, contents: Contents, gesture: Option<Gesture>, cx: &mut Context<'_>) {
+        if contents != self.contents {
+            self.undo.record(std::mem::replace(&mut self.contents, contents), gesture);
         }
         self.publish(cx);
     }
 
-    /// Stores the sheet, and drops everything that was about the previous one.
+    /// Stores the contents, and drops everything that was about the previous ones.
     fn publish(&mut self, cx: &mut Context<'_>) {
         self.errand = None;
         self.has_paper = false;
         self.tour.step = None;
-        self.solver.set_drawing(self.sheet.error.is_none().then_some(&self.sheet.drawing), cx);
-        self.address = self.sheet.address();
+        self.solver.set_drawing(self.contents.error.is_none().then_some(&self.contents.drawing), cx);
+        self.address = self.contents.address();
         storage::save(STORED, &self.address);
         if let Some(Page::Whiteboard(address)) = &mut cx.model.page {
             address.clone_from(&self.address);
@@ -292,5 +294,5 @@ fn refuse(limit: Limit, cx: &mut Context<'_>) {
 
 /// The text of the drawing that a link names.
 pub(super) fn drawing_text(address: &str) -> Option<String> {
-    Sheet::of_address(address).map(|sheet| sheet.stored_text())
+    Contents::of_address(address).map(|contents| contents.stored_text())
 }

@@ -16,7 +16,7 @@ use yew::prelude::*;
 /// The verdict's name in text keys and styles.
 pub(super) const fn status(board: &Whiteboard) -> &'static str {
     match board.solver.verdict {
-        _ if board.sheet.error.is_some() => "unreadable",
+        _ if board.contents.error.is_some() => "unreadable",
         Some(Verdict::Possible(_)) => "possible",
         Some(Verdict::Impossible(_)) => "impossible",
         Some(Verdict::NotFound(_)) => "unknown",
@@ -28,7 +28,7 @@ pub(super) const fn status(board: &Whiteboard) -> &'static str {
 /// The verdict's title and its reasons.
 pub(super) fn finding(board: &Whiteboard, model: &Model) -> Html {
     let lang = model.lang;
-    let reasons: Vec<String> = model.words(|words| match (&board.sheet.error, &board.solver.verdict) {
+    let reasons: Vec<String> = model.words(|words| match (&board.contents.error, &board.solver.verdict) {
         (Some(error), _) => vec![sentences::error(words, error)],
         (_, Some(Verdict::Impossible(violation))) => vec![sentences::rule(words, &violation.rule)],
         // A stale leader looks impossible without this explanation.
@@ -49,7 +49,7 @@ pub(super) fn finding(board: &Whiteboard, model: &Model) -> Html {
     });
     let warnings: Vec<Html> = model.words(|words| {
         board
-            .sheet
+            .contents
             .warnings
             .iter()
             .map(|it| text("p", "board-warning", sentences::warning(words, it)))
@@ -78,7 +78,7 @@ pub(super) fn verdict(board: &Whiteboard, model: &Model, link: &Link) -> Html {
     let finding = html! {
         <div class="board-finding" role="status" aria-busy={is_pending.to_string()} data-testid="board-verdict">{ finding(board, model) }</div>
     };
-    let may_be_offsets = board.sheet.warnings.iter().any(|it| matches!(it, Warning::MayBeOffsets { .. }));
+    let may_be_offsets = board.contents.warnings.iter().any(|it| matches!(it, Warning::MayBeOffsets { .. }));
     let offer = may_be_offsets.then(|| {
         button(
             "board-offsets",
@@ -111,14 +111,14 @@ pub(super) fn verdict(board: &Whiteboard, model: &Model, link: &Link) -> Html {
 fn buttons(board: &Whiteboard, lang: Lang, link: &Link) -> Vec<Html> {
     let only = |label, msg: BoardMsg| vec![button("board-remedy", "", label, link.on_click(msg))];
     let amend = |edit| only(tr(lang, "board.hint.apply"), BoardMsg::Edit(edit));
-    if let Some(error) = &board.sheet.error {
+    if let Some(error) = &board.contents.error {
         let place = [("line", error.line.to_string()), ("column", error.column.to_string())];
         return only(t(lang, "board.error.show", &place), BoardMsg::ShowError);
     }
     match board.solver.verdict {
         _ if board.solver.failure.is_some() => only(tr(lang, "board.retry"), BoardMsg::Retry),
         Some(Verdict::NotFound(Some(Hint::AddNoOp { row, epoch }))) => {
-            amend(Edit::Write(Cell { row, offset: board.sheet.drawing.rows[row].end() }, epoch))
+            amend(Edit::Write(Cell { row, offset: board.contents.drawing.rows[row].end() }, epoch))
         }
         Some(Verdict::NotFound(Some(Hint::HighWatermark { value }))) => {
             amend(Edit::HighWatermark(Some(value)))
@@ -218,7 +218,7 @@ pub(super) fn answer(answer: Answer, lang: Lang, link: Option<&Link>) -> Html {
 
 /// The example's question and source, or else how to draw; and how Raft differs from its paper here.
 fn footnotes(board: &Whiteboard, lang: Lang) -> Html {
-    let mut parts = match board.sheet.example {
+    let mut parts = match board.contents.example {
         Some((example, _)) => vec![
             text("b", "", menus::example_title(example, lang)),
             text("p", "", tr(lang, &format!("board.example.{}.what", example.id))),
@@ -229,14 +229,14 @@ fn footnotes(board: &Whiteboard, lang: Lang) -> Html {
             text("p", "note board-keys", tr(lang, "board.keys")),
         ],
     };
-    if board.sheet.drawing.kind == Kind::Raft {
+    if board.contents.drawing.kind == Kind::Raft {
         parts.push(note(tr(lang, "board.raft-note")));
     }
     parent("div", "board-notes", parts)
 }
 
 pub(super) fn credit(board: &Whiteboard, lang: Lang) -> Html {
-    let Some(credit) = board.sheet.example.and_then(|(example, _)| example.credit) else {
+    let Some(credit) = board.contents.example.and_then(|(example, _)| example.credit) else {
         return Html::default();
     };
     html! {

@@ -16,9 +16,9 @@ pub(super) fn view(board: &Whiteboard, model: &Model) -> Html {
     let mut given = board.state();
     // The question states the high watermark only if the logs do not imply it.
     let is_implied =
-        given.leader.is_none() || given.high_watermark == board.sheet.drawing.completed().high_watermark;
+        given.leader.is_none() || given.high_watermark == board.contents.drawing.completed().high_watermark;
     if is_implied {
-        given.high_watermark = board.sheet.drawing.high_watermark;
+        given.high_watermark = board.contents.drawing.high_watermark;
     }
     // Before a Raft election, the cuts depend on the timers, so that question has no single answer.
     let mut asked = Question::about(&given);

@@ -79,7 +79,8 @@ impl Whiteboard {
             PenMsg::Drag(cell) => self.drag(cell, cx),
             PenMsg::Click(_) if self.pen.has_moved => {}
             PenMsg::Click(cell) => {
-                let rest = self.sheet.drawing.rows.get(cell.row).and_then(|row| row.cells.get(cell.offset..));
+                let rest =
+                    self.contents.drawing.rows.get(cell.row).and_then(|row| row.cells.get(cell.offset..));
                 let is_repeated = rest.is_some_and(|rest| *rest == [self.pen.epoch]);
                 self.pen.cursor = Some(cell);
                 self.edit(if is_repeated { Edit::Cut(cell) } else { self.pen.edit_at(cell) }, None, cx);
@@ -91,7 +92,7 @@ impl Whiteboard {
                 self.move_cursor(Cell { offset: cell.offset + 1, ..cell }, cx);
             }
             PenMsg::Delete(Cell { row, offset }) => {
-                let last = self.sheet.drawing.rows.get(row).map_or(0, Row::end).saturating_sub(1);
+                let last = self.contents.drawing.rows.get(row).map_or(0, Row::end).saturating_sub(1);
                 let cell = Cell { row, offset: offset.min(last) };
                 self.edit(Edit::Cut(cell), None, cx);
                 self.move_cursor(cell, cx);
@@ -113,6 +114,6 @@ impl Whiteboard {
 
     fn move_cursor(&mut self, cell: Cell, cx: &mut Context<'_>) {
         self.pen.cursor = Some(cell);
-        cx.focus(&cell_id(self.pen.cursor(&self.sheet.drawing)));
+        cx.focus(&cell_id(self.pen.cursor(&self.contents.drawing)));
     }
 }

@@ -4,7 +4,7 @@ use super::sentences::{Sentence, sentence};
 use crate::address::Continuation;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
-use kraftscope_whiteboard::{Answers, Ballot, Commitment, Drawing, Kind, Outcome};
+use kraftscope_whiteboard::{Answers, Ballot, Commitment, Drawing, Kind, SettledRun};
 
 /// A question about a state that can happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -190,7 +190,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn crash(&mut self, outcome: &Outcome) {
+    fn crash(&mut self, outcome: &SettledRun) {
         self.successor(outcome);
         for repair in &outcome.repairs {
             if let Some(&cut) = repair.cuts.last().filter(|&&cut| cut < self.state.rows[repair.row].end()) {
@@ -206,7 +206,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    fn successor(&mut self, outcome: &Outcome) {
+    fn successor(&mut self, outcome: &SettledRun) {
         self.add(match (running_leader(&outcome.state), self.state.kind) {
             (None, Kind::Partition) => self.say("offline"),
             (None, Kind::Raft) => self.say("leaderless"),
@@ -218,7 +218,7 @@ impl<'a> Writer<'a> {
         });
     }
 
-    fn followers(&mut self, outcome: &Outcome) {
+    fn followers(&mut self, outcome: &SettledRun) {
         let leader = running_leader(&outcome.state);
         if leader.is_none() || leader != self.state.leader {
             self.successor(outcome);

@@ -46,7 +46,7 @@ pub fn view(board: &Whiteboard, url: Option<&str>, model: &Model, link: &Link) -
 }
 
 fn offers(board: &Whiteboard) -> Vec<(&'static str, AppMsg)> {
-    let drawing = board.sheet.drawing.to_string();
+    let drawing = board.contents.drawing.to_string();
     let mut offers = Vec::new();
     if let Some(Verdict::Possible(_) | Verdict::Impossible(_)) = board.solver.verdict {
         offers.push(("print", BoardMsg::Request(Errand::Print).into()));
@@ -55,7 +55,7 @@ fn offers(board: &Whiteboard) -> Vec<(&'static str, AppMsg)> {
         offers.push(("lesson", EditorMsg::Drawing(drawing.clone()).into()));
         offers.push(("plan", PlanEditorMsg::AddDrawing(drawing.clone()).into()));
     }
-    if board.sheet.error.is_none() {
+    if board.contents.error.is_none() {
         offers.push((
             "embed",
             PageMsg::Copy(format!("<kraft-scope drawing=\"\n{drawing}\"></kraft-scope>")).into(),

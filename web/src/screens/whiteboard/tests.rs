@@ -51,7 +51,7 @@ fn three_clicks_draw_logs_that_an_isr_and_a_majority_commit_differently() {
     let sentences = ask(&mut page, Question::Committed).sentences;
     assert!(sentences[0].starts_with("Offsets 0–3 are safe") && sentences[1].contains("are a majority"));
     page.send(BoardMsg::Kind(Kind::Partition));
-    assert_eq!(board(&page).sheet.text, "partition\n1 1 1 1 1\n1 1 1 1\n1 1 1");
+    assert_eq!(board(&page).contents.text, "partition\n1 1 1 1 1\n1 1 1 1\n1 1 1");
 }
 
 #[test]
@@ -62,9 +62,9 @@ fn an_impossible_stroke_is_kept_marked_and_undone_as_one() {
     page.send(BoardMsg::Pen(PenMsg::Drag(Cell { row: 0, offset: 2 })));
     assert_eq!(view::marked_cells(board(&page)), [2, 3].map(|offset| Cell { row: 0, offset }));
     page.send(BoardMsg::Undo);
-    assert_eq!(board(&page).sheet.text, "raft\n1 1 1 1\n1\n1");
+    assert_eq!(board(&page).contents.text, "raft\n1 1 1 1\n1\n1");
     page.send(BoardMsg::Redo);
-    assert_eq!(board(&page).sheet.text, "raft\n2 2 2 1\n1\n1");
+    assert_eq!(board(&page).contents.text, "raft\n2 2 2 1\n1\n1");
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn the_leader_moves_with_its_row_and_a_limit_is_reported() {
     page.send(BoardMsg::Edit(Edit::Row(2, RowEdit::MoveUp)));
     page.send(BoardMsg::Edit(Edit::Row(0, RowEdit::Remove)));
     page.send(BoardMsg::Edit(Edit::Row(0, RowEdit::Remove)));
-    assert_eq!(board(&page).sheet.text, "partition\n1 1  leader\n-");
+    assert_eq!(board(&page).contents.text, "partition\n1 1  leader\n-");
     assert!(page.model.refusal().expect("a notice").contains("2 to 5"));
 }
 
@@ -81,13 +81,13 @@ fn the_leader_moves_with_its_row_and_a_limit_is_reported() {
 fn a_link_and_a_reload_keep_even_a_text_with_an_error() {
     let text = "raft\n# 期末\n节点 1: 112\n1\n1";
     let page = typed(text);
-    assert_eq!(&text[board(&page).sheet.error_range().expect("an error")], "112");
-    assert_eq!(board(&TestPage::open("whiteboard")).sheet.text, text);
+    assert_eq!(&text[board(&page).contents.error_range().expect("an error")], "112");
+    assert_eq!(board(&TestPage::open("whiteboard")).contents.text, text);
     let mut other = TestPage::open("whiteboard=raft-figure-8-e");
-    assert_eq!(board(&other).sheet.example.map(|(_, frame)| frame), Some(4));
+    assert_eq!(board(&other).contents.example.map(|(_, frame)| frame), Some(4));
     other.go(&link(&page));
     other.go("whiteboard=raft-figure-8-z");
-    assert_eq!((board(&other).sheet.text.as_str(), other.model.refusal().is_some()), (text, true));
+    assert_eq!((board(&other).contents.text.as_str(), other.model.refusal().is_some()), (text, true));
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn a_run_starts_at_the_drawing_can_be_edited_again_and_keeps_the_sandbox() {
     assert_eq!(reloaded.place(), page.model.place());
     page.model = reloaded;
     page.send(DrawnMsg::EditMoment);
-    assert_eq!(board(&page).sheet.text, "partition\n1 1 1 1 1  leader\n1 1 1      down\n1 1 1 1");
+    assert_eq!(board(&page).contents.text, "partition\n1 1 1 1 1  leader\n1 1 1      down\n1 1 1 1");
     page.go("sandbox");
     assert_eq!(page.model.text(), own);
 }
@@ -351,5 +351,5 @@ fn the_key_has_every_warning_remedy_and_cause() {
 fn numbered_boxes_become_one_epoch_on_request() {
     let mut page = typed("leader: [0][1][2]\nfollower: [0]");
     page.send(BoardMsg::Edit(Edit::SingleEpoch));
-    assert_eq!(board(&page).sheet.text, "partition\n1 1 1  leader\n1");
+    assert_eq!(board(&page).contents.text, "partition\n1 1 1  leader\n1");
 }

@@ -1,6 +1,6 @@
-//! The earlier sheets, and those that were undone.
+//! The earlier contents, and those that were undone.
 
-use super::sheet::Sheet;
+use super::contents::Contents;
 use std::mem;
 
 const MAX_UNDO_STEPS: usize = 200;
@@ -15,14 +15,14 @@ pub(super) enum Gesture {
 
 #[derive(Debug, Default)]
 pub(super) struct UndoStack {
-    earlier: Vec<Sheet>,
-    undone: Vec<Sheet>,
+    earlier: Vec<Contents>,
+    undone: Vec<Contents>,
     gesture: Option<Gesture>,
 }
 
 impl UndoStack {
-    /// Keeps the sheet that a change has replaced, unless the change continues a gesture.
-    pub(super) fn record(&mut self, replaced: Sheet, gesture: Option<Gesture>) {
+    /// Keeps the contents that a change has replaced, unless the change continues a gesture.
+    pub(super) fn record(&mut self, replaced: Contents, gesture: Option<Gesture>) {
         if gesture.is_none() || gesture != self.gesture {
             self.earlier.push(replaced);
         }
@@ -37,7 +37,7 @@ impl UndoStack {
         self.gesture = None;
     }
 
-    pub(super) fn latest(&self) -> Option<&Sheet> {
+    pub(super) fn latest(&self) -> Option<&Contents> {
         self.earlier.last()
     }
 
@@ -45,16 +45,16 @@ impl UndoStack {
         !self.undone.is_empty()
     }
 
-    pub(super) fn undo(&mut self, current: &mut Sheet) {
+    pub(super) fn undo(&mut self, current: &mut Contents) {
         self.end_gesture();
-        if let Some(sheet) = self.earlier.pop() {
-            self.undone.push(mem::replace(current, sheet));
+        if let Some(contents) = self.earlier.pop() {
+            self.undone.push(mem::replace(current, contents));
         }
     }
 
-    pub(super) fn redo(&mut self, current: &mut Sheet) {
-        if let Some(sheet) = self.undone.pop() {
-            self.earlier.push(mem::replace(current, sheet));
+    pub(super) fn redo(&mut self, current: &mut Contents) {
+        if let Some(contents) = self.undone.pop() {
+            self.earlier.push(mem::replace(current, contents));
         }
     }
 }

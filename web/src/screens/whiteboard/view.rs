@@ -1,10 +1,10 @@
 //! The page: its toolbar, the palette, the picture with its settings, and the text box.
 
+use super::contents::{frame_address, frame_letter};
 use super::edit::Edit;
 use super::figure::{self, Editor, Figure};
 use super::pen::PenMsg;
 use super::questions::Question;
-use super::sheet::{frame_address, frame_letter};
 use super::{BoardMsg, FIELD, Whiteboard, menus, panel, paper};
 use crate::i18n::{Lang, tr};
 use crate::model::{BoardMenu, LinkMsg, Model, PresentMsg};
@@ -30,12 +30,12 @@ pub fn view(board: &Whiteboard, model: &Model, link: &Link) -> Html {
             { toolbar(board, lang, link) }
             { palette(board, lang, link) }
             { parent("div", "board-picture", vec![picture]) }
-            { settings(&board.sheet.drawing, lang, link) }
+            { settings(&board.contents.drawing, lang, link) }
             { words }
             <label class="board-text">
                 { tr(lang, "board.text") }
-                <textarea class="field" id={FIELD} data-testid={FIELD} value={board.sheet.text.clone()} placeholder={"1 1 2 2  leader\n1 1 2\n1 1  down"}
-                    spellcheck="false" autocapitalize="off" wrap="off" aria-invalid={board.sheet.error.is_some().to_string()}
+                <textarea class="field" id={FIELD} data-testid={FIELD} value={board.contents.text.clone()} placeholder={"1 1 2 2  leader\n1 1 2\n1 1  down"}
+                    spellcheck="false" autocapitalize="off" wrap="off" aria-invalid={board.contents.error.is_some().to_string()}
                     oninput={link.on_input(BoardMsg::Type)} onchange={link.on::<Event>(BoardMsg::EndGesture.into())} />
             </label>
             if board.has_paper { { paper::view(board, model) } }
@@ -50,7 +50,7 @@ fn group(class: &'static str, label: String, children: Vec<Html>) -> Html {
 fn toolbar(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
     let kind = |kind: Kind| {
         let label = tr(lang, &format!("board.kind.{}", kind.name()));
-        let is_current = kind == board.sheet.drawing.kind;
+        let is_current = kind == board.contents.drawing.kind;
         toggle(&format!("board-{}", kind.name()), "", label, is_current, link.on_click(BoardMsg::Kind(kind)))
     };
     let travel = |name: &'static str, is_possible: bool, msg: BoardMsg| {
@@ -81,7 +81,7 @@ fn toolbar(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
 
 /// The frames of an example that has several.
 fn frames(board: &Whiteboard, lang: Lang, link: &Link) -> Option<Html> {
-    let (example, current) = board.sheet.example.filter(|(example, _)| example.frames.len() > 1)?;
+    let (example, current) = board.contents.example.filter(|(example, _)| example.frames.len() > 1)?;
     let frame = |frame| {
         let letter = frame_letter(frame);
         let onclick = link.on_click(BoardMsg::Load(frame_address(example, frame)));
@@ -95,7 +95,7 @@ fn frames(board: &Whiteboard, lang: Lang, link: &Link) -> Option<Html> {
 }
 
 fn pen_colours(board: &Whiteboard) -> Palette {
-    board.colours().with(board.pen.palette(&board.sheet.drawing))
+    board.colours().with(board.pen.palette(&board.contents.drawing))
 }
 
 fn palette(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
@@ -107,7 +107,7 @@ fn palette(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
                 title={count(lang, "scene.epoch", epoch)} aria-pressed={(board.pen.epoch == Some(epoch)).to_string()} onclick={choose(Some(epoch))}>{ format!("e{epoch}") }</button>
         }
     };
-    let epochs = board.pen.palette(&board.sheet.drawing);
+    let epochs = board.pen.palette(&board.contents.drawing);
     let next = epochs.last().filter(|&&newest| newest < MAX_EPOCH).map(|newest| choose(Some(newest + 1)));
     let parts = vec![
         text("span", "board-label", tr(lang, "board.palette")),
@@ -143,10 +143,10 @@ fn settings(drawing: &Drawing, lang: Lang, link: &Link) -> Html {
 fn drawn_state(board: &Whiteboard, model: &Model, link: &Link) -> Html {
     let is_presented = model.presentation.is_on;
     let mut state = board.state();
-    let is_impossible = board.sheet.drawing.violation().is_some();
+    let is_impossible = board.contents.drawing.violation().is_some();
     // An assumed high watermark would give a class its answer, and means nothing in a state that cannot happen.
     if is_impossible || (is_presented && !board.tour.open.contains(&Question::Committed)) {
-        state.high_watermark = board.sheet.drawing.high_watermark;
+        state.high_watermark = board.contents.drawing.high_watermark;
     }
     let editor = Some(Editor { link, cursor: board.pen.cursor(&state), is_presented });
     Figure { marked: &marked_cells(board), editor, ..Figure::of(&state, model.lang) }.view()
@@ -162,7 +162,7 @@ pub(super) fn marked_cells(board: &Whiteboard) -> Vec<Cell> {
         && board.tour.open.contains(&Question::Followers)
     {
         for repair in &answers.continuation.repairs {
-            let end = board.sheet.drawing.rows[repair.row].end();
+            let end = board.contents.drawing.rows[repair.row].end();
             let cut = repair.cuts.last().copied().unwrap_or(end);
             cells.extend((cut..end).map(|offset| Cell { row: repair.row, offset }));
         }

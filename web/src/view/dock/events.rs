@@ -13,17 +13,17 @@ use crate::run::session::Session;
 use crate::view::props::Dispatcher;
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 use std::ops::Range;
 use yew::prelude::*;
 
 /// The lanes that can be toggled, in button order. `None` represents notes without a lane.
-pub(super) const LANES: [Option<Lane>; 6] = [
-    Some(Lane::Elections),
-    Some(Lane::Isr),
-    Some(Lane::Commits),
-    Some(Lane::Clients),
-    Some(Lane::Faults),
+pub(super) const LANES: [Option<NoteLane>; 6] = [
+    Some(NoteLane::Elections),
+    Some(NoteLane::Isr),
+    Some(NoteLane::Commits),
+    Some(NoteLane::Clients),
+    Some(NoteLane::Faults),
     None,
 ];
 
@@ -180,7 +180,7 @@ fn go(row: Row) -> TimeMsg {
 }
 
 /// A row's node, sentence and lane, and whether it is notable.
-fn describe(words: &Words<'_>, session: &Session, row: Row) -> (String, String, Option<Lane>, bool) {
+fn describe(words: &Words<'_>, session: &Session, row: Row) -> (String, String, Option<NoteLane>, bool) {
     let history = session.history();
     let noted = row.note.and_then(|number| history.notes(number..number + 1).next());
     match (noted, history.step_log(row.event)) {

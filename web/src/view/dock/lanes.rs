@@ -8,7 +8,7 @@ use crate::platform::paper::{LocalPoint, Paper};
 use crate::run::marks::{LANES, Scale, lane_name};
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 
 /// The lanes at the current scale.
 #[derive(Debug, Default)]
@@ -70,17 +70,17 @@ impl Figure for Lanes {
 }
 
 /// The colour of a lane's notable marks.
-const fn ink_of(lane: Lane) -> &'static str {
+const fn ink_of(lane: NoteLane) -> &'static str {
     match lane {
-        Lane::Elections => "--lead",
-        Lane::Isr => "--ok",
-        Lane::Commits | Lane::Clients => "--ink-2",
-        Lane::Faults => "--bad",
+        NoteLane::Elections => "--lead",
+        NoteLane::Isr => "--ok",
+        NoteLane::Commits | NoteLane::Clients => "--ink-2",
+        NoteLane::Faults => "--bad",
     }
 }
 
 /// The sentence for an event's note in this lane, preferring a notable one.
-fn description(model: &Model, event: StepId, lane: Lane) -> String {
+fn description(model: &Model, event: StepId, lane: NoteLane) -> String {
     let history = model.session.history();
     let node = history.step_log(event).and_then(|log| log.node);
     let notes = || history.notes_of(event).filter(|note| explain::lane(note) == Some(lane));

@@ -10,7 +10,7 @@ use kraftscope_core::check::{INVARIANTS, State};
 use kraftscope_core::history::{BranchInfo, Intervention};
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use std::rc::Rc;
@@ -75,7 +75,7 @@ pub struct EventsView {
     /// The rows that match the filter.
     pub rows: Same<Vec<Row>>,
     /// The visible lanes. `None` represents notes without a lane.
-    pub lanes: Vec<Option<Lane>>,
+    pub lanes: Vec<Option<NoteLane>>,
     /// The search text.
     pub query: String,
     /// The node filter.

@@ -2,7 +2,7 @@
 //! scale, so a run of 100,000 events costs nothing while paused and little while growing. Also does hit testing.
 
 use crate::run::marks::{Column, LANES, Mark, Marks, Scale, extend_columns};
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 
 /// The hit radius for marks, in pixels.
 const REACH: f64 = 5.0;
@@ -51,7 +51,7 @@ pub(super) struct Hit {
 }
 
 /// The lane's mark at this pixel.
-pub(super) fn hit(marks: &Marks, lane: Lane, scale: &Scale, x: f64) -> Option<Hit> {
+pub(super) fn hit(marks: &Marks, lane: NoteLane, scale: &Scale, x: f64) -> Option<Hit> {
     let all = marks.lane(lane);
     let left = scale.time((x - REACH).max(0.0));
     let right = scale.time((x + REACH).min(scale.width));
@@ -114,9 +114,9 @@ mod tests {
     fn the_pointer_prefers_a_notable_mark_to_a_nearer_routine_mark() {
         let (_, marks) = run(3000);
         let scale = Scale::new(Time(0), Time(60_000_000_000), 10.0);
-        let found = hit(&marks, Lane::Elections, &scale, 0.0).expect("elections happened");
+        let found = hit(&marks, NoteLane::Elections, &scale, 0.0).expect("elections happened");
         assert!(found.mark.notable);
-        assert_eq!(found.others as usize, marks.lane(Lane::Elections).len() - 1);
-        assert_eq!(hit(&marks, Lane::Elections, &scale, 9.0), None);
+        assert_eq!(found.others as usize, marks.lane(NoteLane::Elections).len() - 1);
+        assert_eq!(hit(&marks, NoteLane::Elections, &scale, 9.0), None);
     }
 }

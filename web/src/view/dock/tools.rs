@@ -10,7 +10,7 @@ use crate::run::marks::{Scale, lane_name};
 use crate::view::props::Dispatcher;
 use kraftscope_core::history::BranchInfo;
 use kraftscope_core::id::{NodeId, TopicPartition};
-use kraftscope_core::note::Lane;
+use kraftscope_core::note::NoteLane;
 use kraftscope_core::time::Time;
 use yew::prelude::*;
 
@@ -131,7 +131,7 @@ fn filter(lang: Lang, state: &EventsView, send: &Dispatcher) -> Html {
     }
 }
 
-fn lane_button(lang: Lang, lane: Option<Lane>, state: &EventsView, send: &Dispatcher) -> Html {
+fn lane_button(lang: Lang, lane: Option<NoteLane>, state: &EventsView, send: &Dispatcher) -> Html {
     let name = lane.map_or("other", lane_name);
     let shown = state.lanes.contains(&lane);
     html! {

@@ -57,7 +57,7 @@ fn locate(frame: &mut Frame, history: &mut History) -> Result<(), String> {
     }
     for moment in moments.into_iter().chain([&mut frame.at]) {
         *moment = moment.seek(history);
-        if moment.0 >= MAX_EVENTS || moment.1 > MAX_MICROS {
+        if moment.event >= MAX_EVENTS || moment.micros > MAX_MICROS {
             return Err(too_long());
         }
     }
@@ -70,9 +70,13 @@ fn locate(frame: &mut Frame, history: &mut History) -> Result<(), String> {
 }
 
 fn is_drawable(timeline: &Timeline) -> bool {
-    let marks =
-        timeline.lanes.iter().flat_map(|lane| &lane.header).flat_map(|(_, marks)| marks).map(|(at, _)| *at);
-    let segments = timeline.lanes.iter().flat_map(|lane| &lane.segments).map(|(length, ..)| *length);
+    let marks = timeline
+        .lanes
+        .iter()
+        .flat_map(|lane| &lane.header)
+        .flat_map(|header| &header.marks)
+        .map(|mark| mark.at);
+    let segments = timeline.lanes.iter().flat_map(|lane| &lane.segments).map(|it| it.length);
     marks.chain(segments).fold(timeline.axis, u64::saturating_add) <= MAX_MICROS
 }
 

@@ -4,7 +4,9 @@ use crate::draft::recording::{Recording, too_long};
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Stretch, Subject};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::time::{Span, Time};
-use kraftscope_messages::demonstration::{BeatSearch, Demonstration, Frame, View};
+use kraftscope_messages::demonstration::{
+    ActionRange, BeatSearch, CaptionPhrase, Demonstration, Frame, View,
+};
 use kraftscope_tutorials::drawing::{SCENE, start_of};
 use kraftscope_words::Lang;
 use kraftscope_words::outcome::{self, Run};
@@ -35,7 +37,7 @@ pub(crate) fn of_run(run: &str, title: &str, scene: &str, lang: Lang) -> Result<
     let scene = if scene == "cluster" && is_drawn { SCENE } else { scene };
     let subject = Subject::parse(scene.lines().next().unwrap_or_default(), &topics)?;
     let still = |at: Position, text: &str| Frame {
-        phrases: vec![(text.to_owned(), false, None)],
+        phrases: vec![CaptionPhrase::plain(text.to_owned())],
         ..blank_frame(history, subject, at)
     };
     let mut frames = vec![still(first, title)];
@@ -58,7 +60,7 @@ fn blank_frame(history: &History, subject: Subject, at: Position) -> Frame {
     let next = actions.iter().find(|done| done.event > at.event);
     let count = actions.partition_point(|done| next.is_none_or(|next| done.time <= next.time));
     let view = View { scene: subject.show(&history.names()), ..View::default() };
-    Frame { at: at.into(), view, key_actions: Some((0, count)), ..Frame::default() }
+    Frame { at: at.into(), view, key_actions: Some(ActionRange { first: 0, end: count }), ..Frame::default() }
 }
 
 fn next_frame(
@@ -76,7 +78,11 @@ fn next_frame(
     let Progress::Found(beat, _) = search.advance(history, u64::MAX) else { return None };
     let caption = kraftscope_scenes::caption(words, subject, &[], history.genesis().settings.rule, &beat);
     for phrase in caption.phrases {
-        frame.phrases.push((phrase.text, phrase.strong, phrase.node.map(|node| node.to_string())));
+        frame.phrases.push(CaptionPhrase {
+            text: phrase.text,
+            is_strong: phrase.strong,
+            node: phrase.node.map(|node| node.to_string()),
+        });
     }
     frame.reason = caption.why;
     frame.at = beat.to.into();

@@ -4,7 +4,7 @@
 
 use super::recording::fence;
 use kraftscope_tutorials::{Block, Lesson, Run, drawing};
-use kraftscope_whiteboard::{Drawing, Kind, Outcome};
+use kraftscope_whiteboard::{Drawing, Kind, SettledRun};
 use kraftscope_words::{Lang, t, tr};
 
 /// The lesson as an author would write it, without histories.
@@ -48,7 +48,7 @@ pub(crate) fn notes(lesson: &str) -> Vec<Block> {
 }
 
 /// A card's script and its conclusion.
-fn ending(outcome: &Outcome, lang: Lang) -> [String; 2] {
+fn ending(outcome: &SettledRun, lang: Lang) -> [String; 2] {
     let state = &outcome.state;
     let conclusion = if state.leader.is_some_and(|leader| !state.rows[leader].down) {
         let figures = ["leader", "epoch", "hw"].map(|name| (name, format!("{{{name} orders-0}}")));

@@ -28,7 +28,7 @@ pub(crate) fn Make(props: &MakeProps) -> Html {
     let reached = use_memo((), |()| {
         let store = send.store();
         let model = store.model();
-        let all = model.session.reached_since();
+        let all = crate::activities::challenge::authoring::reached_since(&model.session);
         model.words(|words| {
             all.into_iter().map(|text| (capital(&goal::condition(words, &text)), text)).collect::<Vec<_>>()
         })

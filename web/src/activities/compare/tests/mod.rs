@@ -2,6 +2,7 @@ mod results;
 
 use super::setup::{SETTINGS, two_values};
 use super::*;
+use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::activities::present::plan::PlanMsg;

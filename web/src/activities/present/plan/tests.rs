@@ -1,4 +1,5 @@
 use super::*;
+use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::open::OpenMsg;
 use crate::address::{Address, Page};

@@ -2,13 +2,14 @@ mod titles;
 mod truth;
 
 use super::*;
+use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::visit::Visit;
-use crate::i18n::outcome::Sheet;
+use crate::i18n::outcome::RunReport;
 use crate::input::menu;
 use crate::model::TimeMsg;
-use crate::model::navigation::steady_genesis;
+use crate::model::testing::steady_genesis;
 use crate::run::report::Form;
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::account::HarmKind;
@@ -108,7 +109,7 @@ fn outcome(model: &mut Model) -> String {
     model.send(PageMsg::Return);
     let names = Vec::from_iter(report.runs.iter().map(|run| run.name.as_str()));
     let mut parts = vec![report.verdict.clone(), report.reason.clone(), format!("[{}]", names.join(" / "))];
-    let lost = |sheet: &Sheet| {
+    let lost = |sheet: &RunReport| {
         sheet.harms.iter().find(|it| it.kind == HarmKind::Lost).map_or(0, |it| it.count).to_string()
     };
     parts.push(format!(

@@ -4,8 +4,10 @@ mod timing;
 mod versions;
 
 use super::*;
+use crate::activities::States;
 use crate::activities::consequence::ConsequenceState;
 use crate::activities::lesson::stops::{self, Stop};
+use crate::activities::open::Open;
 use crate::model::RunMsg;
 use crate::screens::test_page::TestPage;
 use kraftscope_tutorials::plan::MAX_STEP_MINUTES;

@@ -1,0 +1,135 @@
+//! What the model knows about an activity. It never knows which one is open.
+
+use super::{Hooks, Permissions};
+use crate::address::Place;
+use crate::i18n::caption::Caption;
+use crate::model::Model;
+use crate::model::experiment::Scope;
+use crate::model::navigation::Section;
+use kraftscope_core::beats::Beat;
+use kraftscope_core::id::NodeId;
+use kraftscope_tutorials::{Goal, Lesson, Sign, Syllabus};
+use std::any::Any;
+use std::fmt::Debug;
+use std::rc::Rc;
+
+/// The properties that an activity adds to `kraftscope.at()`.
+pub type Status = Vec<(&'static str, serde_json::Value)>;
+
+/// The state of something that the user does on the stage. The defaults describe the sandbox.
+pub trait Activity: Any + Debug {
+    /// What the user may do now.
+    fn permissions(&self, model: &Model) -> Permissions<'_> {
+        Permissions::usual(model)
+    }
+
+    /// How the page shows it.
+    fn profile(&self) -> Profile<'_> {
+        Profile::default()
+    }
+
+    /// The steps of the player that it replaces.
+    fn hooks(&self) -> Hooks {
+        Hooks::USUAL
+    }
+
+    /// The kind of experiment that the user can make in it now. Without one, playback has no stops.
+    fn scope(&self) -> Option<Scope> {
+        (self.profile().rank == Rank::Own).then_some(Scope::Free)
+    }
+
+    /// Its address, unless only its run identifies it.
+    fn place(&self, _: &Model) -> Option<Place> {
+        None
+    }
+
+    /// What it needs to resume after a reload, in addition to its run.
+    fn bookmark(&self, _: &Model) -> Option<String> {
+        None
+    }
+
+    /// What it tells programs about the user's progress.
+    fn status(&self) -> Status {
+        Status::new()
+    }
+
+    /// Rewords the caption of a beat.
+    fn caption(&self, _: &Model, _: &Beat, usual: Caption) -> Caption {
+        usual
+    }
+}
+
+impl dyn Activity {
+    /// The state, if it has this type.
+    pub fn get<A: Activity>(&self) -> Option<&A> {
+        (self as &dyn Any).downcast_ref()
+    }
+
+    pub fn get_mut<A: Activity>(&mut self) -> Option<&mut A> {
+        (self as &mut dyn Any).downcast_mut()
+    }
+}
+
+/// An activity's place in the stack.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Rank {
+    /// The user's own run, at the bottom.
+    #[default]
+    Own,
+    /// Has a prepared run. It replaces any other guided activity, with everything above that.
+    Guided,
+    /// Shows variants of a run. It replaces a comparison or an excursion at the top.
+    Comparison,
+    /// Replaces nothing, and returns to the activity beneath it.
+    Excursion,
+}
+
+/// How the page shows an activity.
+#[derive(Debug, Default)]
+pub struct Profile<'a> {
+    /// Its place in the stack.
+    pub rank: Rank,
+    /// The section that the header marks for a prepared run.
+    pub section: Option<Section>,
+    /// The key of the left panel's button, if that panel describes the activity.
+    pub sidebar: Option<&'static str>,
+    /// Its own text explains the picture, so the page adds none and hides the sandbox's tools.
+    pub is_narrated: bool,
+    /// Its run is one user's work on a task: a backup includes it, and an audience is invited to the task instead.
+    pub is_attempt: bool,
+    /// It prescribes the mode and the release, so the toolbar has no menu for them.
+    pub has_fixed_mode: bool,
+    /// Real clients are connected to its cluster.
+    pub is_live: bool,
+    /// The header shows the clock, because there is no playback bar.
+    pub has_header_clock: bool,
+    /// The clock shows the time of day.
+    pub has_time_of_day: bool,
+    /// The text that titles the page and can be exported, and the 0-based card that is shown.
+    pub card: Option<(&'a Lesson, usize)>,
+    /// The goal whose actions menus list first.
+    pub goal: Option<&'a Goal>,
+    /// The indicators that the scene hides.
+    pub hidden: Option<&'a Rc<Vec<Sign>>>,
+    /// The keys of its records have no meaning, so the scene omits them.
+    pub hides_keys: bool,
+    /// This card or a later one has an unanswered question, which a count of lost records could give away.
+    pub has_open_question: bool,
+    /// The words that the user has been taught.
+    pub syllabus: Option<&'a Rc<Syllabus>>,
+    /// The names that clients have instead of their numbers.
+    pub applications: &'a [(NodeId, String)],
+}
+
+impl Profile<'_> {
+    /// A guided activity in this section.
+    pub fn guided(section: Section) -> Self {
+        Profile { rank: Rank::Guided, section: Some(section), ..Profile::default() }
+    }
+}
+
+/// Free play on the user's own run.
+#[derive(Debug)]
+pub struct Sandbox;
+
+impl Activity for Sandbox {}

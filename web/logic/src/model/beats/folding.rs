@@ -1,0 +1,80 @@
+//! Which beats are played, and which are folded into the time between them.
+
+use crate::model::Model;
+use crate::model::experiment::{self, Scope};
+use kraftscope_core::account::{self, HORIZON};
+use kraftscope_core::beats::{self, Finder, Stretch};
+use kraftscope_core::time::Span;
+use kraftscope_core::view::PartitionView;
+
+/// How long after a repair a replica is expected back in the ISR.
+const CATCH_UP_SPAN: Span = Span::secs(5);
+
+impl Model {
+    /// Only free play stops for a follower's high watermark. A prepared run or an experiment has another point to make.
+    pub fn beat_finder(&self) -> Finder {
+        let mut finder = Finder::new(self.subject());
+        if !self.welcome && self.playback.end().is_none() && self.activity.scope().is_some() {
+            finder = finder.with_late_messages();
+        }
+        if let Some(records) = self.session.key_records() {
+            finder = finder.with_key_records(records);
+        }
+        if experiment::scope(self) == Some(Scope::Free) {
+            finder = finder.without_repeats();
+        }
+        if self.welcome {
+            finder = finder.without_attempts();
+        }
+        if self.is_in_long_wait() {
+            finder = finder.with_idle_span(HORIZON);
+        }
+        let is_prepared = self.welcome || self.is_guided() || self.is_comparing() || self.followed.is_some();
+        if is_prepared || experiment::awaits_result(self) {
+            finder
+        } else {
+            finder.with_follower_watermarks()
+        }
+    }
+
+    /// A script is narrated without its workload. A live cluster has no known future.
+    pub fn stretch(&self) -> Stretch {
+        let end = self.playback.end().or(self.session.is_fed().then(|| self.session.end()));
+        let is_script = self.playback.end().is_some() && self.followed.is_none();
+        Stretch {
+            until: end.map(|event| self.position_of(event)),
+            workload: !is_script && !self.is_catching_up() && !experiment::folds_workload(self),
+        }
+    }
+
+    /// Whether a replica is about to rejoin an ISR, which the backlog of records would bury under dozens of beats.
+    fn is_catching_up(&self) -> bool {
+        let latest = self.session.interventions().iter().rfind(|done| done.event <= self.session.event());
+        let has_healed = latest.is_some_and(|done| {
+            account::is_repair(done.action) && self.session.now() < done.time + CATCH_UP_SPAN
+        });
+        let is_short = |row: &PartitionView| (1..row.replicas.len()).contains(&row.isr.len());
+        has_healed && self.followed.is_none() && self.session.view().partitions.iter().any(is_short)
+    }
+
+    /// Whether the result still needs time after two waits, or after one that has shown a delayed message.
+    fn is_in_long_wait(&self) -> bool {
+        if experiment::scope(self) != Some(Scope::Free) || !experiment::awaits_result(self) {
+            return false;
+        }
+        let waits = self.reel.played().take_while(|beat| beat.is_lapse()).count();
+        waits >= if self.delayed_message().is_some() { 1 } else { 2 }
+            && experiment::unreported_start(self)
+                .is_some_and(|start| !beats::has_settled(self.session.history(), start))
+    }
+
+    /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes.
+    pub(in crate::model) fn find_key_records(&mut self) {
+        let is_scripted = self.is_guided()
+            && self.excursion.is_none()
+            && !matches!(experiment::scope(self), Some(Scope::Challenge(_) | Scope::Solved));
+        if !self.welcome && !self.is_comparing() && !is_scripted {
+            self.session.find_key_records();
+        }
+    }
+}

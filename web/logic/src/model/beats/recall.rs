@@ -1,0 +1,146 @@
+//! Shows the beat at the cursor again after a reload, a link or a change of scene.
+
+use super::SLICES_AT_ONCE;
+use crate::model::Model;
+use crate::model::experiment;
+use crate::run::playback::Report;
+use crate::run::reel::{Latest, Recall, SLICES, Shot};
+use crate::run::sending::is_steady;
+use kraftscope_core::beats::{Position, Stretch, Subject};
+
+/// About a minute of a small cluster, which can be searched within one frame or two.
+const MAX_FOLDED_EVENTS: u64 = 8000;
+
+impl Model {
+    /// Shows another scene at the user's request. If a beat was paused, that scene's latest beat takes its place.
+    pub(in crate::model) fn switch_scene(&mut self, subject: Subject) {
+        if subject == self.subject() {
+            return;
+        }
+        let has_beat = self.reel.shot().is_some() || self.reel.recall.is_some();
+        if has_beat && self.playback.is_stepping() {
+            self.finish_beat();
+        }
+        self.show_scene(subject);
+        if has_beat {
+            self.recall_beat(false);
+        }
+    }
+
+    /// Shows the scene of a run that was opened, and the beat that ends at its cursor, as soon as the run has loaded. An
+    /// unknown scene is ignored, because a link can be cut off within its name.
+    pub fn restore_view(&mut self, scene: Option<&str>) {
+        if let Some(scene) = scene {
+            let _ = self.show_named_scene(scene);
+        }
+        self.reel.is_recall_due = self.job.is_some();
+        self.recall_beat(true);
+    }
+
+    /// Starts the search for the latest beat, which with `is_exact` must end at the cursor. In a small cluster it usually
+    /// ends at once.
+    pub fn recall_beat(&mut self, is_exact: bool) {
+        (self.activity.hooks().recall)(self, is_exact);
+    }
+
+    fn new_recall(&self, stretch: Stretch) -> Recall {
+        let session = &self.session;
+        let floor = self.permissions().floor.filter(|start| *start <= self.position());
+        let cursor = Position { event: session.event(), time: self.player.time().max(session.now()) };
+        Recall::new(
+            self.beat_finder(),
+            stretch,
+            floor.max(session.prepared_start()).unwrap_or_default(),
+            cursor,
+        )
+    }
+
+    /// Whether a still picture lacks the beat for its caption.
+    pub fn lacks_latest_beat(&self) -> bool {
+        let is_busy = self.is_moving() || self.job.is_some() || self.reel.recall.is_some();
+        let is_known = self.reel.shot().is_some() || matches!(self.reel.latest, Latest::Found(_));
+        !is_busy && !is_known && self.page.is_none() && !self.shows_events() && !self.profile().is_narrated
+    }
+
+    /// Searches for that beat while `has_time` allows. Returns whether the search has just ended.
+    pub(in crate::model) fn find_latest_beat(&mut self, has_time: impl Fn() -> bool) -> bool {
+        if !self.lacks_latest_beat() {
+            return false;
+        }
+        let mut recall = match std::mem::take(&mut self.reel.latest) {
+            Latest::Searching(recall) => recall,
+            Latest::Unknown | Latest::Found(_) => self.new_recall(self.stretch()),
+        };
+        while !recall.advance(self.session.history(), (self.session.slice_events() / SLICES).max(1)) {
+            if !has_time() {
+                self.reel.latest = Latest::Searching(recall);
+                return false;
+            }
+        }
+        self.reel.latest = Latest::Found(recall.into_shot(&self.session).map(|shot| shot.beat));
+        self.playback.report(Report::Jumped);
+        true
+    }
+
+    pub fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
+        self.find_key_records();
+        // The beats before a result are folded, and those after it are not.
+        let workload = stretch.workload && !experiment::is_between_beats(self);
+        self.reel.recall = Some(self.new_recall(Stretch { workload, ..stretch }));
+        self.reel.is_recall_exact = is_exact;
+        let mut slices = if self.session.is_large() { 0..0 } else { 0..SLICES_AT_ONCE };
+        self.continue_recall(|| slices.next().is_some());
+    }
+
+    /// Continues the search while `has_time` allows. Returns whether it has just ended.
+    pub(in crate::model) fn continue_recall(&mut self, mut has_time: impl FnMut() -> bool) -> bool {
+        let Some(mut recall) = self.reel.recall.take() else { return false };
+        // Playback finds its own beats.
+        if !self.playback.is_still() || self.job.is_some() {
+            return false;
+        }
+        let events = (self.session.slice_events() / SLICES).max(1);
+        while !recall.advance(self.session.history(), events) {
+            if !has_time() {
+                self.reel.recall = Some(recall);
+                return false;
+            }
+        }
+        let is_exact = self.reel.is_recall_exact;
+        if is_exact
+            && !recall.is_exact()
+            && let Some(folded) = self.folded_recall()
+        {
+            recall = folded;
+        }
+        let shot = recall.into_shot(&self.session);
+        (self.activity.hooks().show_recalled)(self, shot, is_exact);
+        if is_exact && let Some(shot) = self.reel.shot() {
+            // A run's text lacks the time that playback has added since its last event.
+            self.player.jump(shot.beat.to.time.max(self.session.now()));
+        }
+        true
+    }
+
+    /// The beat at which a link was made during an experiment, whose steady workload was folded.
+    fn folded_recall(&self) -> Option<Recall> {
+        self.session.key_records()?;
+        let action =
+            self.session.shown_interventions().iter().rfind(|done| done.event <= self.session.event())?;
+        if !is_steady(&self.session.view()) || self.session.event().0 - action.event.0 > MAX_FOLDED_EVENTS {
+            return None;
+        }
+        let start = Position { event: action.event, time: action.time };
+        let mut recall = Recall::new(self.beat_finder(), Stretch::default(), start, self.position());
+        while !recall.advance(self.session.history(), MAX_FOLDED_EVENTS) {}
+        recall.is_exact().then_some(recall)
+    }
+
+    pub fn show_recalled(&mut self, shot: Option<Shot>, is_exact: bool) {
+        if let Some(shot) = shot
+            && (!is_exact || shot.beat.to.event == self.session.event())
+        {
+            self.reel.show_past(&mut self.playback, shot);
+        }
+    }
+}

@@ -1,0 +1,280 @@
+//! Long-running work, spread over frames: replaying a run from its text, applying a plan to another cluster, waiting
+//! for a condition, or preparing the variants of a comparison.
+//!
+//! A progress indicator is shown, and the job can be stopped. While it runs, nothing else may move the cursor or act on
+//! the cluster, and the view stays behind the cursor until [`Model::catch_up`] is called.
+
+use super::mode::Conversion;
+use super::viewpoint::{Lookahead, ViewpointMsg};
+use super::{Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
+use crate::i18n::Lang;
+use crate::run::session::{Plan, Session};
+use kraftscope_core::history::ScriptRunner;
+use kraftscope_core::mode::Mode;
+use kraftscope_core::time::Time;
+use std::ops::Range;
+use std::rc::Rc;
+
+/// The number of slices that run synchronously before a job continues across frames: about a tenth of a second.
+pub const SYNC_SLICES: u32 = 10;
+
+/// The job in progress.
+#[derive(Debug)]
+pub enum Job {
+    /// Replaying a run from its text.
+    Read(Box<ScriptRunner>, String),
+    /// Executing a scenario line that advances time.
+    Line(Box<ScriptRunner>, String),
+    /// Applying another run's actions to this run.
+    Follow(Plan, PlanReport),
+    /// Running until the condition holds. The range leads from the number of events so far to their limit.
+    Wait(String, Range<u64>),
+    /// Preparing the variants of a comparison, with the progress in percent.
+    Stage(u32),
+    /// Looking for the moment when a node corrects a belief.
+    FindOut(Box<Lookahead>),
+}
+
+/// What to report after a plan has been applied.
+#[derive(Debug)]
+pub enum PlanReport {
+    /// The number of actions that were impossible.
+    Count,
+    /// The actions that did not apply in this mode. Also carries the original cluster.
+    Mode(Mode, Rc<Conversion>, bool),
+}
+
+/// The progress of a job.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Progress {
+    /// The translation key of the progress message.
+    pub key: &'static str,
+    /// The values for the message's placeholders.
+    pub args: Vec<(&'static str, String)>,
+    /// The progress in percent, if known.
+    pub percent: Option<u32>,
+}
+
+impl Model {
+    /// Creates a model from scenario text. A long run continues loading as a job.
+    ///
+    /// # Errors
+    /// Returns a message if the text is invalid.
+    pub fn reading(text: String, lang: Lang, theme: Theme) -> Result<Model, String> {
+        let (mut session, mut reading) = Session::begin(&text)?;
+        let mut done = false;
+        for _ in 0..SYNC_SLICES {
+            let slice_events = session.slice_events();
+            done = session.continue_reading(&mut reading, slice_events)?;
+            if done {
+                break;
+            }
+        }
+        session.arrive();
+        let mut model = Model::new(session, lang, theme);
+        if done {
+            model.session.adopt();
+            model.show_drawn_logs();
+            model.report_unplayed();
+        } else {
+            model.job = Some(Job::Read(Box::new(reading), text));
+        }
+        Ok(model)
+    }
+
+    /// Starts a job.
+    pub fn begin_job(&mut self, job: Job) {
+        self.playback.pause();
+        self.job = Some(job);
+        for _ in 0..self.sync_slices {
+            if !self.go_on() {
+                break;
+            }
+        }
+        self.arrive();
+    }
+
+    /// Continues the current job while `has_time` returns true. Returns whether there was anything to do.
+    pub fn work(&mut self, has_time: impl Fn() -> bool) -> bool {
+        if self.job.is_none() {
+            if self.session.is_far_behind() {
+                self.pass(0.0, has_time);
+                return true;
+            }
+            return self.continue_recall(&has_time) | self.trace(&has_time);
+        }
+        let is_recall_due = self.reel.is_recall_due;
+        while self.go_on() && has_time() {}
+        if self.job.is_some() {
+            self.session.extend_marks();
+        } else {
+            self.arrive();
+        }
+        if is_recall_due {
+            self.restore_view(None);
+        }
+        self.open_wanted_explanation();
+        true
+    }
+
+    /// Updates the view to the point that the job has reached.
+    pub fn catch_up(&mut self) {
+        if self.job.is_some() {
+            self.arrive();
+        }
+    }
+
+    /// Updates the view and the clock.
+    fn arrive(&mut self) {
+        self.session.arrive();
+        self.player.jump(self.session.now());
+    }
+
+    /// Runs one slice of the job. Returns whether work remains.
+    fn go_on(&mut self) -> bool {
+        let slice_events = self.session.slice_events();
+        if self.is_job_waiting_for_checks() {
+            self.session.continue_checks(slice_events);
+            return true;
+        }
+        match self.job.take() {
+            None => {}
+            Some(Job::Read(mut reading, text)) => {
+                match self.session.continue_reading(&mut reading, slice_events) {
+                    Ok(false) => self.job = Some(Job::Read(reading, text)),
+                    Ok(true) => (self.activity.hooks().on_loaded)(self, true),
+                    Err(what) => {
+                        (self.activity.hooks().on_loaded)(self, false);
+                        let _ = self.not_loaded(what);
+                    }
+                }
+            }
+            Some(Job::Line(mut reading, line)) => {
+                match self.session.continue_reading(&mut reading, slice_events) {
+                    Ok(false) => self.job = Some(Job::Line(reading, line)),
+                    Ok(true) => {
+                        self.follow();
+                        self.notify(Notice::good("notice.line.done", vec![("line", line)]));
+                    }
+                    Err(what) => {
+                        self.follow();
+                        self.notify(Notice::refusal(format!("'{line}': {what}")));
+                    }
+                }
+            }
+            Some(Job::Follow(mut plan, then)) => {
+                if self.session.follow_plan(&mut plan, slice_events) {
+                    self.followed(plan.impossible, then);
+                } else {
+                    self.job = Some(Job::Follow(plan, then));
+                }
+            }
+            Some(Job::Wait(condition, left)) => self.continue_wait(condition, left, slice_events),
+            Some(Job::FindOut(search)) => self.continue_lookahead(search, slice_events),
+            Some(Job::Stage(_)) => {
+                self.job = (self.activity.hooks().stage)(self, slice_events).map(Job::Stage)
+            }
+        }
+        self.job.is_some()
+    }
+
+    pub(super) fn on_loaded(&mut self, is_loaded: bool) {
+        if !is_loaded {
+            return self.show_previous();
+        }
+        self.session.adopt();
+        self.follow();
+        if self.show_drawn_logs() {
+            self.notice = None;
+        } else {
+            self.notify(Notice::good("notice.loaded", Vec::new()).with_way_back());
+        }
+        self.report_unplayed();
+    }
+
+    fn continue_wait(&mut self, condition: String, events: Range<u64>, slice_events: u64) {
+        let left = events.end - events.start;
+        match self.session.until(&condition, slice_events.min(left)) {
+            Ok(true) => self.waited(&condition, true, events.end),
+            Ok(false) if left > slice_events && self.session.next_due().is_some() => {
+                self.job = Some(Job::Wait(condition, events.start + slice_events..events.end));
+            }
+            Ok(false) => self.waited(&condition, false, events.end),
+            Err(error) => self.notify(Notice::refusal(error)),
+        }
+    }
+
+    /// Whether this message must wait until the job is done.
+    pub(super) fn is_blocked_by_job(&self, msg: &Msg) -> bool {
+        self.job.is_some()
+            && match msg {
+                Msg::Activity(msg) => msg.waits_for_job(self),
+                Msg::Time(msg) => !matches!(
+                    msg,
+                    TimeMsg::Pause
+                        | TimeMsg::SetPace(_)
+                        | TimeMsg::SetStep(_)
+                        | TimeMsg::Faster
+                        | TimeMsg::Slower
+                ),
+                Msg::Viewpoint(msg) => !matches!(msg, ViewpointMsg::Set(_)),
+                Msg::Run(msg) => !matches!(msg, RunMsg::Stop | RunMsg::Share | RunMsg::Export),
+                Msg::Act(_) | Msg::Sequence(_) => true,
+                Msg::Why(msg) => !matches!(msg, super::WhyMsg::Open(_)),
+                Msg::Present(msg) => matches!(msg, PresentMsg::Advance(_) | PresentMsg::Back(_)),
+                Msg::Page(PageMsg::Home) => !self.permissions().abandon_job,
+                Msg::Page(PageMsg::Sandbox) => self.is_guided() && !self.permissions().abandon_job,
+                Msg::Page(_) | Msg::Text(_) | Msg::Link(_) => false,
+            }
+    }
+
+    /// Stops the current job, and offers to continue it where that is possible.
+    pub(super) fn stop_job(&mut self) -> Vec<Effect> {
+        let at = vec![("now", self.session.now().to_string())];
+        match self.job.take() {
+            None | Some(Job::Stage(_)) => return Vec::new(),
+            Some(Job::Read(_, text)) => {
+                self.notify(
+                    Notice::good("notice.stopped", at).with_button("notice.stopped.on", RunMsg::Load(text)),
+                );
+            }
+            Some(Job::Line(..) | Job::FindOut(_)) => self.notify(Notice::good("notice.stopped", at)),
+            Some(Job::Follow(..)) => self.show_previous(),
+            Some(Job::Wait(condition, _)) => {
+                self.notify(
+                    Notice::good("notice.stopped", at)
+                        .with_button("notice.stopped.on", TimeMsg::Until(condition)),
+                );
+            }
+        }
+        self.follow();
+        vec![Effect::Save]
+    }
+
+    /// The progress of the current job.
+    pub fn progress(&self) -> Option<Progress> {
+        let now = self.session.now();
+        let share = |end: Time| (end > Time::ZERO).then(|| (now.0 * 100 / end.0).min(100) as u32);
+        let args = |end: Time| vec![("now", now.to_string()), ("end", end.to_string())];
+        Some(match self.job.as_ref()? {
+            _ if self.is_job_waiting_for_checks() => {
+                Progress { key: "busy.check", args: Vec::new(), percent: self.session.checked_percent() }
+            }
+            Job::Read(reading, _) if reading.end() > Time::ZERO => {
+                Progress { key: "busy.read", args: args(reading.end()), percent: share(reading.end()) }
+            }
+            Job::Read(..) | Job::Line(..) => Progress { key: "busy.script", args: args(now), percent: None },
+            Job::Follow(plan, _) => {
+                Progress { key: "busy.follow", args: args(plan.until), percent: share(plan.until) }
+            }
+            Job::FindOut(search) => {
+                Progress { key: "belief.busy", args: vec![("now", search.now().to_string())], percent: None }
+            }
+            Job::Wait(condition, _) => {
+                let args = vec![("now", now.to_string()), ("condition", condition.clone())];
+                Progress { key: "busy.wait", args, percent: None }
+            }
+            Job::Stage(percent) => Progress { key: "busy.stage", args: Vec::new(), percent: Some(*percent) },
+        })
+    }
+}

@@ -1,0 +1,371 @@
+//! Loads and replaces the run: the default cluster, a link or a file, or a different configuration, release or seed.
+
+use super::job::{Job, PlanReport};
+use super::mode::genesis_in;
+use super::navigation::sandbox_genesis;
+use super::restart::Restart;
+use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
+use crate::address::Place;
+use crate::model::experiment;
+use crate::run::session::Session;
+use kraftscope_core::beats::Subject;
+use kraftscope_core::compare::Inapplicable;
+use kraftscope_core::config::{Racks, Settings};
+use kraftscope_core::history::Gap;
+use kraftscope_core::id::StepId;
+use kraftscope_core::mode::Mode;
+use kraftscope_core::release::{Release, StandIn};
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::time::Span;
+use kraftscope_core::view::{Health, PartitionView};
+
+/// Messages for the run as a whole.
+#[derive(Clone, Debug, PartialEq)]
+pub enum RunMsg {
+    /// Load a run from this scenario text.
+    Load(String),
+    /// A link or file contained an invalid run, for this reason.
+    Refused(String),
+    /// The chosen files are of an unsupported type.
+    Foreign,
+    /// Reset to a new visitor's cluster.
+    Fresh,
+    /// Rerun the same cluster and plan on another release.
+    Release(Release),
+    /// Rerun the same cluster and plan in another mode.
+    Mode(Mode),
+    /// Rerun the same plan with another seed.
+    Reseed,
+    /// Start a new run on this cluster.
+    Begin(Box<Genesis>),
+    /// Rerun the same plan on this cluster.
+    Again(Box<Genesis>),
+    /// Spread a cluster like this one over three racks, and crash the brokers of the first.
+    LoseRack,
+    /// Start a new run that differs from this one in one respect.
+    Restart(Restart),
+    /// Play the run with this text from its first action up to this event.
+    Counterexample(String, StepId),
+    /// Return to the previous run.
+    Swap,
+    /// Stop the current job.
+    Stop,
+    /// Create a link to the run.
+    Share,
+    /// Create a link to this user-written lesson.
+    LinkTo(String),
+    /// Save as a file.
+    Export,
+    /// Open a file.
+    Import,
+    /// Import a cluster from the output of Kafka's tools.
+    ImportCluster,
+    /// Export in this format, one of those listed by [`Model::exports`].
+    ExportAs(&'static str),
+}
+
+impl Model {
+    pub fn update_run(&mut self, msg: RunMsg) -> Vec<Effect> {
+        match msg {
+            RunMsg::Foreign => return self.reject_files(),
+            RunMsg::Load(text) => match Session::begin(&text) {
+                Ok((session, reading)) => {
+                    self.show(session, "notice.loaded");
+                    self.show_scene(Subject::Cluster);
+                    self.begin_job(Job::Read(Box::new(reading), text));
+                }
+                Err(what) => return self.not_loaded(what),
+            },
+            RunMsg::Stop => return self.stop_job(),
+            RunMsg::Refused(what) => return self.not_loaded(what),
+            RunMsg::Fresh => self.start_over(),
+            RunMsg::Release(release) => {
+                let settings = of_release(&self.session.genesis().settings, release);
+                self.again(Genesis { settings, ..self.session.genesis().clone() });
+            }
+            RunMsg::Mode(mode) => self.change_mode(mode),
+            RunMsg::Reseed => {
+                let seed = self.session.genesis().seed.wrapping_add(1);
+                self.again(Genesis { seed, ..self.session.genesis().clone() });
+            }
+            RunMsg::Begin(genesis) => self.begin(*genesis),
+            RunMsg::Again(genesis) => self.again(*genesis),
+            RunMsg::LoseRack => self.lose_rack(),
+            RunMsg::Restart(change) => drop(self.restart(change)),
+            RunMsg::Counterexample(text, end) => self.show_counterexample(&text, end),
+            RunMsg::Swap if self.is_guided() => self.leave_guided(),
+            RunMsg::Swap => {
+                if let Some(previous) = self.previous.take().or_else(|| self.own_run.take()?.into_session()) {
+                    self.show(previous, "notice.previous");
+                }
+            }
+            RunMsg::Share => {
+                self.overlay = None;
+                return self.link_to(Place::Run(self.text()));
+            }
+            RunMsg::LinkTo(text) => return self.link_to(Place::Run(text)),
+            RunMsg::Export => return vec![Effect::Download("kraftscope.txt".into(), self.text())],
+            RunMsg::Import => return vec![Effect::PickFile],
+            RunMsg::ImportCluster => return self.update_page(PageMsg::Open(Overlay::Import)),
+            RunMsg::ExportAs(format) => return self.start_export(format),
+        }
+        vec![Effect::Save]
+    }
+
+    /// Shows a notice that lists the supported file types.
+    pub fn reject_files(&mut self) -> Vec<Effect> {
+        self.notify(Notice::bad("files.foreign", Vec::new()));
+        Vec::new()
+    }
+
+    /// Reports actions in a saved run that a later correction of the simulator made impossible.
+    pub fn report_unplayed(&mut self) {
+        let unplayed = self.session.unplayed();
+        if let Some(first) = unplayed.first() {
+            let args = vec![("n", unplayed.len().to_string()), ("what", first.message.clone())];
+            return self.notify(Notice::good("notice.unplayed", args));
+        }
+        self.report_gap(0);
+    }
+
+    /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
+    /// `known` such gaps.
+    pub fn report_gap(&mut self, known: usize) {
+        let (key, args) = match self.session.history().gaps().into_iter().nth(known) {
+            Some(Gap::Setting(key, release, first)) => (
+                "gap.setting",
+                vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
+            ),
+            Some(Gap::Release(stand_in)) => {
+                self.report_gap(known + 1);
+                return self.report_stand_in(Some(&stand_in));
+            }
+            Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
+            // The stage has a label for it.
+            Some(Gap::OldCutLinks) => return self.report_gap(known + 1),
+            Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
+            Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
+            Some(Gap::LocalRetention) => ("gap.local-retention", Vec::new()),
+            Some(Gap::PartialRacks) => ("gap.partial-racks", Vec::new()),
+            Some(Gap::SlowHeartbeat) => ("warning-heartbeat-not-below-session", Vec::new()),
+            _ => return,
+        };
+        let back = self.notice.take().and_then(|notice| notice.back);
+        self.notify(Notice { back, ..Notice::good(key, args) });
+    }
+
+    /// Adds to the current notice that a neighbouring release is simulated. An error is left as it is.
+    pub fn report_stand_in(&mut self, stand_in: Option<&StandIn>) {
+        let Some(StandIn { stated, release, .. }) = stand_in else { return };
+        if self.notice.as_ref().is_some_and(|notice| notice.bad) {
+            return;
+        }
+        let current = self.notice.take();
+        let before = current.as_ref().map(|notice| crate::i18n::t(self.lang, notice.key, &notice.args));
+        let args = vec![
+            ("before", before.unwrap_or_default()),
+            ("stated", stated.clone()),
+            ("release", release.to_string()),
+        ];
+        self.notify(Notice {
+            back: current.and_then(|notice| notice.back),
+            ..Notice::good("gap.release", args)
+        });
+    }
+
+    /// What the stage shows, as text.
+    pub fn text(&self) -> String {
+        (self.activity.hooks().text)(self)
+    }
+
+    /// The run to store for a reload.
+    pub fn stored_text(&self) -> String {
+        (self.activity.hooks().stored_text)(self)
+    }
+
+    pub fn run_text(&self) -> String {
+        match &self.job {
+            // Never store or share a partially loaded run.
+            Some(Job::Read(_, text)) => text.clone(),
+            _ => self.session.text(),
+        }
+    }
+
+    /// Whether there is a previous run.
+    pub fn has_previous(&self) -> bool {
+        self.previous.is_some() || self.own_run.is_some()
+    }
+
+    /// Keeps the user's own run available while a run from a link is shown. A warning about that run stays.
+    pub fn keep_own_run(&mut self, own: String) {
+        self.restore_own_run(own);
+        let notice = self.notice.take().unwrap_or_else(|| Notice::good("notice.loaded", Vec::new()));
+        self.notify(notice.with_way_back());
+    }
+
+    /// Warns that the browser cannot store anything, and offers to save the work to a file.
+    pub fn warn_not_stored(&mut self) {
+        let not_stored = Notice::bad("notice.not-kept", Vec::new());
+        self.notify(not_stored.with_button("task.save", PageMsg::Open(Overlay::Backup)));
+    }
+
+    pub fn not_loaded(&mut self, what: String) -> Vec<Effect> {
+        self.notify(Notice::bad("notice.not-loaded", vec![("what", what)]));
+        Vec::new()
+    }
+
+    /// Starts a healthy cluster in the scene that is on the stage, if the new cluster has that scene.
+    fn start_over(&mut self) {
+        let scene = self.subject();
+        self.begin(sandbox_genesis());
+        if scene.exists(&self.session.view()) {
+            self.show_scene(scene);
+            self.zoomed = false;
+        }
+    }
+
+    fn lose_rack(&mut self) {
+        let mut genesis = genesis_in(&sandbox_genesis(), self.session.genesis().mode);
+        genesis.brokers = 6;
+        genesis.settings.broker_rack = Racks::parse("a,b,c,a,b,c").unwrap_or(Racks::NONE);
+        for topic in &mut genesis.topics {
+            topic.first_broker = None;
+            topic.partitions = 3;
+        }
+        self.begin(genesis);
+        self.session.seek_time(self.session.now() + Span::secs(1));
+        self.follow();
+        let view = self.session.view();
+        self.on_act(ActMsg::Line("crash rack:a".into()));
+        let is_hit =
+            |row: &&PartitionView| row.leader.is_some_and(|leader| self.health(leader) == Health::Down);
+        experiment::follow_with_record(
+            self,
+            view.partitions.iter().find(is_hit).map(|row| row.partition).unwrap_or_default(),
+        );
+        self.notify(Notice::good("notice.racks", Vec::new()).with_way_back());
+    }
+
+    fn show_counterexample(&mut self, text: &str, end: StepId) {
+        match Session::load(text) {
+            Ok(session) => self.show(session, "notice.counterexample"),
+            Err(what) => return self.notify(Notice::refusal(what)),
+        }
+        let actions = self.session.interventions().iter().map(|done| done.event.0);
+        self.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
+        self.follow();
+        self.playback.play_until(end);
+    }
+
+    /// Starts a run from this genesis and advances it until the cluster is up and running.
+    pub(crate) fn begin(&mut self, mut genesis: Genesis) {
+        genesis.set_old_cut_links(false);
+        match Session::opening(genesis) {
+            Ok(session) => {
+                self.show(session, "notice.new-run");
+                self.show_scene(Subject::Cluster);
+                self.playback.play();
+                self.report_gap(0);
+            }
+            Err(what) => self.notify(Notice::refusal(what)),
+        }
+    }
+
+    /// Reruns the same plan on another genesis.
+    fn again(&mut self, mut genesis: Genesis) {
+        genesis.set_old_cut_links(false);
+        let plan = self.session.plan(&genesis);
+        match Session::new(genesis) {
+            Ok(session) => {
+                self.show(session, "notice.same-plan");
+                self.begin_job(Job::Follow(plan, PlanReport::Count));
+            }
+            Err(what) => self.notify(Notice::refusal(what)),
+        }
+    }
+
+    /// Finishes up after a plan has been applied.
+    pub(crate) fn followed(&mut self, impossible: Vec<(Action, Inapplicable)>, then: PlanReport) {
+        self.follow();
+        match then {
+            PlanReport::Mode(mode, origin, no_groups) => {
+                self.changed_mode(mode, origin, &impossible, no_groups)
+            }
+            PlanReport::Count => {
+                let key =
+                    if impossible.is_empty() { "notice.same-plan" } else { "notice.same-plan.impossible" };
+                let seed = self.session.genesis().seed.to_string();
+                let args = vec![("seed", seed), ("n", impossible.len().to_string())];
+                self.notify(Notice::good(key, args).with_way_back());
+            }
+        }
+        self.report_gap(0);
+    }
+
+    /// Returns to the previous run and discards the current one.
+    pub(super) fn show_previous(&mut self) {
+        match self.previous.take() {
+            Some(previous) => {
+                self.replace_session(previous);
+                self.previous = None;
+                self.follow();
+            }
+            None => self.begin(sandbox_genesis()),
+        }
+    }
+
+    /// Shows another run and keeps the previous one.
+    pub(crate) fn show(&mut self, session: Session, notice_key: &'static str) {
+        let genesis = session.genesis();
+        let mode = crate::i18n::tr(self.lang, &format!("mode.{}", genesis.mode.name()));
+        let args = vec![("seed", genesis.seed.to_string()), ("mode", mode)];
+        self.replace_session(session);
+        self.playback.pause();
+        self.player.loop_range = None;
+        self.overlay = self.overlay.take().filter(|overlay| matches!(overlay, Overlay::Search));
+        self.notify(Notice::good(notice_key, args).with_way_back());
+        self.follow();
+    }
+
+    /// Makes this the user's own run, which ends any other activity. The run that was shown is kept.
+    pub fn replace_session(&mut self, session: Session) {
+        if self.profile().is_narrated {
+            self.suspended_card = self.place();
+        }
+        if let Some(own) = self.adopt_run() {
+            self.own_run = Some(own);
+        }
+        self.previous = Some(std::mem::replace(&mut self.session, session));
+        self.reset_view();
+    }
+
+    /// Clears all state that referred to the previously displayed run.
+    pub fn reset_view(&mut self) {
+        self.unfollow();
+        self.page = None;
+        self.filter.restart();
+        self.selected = None;
+        self.viewpoint = None;
+        self.discovery = None;
+        self.experiment = super::experiment::Experiment::default();
+        self.zoom = None;
+        self.welcome = false;
+        self.reel.clear(&mut self.playback);
+        self.playback.change_run();
+        self.why = None;
+    }
+}
+
+/// Converts settings to another release. Overrides are kept, and everything else takes the new defaults.
+pub(super) fn of_release(settings: &Settings, release: Release) -> Settings {
+    let mut next = Settings { rule: settings.rule, ..Settings::of(release) };
+    for (key, value) in settings.changed() {
+        // A value that is valid in one release is valid in all, because they share one table of bounds.
+        let _ = next.set(key, &value);
+    }
+    for (name, value) in settings.features.changed_from(settings.release) {
+        let _ = next.features.set(name, &value);
+    }
+    next
+}

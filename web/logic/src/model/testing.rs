@@ -1,0 +1,46 @@
+//! Shortcuts for tests, in this crate and in the page's.
+
+use super::navigation::sandbox_genesis;
+use super::{Effect, Model, Msg, TextMsg, Theme};
+use crate::i18n::Lang;
+use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::time::Span;
+
+/// The sandbox's cluster with a steady producer, as in the runs that earlier releases have saved.
+pub fn steady_genesis() -> Genesis {
+    let mut genesis = sandbox_genesis();
+    genesis.producers[0].interval = Span::secs(2);
+    genesis
+}
+
+impl Model {
+    /// A sandbox with that cluster.
+    pub fn steady() -> Model {
+        Model::playing(steady_genesis(), Lang::English, Theme::Auto)
+    }
+
+    /// The default cluster, in English.
+    pub fn sample() -> Model {
+        Model::opening(Lang::English, Theme::Auto)
+    }
+
+    /// The same after a first message, such as one that opens an activity.
+    pub fn after(msg: impl Into<Msg>) -> Model {
+        let mut model = Model::sample();
+        model.send(msg);
+        model
+    }
+
+    /// Dispatches a message and completes every fetch immediately.
+    pub fn send(&mut self, msg: impl Into<Msg>) {
+        let mut effects = self.update(msg.into());
+        while let Some(effect) = effects.pop() {
+            if let Effect::Fetch(file) = effect {
+                let path = format!("{}/../../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
+                let text = std::fs::read_to_string(&path)
+                    .map_or(TextMsg::Lost(file.clone()), |text| TextMsg::Loaded(file, text));
+                effects.extend(self.update(text.into()));
+            }
+        }
+    }
+}
