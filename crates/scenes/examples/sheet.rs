@@ -19,7 +19,7 @@ const STYLE: [&str; 3] = [
     include_str!("../../../static/css/scene.css"),
 ];
 
-struct Sheet {
+struct ContactSheet {
     size: (f64, f64),
     lang: Lang,
     frames: u32,
@@ -39,7 +39,8 @@ fn main() -> Result<(), String> {
         size.and_then(|(w, h)| Some((w.parse().ok()?, h.parse().ok()?))).ok_or("--size: write 1366x520")?;
     let frames = option("--frames").unwrap_or("3").parse().map_err(|_| "--frames: write a number")?;
     let lang = Lang::of_tag(option("--lang").unwrap_or("en"));
-    let mut sheet = Sheet { size, lang, frames, blind: args.iter().any(|arg| arg == "--blind"), beats: 0 };
+    let mut sheet =
+        ContactSheet { size, lang, frames, blind: args.iter().any(|arg| arg == "--blind"), beats: 0 };
     println!("<!doctype html><meta charset=utf-8><html lang={}><style>{}", lang.tag(), STYLE.concat());
     println!(
         "body {{ font: 20px Inter, system-ui, sans-serif; margin: 8px; background: var(--paper); color: var(--ink) }}"
@@ -59,7 +60,7 @@ fn main() -> Result<(), String> {
     Ok(())
 }
 
-impl Sheet {
+impl ContactSheet {
     fn lesson(&mut self, lesson: &Lesson) -> Result<(), String> {
         for (number, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
             let mut history = lesson.opening(number)?;

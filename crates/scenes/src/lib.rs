@@ -35,6 +35,8 @@ mod scenes;
 
 mod film;
 
+mod deprecated;
+
 pub use film::clip;
 #[doc(hidden)]
 pub use film::{keyframes, welcome};
@@ -49,7 +51,9 @@ pub use script::arrow;
 pub use state::wire;
 pub use state::{belief, choice, guess, packet};
 
-pub use motion::Take;
+#[allow(deprecated)]
+pub use deprecated::Take;
+pub use motion::Animation;
 pub use parts::canvas::{NARROW_BELOW, WIDE};
 pub use parts::handles::countdown_hit;
 pub use parts::landmarks::Landmarks;

@@ -3,7 +3,6 @@
 use crate::address::{Page, Place};
 use crate::model::ActMsg;
 use crate::model::Model;
-use crate::model::activity::Activity;
 use crate::model::navigation::*;
 
 fn go(model: &mut Model, fragment: &str) {

@@ -198,8 +198,8 @@ impl Clip {
         let snapshot = |cursor: &History| self.snapshot(cursor);
         match self.steps.iter().find(|step| step.beat == *beat) {
             Some(step) if !beat.is_lapse() => {
-                let take = Footage::of_step(cursor, step, snapshot).take(stage);
-                progress.map(|progress| take.frame(progress)).collect()
+                let animation = Footage::of_step(cursor, step, snapshot).animate(stage);
+                progress.map(|progress| animation.frame(progress)).collect()
             }
             _ => stage.sample_with(cursor, beat, progress, snapshot),
         }

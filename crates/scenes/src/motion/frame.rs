@@ -1,7 +1,7 @@
 //! Draws a prepared beat at any progress.
 
 use super::travel::Moment;
-use super::{SCROLL, Take, travel};
+use super::{Animation, SCROLL, travel};
 use crate::arrow::ArrowId;
 use crate::geometry::{Point, Rect};
 use crate::parts::handles::Handles;
@@ -22,7 +22,7 @@ const LIFTING: f64 = 0.12;
 /// The part of a folded step in which the picture catches up with the beats that it skips.
 const CATCH_UP: (f64, f64) = (0.0, 0.28);
 
-impl Take {
+impl Animation {
     /// The picture at `progress`, from 0 to 1. The last one is a complete still of the beat.
     pub fn frame(&self, progress: f64) -> Picture {
         match &self.origin {

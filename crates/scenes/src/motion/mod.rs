@@ -16,7 +16,7 @@ use crate::parts::canvas::{Canvas, Cues};
 use crate::parts::handles;
 use crate::parts::landmarks::{Landmark, Landmarks};
 use crate::parts::slots::{self, Label};
-use crate::parts::{countdown, hearsay};
+use crate::parts::{countdown, second_hand};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Picture};
 use crate::script::{Callout, Phase, Schedule, Script, Token};
@@ -37,7 +37,7 @@ const MAX_SCROLLED_ROWS: usize = 200;
 
 /// A beat that is ready to be drawn at any progress.
 #[derive(Clone, Debug)]
-pub struct Take {
+pub struct Animation {
     /// The cluster before the skipped beats, if this is a folded step.
     origin: Option<Picture>,
     /// The cluster before the beat.
@@ -66,7 +66,7 @@ pub struct Take {
     landmarks: Landmarks,
 }
 
-impl Take {
+impl Animation {
     /// Prepares a beat in which something happens. `lay_out` draws a cluster at a time, with its logs scrolled and its
     /// clients chosen as for a second one.
     pub(crate) fn new<'a>(
@@ -74,7 +74,7 @@ impl Take {
         beat: &Beat,
         [before, after]: [&Snapshot; 2],
         lay_out: impl Fn(&Snapshot, &ClusterView, Time, Cues<'_>) -> Canvas<'a>,
-    ) -> Take {
+    ) -> Animation {
         let beat = &*after.witnessed(beat);
         let script = Script::of(stage, beat, before, after);
         let cues =
@@ -90,7 +90,7 @@ impl Take {
         let mut start = lay_out_start(framing);
         let mut flights = travel::flights(&script, &start, &end);
         let (labels, texts) = labels(&script, &flights, &start, &end);
-        hearsay::drop_outdated_notice(&mut start.picture, &end.picture);
+        second_hand::drop_outdated_notice(&mut start.picture, &end.picture);
         // Laying out a large cluster once more is not worth one row's scrolling.
         let is_large = before.view.partitions.len() > MAX_SCROLLED_ROWS;
         let mut first = if is_large { start.clone() } else { lay_out_start(before) };
@@ -115,7 +115,7 @@ impl Take {
         }
         let counted =
             (end.conventions.has_tallies && !script.ballots.is_empty()).then(|| lay_out_end(&script.ballots));
-        Take {
+        Animation {
             origin: None,
             landmarks: landmarks(counted.as_ref().unwrap_or(&end), beat, &script, &labels),
             first: first.picture,
@@ -141,8 +141,8 @@ impl Take {
     }
 
     /// The same as the last beat of a folded step, which starts at this picture.
-    pub(crate) fn after_fold(self, origin: Picture) -> Take {
-        Take { origin: Some(origin), ..self }
+    pub(crate) fn after_fold(self, origin: Picture) -> Animation {
+        Animation { origin: Some(origin), ..self }
     }
 }
 

@@ -164,11 +164,11 @@ pub(crate) struct Cell {
 }
 
 /// A picture and its geography, on the stage that it is drawn for.
-pub(crate) type Canvas<'a> = Sheet<&'a AnnotatedStage<'a>>;
+pub(crate) type Canvas<'a> = CanvasOf<&'a AnnotatedStage<'a>>;
 
 /// A picture and its geography. Without a stage, it can be kept between frames.
 #[derive(Clone, Debug)]
-pub(crate) struct Sheet<S> {
+pub(crate) struct CanvasOf<S> {
     pub(crate) stage: S,
     pub(crate) conventions: Conventions,
     /// The point of view, unless the scene shows everything.
@@ -223,9 +223,9 @@ pub(crate) struct Sheet<S> {
     pub(crate) meanings: Option<Meanings>,
 }
 
-impl<S> Sheet<S> {
-    pub(crate) fn with_stage<T>(self, stage: T) -> Sheet<T> {
-        Sheet {
+impl<S> CanvasOf<S> {
+    pub(crate) fn with_stage<T>(self, stage: T) -> CanvasOf<T> {
+        CanvasOf {
             stage,
             conventions: self.conventions,
             belief: self.belief,

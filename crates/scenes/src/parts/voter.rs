@@ -3,7 +3,7 @@
 use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::figure::Rank;
-use crate::parts::{self, hearsay};
+use crate::parts::{self, second_hand};
 use crate::picture::order::Order;
 use crate::picture::{Paint, Shape};
 use crate::state::{committed, metadata, network};
@@ -219,7 +219,7 @@ impl<'v> Voter<'v> {
     }
 
     pub(crate) fn known_epoch(&self, scene: &Scene<'_, '_>) -> String {
-        if self.is_unknown(scene) { hearsay::UNKNOWN.to_owned() } else { self.epoch.to_string() }
+        if self.is_unknown(scene) { second_hand::UNKNOWN.to_owned() } else { self.epoch.to_string() }
     }
 
     /// The colour of its name.
@@ -287,7 +287,7 @@ impl<'v> Voter<'v> {
         let mut facts =
             vec![self.status(scene, canvas).0, canvas.stage.count("epoch", self.known_epoch(scene))];
         if scene.is_peer(self.id) {
-            facts.push(hearsay::describe_log(canvas, self.log));
+            facts.push(second_hand::describe_log(canvas, self.log));
         } else if scene.shows(Sign::MetadataLog)
             && let Some(last) = self.last_record()
         {

@@ -1,5 +1,6 @@
 //! The scenes. Each lays out its nodes and wires on a canvas, and this module chooses between them.
 
+mod animate;
 #[doc(hidden)]
 pub mod chart;
 pub(crate) mod cluster;
@@ -12,13 +13,12 @@ pub(crate) mod partition;
 mod plain;
 pub(crate) mod quorum;
 pub mod sequence;
-mod takes;
 pub(crate) mod zookeeper;
 
 use crate::motion::lapse::{draw_clock, draw_traffic};
-use crate::parts::canvas::{self, Canvas, Cues, Sheet};
+use crate::parts::canvas::{self, Canvas, CanvasOf, Cues};
 use crate::parts::conventions::Conventions;
-use crate::parts::{self, clients, countdown, handles, hearsay, links, stranded};
+use crate::parts::{self, clients, countdown, handles, links, second_hand, stranded};
 use crate::script::Script;
 use crate::{AnnotatedStage, Landmarks, Picture, Snapshot, time_at};
 use kraftscope_core::beats::{Beat, Position, Subject};
@@ -29,7 +29,7 @@ use kraftscope_core::view::ClusterView;
 /// so the page uses one for several frames.
 #[doc(hidden)]
 #[derive(Clone, Debug)]
-pub struct Backdrop(Sheet<()>);
+pub struct Backdrop(CanvasOf<()>);
 
 impl AnnotatedStage<'_> {
     /// The picture of a moment between beats.
@@ -135,7 +135,7 @@ impl AnnotatedStage<'_> {
             is_after,
             is_described,
         };
-        if let Some(canvas) = hearsay::ignorance(&scene) {
+        if let Some(canvas) = second_hand::ignorance(&scene) {
             return canvas;
         }
         let mut canvas = match self.subject {
@@ -150,7 +150,7 @@ impl AnnotatedStage<'_> {
         };
         handles::rings(&scene, &mut canvas);
         clients::unreadable_records(&scene, &mut canvas);
-        hearsay::mark_peers(&scene, &mut canvas);
+        second_hand::mark_peers(&scene, &mut canvas);
         if self.subject != Subject::Cluster {
             links::draw(&mut canvas, view, script);
         }

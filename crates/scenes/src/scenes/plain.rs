@@ -2,7 +2,7 @@
 
 use super::Backdrop;
 use super::description::Section;
-use crate::{AnnotatedStage, Landmarks, Picture, Snapshot, Stage, Take};
+use crate::{Animation, AnnotatedStage, Landmarks, Picture, Snapshot, Stage};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
 use kraftscope_core::time::Time;
@@ -41,14 +41,20 @@ impl Stage<'_> {
         AnnotatedStage::of(self).lapse_over(backdrop, beat, now, progress)
     }
 
-    /// See [`AnnotatedStage::take`].
-    pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
-        AnnotatedStage::of(self).take(beat, before, after)
+    /// See [`AnnotatedStage::animate`].
+    pub fn animate(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Animation {
+        AnnotatedStage::of(self).animate(beat, before, after)
     }
 
-    /// See [`AnnotatedStage::take_folded`].
-    pub fn take_folded(&self, step: &Beat, origin: &Snapshot, before: &Snapshot, after: &Snapshot) -> Take {
-        AnnotatedStage::of(self).take_folded(step, origin, before, after)
+    /// See [`AnnotatedStage::animate_folded`].
+    pub fn animate_folded(
+        &self,
+        step: &Beat,
+        origin: &Snapshot,
+        before: &Snapshot,
+        after: &Snapshot,
+    ) -> Animation {
+        AnnotatedStage::of(self).animate_folded(step, origin, before, after)
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.

@@ -38,7 +38,7 @@ fn frames(stage: &Stage<'_>, history: &History, node: NodeId, beat: &Beat) -> [P
     if beat.is_lapse() {
         return samples.map(|progress| stage.lapse(beat, &after, progress));
     }
-    let animation = stage.take(beat, &seen(beat.from.event), &after);
+    let animation = stage.animate(beat, &seen(beat.from.event), &after);
     samples.map(|progress| animation.frame(progress))
 }
 

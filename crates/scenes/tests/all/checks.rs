@@ -10,7 +10,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{
-    AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Take, Viewer, lag_history, time_at,
+    Animation, AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
 };
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
@@ -130,7 +130,7 @@ fn verdicts(
     beat: &Beat,
     snapshots: &[Snapshot],
 ) -> Vec<(&'static str, CheckResult)> {
-    let animation = (!beat.is_lapse()).then(|| stage.take(beat, &snapshots[0], &snapshots[1]));
+    let animation = (!beat.is_lapse()).then(|| stage.animate(beat, &snapshots[0], &snapshots[1]));
     let frames: Vec<Picture> = match &animation {
         Some(animation) => SAMPLES.map(|progress| animation.frame(progress)).into(),
         None => {
@@ -351,7 +351,7 @@ pub(crate) fn touches(token: &Item, area: Rect) -> bool {
 }
 
 /// Some record starts at a sender of the beat, moves, and ends at a receiver.
-fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Take, last: &Picture) -> CheckResult {
+fn travel(stage: &Stage<'_>, beat: &Beat, animation: &Animation, last: &Picture) -> CheckResult {
     let subject = stage.subject;
     let parcels = |frame: &Picture| -> Vec<_> {
         frame.items.iter().filter(|item| item.key.starts_with("parcel")).cloned().collect()

@@ -41,8 +41,8 @@ fn shown(stage: &Stage<'_>, history: &mut History, beat: &Beat) -> (Picture, Vec
             Vec::new(),
         );
     }
-    let take = stage.take(beat, &before, &after);
-    (take.frame(1.0), stage.describe_beat(beat, &before, &after), take.labels().to_vec())
+    let animation = stage.animate(beat, &before, &after);
+    (animation.frame(1.0), stage.describe_beat(beat, &before, &after), animation.labels().to_vec())
 }
 
 /// The lines of the sections whose titles contain a name, in lower case.

@@ -28,8 +28,8 @@ fn check(place: &str, run: &CardRun, step: &BeatStep, last_start: Position) {
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
     for size in SIZES {
         let stage = Stage { hidden: &run.hidden, ..Stage::new(words, run.subject, size) };
-        let folded = stage.take_folded(&step.beat, &origin, &before, &after);
-        let last = stage.take(&run.beats[*step.covers.end()], &before, &after);
+        let folded = stage.animate_folded(&step.beat, &origin, &before, &after);
+        let last = stage.animate(&run.beats[*step.covers.end()], &before, &after);
         for frame in EARLY.map(|progress| folded.frame(progress)) {
             assert!(!has_message(&frame), "{place}");
             assert_eq!(rules::unclipped(&frame), Ok(()), "{place}");

@@ -52,7 +52,7 @@ impl Still {
         let words = Words { lang, mode: self.now.view.mode, topics: &self.names };
         let stage = Stage { hidden: &self.hidden, ..Stage::new(words, self.subject, size) };
         match &self.shot {
-            Some(Shot { beat, ends: Some(ends), .. }) => stage.take(beat, &ends.0, &ends.1).frame(1.0),
+            Some(Shot { beat, ends: Some(ends), .. }) => stage.animate(beat, &ends.0, &ends.1).frame(1.0),
             Some(Shot { beat, .. }) => stage.lapse(beat, &self.now, 1.0),
             None => stage.still(&self.now, self.time),
         }

@@ -43,7 +43,7 @@ fn target(model: &Model, name: &str) -> Hit {
     let picture = model.words(|words| {
         let stage = Stage::new(*words, model.subject(), (1366.0, 520.0));
         match &shot.ends {
-            Some(ends) => stage.take(&shot.beat, &ends.0, &ends.1).frame(1.0),
+            Some(ends) => stage.animate(&shot.beat, &ends.0, &ends.1).frame(1.0),
             None => stage.lapse(&shot.beat, &model.session.snapshot(model.subject()), 1.0),
         }
     });

@@ -2,7 +2,7 @@
 
 use super::digits::digit;
 use crate::i18n::Lang;
-use crate::i18n::drill::{self, Lane, Mark, Message, Record};
+use crate::i18n::drill::{self, FigureNode, Mark, Message, Record};
 use crate::i18n::words::Words;
 use crate::widgets::{emblem, parent, text};
 use kraftscope_core::id::NodeId;
@@ -67,7 +67,7 @@ impl FigureView<'_> {
         let mut parts = Vec::new();
         let others = &self.contents.others;
         // The members of the ISR lie together, so that they share one area. An election keeps the replica list's order.
-        let is_lower = |lane: &&Lane| self.is_in_isr(lane) && lane.choice.is_none();
+        let is_lower = |lane: &&FigureNode| self.is_in_isr(lane) && lane.choice.is_none();
         for lane in others.iter().filter(|lane| !is_lower(lane)).chain(others.iter().filter(is_lower)) {
             parts.push(self.lane(lane, false));
         }
@@ -93,7 +93,7 @@ impl FigureView<'_> {
         }
     }
 
-    fn lane(&self, lane: &Lane, is_own: bool) -> Html {
+    fn lane(&self, lane: &FigureNode, is_own: bool) -> Html {
         let mut head = vec![text("b", "", lane.name.clone())];
         head.extend(
             lane.tags
@@ -115,7 +115,7 @@ impl FigureView<'_> {
     }
 
     /// In an election, only the replica that Kafka elects gets the crown.
-    fn emblem(&self, lane: &Lane) -> Option<Emblem> {
+    fn emblem(&self, lane: &FigureNode) -> Option<Emblem> {
         let emblem = Emblem::of(lane.node?);
         let is_elected = self.key.is_some() && self.key == lane.choice;
         Some(match lane.tags.first()?.kind {
@@ -128,7 +128,7 @@ impl FigureView<'_> {
     }
 
     /// A leader is always in its ISR, which matters only if the question is about the ISR.
-    fn is_in_isr(&self, lane: &Lane) -> bool {
+    fn is_in_isr(&self, lane: &FigureNode) -> bool {
         let is_about_isr = matches!(self.props.situation, Situation::Isr(_));
         lane.tags.iter().any(|tag| tag.kind == "in-isr" || (tag.kind == "leader" && is_about_isr))
     }

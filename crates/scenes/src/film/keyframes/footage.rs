@@ -2,7 +2,7 @@
 
 use super::{Motion, SAMPLE_MILLIS};
 use crate::clip::Items;
-use crate::{AnnotatedStage, Snapshot, Stage, Take, motion_millis, time_at};
+use crate::{Animation, AnnotatedStage, Snapshot, Stage, motion_millis, time_at};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
 use kraftscope_tutorials::RecordLabel;
@@ -71,10 +71,10 @@ impl Footage {
     }
 
     /// The animation of a beat in which something happens.
-    pub(crate) fn take(&self, stage: &AnnotatedStage<'_>) -> Take {
+    pub(crate) fn animate(&self, stage: &AnnotatedStage<'_>) -> Animation {
         match &self.origin {
-            Some(origin) => stage.take_folded(&self.beat, origin, &self.snapshots[0], self.end()),
-            None => stage.take(&self.beat, &self.snapshots[0], self.end()),
+            Some(origin) => stage.animate_folded(&self.beat, origin, &self.snapshots[0], self.end()),
+            None => stage.animate(&self.beat, &self.snapshots[0], self.end()),
         }
     }
 
@@ -91,8 +91,8 @@ impl Footage {
             let frames = samples(beat).zip(&self.snapshots);
             return Motion::of(frames.map(|(progress, now)| stage.lapse(beat, now, progress)), items);
         }
-        let take = self.take(stage);
-        Motion::of(samples(beat).map(|progress| take.frame(progress)), items)
+        let animation = self.animate(stage);
+        Motion::of(samples(beat).map(|progress| animation.frame(progress)), items)
     }
 }
 

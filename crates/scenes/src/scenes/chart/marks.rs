@@ -1,7 +1,7 @@
 //! The actions above a group of bars. A label that would meet a later one is a row higher, like a staircase.
 
 use super::bars::MIN_SPOT_WIDTH;
-use super::{Header, Part, Sheet, Spot};
+use super::{Header, Part, Plot, Spot};
 use crate::geometry::{Point, Rect};
 use crate::picture::{Paint, Shape};
 use crate::text::bold_width_of;
@@ -29,51 +29,50 @@ pub(super) fn line(x: f64, top: f64, bottom: f64) -> Shape {
 }
 
 /// Returns where the lines are, which continue through the group.
-pub(super) fn draw(sheet: &mut Sheet, bar: usize, header: &Header, scale: f64) -> Vec<f64> {
-    let size = sheet.size;
+pub(super) fn draw(plot: &mut Plot, bar: usize, header: &Header, scale: f64) -> Vec<f64> {
+    let size = plot.size;
     let height = (size * 1.4).max(MIN_SPOT_WIDTH);
-    let mut flags = flags(sheet, header, scale);
+    let mut flags = flags(plot, header, scale);
     stack(&mut flags);
     let rows = flags.iter().filter_map(|flag| flag.row).max().map_or(0, |row| row + 1);
-    let title_end = sheet.left + bold_width_of(&header.title, size) + PADDING;
-    let top = sheet.y;
-    sheet.paragraph(&header.title, size, |line| line);
+    let title_end = plot.left + bold_width_of(&header.title, size) + PADDING;
+    let top = plot.y;
+    plot.paragraph(&header.title, size, |line| line);
     if rows > 0 && flags.iter().all(|flag| flag.left > title_end) {
-        sheet.y = top;
+        plot.y = top;
     }
-    sheet.y += rows as f64 * height;
-    let bottom = sheet.y;
+    plot.y += rows as f64 * height;
+    let bottom = plot.y;
     let top_of = |row: usize| bottom - (row + 1) as f64 * height;
-    sheet.shapes.extend(flags.iter().filter_map(|flag| Some(line(flag.x, top_of(flag.row?) + 3.0, bottom))));
+    plot.shapes.extend(flags.iter().filter_map(|flag| Some(line(flag.x, top_of(flag.row?) + 3.0, bottom))));
     for flag in &flags {
         let mut area = Rect::around(Point::new(flag.x, bottom), size, size);
         if let Some(row) = flag.row {
             area = Rect::new(flag.left, top_of(row), flag.right - flag.left, height);
             let at = Point::new(area.x + PADDING, area.middle().y);
-            sheet.shapes.push(Shape::rect(area.inset(3.0, 3.0), 0.0, Paint::Paper));
-            sheet
-                .shapes
+            plot.shapes.push(Shape::rect(area.inset(3.0, 3.0), 0.0, Paint::Paper));
+            plot.shapes
                 .push(Shape::text(at, flag.label.as_str(), size, Paint::Ink).bold().fitted(area.w - PADDING));
         }
-        sheet.spots.push(Spot { part: Part::Mark(bar, flag.index), label: flag.label.clone(), area });
+        plot.spots.push(Spot { part: Part::Mark(bar, flag.index), label: flag.label.clone(), area });
     }
     flags.iter().map(|flag| flag.x).collect()
 }
 
-fn flags(sheet: &Sheet, header: &Header, scale: f64) -> Vec<Flag> {
+fn flags(plot: &Plot, header: &Header, scale: f64) -> Vec<Flag> {
     let mut flags = Vec::new();
     let mut index = 0;
     while let Some((first, _)) = header.marks.get(index) {
         let rest = &header.marks[index..];
-        let count = rest.partition_point(|(at, _)| (at.0 - first.0) as f64 * scale < sheet.size);
+        let count = rest.partition_point(|(at, _)| (at.0 - first.0) as f64 * scale < plot.size);
         let mut names = Vec::from_iter(rest[..count.min(MAX_NAMED)].iter().map(|(_, name)| name.clone()));
         if count > MAX_NAMED {
             names.push(format!("+{}", count - MAX_NAMED));
         }
         let label = names.join(" · ");
-        let x = sheet.origin + first.0 as f64 * scale;
-        let width = (bold_width_of(&label, sheet.size) + 2.0 * PADDING).min(sheet.right - sheet.left);
-        let left = if x + width <= sheet.right { x } else { (x - width).max(sheet.left) };
+        let x = plot.origin + first.0 as f64 * scale;
+        let width = (bold_width_of(&label, plot.size) + 2.0 * PADDING).min(plot.right - plot.left);
+        let left = if x + width <= plot.right { x } else { (x - width).max(plot.left) };
         flags.push(Flag { index, x, label, left, right: left + width, row: None });
         index += count;
     }

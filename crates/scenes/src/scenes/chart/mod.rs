@@ -131,7 +131,7 @@ pub struct Spot {
 }
 
 /// A chart that is being drawn from the top down.
-struct Sheet {
+struct Plot {
     left: f64,
     right: f64,
     /// Where the bars and the counts start, to the right of their names.
@@ -160,7 +160,7 @@ impl Chart {
         let (margin, size) = if is_narrow { (10.0, 13.0) } else { (24.0, 18.0) };
         let names = self.bars.iter().map(|bar| &bar.name).chain(self.ledger.iter().map(|line| &line.name));
         let widest_name = names.map(|name| bold_width_of(name, size)).fold(0.0, f64::max);
-        let mut sheet = Sheet {
+        let mut plot = Plot {
             origin: margin + (widest_name + 1.0).min((width - 2.0 * margin) * 0.3) + size,
             left: margin,
             right: width - margin,
@@ -172,28 +172,28 @@ impl Chart {
         };
         let gap = if self.is_slide { size * 0.4 } else { 0.0 };
         if !self.title.is_empty() {
-            sheet.y += gap;
-            sheet.paragraph(&self.title, size * 1.35, |line| Shape { fill: Paint::Ink, ..line.bold() });
+            plot.y += gap;
+            plot.paragraph(&self.title, size * 1.35, |line| Shape { fill: Paint::Ink, ..line.bold() });
         }
-        sheet.paragraph(&self.reason, size, |line| line);
-        sheet.heading(&self.heading, &self.note);
-        sheet.y += gap;
-        let unlabelled = bars::draw(&mut sheet, &self.bars, self.axis);
+        plot.paragraph(&self.reason, size, |line| line);
+        plot.heading(&self.heading, &self.note);
+        plot.y += gap;
+        let unlabelled = bars::draw(&mut plot, &self.bars, self.axis);
         if self.is_slide {
-            bars::legend(&mut sheet, &unlabelled);
+            bars::legend(&mut plot, &unlabelled);
         }
-        sheet.y += gap;
-        ledger::draw(&mut sheet, &self.ledger);
+        plot.y += gap;
+        ledger::draw(&mut plot, &self.ledger);
         for remark in &self.remarks {
-            sheet.paragraph(remark, size, |line| line);
+            plot.paragraph(remark, size, |line| line);
         }
-        table::draw(&mut sheet, &self.table);
-        let items = vec![Item::new("chart", Layer::Body, None, sheet.shapes)];
-        (Picture { width, height: sheet.y + 4.0, scale: 1.0, items, targets: Vec::new() }, sheet.spots)
+        table::draw(&mut plot, &self.table);
+        let items = vec![Item::new("chart", Layer::Body, None, plot.shapes)];
+        (Picture { width, height: plot.y + 4.0, scale: 1.0, items, targets: Vec::new() }, plot.spots)
     }
 }
 
-impl Sheet {
+impl Plot {
     /// Draws the name of a row that is at least this tall, and returns the row.
     fn name(&mut self, name: &str, min_height: f64, ground: Paint) -> Rect {
         let size = self.size;

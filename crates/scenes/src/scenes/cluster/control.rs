@@ -7,7 +7,7 @@ use super::{Drawing, FONTS, LINE, describe, server};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::parts::ground::{self, Membership};
-use crate::parts::hearsay;
+use crate::parts::second_hand;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
 use crate::picture::order::Order;
@@ -199,7 +199,7 @@ fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Ve
             Phrase::new([canvas.stage.text("cluster.contested")], Paint::WARNING)
         }
         Some(owner) => Phrase::new([canvas.stage.words.node(owner)], Paint::Heart),
-        None if state.scene.belief.is_some() => Phrase::new([hearsay::UNKNOWN.to_owned()], Paint::Heart),
+        None if state.scene.belief.is_some() => Phrase::new([second_hand::UNKNOWN.to_owned()], Paint::Heart),
         None => Phrase::new([canvas.stage.text("vacant")], Paint::Bad),
     };
     let brokers = Phrase::new(

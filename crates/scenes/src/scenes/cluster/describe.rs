@@ -2,7 +2,7 @@
 
 use super::phrase::Phrase;
 use crate::parts::canvas::Canvas;
-use crate::parts::{self, hearsay};
+use crate::parts::{self, second_hand};
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
 use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::{
@@ -98,9 +98,9 @@ pub(super) fn broker(canvas: &Canvas<'_>, broker: &BrokerView, facts: &[&str]) -
 }
 
 pub(super) fn partition(canvas: &Canvas<'_>, row: &PartitionView, status: &str) -> String {
-    let is_hearsay =
+    let is_second_hand =
         canvas.belief.as_ref().is_some_and(|belief| belief.node.is_client() || row.leader.is_none());
-    if is_hearsay || hides(canvas, &[Sign::Isr, Sign::Epochs]) {
+    if is_second_hand || hides(canvas, &[Sign::Isr, Sign::Epochs]) {
         let words = &canvas.stage.words;
         let label = row
             .leader
@@ -132,7 +132,7 @@ pub(super) fn replica(canvas: &Canvas<'_>, row: &PartitionView, copy: &ReplicaVi
             words.partition(row.partition),
             canvas.stage.count("on", words.node(copy.broker))
         );
-        return join([name.as_str(), &role, &hearsay::describe_log(canvas, &copy.log)]);
+        return join([name.as_str(), &role, &second_hand::describe_log(canvas, &copy.log)]);
     }
     let [end, hw] = offsets(canvas, &copy.log);
     let (role, membership) = match &copy.raft {

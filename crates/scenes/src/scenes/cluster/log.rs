@@ -9,7 +9,7 @@ use crate::geometry::{Curve, Rect};
 use crate::parts::canvas::{Canvas, Cell};
 use crate::parts::columns::{self, Columns};
 use crate::parts::landmarks::Landmark;
-use crate::parts::{self, hearsay};
+use crate::parts::{self, second_hand};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
@@ -173,7 +173,7 @@ pub(super) fn draw(
                 canvas.add(key, Layer::Note, Some(broker), vec![epoch_corner(area)]);
             }
         } else if state.scene.is_peer(broker) && offset.0 <= copy.log.end.0.max(window.columns.first) {
-            hearsay::unknown_records(canvas, replica, area);
+            second_hand::unknown_records(canvas, replica, area);
         }
     }
     window.columns.mark_start(canvas, replica, &copy.log);

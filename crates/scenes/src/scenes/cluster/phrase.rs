@@ -3,7 +3,7 @@
 use super::{NAME, SMALL};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
-use crate::parts::hearsay;
+use crate::parts::second_hand;
 use crate::picture::{Paint, Shape};
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::NodeId;
@@ -23,7 +23,7 @@ impl Phrase {
     /// When the scene's point of view last heard from a peer, or else a question mark.
     pub(super) fn contact(scene: &Scene<'_, '_>, peer: NodeId) -> Phrase {
         Phrase::new(
-            scene.last_heard(peer).into_iter().flatten().chain([hearsay::UNKNOWN.to_owned()]),
+            scene.last_heard(peer).into_iter().flatten().chain([second_hand::UNKNOWN.to_owned()]),
             Paint::Heart,
         )
     }

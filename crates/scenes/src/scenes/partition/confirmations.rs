@@ -1,6 +1,6 @@
 //! The tally on a record that waits for its commit: which replicas have it, as far as its leader knows.
 
-use super::lane::Lane;
+use super::lane::LaneAreas;
 use super::ports::TOKEN_WIDTH;
 use super::records::Window;
 use super::{shows_election, shows_isr};
@@ -89,7 +89,7 @@ impl Confirmations {
     }
 
     /// Draws it just below its record, or with that record's offset if the log has scrolled past it.
-    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &Lane, window: Window) -> Rect {
+    pub(super) fn draw_in_lane(&self, canvas: &mut Canvas<'_>, lane: &LaneAreas, window: Window) -> Rect {
         let mut line = Rect { y: lane.shelf.bottom() + 1.0, h: HEIGHT, ..lane.records };
         // The leader's slot reaches below its shelf.
         line.cut_left((lane.slot_end() + space::HAIR - line.x).max(0.0));

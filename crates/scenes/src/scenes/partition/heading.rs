@@ -2,7 +2,7 @@
 
 use super::corners::{overhang, title_indent};
 use super::density::Density;
-use super::lane::Lane;
+use super::lane::LaneAreas;
 use super::records::{self, Window};
 use super::{marks, shows_election, shows_isr};
 use crate::controls::CARET_WIDTH;
@@ -33,7 +33,7 @@ pub(super) struct Heading<'h> {
     pub(super) window: Window,
     pub(super) area: Rect,
     /// The lanes of the ISR, or all lanes if it is not shown.
-    pub(super) in_sync: &'h [Lane],
+    pub(super) in_sync: &'h [LaneAreas],
 }
 
 pub(super) fn height(scene: &Scene<'_, '_>, density: Density) -> f64 {

@@ -92,7 +92,7 @@ pub(super) struct LaneStyle {
 
 /// The areas of a lane.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Lane {
+pub(super) struct LaneAreas {
     form: LaneForm,
     pub(super) body: Rect,
     /// The squares of the figure, and of the ring beside it if there is one.
@@ -234,7 +234,7 @@ impl LaneStyle {
     }
 
     /// Divides a lane, which may have a ruler of its own. While it has no notes, its records take their line.
-    pub(super) fn arrange(self, body: Rect, ruler: f64, has_notes: bool) -> Lane {
+    pub(super) fn arrange(self, body: Rect, ruler: f64, has_notes: bool) -> LaneAreas {
         let fonts = self.fonts;
         let mut rest = body;
         let lines = if body.h - self.gauges >= TALL_FROM { 2 } else { 1 };
@@ -285,7 +285,7 @@ impl LaneStyle {
             let y = (figure.middle().y - title_height(fonts) / 2.0).min(title.bottom() - title_height(fonts));
             title = Rect { y, h: title_height(fonts), ..title };
         }
-        Lane { form: self.form, body, figure, ring, title, slot, ruler, shelf, notes, records, gauges }
+        LaneAreas { form: self.form, body, figure, ring, title, slot, ruler, shelf, notes, records, gauges }
     }
 
     /// A shelf in this area, and on it the line of notes and the records.
@@ -319,7 +319,7 @@ impl LaneStyle {
     }
 }
 
-impl Lane {
+impl LaneAreas {
     /// Its port, for a log that ends at this offset.
     pub(super) fn port(&self, place: Place, window: Window, end: Offset) -> Port {
         let area = Rect { x: self.body.x, w: self.body.w, ..self.records };

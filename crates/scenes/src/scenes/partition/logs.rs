@@ -1,6 +1,6 @@
 //! The lanes of the Logs scene.
 
-use super::lane::{Head, Lane};
+use super::lane::{Head, LaneAreas};
 use super::plan::Plan;
 use super::ports::Port;
 use super::records::{self, Window};
@@ -58,7 +58,7 @@ fn head(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
-    lane: &Lane,
+    lane: &LaneAreas,
 ) {
     let place = Place::replica(row.partition, copy.broker);
     let name = canvas.stage.words.partition(row.partition);
@@ -110,7 +110,7 @@ fn head(
     canvas.target(Hit::Partition(row.partition), areas.name.grow(space::TIGHT), name);
 }
 
-fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &Lane, x: f64) {
+fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &LaneAreas, x: f64) {
     let mut shapes =
         vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::WARNING)];
     if let Some(line) = lane.notes {

@@ -1,6 +1,6 @@
 //! The offsets that decide what happens to a replica, as marks in its lane.
 
-use super::lane::Lane;
+use super::lane::LaneAreas;
 use super::records::Window;
 use super::shows_isr;
 use crate::geometry::{Curve, Point, Rect};
@@ -52,7 +52,7 @@ pub(super) fn name_sides(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
-    lane: &Lane,
+    lane: &LaneAreas,
     window: Window,
 ) -> Option<f64> {
     if !is_watermark_drawn(scene, row) || is_watermark_lagging(row) {
@@ -95,7 +95,7 @@ pub(super) fn draw(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
-    lane: &Lane,
+    lane: &LaneAreas,
     window: Window,
 ) {
     let owner = Some(copy.broker);

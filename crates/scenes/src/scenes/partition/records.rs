@@ -1,11 +1,11 @@
 //! The records of a lane, and the ruler above them.
 
-use super::lane::Lane;
+use super::lane::LaneAreas;
 use crate::CELLS;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::columns::{self, Columns};
-use crate::parts::{self, ground, hearsay, tier};
+use crate::parts::{self, ground, second_hand, tier};
 use crate::picture::layout::{radius, space};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Layer, Paint, Shape};
@@ -112,7 +112,7 @@ pub(super) fn ruler(
     window: Window,
     line: Rect,
 ) {
-    if line.h <= 0.0 || !row.copies.iter().any(|copy| hearsay::is_known(&copy.log)) {
+    if line.h <= 0.0 || !row.copies.iter().any(|copy| second_hand::is_known(&copy.log)) {
         return;
     }
     let place = Place::Partition(row.partition);
@@ -159,7 +159,7 @@ pub(super) fn draw(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
-    lane: &Lane,
+    lane: &LaneAreas,
     window: Window,
 ) {
     let replica = Replica { partition: row.partition, broker: copy.broker };
@@ -174,7 +174,7 @@ pub(super) fn draw(
         } else if scene.is_peer(copy.broker) {
             if offset.0 <= log.end.0.max(window.columns.first) && !canvas.removed.contains(&(replica, offset))
             {
-                hearsay::unknown_records(canvas, replica, area);
+                second_hand::unknown_records(canvas, replica, area);
             }
         } else if let Some(value) = lost_value(scene, canvas, row, replica, offset) {
             let shapes = parts::lost_record(canvas, area, &value);

@@ -2,7 +2,7 @@
 
 use super::confirmations::{self, Confirmations};
 use super::heading::{self, Heading};
-use super::lane::{Head, Lane};
+use super::lane::{Head, LaneAreas};
 use super::plan::Plan;
 use super::ports::Port;
 use super::records::{self, Window};
@@ -14,7 +14,7 @@ use crate::parts::facts::{self, Fact};
 use crate::parts::figure::{self, Figure, Rank};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
-use crate::parts::{self, election, gauges, ground, hearsay, split, tier};
+use crate::parts::{self, election, gauges, ground, second_hand, split, tier};
 use crate::picture::layout::{Viewport, space};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -169,9 +169,9 @@ fn is_eligible(scene: &Scene<'_, '_>, row: &PartitionView, copy: &ReplicaView) -
 }
 
 /// The offsets that all lanes show.
-fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &Lane) -> Window {
+fn window(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, lane: &LaneAreas) -> Window {
     let extent = |row: &PartitionView| {
-        let logs = row.copies.iter().map(|copy| &copy.log).filter(|log| hearsay::is_known(log));
+        let logs = row.copies.iter().map(|copy| &copy.log).filter(|log| second_hand::is_known(log));
         [logs.clone().map(|log| log.log_start()).min(), logs.map(|log| log.end).max()]
             .map(Option::unwrap_or_default)
     };
@@ -232,7 +232,7 @@ fn body(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
-    lane: &Lane,
+    lane: &LaneAreas,
     facts: &[String],
 ) {
     let id = copy.broker;
@@ -255,7 +255,7 @@ fn body(
         String::new()
     };
     let end = if scene.is_peer(copy.broker) {
-        hearsay::describe_log(canvas, &copy.log)
+        second_hand::describe_log(canvas, &copy.log)
     } else {
         canvas.stage.count("log-end", copy.log.end)
     };
@@ -273,7 +273,7 @@ fn head(
     canvas: &mut Canvas<'_>,
     row: &PartitionView,
     copy: &ReplicaView,
-    mut lane: Lane,
+    mut lane: LaneAreas,
     mut head: Head,
     member: Option<Member<'_>>,
 ) {

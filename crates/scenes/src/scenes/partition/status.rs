@@ -3,7 +3,7 @@
 use super::{marks, shows_election, shows_isr};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::Fact;
-use crate::parts::{gauges, hearsay, sites};
+use crate::parts::{gauges, second_hand, sites};
 use crate::picture::Paint;
 use crate::state::network;
 use crate::state::partitions::crowned;
@@ -118,7 +118,7 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         // Without an ISR, only its leader knows that a replica follows.
         if scene.is_seen_by_client() || (row.isr.is_empty() && copy.leader.is_none()) {
             return Fact::new(canvas.stage.text("belief.no-role"), Paint::Quiet)
-                .or_brief(hearsay::UNKNOWN.to_owned());
+                .or_brief(second_hand::UNKNOWN.to_owned());
         }
     }
     match &copy.raft {

@@ -7,7 +7,7 @@ use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::landmarks::Landmark;
 use crate::parts::voter::{self, Voter};
-use crate::parts::{self, Look, ground, hearsay};
+use crate::parts::{self, Look, ground, second_hand};
 use crate::picture::layout::{radius, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Item, Layer, Paint, Shape};
@@ -78,7 +78,7 @@ impl Logs<'_> {
             if self.scene.is_peer(voter.id) {
                 let last = columns.iter().rfind(|column| column.offsets.start < voter.log.end.0);
                 let x = last.map_or(line.x, |column| column.within(line).right());
-                hearsay::unknown_records(canvas, voter.id, Rect { x, w: unknown_width, ..line });
+                second_hand::unknown_records(canvas, voter.id, Rect { x, w: unknown_width, ..line });
             } else if voter.log.end.0 == 0 && former.log.end.0 == 0 {
                 let text = Shape::text(line.middle(), canvas.stage.text("quorum.empty"), size, Paint::Quiet)
                     .centred();

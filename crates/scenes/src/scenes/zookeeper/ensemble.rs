@@ -5,7 +5,7 @@ use crate::parts::canvas::{Anchor, Canvas, Scene};
 use crate::parts::figure::{Figure, Kind, Rank};
 use crate::parts::ground::{self, Membership};
 use crate::parts::slots::Align;
-use crate::parts::{self, card, hearsay, sites};
+use crate::parts::{self, card, second_hand, sites};
 use crate::picture::layout::{Viewport, extent, line_height, radius, space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
@@ -153,7 +153,7 @@ impl Panel {
             QuorumRole::Follower => ("follower", Paint::Quiet),
             _ => ("cluster.voting", Paint::Quiet),
         };
-        let role = if scene.is_peer(id) { hearsay::UNKNOWN.to_owned() } else { canvas.stage.text(key) };
+        let role = if scene.is_peer(id) { second_hand::UNKNOWN.to_owned() } else { canvas.stage.text(key) };
         let (status, paint) = parts::fault_label(canvas, server.health).unwrap_or((role, paint));
         canvas.anchor(id, area, &[&status]);
         let mut lines = area.cut_top(self.server);
@@ -189,7 +189,7 @@ fn draw_controller_znode(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, area: R
         Some(owner) => {
             canvas.stage.fill("owned", &[("node", canvas.stage.words.node(owner)), ("n", epoch.to_string())])
         }
-        None if scene.belief.is_some() => hearsay::UNKNOWN.to_owned(),
+        None if scene.belief.is_some() => second_hand::UNKNOWN.to_owned(),
         None if ensemble.is_some() => canvas.stage.text("vacant"),
         None => canvas.stage.text("zookeeper.unavailable"),
     };

@@ -1,4 +1,4 @@
-//! The processes as one node knows them. Whatever it does not know has a neutral value, which `hearsay` draws as unknown.
+//! The processes as one node knows them. Whatever it does not know has a neutral value, which `second_hand` draws as unknown.
 
 use super::{Witness, logs};
 use kraftscope_core::beats::Subject;

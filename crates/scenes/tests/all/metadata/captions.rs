@@ -39,7 +39,7 @@ pub(super) fn check(
     place: impl Fn() -> String,
 ) {
     let [first, last] = [before, history.sim()].map(|sim| Snapshot::of(sim, stage.subject));
-    let (_, texts) = transcript::record(|| (stage.caption(beat), stage.take(beat, &first, &last)));
+    let (_, texts) = transcript::record(|| (stage.caption(beat), stage.animate(beat, &first, &last)));
     audit.check(texts, place, |sentence| holds(sentence, before, history));
 }
 

@@ -239,8 +239,12 @@ fn every_arrow_opens_a_message_of_the_run() {
                     Snapshot::of(history.sim(), stage.subject)
                 })
                 .into();
-            for target in
-                stage.take(beat, &ends.0, &ends.1).frame(1.0).targets.iter().filter(|it| !it.label.is_empty())
+            for target in stage
+                .animate(beat, &ends.0, &ends.1)
+                .frame(1.0)
+                .targets
+                .iter()
+                .filter(|it| !it.label.is_empty())
             {
                 let Hit::Flight(id) = target.hit else { continue };
                 let Some(id) = ArrowId::of(id) else { continue };

@@ -134,13 +134,13 @@ fn moment(history: &mut History, stage: &Stage<'_>, beat: Beat) -> (Moment, Vec<
         if beat.is_lapse() {
             stage.lapse(&beat, &last, 1.0)
         } else {
-            stage.take(&beat, &first, &last).frame(1.0)
+            stage.animate(&beat, &first, &last).frame(1.0)
         }
     });
     // Only a narrow stage counts a Raft entry's copies below the lanes.
     if beat.kind.is_traffic() && stage.subject.is_raft_group(stage.words.mode) {
         let phone = Stage { room: (390.0, 456.0), ..*stage };
-        let texts = shown(|| phone.take(&beat, &first, &last).frame(1.0));
+        let texts = shown(|| phone.animate(&beat, &first, &last).frame(1.0));
         remarks.extend(texts.into_iter().filter(|entry| entry.0 == "scene.tally.entry"));
     }
     let mut past = history.steps(StepId(1)..beat.to.event).rev();

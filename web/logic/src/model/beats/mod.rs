@@ -270,7 +270,7 @@ impl Model {
             }
         }
         let previous = self.reel.shot().cloned();
-        self.reel.finds_deadlines = experiment::may_stop(self);
+        self.reel.finds_deadlines = experiment::may_stop_for_choice(self);
         let next = self.reel.next(&self.session, self.position().time, self.beat_finder(), stretch, go_on);
         if next == Next::Started && experiment::maybe_stop(self, previous) { Next::Stopped } else { next }
     }

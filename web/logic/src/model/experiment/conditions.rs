@@ -2,7 +2,7 @@
 
 use super::forecast::{advances_by_waiting, is_task_finishing};
 use super::moves::{awaits_result, folds_workload, is_recovering, moves, unreported_start};
-use super::{Prompt, Scope, may_stop, scope};
+use super::{Prompt, Scope, may_stop_for_choice, scope};
 use crate::model::Model;
 use crate::run::deadline::Expiry;
 use crate::run::sending;
@@ -24,7 +24,7 @@ pub(super) fn due_prompt(model: &mut Model) -> Option<Prompt> {
 /// The choice that the beat would take away by skipping time.
 fn choice(model: &mut Model) -> Option<Prompt> {
     let scope = scope(model)?;
-    if !may_stop(model)
+    if !may_stop_for_choice(model)
         || scope == Scope::Solved
         || !model.reel.shot()?.beat.is_lapse()
         || is_task_finishing(model)
@@ -56,7 +56,7 @@ fn choice(model: &mut Model) -> Option<Prompt> {
 /// A chance to act that ends without a countdown, in a challenge that needs another action: before a consumer commits its
 /// offset, and during a timed pause.
 fn closing_window(model: &mut Model) -> Option<Prompt> {
-    if !may_stop(model) || !matches!(scope(model)?, Scope::Challenge(_)) {
+    if !may_stop_for_choice(model) || !matches!(scope(model)?, Scope::Challenge(_)) {
         return None;
     }
     moves(model).next()?;
@@ -71,10 +71,10 @@ fn closing_window(model: &mut Model) -> Option<Prompt> {
     ((is_first_commit || ends_pause) && !advances_by_waiting(model)).then_some(Prompt::Turn(None))
 }
 
-/// The result of the user's latest moves, if only routine follows.
+/// The result of the user's latest moves, if the beat on the reel is routine. At the end of a step, that beat has played.
 pub(super) fn result(model: &mut Model) -> Option<Prompt> {
-    let next = &model.reel.shot()?.beat;
-    let is_routine = next.is_lapse() || (next.kind.is_traffic() && !folds_workload(model));
+    let beat = &model.reel.shot()?.beat;
+    let is_routine = beat.is_lapse() || (beat.kind.is_traffic() && !folds_workload(model));
     if !is_routine || !awaits_result(model) {
         return None;
     }
@@ -106,7 +106,7 @@ fn recent_prompts(model: &Model) -> impl Iterator<Item = &Prompt> {
     model.experiment.stops.iter().filter(move |stop| stop.at.event >= since).map(|stop| &stop.prompt)
 }
 
-/// Whether playback has stopped since the user's last move, or they have pressed Play after it.
+/// Whether playback has stopped at a deadline since the user's last move, or they have pressed Play in the pause after it.
 fn has_had_choice(model: &Model) -> bool {
     let is_resumed =
         model.playback.is_playing() && moves(model).next_back().is_some_and(|last| last.was_paused);

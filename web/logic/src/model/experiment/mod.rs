@@ -7,8 +7,11 @@
 //! model, but only this module can see the fields of [`Experiment`].
 //!
 //! To add a kind of stop, add a variant of [`Prompt`] with its caption and its buttons in `prompt`, and its condition
-//! to `conditions::due_prompt`. `moves` has the user's actions, `stops` the stops so far, and `forecast` finds out
-//! whether a goal needs another action.
+//! to `conditions::due_prompt`. Playback then stops before the beat. [`conclude_step`] and [`prompt_for_move`] show a
+//! prompt too, but only in a run that has already paused, so they do not stop playback.
+//!
+//! `moves` has the user's actions, `stops` the stops so far, and `forecast` finds out whether a goal needs another
+//! action.
 
 mod conditions;
 mod follow_up;
@@ -144,7 +147,10 @@ pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
         needs_result: !is_plain_write,
     });
     follow_up::renew_fault(model);
-    if may_stop(model) && prompt::wire_prompt(model).is_some() && !forecast::is_task_finishing(model) {
+    if may_stop_for_choice(model)
+        && prompt::wire_prompt(model).is_some()
+        && !forecast::is_task_finishing(model)
+    {
         model.playback.stop(model.position());
         pause_after_move(model);
     }
@@ -190,7 +196,7 @@ pub(super) fn on_report(model: &mut Model, report: Report) {
 }
 
 /// Whether playback or a step would stop for a choice.
-pub(super) fn may_stop(model: &Model) -> bool {
+pub(super) fn may_stop_for_choice(model: &Model) -> bool {
     let Model { playback, player, .. } = model;
     let plays_beats = playback.is_playing() && matches!(player.pace, Pace::Beats(_));
     // The timers of an election are its story, so stepping through one takes no extra press.
@@ -203,7 +209,7 @@ pub(super) fn may_stop(model: &Model) -> bool {
 
 /// Whether playback will stop when the cluster has settled.
 pub fn stops_at_result(model: &Model) -> bool {
-    may_stop(model) && unreported_start(model).is_some()
+    may_stop_for_choice(model) && unreported_start(model).is_some()
 }
 
 /// Whether the next beat waits for an open menu, whose action is meant for the picture on the screen.

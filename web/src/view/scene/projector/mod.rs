@@ -20,7 +20,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{AnnotatedStage, Hit, Landmarks, Picture, Snapshot, Stage, Take, Viewer};
+use kraftscope_scenes::{Animation, AnnotatedStage, Hit, Landmarks, Picture, Snapshot, Stage, Viewer};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -70,9 +70,9 @@ pub(super) struct Projector {
     shown: Option<Inputs>,
     picture: Picture,
     controls: Vec<Control>,
-    /// The landmarks of a picture that is not from `take`. They cost a second layout, so they are found on demand.
+    /// The landmarks of a picture that is not from an animation. They cost a second layout, so they are found on demand.
     landmarks: OnceCell<Landmarks>,
-    animation: Option<(Rc<(Snapshot, Snapshot)>, Take)>,
+    animation: Option<(Rc<(Snapshot, Snapshot)>, Animation)>,
     backdrop: KeptBackdrop,
     /// The scene of `picture`.
     subject: Option<Subject>,
@@ -187,13 +187,13 @@ impl Projector {
         let known = self.animation.take().filter(|(of, _)| Rc::ptr_eq(of, ends));
         let animation = match (known, origin) {
             (Some((_, animation)), _) => animation,
-            (None, Some(origin)) => stage.take_folded(
+            (None, Some(origin)) => stage.animate_folded(
                 beat,
                 &props.visible(origin),
                 &props.visible(&ends.0),
                 &props.visible(&ends.1),
             ),
-            (None, None) => stage.take(beat, &props.visible(&ends.0), &props.visible(&ends.1)),
+            (None, None) => stage.animate(beat, &props.visible(&ends.0), &props.visible(&ends.1)),
         };
         self.animation.insert((Rc::clone(ends), animation)).1.frame(progress)
     }

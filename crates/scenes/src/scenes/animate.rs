@@ -1,26 +1,32 @@
 //! Gives [`motion`](crate::motion) a stage's scene, to make the frames of a beat.
 
-use crate::{AnnotatedStage, Picture, Snapshot, Take, time_at};
+use crate::{Animation, AnnotatedStage, Picture, Snapshot, time_at};
 use kraftscope_core::beats::{Beat, Position};
 use kraftscope_core::history::History;
 
 impl AnnotatedStage<'_> {
     /// Prepares a beat in which something happens.
-    pub fn take(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Take {
-        Take::new(self, beat, [before, after], |shown, framing, time, cues| {
+    pub fn animate(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Animation {
+        Animation::new(self, beat, [before, after], |shown, framing, time, cues| {
             self.lay_out(shown, framing, time, cues)
         })
     }
 
     /// Prepares a folded step, which starts at `origin`. Its messages and labels belong to its last beat, so they wait
     /// until the picture has reached the state `before` that beat.
-    pub fn take_folded(&self, step: &Beat, origin: &Snapshot, before: &Snapshot, after: &Snapshot) -> Take {
+    pub fn animate_folded(
+        &self,
+        step: &Beat,
+        origin: &Snapshot,
+        before: &Snapshot,
+        after: &Snapshot,
+    ) -> Animation {
         let last =
             Beat { from: Position { event: before.view.event, time: before.view.now }, ..step.clone() };
         let origin = self.lay_out_at_rest(None, origin, step.from.time).picture;
         // A wait that has been folded away is not explained, so its timer is left out too.
         let before = Snapshot { countdowns: Vec::new(), ..before.clone() };
-        self.take(&last, &before, after).after_fold(origin)
+        self.animate(&last, &before, after).after_fold(origin)
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
@@ -36,7 +42,7 @@ impl AnnotatedStage<'_> {
         let before = snapshot(history);
         if !beat.is_lapse() {
             history.seek(beat.to.event);
-            let animation = self.take(beat, &before, &snapshot(history));
+            let animation = self.animate(beat, &before, &snapshot(history));
             return progress.map(|progress| animation.frame(progress)).collect();
         }
         let frame = |progress| {
