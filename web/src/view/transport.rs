@@ -34,7 +34,7 @@ pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html
     let time_props = TimeProps {
         lang,
         pace: model.player.pace,
-        reached: model.player.reached().filter(|_| model.playback.is_playing()),
+        reached: if model.playback.is_playing() { model.player.reached() } else { None },
         send: send.clone(),
     };
     html! {

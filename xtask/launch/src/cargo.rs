@@ -4,6 +4,10 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+/// CI compiles only once, and runs long sweeps. So it needs no incremental state, and gains from optimising across
+/// codegen units, which is what Cargo means by `lto = false`.
+const CI_SETTINGS: [(&str, &str); 2] = [("CARGO_INCREMENTAL", "0"), ("CARGO_PROFILE_DEV_LTO", "false")];
+
 /// A Cargo command with these arguments, run in the project root.
 pub(crate) fn cargo(words: &[&str]) -> Command {
     let mut command = command(&std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
@@ -20,10 +24,9 @@ fn command(program: &OsStr) -> Command {
     let mut command = Command::new(program);
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     command.current_dir(root.expect("this package is two levels below the project root"));
-    // Incremental compilation is useless on a machine that compiles only once. Programs that call Cargo themselves must
-    // inherit the same setting, or everything is rebuilt.
-    if launch::is_ci() && std::env::var_os("CARGO_INCREMENTAL").is_none() {
-        command.env("CARGO_INCREMENTAL", "0");
+    // Programs that call Cargo themselves must inherit the same settings, or everything is rebuilt.
+    if launch::is_ci() {
+        command.envs(CI_SETTINGS.into_iter().filter(|(name, _)| std::env::var_os(name).is_none()));
     }
     command
 }

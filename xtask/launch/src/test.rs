@@ -30,17 +30,15 @@ const DIST: &str = "build dist";
 /// The prefix of the tests that run Kafka or its clients.
 const INTEROP: &str = "interop_";
 /// What a default run leaves out.
-const NOT_FULL: &str = "Clippy, doc tests, dist, the core's unit tests, the tests of the command and of most of \
-    crates/, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
+const NOT_FULL: &str = "Clippy, doc tests, dist, the core's unit tests, the tests of the command and \
+    its tools, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 /// The packages whose own tests a default run leaves out.
-const NOT_QUICK: [&str; 15] = [
+const NOT_QUICK: [&str; 13] = [
     // `kraftscope-core` has most of their tests. Their unit tests would compile them a second time, with optimisation.
     "kraftscope-cases",
     "kraftscope-protocol",
     "kraftscope-simulator",
     // Neither the core nor the page.
-    "kraftscope-scenes",
-    "kraftscope-words",
     "kraftscope-articles",
     "kraftscope-cli",
     "kraftscope-labs",
