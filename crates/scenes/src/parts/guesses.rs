@@ -13,6 +13,10 @@ use kraftscope_tutorials::Spot;
 const KEY: &str = "guess ";
 /// The radius of the badge with the option's letter, in ems of small print.
 const BADGE_EMS: f64 = 0.92;
+/// Where a letter looks for room, and how many steps away. It would rather be beside its figure than in the next row.
+const DIRECTIONS: [(f64, f64); 8] =
+    [(-1.0, 0.0), (1.0, 0.0), (-1.0, 1.0), (1.0, 1.0), (0.0, 1.0), (0.0, -1.0), (-1.0, -1.0), (1.0, -1.0)];
+const MAX_STEPS: u32 = 40;
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     let guesses = canvas.stage.guesses;
@@ -98,12 +102,12 @@ fn area(canvas: &Canvas<'_>, spot: &Spot) -> Option<Rect> {
     }
 }
 
-/// The invisible areas that can be clicked, and a letter as near to `at` as the picture allows. A wrong guess is only
+/// The invisible areas that can be clicked, and a letter as near to `at` as there is room. A wrong guess is only
 /// grey, because red is a failure of the cluster.
 fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let reach = BADGE_EMS * size;
-    let centre = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach).nearest(at);
+    let centre = free_place(canvas, at, reach);
     let (ground, edge, ink) = match guess.status {
         GuessStatus::Open => (Paint::Panel, Paint::Ink, Paint::Ink),
         GuessStatus::Chosen => (Paint::Ink, Paint::Panel, Paint::Panel),
@@ -121,6 +125,32 @@ fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape>
         Shape::icon(DIAMOND, centre, scale, ground).edged(edge, stroke::THIN / scale),
         sign,
     ]
+}
+
+/// The point nearest to `wanted` at which a diamond covers no text, no session ring and no other letter.
+fn free_place(canvas: &Canvas<'_>, wanted: Point, reach: f64) -> Point {
+    let bounds = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach);
+    let wanted = bounds.nearest(wanted);
+    // The footer gets its countdown later.
+    let mut taken = vec![canvas.footer];
+    for item in &canvas.picture.items {
+        taken.extend(item.texts().map(|(_, area)| area));
+        // A larger ring is an election timer, which surrounds its figure.
+        taken.extend(item.shapes.iter().filter_map(|shape| match shape.form {
+            Form::Arc(centre, radius, _) if radius > reach / 2.0 && radius <= reach => {
+                Some(Rect::around(centre, 1.5 * radius, 1.5 * radius))
+            }
+            _ => None,
+        }));
+    }
+    let is_free = |centre: &Point| {
+        let distance = |near: Point| (near.x - centre.x).abs() + (near.y - centre.y).abs();
+        taken.iter().all(|area| distance(area.nearest(*centre)) >= reach)
+    };
+    let steps = (0..=MAX_STEPS).map(|step| f64::from(step) * space::HAIR);
+    let mut places =
+        steps.flat_map(|length| DIRECTIONS.map(|(x, y)| bounds.nearest(wanted.by(x * length, y * length))));
+    places.find(is_free).unwrap_or(wanted)
 }
 
 /// Says that the marks can be chosen, unless the footer is in use.

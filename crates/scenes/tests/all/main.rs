@@ -22,6 +22,7 @@ mod elections;
 mod explanations;
 mod folds;
 mod group_and_log;
+mod guesses;
 mod key_records;
 mod labels;
 mod lanes;
