@@ -64,7 +64,10 @@ impl Bars<'_> {
             let fault =
                 parts::fault_label(canvas, controller.health).map(|(text, _)| text).unwrap_or_default();
             let extent = self.context.stage.count("meta.log-ends", wording::last(replica.end));
-            canvas.anchor(replica.node, column, &[&fault, &extent]);
+            // A request to another controller passes above a figure without a crown.
+            let top = if rank == Rank::Standby { square.y } else { column.y };
+            let body = Rect { y: top, h: column.bottom() - top, ..column };
+            canvas.anchor(replica.node, body, &[&fault, &extent]);
             canvas.alias(replica.node, Place::Controllers);
             feet.push((replica.node, column.at(0.5, 1.0)));
         }

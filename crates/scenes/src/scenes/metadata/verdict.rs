@@ -43,9 +43,11 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
     let width = bold_width_of(&text, size);
     let padding = (line.w - width).clamp(space::NORMAL, space::WIDE);
     let area = Rect { x: line.x.max(line.right() - width - padding), w: width + padding, ..line };
+    // With and without the count it is another item, because the long text would overflow the short one's ground.
+    let key = if text.contains(wording::SEPARATOR) { "verdict counted" } else { "verdict" };
     let shapes = vec![
         Shape::rect(area, area.h / 2.0, ground),
         Shape::text(area.middle(), text, size, ink).bold().centred(),
     ];
-    canvas.add("verdict", Layer::Note, None, shapes);
+    canvas.add(key, Layer::Note, None, shapes);
 }

@@ -80,7 +80,7 @@ fn holds(sim: &Sim, picture: &Picture, item: &Item, texts: &[&str]) -> Option<bo
             let bar = area(item, 1)?;
             lines(picture).all(|(_, last, line)| (bar.bottom() >= line.bottom()) == has(sim, node, last))
         }
-        ["verdict"] => {
+        ["verdict", ..] => {
             let controllers = sim.world().of_kind(NodeKind::Controller);
             let holders = controllers.filter(|slot| has(sim, slot.id, numbers[0])).count() as u64;
             if texts[0].starts_with("committed up to") {
