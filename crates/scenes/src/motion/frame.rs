@@ -1,7 +1,7 @@
 //! Draws a prepared beat at any progress.
 
 use super::travel::Moment;
-use super::{Animation, SCROLL, travel};
+use super::{Animation, SCROLL, removal, travel};
 use crate::arrow::ArrowId;
 use crate::geometry::{Point, Rect};
 use crate::parts::handles::Handles;
@@ -58,6 +58,7 @@ impl Animation {
                 &mut handles,
             ));
         }
+        removal::clear_way(&mut picture, &tokens);
         let warned = self.opacity(Phase::Warning, progress);
         picture.items.extend(self.warnings.iter().map(|mark| mark.item.clone().faded(warned)));
         for mark in &self.marks {

@@ -6,7 +6,7 @@ use crate::parts::canvas::Canvas;
 use crate::picture::layout::{radius, space, stroke};
 use crate::picture::place::Replica;
 use crate::picture::timing::within;
-use crate::picture::{Item, Layer, Paint, Shape};
+use crate::picture::{Item, Layer, Paint, Picture, Shape};
 use crate::script::{Script, Target};
 use kraftscope_core::id::{NodeId, Offset};
 
@@ -16,6 +16,8 @@ const DELAY: f64 = 0.08;
 const MAX_DELAY: f64 = 0.3;
 /// The part of a beat in which the cut is drawn, just before the change.
 const CUTTING: f64 = 0.14;
+/// The distance from a token at which the value of a lost record starts to fade.
+const FADING_DISTANCE: f64 = space::LOOSE;
 
 /// The records that one log loses in a beat.
 #[derive(Clone, Debug)]
@@ -42,6 +44,19 @@ pub(super) fn find(script: &Script, start: &Canvas<'_>) -> Vec<Removal> {
         }
     }
     removals.into_iter().map(|(_, removal)| removal).collect()
+}
+
+/// A new record passes through the outlines of lost ones. Their values fade while one of these `tokens` is over them.
+pub(super) fn clear_way(picture: &mut Picture, tokens: &[Rect]) {
+    for item in picture.items.iter_mut().filter(|item| item.key.starts_with(parts::LOST_KEY)) {
+        let Some((_, value)) = item.texts().next() else { continue };
+        let level = tokens.iter().filter(|token| token.y < value.bottom() && value.y < token.bottom());
+        let gaps = level.map(|token| (token.x - value.right()).max(value.x - token.right()));
+        let opacity = within(gaps.fold(FADING_DISTANCE, f64::min), (0.0, FADING_DISTANCE));
+        // The first shape is the outline, which stays.
+        item.shapes[1..].iter_mut().for_each(|shape| shape.opacity *= opacity);
+        item.shapes.retain(|shape| shape.opacity > 0.0);
+    }
 }
 
 impl Removal {

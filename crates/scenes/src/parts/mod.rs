@@ -39,7 +39,7 @@ pub(crate) mod wires;
 
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
-use crate::picture::icons::{CORNER, HEART, POWER};
+use crate::picture::icons::{CORNER, CORNER_INSET, HEART, POWER};
 use crate::picture::layout::{line_height, radius, space, stroke};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Form, Hit, Layer, Paint, Shape};
@@ -216,12 +216,16 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
     // The stripes are faint, so a blue corner repeats them where the edge shows a divergence or a transaction.
     let has_corner = is_hatched && !matches!(edge.stroke.0, Paint::Blue | Paint::Faint);
     let scale = (area.w.min(area.h) * CORNER_SHARE).min(MAX_CORNER_SCALE);
-    let corner = Shape::icon(CORNER, area.at(1.0, 0.0), scale, Paint::Blue);
+    let inset = CORNER_INSET * scale;
+    let corner = Shape::icon(CORNER, area.at(1.0, 0.0).by(-inset, inset), scale, Paint::Blue);
     let mut shapes = vec![record_box(area, fill), hatch, edge];
     shapes.extend(texts);
     shapes.push(corner.faded(f64::from(u8::from(has_corner))));
     shapes
 }
+
+/// The start of the key of a [`lost_record`].
+pub(crate) const LOST_KEY: &str = "record lost";
 
 /// The outline that a lost record leaves, with its value struck through.
 pub(crate) fn lost_record(canvas: &Canvas<'_>, area: Rect, value: &str) -> Vec<Shape> {

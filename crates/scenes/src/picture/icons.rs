@@ -67,8 +67,9 @@ pub(crate) const DIAMOND: &str =
     "M-1.8-9.2Q0-11 1.8-9.2L9.2-1.8Q11 0 9.2 1.8L1.8 9.2Q0 11-1.8 9.2L-9.2 1.8Q-11 0-9.2-1.8Z";
 /// The two slanted ends of a wire that is cut.
 pub const GAP: &str = "M-4.5-10H-1L-6 10H-9.5ZM6-10H9.5L4.5 10H1Z";
-/// The folded top right corner of a record.
-pub(crate) const CORNER: &str = "M-10 0H-5Q0 0 0 5V10Z";
+/// The folded top right corner of a record, and the distance from its centre to the record's top and right edges.
+pub(crate) const CORNER: &str = "M-5-5H0Q5-5 5 0V5Z";
+pub(crate) const CORNER_INSET: f64 = 5.0;
 
 /// How a message of this API looks: its icon, its colour and the key of its name.
 pub(crate) fn payload(api: &str, request: bool) -> (&'static str, Paint, &'static str) {

@@ -282,6 +282,8 @@ fn progress(canvas: &Canvas<'_>, row: &Row<'_>, ruler: Ruler, mut area: Rect) ->
     let lag = if row.lag > 0 { canvas.stage.count("lag", row.lag) } else { String::new() };
     let lag_width = if row.lag > 0 { bold_width_of(&lag, size) } else { -space::NORMAL };
     let (end, gap) = if canvas.narrow {
+        // A travelling partition is wider than the gap beside the shelves.
+        after.cut_right(space::TIGHT);
         // The bookmark is small there, and the words can pass below it.
         let room = after.w - lag_width - space::NORMAL;
         let text = row.committed.and_then(|offset| committed_text(canvas, offset, ruler, room));

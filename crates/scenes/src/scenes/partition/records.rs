@@ -178,7 +178,7 @@ pub(super) fn draw(
             }
         } else if let Some(value) = lost_value(scene, canvas, row, replica, offset) {
             let shapes = parts::lost_record(canvas, area, &value);
-            canvas.add(format!("record lost {name} {offset}"), Layer::Record, owner, shapes);
+            canvas.add(format!("{} {name} {offset}", parts::LOST_KEY), Layer::Record, owner, shapes);
             canvas.explain_at(replica, offset, |canvas| {
                 canvas.stage.at_offset(offset, [canvas.stage.count("lost", &value)])
             });

@@ -54,6 +54,8 @@ const SHOULDER_SHARE: f64 = 0.4;
 /// The least slope of a wire from the top voter, which has to pass below that voter's texts.
 const TRIANGLE_SLOPE: f64 = 0.95;
 const PENTAGON_SLOPE: f64 = 0.4;
+/// The distance from such a wire to the top voter's offsets, in which a record passes them.
+const RECORD_CLEARANCE: f64 = 24.0;
 
 pub(super) struct Seating {
     /// In reading order. The last two are the lowest.
@@ -196,7 +198,7 @@ impl Plan {
         if count != 4 {
             let centre = Point::new(middle, apex);
             // With its log below its name, the whole station has to keep clear of a wire, and of the legend.
-            let clearance = (overhang + self.log()) / TRIANGLE_SLOPE + space::WIDE;
+            let clearance = (overhang + self.log()) / TRIANGLE_SLOPE + RECORD_CLEARANCE;
             let is_below =
                 self.has_log && count == 3 && corner.x - (clearance - apex_indent) >= MIN_CORNER_WIDTH;
             let head = beside(
