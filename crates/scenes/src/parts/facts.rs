@@ -90,7 +90,9 @@ pub(crate) fn in_flow(mut facts: &[Fact], beside: Rect, mut area: Rect, size: f6
         && width_of(&first.text, size) <= beside.w
         && !rest.is_empty()
     {
-        shapes.push(Shape::text(beside.at(1.0, 0.5), &first.text, size, first.paint).aligned(1.0));
+        // It is anchored at its start, like its key, so that a longer successor does not reach into the name.
+        let start = beside.at(1.0, 0.5).by(-width_of(&first.text, size), 0.0);
+        shapes.push(Shape::text(start, &first.text, size, first.paint));
         facts = rest;
     }
     let count = (area.h / pitch) as usize;

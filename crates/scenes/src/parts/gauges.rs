@@ -96,6 +96,13 @@ impl Gauge {
         width - self.dial_width(width) - 2.0 * PADDING
     }
 
+    /// Its most informative text that fits this width. The name goes only if it would cut off the value.
+    fn wording(&self, width: f64, size: f64) -> &str {
+        let roomy = self.texts.iter().find(|text| width_of(text, size) <= width - GAP);
+        let shortest = if width_of(&self.texts[2], size) <= width { &self.texts[2] } else { &self.values[2] };
+        roomy.unwrap_or(shortest)
+    }
+
     fn urgency(&self) -> (bool, bool, bool) {
         (self.paint == Paint::Bad, self.paint == Paint::WARNING, self.is_relevant)
     }
@@ -285,8 +292,8 @@ pub(crate) fn height(fonts: Fonts) -> f64 {
     line_height(fonts.small) + space::TIGHT
 }
 
-/// Draws a broker's gauges side by side in `area`. Each has its name and a whole value, and if they do not all
-/// fit, those that show a problem are kept.
+/// Draws a broker's gauges side by side in `area`. Each has a whole value, and its name if there is room. If they do
+/// not all fit, those that show a problem are kept.
 pub(crate) fn draw(
     scene: &Scene<'_, '_>,
     canvas: &mut Canvas<'_>,
@@ -320,11 +327,7 @@ pub(crate) fn draw(
         let x = area.x + place as f64 * width + PADDING;
         let dial = Rect::new(x, area.middle().y - DIAL_HEIGHT / 2.0, gauge.dial_width(width), DIAL_HEIGHT);
         let text_width = gauge.text_width(width);
-        let text = gauge
-            .texts
-            .iter()
-            .find(|text| width_of(text, size) <= text_width - GAP)
-            .unwrap_or(&gauge.texts[2]);
+        let text = gauge.wording(text_width, size);
         let ink = match gauge.paint {
             Paint::Bad => Paint::Bad,
             _ if gauge.is_relevant => Paint::Ink,

@@ -55,11 +55,13 @@ pub(crate) fn tag(canvas: &mut Canvas<'_>, view: &ClusterView, node: NodeId, lin
     let name = if is_too_long { short(view, site.name) } else { site.name.to_string() };
     let name = fit(&name, line.w - space::NORMAL, size);
     let area = line.cut_right(width_of(&name, size) + space::NORMAL);
+    // A short tag is another item, because the long one would grow over the text beside it.
+    let key = if is_too_long { format!("site {node} short") } else { format!("site {node}") };
     let shapes = vec![
         Shape::rect(Rect::around(area.middle(), area.w, line_height(size)), space::TIGHT, paint(view, site)),
         Shape::text(area.middle(), name, size, if site.powered { Paint::Ink } else { Paint::Bad }).centred(),
     ];
-    canvas.add(format!("site {node}"), Layer::Front, Some(node), shapes);
+    canvas.add(key, Layer::Front, Some(node), shapes);
 }
 
 /// Draws the [`tag`] if `line` is long enough for it, or else returns the site as a fact.

@@ -53,7 +53,11 @@ pub(super) struct Columns {
 impl Columns {
     pub(super) fn measure(scene: &Scene<'_, '_>, cards: &Cards<'_>) -> Columns {
         let viewport = Viewport::of(scene.stage);
-        let left = if cards.control.is_empty() { space::LOOSE } else { control_width(scene) };
+        let mut left = if cards.control.is_empty() { space::LOOSE } else { control_width(scene) };
+        if is_slim(scene) {
+            // There are no labels to take the room from, and the inner card's wires would cross the lanes.
+            left += cards.control.len().saturating_sub(1) as f64 * STEP;
+        }
         let gap = if is_slim(scene) { space::TIGHT } else { space::LOOSE };
         let right = gap + clients_steps(cards) + CARD_WIDTH;
         Columns { left, lanes: (viewport.content_width() - left - right).min(MAX_LANE_WIDTH), right }
@@ -93,7 +97,9 @@ pub(super) fn title_indent(scene: &Scene<'_, '_>) -> f64 {
 /// The heights that the cards add above and below the lanes. The lower ones are beside the footer.
 pub(super) fn margins(scene: &Scene<'_, '_>, plan: &Plan<'_>) -> [f64; 2] {
     let Plan { cards, density, .. } = plan;
-    let title = if is_slim(scene) { 0.0 } else { Viewport::of(scene.stage).fonts.label_height(1) };
+    // A second card is a step further right, where the title starts.
+    let is_beside_title = !is_slim(scene) && cards.control.len() <= 1;
+    let title = if is_beside_title { Viewport::of(scene.stage).fonts.label_height(1) } else { 0.0 };
     let control = cards.control.height() + space::HAIR - density.pill - title;
     let producers =
         cards.producers.height() + density.clearance - heading::height(scene, *density) - density.steps;

@@ -60,7 +60,7 @@ impl Heading<'_> {
         let mut slot = area;
         if shows_isr(scene) {
             self.isr_area(canvas, ruler.y);
-            slot = area.cut_right(card::slot_width(fonts).max(area.w - ISR_TITLE_WIDTH));
+            slot = area.cut_right(card::slot_width(fonts).max(area.w - ISR_TITLE_WIDTH).min(area.w));
             if let Some(title) = self.isr_title(scene, canvas, area) {
                 canvas.add("isr title", Layer::Front, None, on_paper(title));
             }
@@ -144,10 +144,11 @@ impl Heading<'_> {
         );
     }
 
-    /// The area of the ISR.
+    /// The area of the ISR. Without members, it still encloses the ruler.
     fn isr_area(&self, canvas: &mut Canvas<'_>, top: f64) {
         let padding = self.density.frame;
-        let corner = Point::new(self.area.right() + padding, self.bottom() + padding.min(space::TIGHT));
+        let bottom = (self.bottom() + padding.min(space::TIGHT)).max(self.area.bottom() + 1.0);
+        let corner = Point::new(self.area.right() + padding, bottom);
         let area = Rect::spanning(Point::new(self.area.x - padding, top), corner);
         let frame = ground::area(area, Membership::InSync);
         canvas.add("isr", Layer::Ground, None, vec![frame]);

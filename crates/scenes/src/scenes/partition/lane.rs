@@ -254,6 +254,10 @@ impl LaneStyle {
         } else {
             rest.cut_left(self.name)
         };
+        if self.is_narrow {
+            // A record on the shared track overlaps the right edge of the lane.
+            title.x -= space::HAIR;
+        }
         let slot = match self.form {
             LaneForm::Flat => rest.cut_left(SLOT_WIDTH),
             // Gauges leave it only the width of the head, but a second line.
@@ -373,7 +377,13 @@ impl LaneAreas {
         let mut name_line = status_line.cut_top(line_height(fonts.name));
 
         let size = if canvas.narrow { fonts.text } else { fonts.name };
-        let text = fit_partition(&head.name, name_line.w, size);
+        let text = match place {
+            // A broker's number is the part of its name that tells it from the others.
+            Place::Node(node) if bold_width_of(&head.name, size) > name_line.w => {
+                format!("#{}", node.number())
+            }
+            _ => fit_partition(&head.name, name_line.w, size),
+        };
         let name = name_line.cut_left(bold_width_of(&text, size) + space::TIGHT);
         let badge = name_line.cut_left(head.badge_width);
         name_line.cut_left(space::TIGHT);

@@ -277,7 +277,8 @@ impl Tracks for Wiring {
         let x = if port.x < zone.middle().x {
             zone.x + space::NORMAL
         } else {
-            zone.right() - width - space::NORMAL
+            // The outline of the ISR reaches into this side of the zone.
+            zone.right() - width - space::LOOSE
         };
         let middles = [away * space::LOOSE, -away * space::WIDE]
             .map(|gap| port.y + gap + gap.signum() * HEIGHT_AT_WIRE / 2.0);
