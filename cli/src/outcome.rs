@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 
 pub(crate) fn print(mut history: History, subject: Subject, is_json: bool) -> Result<(), String> {
     let actions = history.interventions();
-    let (&first, &last) = actions
+    let (&first, last_effect) = actions
         .first()
-        .zip(actions.last())
+        .zip(actions.iter().map(beats::end_of).max())
         .ok_or("--outcome needs a script with an action, such as 'crash broker-1'")?;
     let start = Position { event: StepId(first.event.0 - 1), time: first.time };
     progress::begin("finding the outcome");
-    let end = history.now().max(last.time + HORIZON);
+    let end = history.now().max(last_effect + HORIZON);
     let is_final = history.run_to(end, MAX_EVENTS_PER_LINE) && is_final(history.clone());
     if is_json {
         outln!("{}", to_json(&history, start, subject, is_final));

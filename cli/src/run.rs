@@ -3,7 +3,8 @@
 use crate::arguments::read;
 use crate::decisions;
 use crate::progress;
-use kraftscope_core::beats::{self, Position, Subject};
+use kraftscope_core::account::Story;
+use kraftscope_core::beats::{Finder, Position, Subject};
 use kraftscope_core::decision::RuleKind;
 use kraftscope_core::history::{Gap, History, Retention, ScriptRunner};
 use kraftscope_core::id::NodeId;
@@ -12,7 +13,7 @@ use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
 use kraftscope_tools::advice::placement_warning;
 use kraftscope_words::words::Words;
-use kraftscope_words::{Lang, caption};
+use kraftscope_words::{Lang, caption, story};
 use std::path::{Path, PathBuf};
 
 /// Runs a scenario file and prints what happened, one note per line
@@ -39,7 +40,7 @@ pub(crate) struct Options {
     #[arg(long, group = "story", conflicts_with_all = ["trace", "digest"])]
     sequence: bool,
     /// Prints what the file's actions led to instead: a verdict, a timeline and a ledger of records. The run continues
-    /// until 55 s after the last action. With --json, prints one object
+    /// until 55 s after the last action has ended. With --json, prints one object
     #[arg(long, group = "story", conflicts_with_all = ["trace", "digest", "episode", "out"])]
     outcome: bool,
     /// The scene for --beats, --sequence or --outcome: cluster (the default), 'partition orders-0', quorum,
@@ -76,7 +77,7 @@ const LISTED: usize = 3;
 impl Options {
     /// Whether the chosen output is derived from an account of the run.
     pub(crate) const fn needs_account(&self) -> bool {
-        self.outcome || self.sequence
+        self.outcome || self.sequence || self.beats
     }
 
     /// What the chosen output reads of a run's old events, without replaying them.
@@ -234,10 +235,14 @@ fn print_beats(history: &History, subject: Subject) {
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
     let end = Position::of(history);
     progress::begin("finding the beats");
-    for beat in beats::between(history, subject, (Position::default(), end), false) {
+    let mut story = Story::default();
+    // As in the sandbox, a hopeless election or write is told once after each action.
+    for beat in Finder::new(subject).without_repeats().between(history, (Position::default(), end), false) {
         let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
         let caption = caption.unwrap_or_else(|| caption::of(&words, &beat));
-        let sentence = kraftscope_words::what_if::caption(&words, history, &beat, caption).sentence();
+        let caption = kraftscope_words::what_if::caption(&words, history, &beat, caption);
+        let passage = story.passage(history, beat.from, beat.to);
+        let sentence = story::tell(&words, subject, &beat, caption, &passage).caption.sentence();
         let time = beat.to.time.to_string();
         outln!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());
     }

@@ -114,7 +114,12 @@ pub(crate) fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) 
         Action::Ask(command) => {
             let (name, mut args) = command_parts(words, NodeId::controller(1), &command);
             args.retain(|(key, _)| *key != "node");
-            args.push(("node", t(words.lang, "did.ask.whom", &[])));
+            let key = match command {
+                Command::DeleteGroup(_) | Command::ResetOffsets { .. } => "did.ask.coordinator",
+                Command::DeleteRecords { .. } | Command::AbortTransaction { .. } => "did.ask.leader",
+                _ => "did.ask.whom",
+            };
+            args.push(("node", t(words.lang, key, &[])));
             (name, args)
         }
     }

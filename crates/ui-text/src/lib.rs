@@ -27,6 +27,8 @@ pub mod message;
 pub mod outcome;
 pub mod sentence;
 #[doc(hidden)]
+pub mod story;
+#[doc(hidden)]
 pub mod transcript;
 pub mod what_if;
 pub mod words;

@@ -225,6 +225,12 @@ impl<T: Word> Word for Option<T> {
 }
 
 impl Words<'_> {
+    /// Whether a text begins with a partition's name, which is never capitalised.
+    pub(crate) fn starts_with_partition(&self, text: &str) -> bool {
+        let mut rests = self.topics.0.iter().filter_map(|name| text.strip_prefix(name.as_str()));
+        rests.any(|rest| rest.starts_with('-'))
+    }
+
     /// `a`, `a and b`, `a, b and c`.
     pub fn join(&self, items: &[String]) -> String {
         match items {

@@ -260,3 +260,44 @@ fn a_link_opens_the_same_row() {
         assert_eq!((row(&other), other.row_caption()), (Some(2), model.row_caption()));
     }
 }
+
+#[test]
+fn writes_with_acks_0_into_a_cut_link_have_a_sequence_at_every_moment() {
+    let mut empty = Vec::new();
+    for mut model in [Model::for_newcomer(Lang::English, Theme::Auto), Model::steady()] {
+        for fault in ["cut producer-1 broker-1", "isolate broker-1"] {
+            for line in [
+                "heal all",
+                "acks producer-1 0",
+                fault,
+                "send producer-1 orders-0",
+                "send producer-1 orders-0",
+            ] {
+                model.send(ActMsg::Line(line.into()));
+                model.complete_step();
+            }
+            model.send(SequenceMsg::Show(true));
+            for _ in 0..40 {
+                model.send(TimeMsg::Forward);
+                model.complete_step();
+                empty.extend(
+                    model.sequence().is_none().then(|| format!("{fault} at {}", model.session.now())),
+                );
+            }
+            model.send(TimeMsg::Play);
+            for _ in 0..600 {
+                model.pass(100.0, || true);
+                empty.extend(
+                    model
+                        .sequence()
+                        .is_none()
+                        .then(|| format!("{fault}, playing at {}", model.session.now())),
+                );
+            }
+            model.send(TimeMsg::Pause);
+            model.send(SequenceMsg::Show(false));
+        }
+    }
+    empty.dedup();
+    assert!(empty.is_empty(), "{empty:?}");
+}

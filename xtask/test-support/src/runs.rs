@@ -107,6 +107,77 @@ fn roles(opening: &str) -> [(&'static str, Vec<NodeId>); 11] {
     ]
 }
 
+/// The clusters and the actions of [`varied`], each with a name. Lines are separated by semicolons.
+const SETUPS: [(&str, &str); 5] = [
+    (
+        "one member",
+        "topic orders replicas 3 min.insync.replicas 2 first-broker 1; consumer topics orders group billing",
+    ),
+    (
+        "two groups",
+        "topic orders partitions 3 replicas 3 first-broker 1; consumer topics orders group billing; \
+         consumer topics orders group billing; consumer topics orders group audit",
+    ),
+    (
+        "single copies",
+        "set offsets.topic.replication.factor 1; topic orders replicas 3 first-broker 1; \
+         topic payments replicas 1 first-broker 2; producer topics payments interval 700ms; \
+         consumer topics orders,payments group billing",
+    ),
+    (
+        "static members",
+        "topic orders replicas 3 first-broker 1; consumer topics orders group billing group.instance.id a; \
+         consumer topics orders group billing group.instance.id a",
+    ),
+    (
+        "two producers",
+        "topic orders replicas 3 first-broker 1; producer topics orders interval 900ms acks 1; \
+         consumer topics orders group billing",
+    ),
+];
+const ACTIONS: [&str; 19] = [
+    "crash consumer-1",
+    "shutdown consumer-1",
+    "crash consumer-1; run 4s; start consumer-1",
+    "crash consumer-1; run 60s; start consumer-1",
+    "isolate consumer-1; run 60s; rejoin consumer-1",
+    "busy consumer-1 20s",
+    "pause consumer-1 60s",
+    "crash broker-2",
+    "pause broker-2 40s",
+    "crash broker-1; run 30s; start broker-1; run 10s; crash broker-2",
+    "cut broker-1 controller",
+    "isolate producer-1; run 20s; rejoin producer-1; run 5s; crash broker-3",
+    "add-partitions orders 5",
+    "reset-offsets billing orders-0 0",
+    "delete-group billing",
+    "create-topic extra partitions 1 replicas 5",
+    "fail-disk broker-1",
+    "fail-disk broker-1; fail-disk broker-2; fail-disk broker-3",
+    "start down",
+];
+
+/// What [`ordinary`] lacks: members that leave, restart or are fenced, a lost coordinator, several topics, producers and
+/// groups, added partitions, refused requests, timed actions and broken disks. Unlike other scripts, a few cannot be
+/// played, such as a start when nothing is down.
+pub fn varied() -> Vec<Script> {
+    let mut scripts = Vec::new();
+    for mode in ["mode kraft", "mode kraft; set group.protocol consumer", "mode zookeeper"] {
+        for (setup, cluster) in SETUPS {
+            let opening = format!(
+                "{mode}; seed 3; {cluster}; producer topics orders interval 400ms; ----; until ready; run 12s"
+            );
+            for action in ACTIONS {
+                scripts.push(Script {
+                    name: format!("{mode}, {setup}: {action}"),
+                    text: format!("{opening}; {action}; run 70s").replace("; ", "\n"),
+                });
+            }
+        }
+    }
+    scripts
+}
+
 /// A run with overlapping faults, three topics and several clients. Every second one has `checks off`.
 pub fn seeded(seed: u64) -> Script {
     let rng = &mut Rng::stream(seed, 0);

@@ -4,9 +4,11 @@ use super::Account;
 use super::state::is_up;
 use crate::explain::states::member_process;
 use crate::history::NoteLog;
+use crate::sim::Sim;
 use crate::view::{GroupView, member_node};
 use alloc::vec::Vec;
-use kraftscope_protocol::id::{NodeId, Text};
+use kraftscope_protocol::group::coordinator::partition_of;
+use kraftscope_protocol::id::{NodeId, Text, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::Span;
 
@@ -98,4 +100,9 @@ impl Account<'_> {
             }),
         })
     }
+}
+
+/// The partition of `__consumer_offsets` whose leader coordinates a group.
+pub fn coordinator_partition(sim: &Sim, group: Text) -> Option<TopicPartition> {
+    partition_of(sim.world().truth()?, group)
 }

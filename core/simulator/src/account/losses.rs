@@ -65,7 +65,7 @@ pub fn explain_loss(history: &History, partition: TopicPartition, lost: &Acknowl
 const fn loss_cause(cause: HarmCause) -> Option<LossCause> {
     match cause {
         HarmCause::PowerFailure { .. } => Some(LossCause::PowerFailure),
-        HarmCause::EmptyDisk { .. } => Some(LossCause::EmptyDisk),
+        HarmCause::EmptyDisk { .. } | HarmCause::BrokenDisk { .. } => Some(LossCause::EmptyDisk),
         HarmCause::Truncation { .. } => Some(LossCause::Truncation),
         HarmCause::UncleanElection { .. } => Some(LossCause::UncleanElection),
         HarmCause::Unreplicated { .. } | HarmCause::StaleLeader { .. } => Some(LossCause::Unreplicated),

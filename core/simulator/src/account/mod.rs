@@ -11,6 +11,7 @@
 //! | The controller | [`Account::vacancies`], [`Account::controller_election`], [`Account::majority`] |
 //! | Groups and transactions | [`Account::membership`], [`Account::abort`] |
 //! | The actions behind a change of leader or membership | [`Blame`] |
+//! | What the captions and the verdict must tell | `Account::turning_points`, and `Story` for one beat |
 //! | The main effects | [`Account::affected`] |
 //!
 //! Everything is derived on request, from the event log and from replays, so a run that nobody asks about costs nothing.
@@ -42,6 +43,7 @@ mod survival;
 mod timeline;
 mod transactions;
 mod trial;
+mod turning;
 mod waits;
 
 pub use crate::explain::states::{Flow, Remedy, State, Status, partition_status, write_status};
@@ -55,6 +57,8 @@ pub use controllers::{ControllerElection, Majority};
 pub(crate) use faults::are_one_step;
 pub use faults::{Fault, fault_at, faults};
 pub use focus::{Focus, SHORT_WAIT};
+#[doc(hidden)]
+pub use groups::coordinator_partition;
 pub use groups::{Departure, Membership};
 pub use journey::{Journey, Track, fate};
 pub use leaders::Leadership;
@@ -75,6 +79,8 @@ pub use survival::{Rescue, Survivor};
 pub use timeline::{Expiry, Interval, Lane, PartitionTimeline, Tenure, Timeline, TimelineTracker};
 pub use transactions::Abort;
 pub use trial::Trial;
+#[doc(hidden)]
+pub use turning::{Access, MIN_STOP, Passage, Service, Stop, Story, Turn, TurningPoint};
 pub use waits::{Ending, Wait};
 pub(crate) use waits::{oldest_open_batch, open_serials};
 
@@ -114,6 +120,7 @@ struct Course {
     downtime: ControllerDowntime,
     timeline: Timeline,
     requests: requests::Undelivered,
+    events: turning::EventTracker,
 }
 
 /// The retained notes after an event, up to the cursor.
@@ -190,7 +197,9 @@ impl<'a> Account<'a> {
             let mut tracker = WaitTracker::new(replay.sim());
             let mut states = TimelineTracker::new(replay.sim(), self.start.time);
             let mut requests = requests::Undelivered::default();
+            let mut events = turning::EventTracker::new(replay.sim());
             while replay.event() < self.history.event() && replay.advance(self.history) {
+                events.observe(replay.step());
                 requests.observe(replay.step());
                 states.observe(replay.sim(), replay.step());
                 tracker.observe(replay.sim(), replay.step());
@@ -198,6 +207,7 @@ impl<'a> Account<'a> {
             Course {
                 waits: tracker.finish(Position::of(self.history)),
                 requests,
+                events,
                 downtime: states.downtime.clone(),
                 timeline: states.finish(replay.sim(), self.history.now()),
             }

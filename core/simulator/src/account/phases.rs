@@ -172,6 +172,7 @@ const fn of_remedy(remedy: Remedy, genesis: &Genesis) -> PhaseKind {
         Remedy::Session(node) | Remedy::ControllerSession(node) => PhaseKind::Session(node),
         Remedy::NewSession(node) => PhaseKind::RestartedSession(node),
         Remedy::Lag(node) => PhaseKind::Lag(node, genesis.settings.replica_lag_time_max),
+        Remedy::Backoff(node) => PhaseKind::Follower(node),
         Remedy::ElectionTimer(node) => PhaseKind::ElectionTimeout(node),
         Remedy::Quorum => PhaseKind::NoQuorum,
         Remedy::ControllerTimeout => PhaseKind::ControllerTimeout,

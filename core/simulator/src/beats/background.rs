@@ -5,7 +5,7 @@
 //! The background is kept in parts that have neither a kind nor a process, so [`Beat::main`] and [`Beat::notes`] skip
 //! it. Only this module writes and reads them.
 
-use super::{Beat, Fact, Kind, Obstacle, Part, Position};
+use super::{Beat, Countdown, Fact, Kind, Obstacle, Part, Position, Timeout};
 use crate::account;
 use crate::history::NoteLog;
 use crate::sim::Sim;
@@ -112,6 +112,12 @@ impl Beat {
         self.kind == Kind::Leave && self.main().all(|removal| self.is_flagged(removal))
     }
 
+    /// Whether the silent member of a wait is only the earlier membership of a running consumer.
+    #[doc(hidden)]
+    pub fn awaits_former_member(&self) -> bool {
+        self.kind == Kind::Wait && !self.parts.is_empty()
+    }
+
     /// What is in the way of the subject's writes or reads during an idle beat.
     pub fn obstacle(&self) -> Option<Obstacle> {
         let (Kind::Idle, [request]) = (self.kind, &self.parts[..]) else { return None };
@@ -147,6 +153,20 @@ pub(super) fn of_obstacle(obstacle: Obstacle, start: Position, end: Position) ->
         fact: Fact::Note(failure),
         via: Some(Delivered { from: NodeId::default(), api: state, request: is_of_writes }),
     }
+}
+
+/// The background for [`Beat::awaits_former_member`]: the expiry that is due. `before` is the cluster at the beat's start.
+pub(super) fn of_former_member(timer: Countdown, before: &ClusterView, at: Position) -> Option<Part> {
+    if !matches!(timer.timeout, Timeout::MemberSession | Timeout::ConsumerSession) {
+        return None;
+    }
+    let consumer = before.consumers.iter().find(|it| it.id == timer.node && it.health == Health::Up)?;
+    let current = consumer.membership.as_ref().map(|own| own.member);
+    let group = before.groups.iter().find(|it| Some(it.group) == consumer.group)?;
+    let former =
+        group.members.iter().find(|it| it.node() == Some(timer.node) && Some(it.member) != current)?;
+    let fact = Fact::Note(Note::GroupMemberExpired { group: group.group, member: former.member });
+    Some(Part { kind: None, at, node: None, fact, via: None })
 }
 
 /// The background for [`Beat::stopped_sender`].

@@ -408,7 +408,9 @@ impl Timers<'_> {
     fn group(&mut self, group: &GroupView) {
         let timeout =
             if group.target_epoch.is_some() { Timeout::ConsumerSession } else { Timeout::MemberSession };
-        for member in &group.members {
+        // A frozen coordinator checks no session.
+        let is_running = self.sim.world().health(group.coordinator) == Health::Up;
+        for member in if is_running { &group.members[..] } else { &[] } {
             let (Some(node), Some(expires)) = (member.node(), member.expires) else { continue };
             let consumer = self.view.consumers.iter().find(|consumer| consumer.id == node);
             let is_alive = consumer.is_some_and(|consumer| {

@@ -43,6 +43,8 @@ pub use metadata::Cause;
 pub use obstacle::Obstacle;
 pub use past::{before, between};
 pub use search::{Progress, Search, Stretch};
+#[doc(hidden)]
+pub use settling::end_of;
 pub use settling::{has_settled, settle};
 pub use subject::{METADATA_PARTITION, Subject};
 
@@ -65,7 +67,7 @@ pub struct Beat {
     pub from: Position,
     /// The end position. A wait ends just before the event that it waits for, at that event's time.
     pub to: Position,
-    /// The beat's facts in chronological order. A [`Kind::Wait`] has none, and a [`Kind::Idle`] at most background.
+    /// The beat's facts in chronological order. A [`Kind::Wait`] and a [`Kind::Idle`] have at most background.
     pub parts: Vec<Part>,
     /// The timer that runs during a [`Kind::Wait`].
     pub countdown: Option<Countdown>,

@@ -12,6 +12,7 @@ use crate::sim::Sim;
 use crate::view::{ClusterView, Health};
 use crate::world::action::Action;
 use kraftscope_protocol::id::StepId;
+use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::{ChangeReason, Note};
 use kraftscope_protocol::time::{Span, Time};
 
@@ -104,9 +105,11 @@ pub fn has_settled(history: &History, since: Position) -> bool {
 }
 
 /// When an action stops acting.
-fn end_of(done: &Intervention) -> Time {
+pub fn end_of(done: &Intervention) -> Time {
     match done.action {
-        Action::PauseFor(_, span) | Action::Delay(_, span) => done.time + span,
+        Action::PauseFor(_, span) | Action::Delay(_, span) | Action::Call(_, Command::Busy(span)) => {
+            done.time + span
+        }
         _ => done.time,
     }
 }

@@ -207,7 +207,7 @@ impl Checker {
     /// The number of acknowledged records that no disk has, except those that were deleted on purpose.
     pub(crate) fn destroyed_count(&self, world: &World) -> u64 {
         let without_copy = self.lost_unexpired().filter(|(partition, lost)| {
-            let mut replicas = world.slots.iter().filter_map(|slot| slot.logs().replicas.get(partition));
+            let mut replicas = world.slots.iter().filter_map(|slot| slot.surviving_log(*partition));
             !replicas.any(|replica| replica.log.holds(lost.offset, &lost.record))
         });
         without_copy.chain(self.destroyed(world)).map(|(_, lost)| u64::from(lost.record.count)).sum()
@@ -223,7 +223,7 @@ impl Checker {
                 .map_while(|index| ghost.acknowledged.get(Offset(index)));
             let gone = newest_first.map(|entry| entry.body).take_while(|record| {
                 record.offset >= ghost.deleted_before
-                    && !s_loss::is_somewhere(ghost, world, record)
+                    && !s_loss::survives(ghost, world, record)
                     && s_loss::exists(ghost, world)
             });
             destroyed

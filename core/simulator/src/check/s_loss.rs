@@ -96,6 +96,15 @@ pub(super) fn is_somewhere(ghost: &PartitionGhost, world: &World, acknowledged: 
     logs.into_iter().any(|replica| holds(&replica.log, acknowledged))
 }
 
+/// The same, without the replicas on broken disks. The protocol cannot prevent those losses, so no invariant uses this.
+pub(super) fn survives(ghost: &PartitionGhost, world: &World, acknowledged: &Acknowledged) -> bool {
+    world
+        .slots
+        .iter()
+        .filter_map(|slot| slot.surviving_log(ghost.id))
+        .any(|replica| holds(&replica.log, acknowledged))
+}
+
 /// Whether the partition has not been deleted. While no node has the metadata, only the disks tell.
 pub(super) fn exists(ghost: &PartitionGhost, world: &World) -> bool {
     if world.is_topic_deleted(ghost.id.topic) {

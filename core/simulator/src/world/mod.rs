@@ -39,8 +39,8 @@ use kraftscope_protocol::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::{Disk, Process};
 use kraftscope_protocol::record::PartitionRegistration;
-use kraftscope_protocol::replication::ReplicaDisk;
 use kraftscope_protocol::replication::tiered::RemoteTier;
+use kraftscope_protocol::replication::{ReplicaDisk, ReplicaLog};
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::voters::VoterSet;
@@ -89,6 +89,13 @@ impl Slot {
             .as_ref()
             .and_then(Process::broker)
             .map_or(&self.disk.replicas, |broker| &broker.replicas.disk)
+    }
+
+    /// Its log of a partition, unless that is on a broken disk, which can only be replaced.
+    pub(crate) fn surviving_log(&self, partition: TopicPartition) -> Option<&ReplicaLog> {
+        let disk = self.logs();
+        let is_intact = |log: &&ReplicaLog| disk.dirs.get(usize::from(log.dir)).is_none_or(|dir| !dir.broken);
+        disk.replicas.get(&partition).filter(is_intact)
     }
 
     pub(crate) fn logs_mut(&mut self) -> &mut ReplicaDisk {

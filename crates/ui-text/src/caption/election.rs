@@ -37,7 +37,8 @@ impl Draft<'_> {
             Note::ControllerActivated { .. } => "activate",
             Note::ControllerContextLoaded { .. } => "activate.loaded",
             Note::BecameResigned { .. } => "resign",
-            Note::RaftLeaderResigned { .. } | Note::ControllerResigned { .. } => "resign.plain",
+            Note::RaftLeaderResigned { .. } => "resign.plain",
+            Note::ControllerResigned { .. } => "resign.controller",
             _ if self.beat.kind == Kind::Race => self.race(),
             _ => return None,
         };

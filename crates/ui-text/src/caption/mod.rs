@@ -86,7 +86,7 @@ pub fn under_rule(words: &Words<'_>, beat: &Beat, rule: Option<Rule>) -> Option<
 fn describe(words: &Words<'_>, beat: &Beat, lab: Option<Point>) -> Caption {
     let beat = &partition::narrowed(beat);
     let mut draft = Draft { words, beat, lab, args: Vec::new(), named: Vec::new() };
-    let key = draft.lapse().or_else(|| draft.metadata()).or_else(|| draft.fault()).or_else(|| draft.note());
+    let key = draft.key();
     let mut caption = key.map_or_else(|| draft.generic(), |key| draft.finish(&key));
     if let Some(sender) = beat.stopped_sender() {
         caption.why = capital(&t(words.lang, "beat.sent-earlier", &[("node", words.node(sender))]));
@@ -108,6 +108,12 @@ fn describe(words: &Words<'_>, beat: &Beat, lab: Option<Point>) -> Caption {
     caption
 }
 
+/// The name of the text that [`of`] chooses, without `beat.`.
+pub(crate) fn key_of(words: &Words<'_>, beat: &Beat) -> Option<String> {
+    let beat = &partition::narrowed(beat);
+    Draft { words, beat, lab: None, args: Vec::new(), named: Vec::new() }.key()
+}
+
 /// The caption under `key` and, if there is one, `KEY.why`. The names of `nodes` are marked.
 #[doc(hidden)]
 pub fn from_key(words: &Words<'_>, key: &str, args: &[(&str, String)], nodes: &[NodeId]) -> Caption {
@@ -117,7 +123,7 @@ pub fn from_key(words: &Words<'_>, key: &str, args: &[(&str, String)], nodes: &[
 }
 
 /// The number of words in a text. Two Chinese characters count as one word.
-fn length(text: &str) -> usize {
+pub(crate) fn length(text: &str) -> usize {
     let is_han = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
     let words = text.split(|c: char| c.is_whitespace() || is_han(c));
     words.filter(|word| word.contains(char::is_alphanumeric)).count()
@@ -156,6 +162,10 @@ struct Draft<'a> {
 }
 
 impl Draft<'_> {
+    fn key(&mut self) -> Option<String> {
+        self.lapse().or_else(|| self.metadata()).or_else(|| self.fault()).or_else(|| self.note())
+    }
+
     fn set(&mut self, name: &'static str, value: &impl Word) {
         self.args.push((name, value.word(self.words)));
     }
@@ -191,6 +201,9 @@ impl Draft<'_> {
         self.args.push(("setting", countdown.timeout.setting().to_owned()));
         if countdown.timeout == Timeout::BrokerSession && self.beat.subject.is_raft_group(self.words.mode) {
             return Some("wait.former-session".to_owned());
+        }
+        if self.beat.awaits_former_member() {
+            return Some("wait.former-member".to_owned());
         }
         Some(format!("wait.{}", countdown.timeout.name()))
     }

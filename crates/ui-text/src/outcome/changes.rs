@@ -271,7 +271,7 @@ fn group(analysis: &Analysis<'_>) -> Option<Finding> {
         "group",
         &[("group", view.group.to_string()), count(group.members), ("idle", group.idle.to_string())],
     );
-    Some(finding.because(analysis.say(rule, &[])).noticed(if is_same(view) {
+    Some(finding.because((group.members > 0).then(|| analysis.say(rule, &[]))).noticed(if is_same(view) {
         Notice::Compared
     } else {
         Notice::Listed
@@ -301,11 +301,9 @@ fn quota(analysis: &Analysis<'_>) -> Option<Finding> {
 
 /// The longest time for which a client that is back did not run.
 fn absence(analysis: &Analysis<'_>) -> Option<Finding> {
-    let services =
-        [Topic::Writes, Topic::Reads].into_iter().flat_map(|topic| stops::services(analysis, topic));
-    let gaps = services.flat_map(|service| {
-        let pairs = service
-            .outline
+    let gaps = stops::lanes(analysis).into_iter().flat_map(|service| {
+        let outline = service.lane.outline();
+        let pairs = outline
             .windows(2)
             .filter(|pair| pair[1].state == State::ClientDown && pair[1].end < analysis.view.now);
         Vec::from_iter(pairs.filter_map(|pair| Some((pair[1].span(), pair[0].client?))))
@@ -353,7 +351,10 @@ fn creation(analysis: &Analysis<'_>) -> Option<Finding> {
         .values()
         .filter(|own| own.leader.first().is_some_and(|it| it.start > analysis.run.start))
         .count();
-    (created > 0).then(|| analysis.finding("created", &[count(created)]))
+    let mut notes = account::notes_after(analysis.run.history, analysis.run.start.event);
+    let is_growth = notes.any(|log| matches!(log.note, Note::PartitionsAdded { .. }));
+    let reason = is_growth.then(|| analysis.say("rule.refresh", &[]));
+    (created > 0).then(|| analysis.finding("created", &[count(created)]).because(reason))
 }
 
 /// The processes that are not running, which shows a failure that has no other effect.

@@ -1,12 +1,15 @@
 //! A run that is being put into words, and the statements that a verdict is made of.
 
 use super::{Run, changes, harms, stops};
-use crate::capital;
 use crate::caption::rounded;
+use crate::story::services::{self, Named};
 use crate::words::Words;
-use kraftscope_core::account::{self, Account, HarmKind, NOTICEABLE, PartitionTimeline};
+use crate::{Lang, capital};
+use kraftscope_core::account::{
+    self, Account, HarmKind, NOTICEABLE, PartitionTimeline, Service, Stop, Turn, TurningPoint,
+};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::id::{NodeId, Text, TopicPartition};
+use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, PartitionView};
@@ -23,7 +26,11 @@ pub(super) struct Analysis<'a> {
     pub(super) view: ClusterView,
     /// The partition of the scene that has suffered most.
     pub(super) partition: Option<TopicPartition>,
-    /// In the order of their topics.
+    /// What the verdict must not leave out.
+    pub(super) points: Vec<TurningPoint>,
+    /// Those of them that are stops in the scene's partitions.
+    pub(super) stops: Vec<Stop>,
+    /// The harms, the stops and then the final state.
     pub(super) findings: Vec<Finding>,
 }
 
@@ -58,6 +65,8 @@ pub(super) struct Finding {
     pub(super) notice: Notice,
     /// The duration in its text, which chance can alter. Zero if it is only the length of the run.
     pub(super) span: Option<Span>,
+    /// The writes and reads that it is about.
+    pub(super) services: Vec<Service>,
 }
 
 /// The partition of the scene that has suffered most, or else its first one.
@@ -80,7 +89,15 @@ impl<'a> Analysis<'a> {
         let view = run.history.sim().view(0);
         let partition = main_partition(&account, &view, subject);
         let words = Words { mode: view.mode, ..*words };
-        let mut analysis = Analysis { words, subject, run, account, view, partition, findings: Vec::new() };
+        let points = account.turning_points();
+        let stops = points.iter().filter_map(|point| match &point.turn {
+            Turn::Stop(stop) if stops::is_told(subject, stop.service) => Some(stop.clone()),
+            _ => None,
+        });
+        let stops = stops.collect();
+        let findings = Vec::new();
+        let mut analysis =
+            Analysis { words, subject, run, account, view, partition, points, stops, findings };
         analysis.findings =
             [harms::findings(&analysis), stops::findings(&analysis), changes::findings(&analysis)].concat();
         analysis
@@ -124,9 +141,17 @@ impl<'a> Analysis<'a> {
     /// The same as a sentence. A name at its start keeps its spelling.
     pub(super) fn say(&self, key: &str, args: &[Arg]) -> String {
         let text = self.phrase(key, args);
-        let is_name =
-            |name: &Text| text.strip_prefix(name.as_str()).is_some_and(|rest| rest.starts_with('-'));
-        if self.words.topics.0.iter().any(is_name) { text } else { capital(&text) }
+        if self.words.starts_with_partition(&text) { text } else { capital(&text) }
+    }
+
+    /// Sentences as one text.
+    pub(super) fn join(&self, sentences: &[String]) -> String {
+        sentences.join(if self.words.lang == Lang::Chinese { "" } else { " " })
+    }
+
+    /// "Writes", or "producer 2’s writes to orders-1".
+    pub(super) fn what(&self, named: &[Named]) -> String {
+        services::what(&self.words, named, self.place(named[0].service.partition).is_none())
     }
 
     pub(super) fn finding(&self, key: &str, args: &[Arg]) -> Finding {
@@ -136,6 +161,7 @@ impl<'a> Analysis<'a> {
             reason: None,
             notice: Notice::Listed,
             span: None,
+            services: Vec::new(),
         }
     }
 

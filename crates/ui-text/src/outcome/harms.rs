@@ -2,31 +2,42 @@
 
 use super::HarmEntry;
 use super::finding::{Analysis, Arg, Finding, Topic, count};
+use crate::caption::distinct;
+use crate::story::services::reader_name;
 use crate::words::Word;
-use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, Reader, RecordClass, Track};
+use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, RecordClass, Track};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
+use std::cmp::Reverse;
 
 /// The most records or readers that are named.
 const MAX_NAMED: usize = 3;
 
-/// The harms of one kind. Those of a reader are limited to the reader with the most.
+/// The harms of one kind, and of one reader if they are a reader's.
 struct Group<'a> {
     kind: HarmKind,
     count: u64,
     /// The one with the most records.
     main: &'a Harm,
     records: Vec<Track>,
+    /// See [`Harm::reads`].
+    reads: u32,
 }
 
+/// The worst kind first, and within a kind the reader with the most records.
 fn groups<'a>(analysis: &'a Analysis<'_>) -> impl Iterator<Item = Group<'a>> {
-    analysis.account.ledger().harms.chunk_by(|one, next| one.kind == next.kind).filter_map(|harms| {
-        let harms = harms.iter().filter(|harm| !is_discarded(analysis, harm));
-        let main = harms.clone().rev().max_by_key(|harm| harm.count)?;
-        let own = harms.filter(|harm| harm.reader == main.reader);
+    let harms = analysis.account.ledger().harms.iter().filter(|harm| !is_discarded(analysis, harm));
+    let group = |(kind, reader)| {
+        let own = harms.clone().filter(|harm| (harm.kind, harm.reader) == (kind, reader));
+        let main = own.clone().rev().max_by_key(|harm| harm.count)?;
         let records = own.clone().flat_map(|harm| &harm.records).copied().take(MAX_NAMED).collect();
-        Some(Group { kind: main.kind, count: own.map(|harm| harm.count).sum(), main, records })
-    })
+        let reads = own.clone().map(|harm| harm.reads).max()?;
+        Some(Group { kind, count: own.map(|harm| harm.count).sum(), main, records, reads })
+    };
+    let keys = distinct(harms.clone().map(|harm| (harm.kind, harm.reader)));
+    let mut groups = Vec::from_iter(keys.into_iter().filter_map(group));
+    groups.sort_by_key(|group| (group.kind, Reverse(group.count)));
+    groups.into_iter()
 }
 
 /// Whether the records ended with a transaction that was never committed, which is what a transaction promises.
@@ -66,18 +77,14 @@ const fn name(kind: HarmKind) -> &'static str {
     }
 }
 
-pub(super) fn reader_name(analysis: &Analysis<'_>, reader: Reader) -> String {
-    match reader {
-        Reader::Group(group) => analysis.phrase("word.group", &[("group", group.to_string())]),
-        Reader::Consumer(node) => analysis.words.node(node),
-        _ => analysis.phrase("word.client", &[]),
-    }
-}
-
 impl Group<'_> {
+    const fn name(&self) -> &'static str {
+        if self.reads > 2 { "reread.often" } else { name(self.kind) }
+    }
+
     fn label(&self, analysis: &Analysis<'_>) -> String {
         let mut args = self.args(analysis);
-        let label = analysis.phrase(&format!("ledger.{}", name(self.kind)), &args);
+        let label = analysis.phrase(&format!("ledger.{}", self.name()), &args);
         if self.main.reader.is_none() || analysis.account.ledger().readers.len() == 1 {
             return label;
         }
@@ -86,8 +93,8 @@ impl Group<'_> {
     }
 
     fn args(&self, analysis: &Analysis<'_>) -> Vec<Arg> {
-        let reader = self.main.reader.map(|reader| reader_name(analysis, reader));
-        vec![count(self.count), ("client", reader.unwrap_or_default())]
+        let reader = self.main.reader.map(|reader| reader_name(&analysis.words, reader));
+        vec![count(self.count), ("times", self.reads.to_string()), ("client", reader.unwrap_or_default())]
     }
 }
 
@@ -97,7 +104,7 @@ fn value(analysis: &Analysis<'_>, record: Track) -> String {
 
 pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {
     let finding = |group: Group<'_>| {
-        let finding = analysis.finding(&format!("harm.{}", name(group.kind)), &group.args(analysis));
+        let finding = analysis.finding(&format!("harm.{}", group.name()), &group.args(analysis));
         // How many writes time out during an outage depends on the length of the run.
         let is_ongoing = group.kind == HarmKind::Failed && analysis.account.ledger().waiting > 0;
         Finding {
@@ -129,12 +136,21 @@ fn reason(analysis: &Analysis<'_>, group: &Group<'_>) -> Option<String> {
     let node = |id| vec![analysis.node(id)];
     let pair = |id, other| vec![analysis.node(id), analysis.other(other)];
     let failure = |id, error: ErrorCode| vec![analysis.node(id), ("error", error.word(&analysis.words))];
-    let (key, mut args) = match group.main.cause? {
+    let Some(cause) = group.main.cause else {
+        let (_, what_if) = analysis.run.history.what_if()?;
+        return Some(
+            analysis
+                .words
+                .tell("what-if.decides", &[("deed", crate::what_if::deed(&analysis.words, what_if))]),
+        );
+    };
+    let (key, mut args) = match cause {
         HarmCause::Unreplicated { leader, successor } => ("unreplicated", pair(leader, successor)),
         HarmCause::StaleLeader { leader, successor } => ("stale-leader", pair(leader, successor)),
         HarmCause::UncleanElection { successor } => ("unclean", node(successor)),
         HarmCause::PowerFailure { broker } => ("power", node(broker)),
         HarmCause::EmptyDisk { broker } => ("disk", node(broker)),
+        HarmCause::BrokenDisk { broker } => ("broken-disk", node(broker)),
         HarmCause::Truncation { broker } => ("truncated", node(broker)),
         HarmCause::NotDelivered { broker } => ("undelivered", node(broker)),
         HarmCause::Rejected { broker, error } => ("rejected", failure(broker, error)),
@@ -212,7 +228,7 @@ pub(super) fn counts(analysis: &Analysis<'_>) -> String {
     parts.extend(rare.into_iter().filter(|(_, number)| *number > 0).map(|(key, number)| part(key, number)));
     let is_alike = ledger.readers.windows(2).all(|pair| pair[0].read == pair[1].read);
     for reading in ledger.readers.iter().take(if is_alike { 1 } else { MAX_NAMED }) {
-        let args = [count(reading.read), ("client", reader_name(analysis, reading.reader))];
+        let args = [count(reading.read), ("client", reader_name(&analysis.words, reading.reader))];
         let read = analysis.phrase(if is_alike { "ledger.read" } else { "ledger.read-by" }, &args);
         parts.push(match ledger.since {
             Some(time) => analysis.phrase("ledger.since", &[("text", read), analysis.span(Span(time.0))]),

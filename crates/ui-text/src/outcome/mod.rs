@@ -1,12 +1,15 @@
 //! The result of a run in words, always in one form: a verdict, at most one reason, a timeline and a ledger.
 //!
-//! The facts come from the run's [`Account`]. The verdict has a fixed order: a refused request, harm to records, how
-//! long writes or reads stopped, and then what changed. The verdict on two runs is their first difference in that order.
+//! The facts are the turning points of the run's [`Account`]. The verdict has a fixed order: lost records, refused
+//! requests, clients that gave up, other harm, the stops that go on, those that have ended, and then what changed.
+//! The verdict on two runs is their first difference in that order.
 
 mod changes;
 mod controllers;
+mod failures;
 mod finding;
 mod harms;
+mod reasons;
 mod report;
 mod states;
 mod stops;

@@ -1,10 +1,11 @@
 //! The timeline and the ledger of a result, worded and ready to be drawn or printed.
 
 use super::finding::{Analysis, Notice, Topic};
-use super::stops::{self, Service};
+use super::stops::{self, ServiceLane};
 use super::{harms, state_label, states};
 use crate::caption::ActionGroup;
-use kraftscope_core::account::{Flow, HarmKind, Interval, Reader, SHORT_WAIT, State, Tenure, Track};
+use crate::story::services;
+use kraftscope_core::account::{Access, Flow, HarmKind, Interval, Reader, SHORT_WAIT, State, Tenure, Track};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeList, TopicPartition};
 use kraftscope_core::node::Command;
@@ -214,38 +215,57 @@ fn marks(analysis: &Analysis<'_>) -> Vec<Mark> {
 }
 
 fn lane(analysis: &Analysis<'_>, kind: LaneKind, name: &str) -> Option<LabelledLane> {
-    let worst = |topic| stops::services(analysis, topic).into_iter();
     let service = match kind {
-        LaneKind::Writes => Some(worst(Topic::Writes).next()?),
-        LaneKind::Reads => Some(worst(Topic::Reads).next()?),
-        LaneKind::Owner => Some(worst(Topic::Reads).find(|it| matches!(it.reader, Some(Reader::Group(_))))?),
+        LaneKind::Writes => Some(shown(analysis, Access::is_write)?),
+        LaneKind::Reads => Some(shown(analysis, |access| !access.is_write())?),
+        LaneKind::Owner => {
+            Some(shown(analysis, |access| matches!(access, Access::Reads(Some(Reader::Group(_)))))?)
+        }
         LaneKind::Leader | LaneKind::Isr | LaneKind::Controller => None,
     };
     let tenures =
         |all: &[Tenure]| roles(analysis, kind, all.iter().map(|tenure| (tenure.start, tenure.nodes)));
     let (partition, segments) = match (&service, kind) {
-        (Some(Service { partition, lane, .. }), LaneKind::Owner) => {
+        (Some(ServiceLane { service, lane, .. }), LaneKind::Owner) => {
             let known = lane.intervals.iter().filter(|it| it.state != State::Coordinator);
             let owners = known.map(|it| (it.start, NodeList::from_iter(it.client)));
-            (Some(*partition), roles(analysis, kind, owners))
+            (Some(service.partition), roles(analysis, kind, owners))
         }
-        (Some(service), _) => {
-            (Some(service.partition), service.outline.iter().map(|it| segment(analysis, it)).collect())
+        (Some(ServiceLane { service, lane, .. }), _) => {
+            (Some(service.partition), lane.outline().iter().map(|it| segment(analysis, it)).collect())
         }
         (None, LaneKind::Leader) => (analysis.partition, tenures(&analysis.lanes()?.leader)),
         (None, LaneKind::Isr) => (analysis.partition, tenures(&analysis.lanes()?.isr)),
         (None, _) => (None, tenures(&analysis.account.timeline().controller)),
     };
     segments.first()?;
-    let scope = Vec::from_iter(
-        partition.and_then(|own| analysis.place(own)).into_iter().chain(service.and_then(|it| it.name)),
-    );
+    let client = service
+        .filter(|it| it.has_peers)
+        .and_then(|it| services::client_name(&analysis.words, it.service.access));
+    let scope = Vec::from_iter(partition.and_then(|own| analysis.place(own)).into_iter().chain(client));
     Some(LabelledLane {
         kind,
         name: analysis.phrase(&format!("lane.{name}"), &[]),
         scope: scope.join(" · "),
         partition,
         segments,
+    })
+}
+
+/// The lane of the first such client that the verdict is about, or else of one that has stopped.
+fn shown<'a>(analysis: &'a Analysis<'_>, is_wanted: fn(Access) -> bool) -> Option<ServiceLane<'a>> {
+    let mut told = analysis.findings.iter().flat_map(|finding| &finding.services);
+    let first = told.find(|service| is_wanted(service.access));
+    let lanes = stops::lanes(analysis).into_iter().filter(|it| is_wanted(it.service.access));
+    lanes.rev().max_by_key(|it| {
+        let service = it.service;
+        let has_stopped = analysis.stops.iter().any(|stop| stop.service == service);
+        (
+            Some(&service) == first,
+            has_stopped,
+            service.access.has_client(),
+            Some(service.partition) == analysis.partition,
+        )
     })
 }
 
@@ -256,7 +276,10 @@ fn segment(analysis: &Analysis<'_>, interval: &Interval) -> Segment {
     if state.flow() == Flow::Normal || interval.span() == Span::ZERO {
         labels.push(label);
     } else {
-        let (_, span) = analysis.span(interval.span());
+        // How long an open stop has lasted depends only on where the run ends.
+        let is_open = end == analysis.view.now && state.flow() == Flow::Stopped;
+        let span =
+            if is_open { analysis.phrase("word.still", &[]) } else { analysis.span(interval.span()).1 };
         let timed = format!("{label} · {span}");
         labels.extend(states::with_expiry(&analysis.words, &timed, interval));
         labels.extend([timed, label, span]);

@@ -32,6 +32,7 @@ pub fn state_reason(
         State::Leaderless(candidates) if candidates.is_empty() => ".all-down",
         State::Leaderless(_) if remedy.is_some() => ".electing",
         State::SmallIsr(_) if !is_producer => ".commit",
+        State::Followers(_) if matches!(remedy, Some(Remedy::Backoff(_))) => ".backoff",
         _ => "",
     };
     args.push(("text", words.tell(&format!("outcome.why.{}{variant}", state.name()), &args)));
@@ -46,6 +47,7 @@ pub fn state_reason(
         Some(Remedy::Session(_)) => "session",
         Some(Remedy::NewSession(_)) => "new-session",
         Some(Remedy::Lag(_)) => "lag",
+        Some(Remedy::Backoff(_)) => "none",
         Some(Remedy::ElectionTimer(_)) => "timer",
         Some(Remedy::Quorum) => "quorum",
         Some(_) => "controller",
@@ -83,6 +85,7 @@ pub(super) const fn tone(state: State, remedy: Option<Remedy>) -> Tone {
         | State::SlowVoters(_)
         | State::Registering(_)
         | State::OwnerDown(_)
+        | State::OldMember(_)
         | State::Rebalance => Tone::Failover,
         State::Followers(_) | State::SlowFollowers(_) | State::SlowLeader(_) | State::OtherPartition(_) => {
             Tone::Replication

@@ -1,53 +1,83 @@
 //! The verdict on one run, and on the difference between two.
 
-use super::finding::{Analysis, Finding, Notice, Topic};
-use super::{Outcome, Row, Setting, harms, stops};
-use crate::Lang;
+use super::finding::{Analysis, Finding, Notice, Topic, count};
+use super::{Outcome, Row, Setting, failures, harms, reasons, stops};
 use crate::caption::distinct;
-use crate::words::Word;
-use kraftscope_core::account::{HarmKind, NOTICEABLE, notes_after};
-use kraftscope_core::note::Note;
+use kraftscope_core::account::{HarmKind, NOTICEABLE};
 use kraftscope_core::time::Span;
-use kraftscope_core::wire::ErrorCode;
 
-/// The harm, the stops or else the first change, with the reason for the first of them.
+/// A verdict names this many harms and lasting stops, and counts the others.
+const MAX_STATEMENTS: usize = 3;
+
+/// What has gone wrong, or else the first change, with the reason for the first of them.
 pub(super) fn of_run(analysis: &Analysis<'_>) -> Outcome {
-    let harm = analysis.findings.first().filter(|finding| matches!(finding.topic, Topic::Harm(_)));
-    let stops = [Topic::Reads, Topic::Writes].into_iter().filter_map(|topic| analysis.find(topic));
-    let timeout = if harms::is_timeout(analysis) { analysis.find(Topic::Writes) } else { None };
-    let stops = stops.filter(|stop| harm.is_none() || stop.notice == Notice::Listed);
-    let mut told = Vec::from_iter(harm.into_iter().chain(timeout).chain(stops).take(2));
-    let ending = match told.first() {
+    let failures = Vec::from_iter(failures::refusal(analysis).into_iter().chain(failures::exits(analysis)));
+    let has_harm = analysis.findings.iter().any(|finding| matches!(finding.topic, Topic::Harm(_)));
+    let (mut told, untold) = troubles(analysis, &failures);
+    let first_stop = told.iter().find(|finding| matches!(finding.topic, Topic::Writes | Topic::Reads));
+    let ending = match first_stop {
+        _ if has_harm => None,
         None => stops::continuity(analysis),
-        Some(_) if harm.is_some() || !harms::is_intact(analysis) => None,
+        Some(_) if !harms::is_intact(analysis) => None,
         Some(stop) if stop.span == Some(Span::ZERO) => Some(analysis.say("intact.open", &[])),
         Some(_) => Some(analysis.say("intact", &[])),
     };
-    if told.iter().all(|finding| finding.notice == Notice::ShownInLane) {
+    let own = Vec::from_iter(told.iter().filter(|finding| finding.topic <= Topic::Reads));
+    if own.iter().all(|finding| finding.notice == Notice::ShownInLane) {
         let mut changes = analysis.findings.iter().filter(|finding| finding.topic > Topic::Reads);
         told.extend(changes.find(|finding| finding.notice != Notice::Compared));
-    } else if told.len() == 1 && harm.is_none() {
+    } else if told.len() < MAX_STATEMENTS && !has_harm {
         told.extend(analysis.findings.iter().find(|finding| finding.notice == Notice::Stated));
     }
-    let mut sentences = Vec::from_iter(refusal(analysis));
-    sentences.extend(told.iter().map(|finding| finding.text.clone()));
+    let mut sentences = Vec::from_iter(told.iter().map(|finding| finding.text.clone()));
+    sentences.extend((untold > 0).then(|| analysis.say("more", &[count(untold)])));
     let differs = !sentences.is_empty();
     if !differs {
-        sentences.push(analysis.say("word.nothing", &[]));
+        let key = if analysis.account.ledger().lost > 0 { "word.nothing-further" } else { "word.nothing" };
+        sentences.push(analysis.say(key, &[]));
     }
     sentences.extend(ending);
-    let mut reason = timeout.or(told.first().copied()).and_then(|finding| finding.reason.clone());
-    if reason.is_none() && harm.is_none() {
-        reason = stops::brief_reason(analysis)
-            .or_else(|| has_absorbed_fault(analysis).then(|| analysis.say("rule.majority", &[])));
-    }
     Outcome {
-        headline: join(analysis, &sentences),
-        reasons: Vec::from_iter(reason),
+        headline: analysis.join(&sentences),
+        reasons: Vec::from_iter(reason(analysis, &told, has_harm)),
         differs,
         is_minor: !differs,
         ..Outcome::default()
     }
+}
+
+/// The failures, harms and stops that the verdict names, and the number of those that matter but have no room.
+fn troubles<'a>(analysis: &'a Analysis<'_>, failures: &'a [Finding]) -> (Vec<&'a Finding>, usize) {
+    let of = |is_own: fn(Topic) -> bool| analysis.findings.iter().filter(move |it| is_own(it.topic));
+    let losses = of(|topic| topic <= Topic::Harm(HarmKind::LostUnacknowledged));
+    let harms = of(|topic| (Topic::Harm(HarmKind::Skipped)..Topic::Writes).contains(&topic));
+    let mut told = Vec::from_iter(losses.chain(failures).chain(harms));
+    let has_harm = told.len() > failures.len();
+    let stops = of(|topic| matches!(topic, Topic::Writes | Topic::Reads));
+    let (lasting, ended): (Vec<_>, Vec<_>) = stops.partition(|stop| stop.span == Some(Span::ZERO));
+    told.extend(lasting);
+    let untold = told.len().saturating_sub(MAX_STATEMENTS);
+    told.extend(ended.into_iter().filter(|stop| !has_harm || stop.notice == Notice::Listed));
+    told.truncate(MAX_STATEMENTS);
+    (told, untold)
+}
+
+/// Explains the first thing that the verdict names, and then why it did no harm.
+fn reason(analysis: &Analysis<'_>, told: &[&Finding], has_harm: bool) -> Option<String> {
+    let is_timeout = told.first().is_some_and(|it| it.topic == Topic::Harm(HarmKind::Failed))
+        && harms::is_timeout(analysis);
+    let first = if is_timeout { analysis.find(Topic::Writes) } else { None }.or(told.first().copied());
+    let own = first.and_then(|finding| finding.reason.clone());
+    if has_harm {
+        return own;
+    }
+    let own = own
+        .or_else(|| stops::brief_reason(analysis))
+        .or_else(|| has_absorbed_fault(analysis).then(|| analysis.say("rule.majority", &[])));
+    let relief = reasons::independence(analysis).or_else(|| reasons::safeguard(analysis));
+    let mut sentences = Vec::from_iter(own.into_iter().chain(relief));
+    sentences.dedup();
+    (!sentences.is_empty()).then(|| analysis.join(&sentences))
 }
 
 /// The first finding in which two runs differ, and the worst that they share.
@@ -73,7 +103,7 @@ pub(super) fn of_difference(with: &Analysis<'_>, without: &Analysis<'_>, setting
         let mut sentences = Vec::from_iter((!differs).then(|| with.say("same", &[])));
         sentences.extend((own.differs || differs).then_some(own.headline));
         let reasons = Vec::from_iter(setting.rule.or(own.reasons.into_iter().next()));
-        return Outcome { headline: join(with, &sentences), reasons, differs, is_minor: true, ..own };
+        return Outcome { headline: with.join(&sentences), reasons, differs, is_minor: true, ..own };
     };
     let worst = with.findings.iter().find(|finding| finding.notice <= Notice::Listed);
     if worst.is_some_and(|it| it.topic == change.topic && it.topic <= Topic::Reads)
@@ -102,7 +132,7 @@ pub(super) fn of_difference(with: &Analysis<'_>, without: &Analysis<'_>, setting
     }
     let reasons = Vec::from_iter(reason);
     Outcome {
-        headline: join(with, &sentences),
+        headline: with.join(&sentences),
         reasons,
         differs: true,
         is_minor: change.notice == Notice::Compared && with.is_offline() == without.is_offline(),
@@ -124,7 +154,7 @@ fn difference(
         {
             let contrast =
                 with.phrase("word.contrast", &[("setting", old.clone()), ("text", other.text.clone())]);
-            Some(Finding { text: join(with, &[own.text.clone(), contrast]), ..own.clone() })
+            Some(Finding { text: with.join(&[own.text.clone(), contrast]), ..own.clone() })
         }
         (Some(own), ..) => Some(own.clone()),
         (None, _, Topic::Harm(kind)) => harms::spared(with, without, kind),
@@ -157,28 +187,8 @@ fn has_absorbed_fault(analysis: &Analysis<'_>) -> bool {
         && victims.any(|node| row.replicas.contains(node) && Some(node) != row.leader)
 }
 
-/// The errors with which the user's requests were refused, or else that some are lost or have no answer yet.
 fn refusal(analysis: &Analysis<'_>) -> Option<String> {
-    let errors =
-        Vec::from_iter(notes_after(analysis.run.history, analysis.run.start.event).filter_map(|log| {
-            match log.note {
-                Note::CommandRefused { error, .. } => Some(error.word(&analysis.words)),
-                Note::AdminTimedOut { .. } => Some(ErrorCode::RequestTimedOut.word(&analysis.words)),
-                _ => None,
-            }
-        }));
-    if errors.is_empty() {
-        let lost = analysis.account.lost_requests();
-        if lost > 0 {
-            return Some(analysis.say("undelivered", &[("n", lost.to_string())]));
-        }
-        let open = analysis.sim().open_requests();
-        return (open > 0).then(|| analysis.say("unanswered", &[("n", open.to_string())]));
-    }
-    Some(analysis.say(
-        "refused",
-        &[("n", errors.len().to_string()), ("error", analysis.words.join(&distinct(errors)))],
-    ))
+    failures::refusal(analysis).map(|finding| finding.text)
 }
 
 fn rows(with: &Analysis<'_>, without: &Analysis<'_>) -> Vec<Row> {
@@ -196,8 +206,4 @@ fn rows(with: &Analysis<'_>, without: &Analysis<'_>) -> Vec<Row> {
         row("row.unnoticed", lost.map(|count| count.to_string()), lost[0] > lost[1]),
         row("row.wait", waits.map(|span| with.span(span).1), waits[0] > waits[1] + waits[1] / 4 + NOTICEABLE),
     ]
-}
-
-fn join(analysis: &Analysis<'_>, sentences: &[String]) -> String {
-    sentences.join(if analysis.words.lang == Lang::Chinese { "" } else { " " })
 }

@@ -96,6 +96,7 @@ impl Model {
             }),
             TimeMsg::BackNotable => self.hold(|model| model.session.back_notable()),
             TimeMsg::ToStart => self.hold(|model| model.session.seek(model.session.first_event())),
+            TimeMsg::ToEnd if self.may_jump_to_result() => self.jump_to_result(),
             TimeMsg::ToEnd => self.hold(|model| {
                 let now = model.session.now();
                 model.session.seek(model.session.end());

@@ -1,6 +1,7 @@
 //! Says in words why nothing is happening.
 
 use crate::i18n::capital;
+use crate::i18n::caption::rounded;
 use crate::i18n::decision::are_connected;
 use crate::i18n::words::Words;
 use crate::run::session::Session;
@@ -69,7 +70,7 @@ fn warning(history: &History, found: Stuck, words: &Words<'_>) -> Option<String>
     let sim = history.sim();
     let node = |name, id| (name, words.node(id));
     let place = |id| ("partition", words.partition(id));
-    let until = |time: Time| ("until", words.time(time));
+    let until = |time: Time| ("until", words.span(rounded(time.since(sim.now()))));
     let count = |name, n: u32| (name, n.to_string());
     let (variant, args) = match found {
         Stuck::NoQuorum { up, needed } | Stuck::NoEnsemble { up, needed } => {

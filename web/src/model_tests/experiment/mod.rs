@@ -1,6 +1,7 @@
 //! Experiments, played frame by frame at the pace of someone who reads every caption.
 
 mod pointing;
+mod story;
 
 use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;

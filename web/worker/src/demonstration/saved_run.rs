@@ -1,6 +1,7 @@
 //! The demonstration of a run that nobody has rehearsed: its actions, the records that they affect, and its result.
 
 use crate::draft::recording::{Recording, too_long};
+use kraftscope_core::account::Story;
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Stretch, Subject};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::time::{Span, Time};
@@ -9,7 +10,9 @@ use kraftscope_messages::demonstration::{
 };
 use kraftscope_tutorials::drawing::{SCENE, start_of};
 use kraftscope_words::Lang;
+use kraftscope_words::caption::Caption;
 use kraftscope_words::outcome::{self, Run};
+use kraftscope_words::story;
 use kraftscope_words::words::Words;
 
 /// How long it continues after the last action: enough for a failover in every mode.
@@ -42,10 +45,14 @@ pub(crate) fn of_run(run: &str, title: &str, scene: &str, lang: Lang) -> Result<
     };
     let mut frames = vec![still(first, title)];
     let mut from = first;
-    while let Some((beat, frame)) = next_frame(history, &words, subject, from, end) {
+    let mut story = Story::default();
+    while let Some((beat, frame)) = next_frame(history, subject, from, end) {
         from = beat.to;
-        if beat.kind != Kind::Idle {
-            frames.push(frame);
+        let passage = story.passage(history, beat.from, beat.to);
+        if beat.kind != Kind::Idle || story::has_news(&words, subject, &passage) {
+            let usual =
+                kraftscope_scenes::caption(&words, subject, &[], history.genesis().settings.rule, &beat);
+            frames.push(captioned(frame, story::tell(&words, subject, &beat, usual, &passage).caption));
         }
     }
     let outcome = outcome::of_run(&words, subject, Run::new(history, start));
@@ -65,7 +72,6 @@ fn blank_frame(history: &History, subject: Subject, at: Position) -> Frame {
 
 fn next_frame(
     history: &History,
-    words: &Words<'_>,
     subject: Subject,
     from: Position,
     end: Position,
@@ -76,16 +82,16 @@ fn next_frame(
     let stretch = Stretch { until: Some(end), workload: false };
     let mut search = finder.search(Replay::after(history, from.event).into_sim(), from.time, stretch);
     let Progress::Found(beat, _) = search.advance(history, u64::MAX) else { return None };
-    let caption = kraftscope_scenes::caption(words, subject, &[], history.genesis().settings.rule, &beat);
-    for phrase in caption.phrases {
-        frame.phrases.push(CaptionPhrase {
-            text: phrase.text,
-            is_strong: phrase.strong,
-            node: phrase.node.map(|node| node.to_string()),
-        });
-    }
-    frame.reason = caption.why;
     frame.at = beat.to.into();
     frame.beat = Some(BeatSearch::of(&beat, finder, stretch, Some(records)));
     Some((beat, frame))
+}
+
+fn captioned(frame: Frame, caption: Caption) -> Frame {
+    let phrases = caption.phrases.into_iter().map(|phrase| CaptionPhrase {
+        text: phrase.text,
+        is_strong: phrase.strong,
+        node: phrase.node.map(|node| node.to_string()),
+    });
+    Frame { phrases: phrases.collect(), reason: caption.why, ..frame }
 }

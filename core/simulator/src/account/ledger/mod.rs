@@ -11,7 +11,7 @@
 //! | Lost | Is none of these: the application has no reason to send it again |
 //!
 //! A record is *in its partition* from when the latest leader has it, until a later leader lacks it or no replica and
-//! no remote storage has it. A removed record stays removed, even if the next leader has not deleted it yet. A request
+//! no remote storage has it. A log on a broken disk does not count. A removed record stays removed, even if the next leader has not deleted it yet. A request
 //! is *on its way* even at a cut link or a frozen broker, until that broker stops or is replaced as the leader.
 //!
 //! Left out: the records of internal topics; what real clients read, and their writes that wait or fail.
@@ -73,6 +73,9 @@ pub struct Ledger {
     /// The harm that came about after the account's start and has not been undone, by kind and then by time.
     #[serde(skip)]
     pub harms: Vec<Harm>,
+    /// The same harms, with one entry for each event and cause.
+    #[serde(skip)]
+    moments: Vec<Harm>,
     /// Ordered by partition and record id.
     #[serde(skip)]
     fates: Vec<(TopicPartition, Range<u64>, RecordFate)>,
@@ -130,6 +133,8 @@ pub struct Harm {
     pub at: Position,
     /// The reason, if the measurement establishes it.
     pub cause: Option<HarmCause>,
+    /// How often the reader has received the one that it has read most often. 0 unless they were read again.
+    pub reads: u32,
 }
 
 /// The kinds of harm, the worst first.
@@ -206,6 +211,8 @@ pub enum HarmCause {
     BlockTimeout { producer: NodeId },
     /// Failed: the producer reported this error.
     Error { producer: NodeId, error: ErrorCode },
+    /// Either loss: the disk of the next leader, or of the last broker that had them, is broken.
+    BrokenDisk { broker: NodeId },
 }
 
 /// The classes of the ledger, in their order of precedence.
@@ -248,6 +255,10 @@ impl Ledger {
             self.fates.partition_point(|(partition, ids, _)| (*partition, ids.end) <= (record.partition, id));
         let (partition, ids, fate) = self.fates.get(index)?;
         (*partition == record.partition && ids.contains(&id)).then_some(*fate)
+    }
+
+    pub(super) fn moments(&self) -> &[Harm] {
+        &self.moments
     }
 
     /// The number of records in the [`Ledger::harms`] of one kind.

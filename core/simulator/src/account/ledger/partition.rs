@@ -117,7 +117,7 @@ impl Partitions {
 
 impl Partition {
     fn log_on<'a>(&self, sim: &'a Sim, broker: NodeId) -> Option<&'a ReplicaLog> {
-        sim.world().slot(broker)?.logs().replicas.get(&self.id)
+        sim.world().slot(broker)?.surviving_log(self.id)
     }
 
     fn seed(&mut self, sim: &Sim, at: Position) {
@@ -166,11 +166,11 @@ impl Partition {
         }
     }
 
-    /// A copy that was in flight brings back the records that a stopped leader has lost.
+    /// A copy that was in flight brings back the records that the leader has lost by stopping, or with its disk.
     fn on_copy(&mut self, sim: &Sim, leader: NodeId, follower: NodeId, at: Position) {
         if self.compare(sim, follower) == self.contents.end
             && self.leader == Some(leader)
-            && sim.world().process(leader).is_none()
+            && (sim.world().process(leader).is_none() || self.log_on(sim, leader).is_none())
             && let Some(log) = self.log_on(sim, follower)
         {
             self.contents.extend(sim, log, at);
@@ -184,10 +184,9 @@ impl Partition {
         for (_, entry) in replica.log.series(base, replica.leo()) {
             self.contents.discover(sim, &entry.body);
             self.contents.records.update(ids_of(&entry.body), &|status| {
-                // A batch that was given up in transit is not lost a second time.
-                if status.loss().is_none() {
-                    status.set_absent(Origin { at, cause });
-                }
+                // A batch that was given up in transit is not lost a second time, but it has arrived after all.
+                let at = status.loss().map_or(at, |(_, earlier)| earlier.at);
+                status.set_absent(Origin { at, cause });
             });
         }
     }

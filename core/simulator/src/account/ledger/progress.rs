@@ -34,6 +34,8 @@ pub(super) struct Progress {
 pub(super) struct Receipt {
     /// Set unless it was the first.
     pub(super) repetition: Option<Origin>,
+    /// The number of deliveries.
+    pub(super) count: u32,
     consumer: NodeId,
     /// The record's id minus the offset at which it was read.
     shift: Option<u64>,
@@ -51,8 +53,10 @@ impl Progress {
         for (offsets, own) in contents.log.within(0..self.position).rev() {
             let ids = own.ids(&offsets);
             let taken = count.min(ids.end - ids.start);
-            self.receipts
-                .set(ids.end - taken..ids.end, Receipt { repetition: None, consumer, shift: own.shift });
+            self.receipts.set(
+                ids.end - taken..ids.end,
+                Receipt { repetition: None, count: 1, consumer, shift: own.shift },
+            );
             count -= taken;
         }
     }
@@ -112,7 +116,8 @@ impl Progress {
                 };
                 Origin { cause, ..origin }
             });
-            self.receipts.set(ids, Receipt { repetition, consumer, shift });
+            let count = earlier.map_or(1, |earlier| earlier.count + 1);
+            self.receipts.set(ids, Receipt { repetition, count, consumer, shift });
         }
     }
 

@@ -46,6 +46,7 @@ impl Totals {
                 records: Vec::new(),
                 at: send.origin.at,
                 cause: send.origin.cause,
+                reads: 0,
             });
         }
     }
@@ -104,7 +105,8 @@ impl Totals {
                     && !subscription.is_transactional
                 {
                     reading.read_twice += ids.end - ids.start;
-                    self.add_harm(harm(HarmKind::ReadTwice, partition.id, Some(reader), ids, origin));
+                    let harm = harm(HarmKind::ReadTwice, partition.id, Some(reader), ids, origin);
+                    self.add_harm(Harm { reads: receipt.count, ..harm });
                 }
             }
             reading.prior = reading.prior.map(|count| count + progress.prior(&partition.contents));
@@ -148,15 +150,25 @@ impl Totals {
             return;
         }
         let key = |harm: &Harm| (harm.kind, harm.partition, harm.topic, harm.reader, harm.cause);
+        // Ranges are visited in order, so the records of one event are neighbours.
+        match self.ledger.moments.last_mut().filter(|harm| (key(harm), harm.at) == (key(&new), new.at)) {
+            Some(harm) => harm.absorb(&new),
+            None => self.ledger.moments.push(new.clone()),
+        }
         match self.ledger.harms.iter_mut().rfind(|harm| key(harm) == key(&new)) {
-            Some(harm) => {
-                harm.count += new.count;
-                harm.at = harm.at.min(new.at);
-                harm.records.extend(new.records);
-                harm.records.truncate(MAX_NAMED_RECORDS);
-            }
+            Some(harm) => harm.absorb(&new),
             None => self.ledger.harms.push(new),
         }
+    }
+}
+
+impl Harm {
+    fn absorb(&mut self, other: &Harm) {
+        self.count += other.count;
+        self.at = self.at.min(other.at);
+        self.reads = self.reads.max(other.reads);
+        self.records.extend(&other.records);
+        self.records.truncate(MAX_NAMED_RECORDS);
     }
 }
 
@@ -177,5 +189,6 @@ fn harm(
         records: ids.take(MAX_NAMED_RECORDS).map(track).collect(),
         at: origin.at,
         cause: origin.cause,
+        reads: 0,
     }
 }

@@ -10,6 +10,7 @@ use super::{HarmCause, Ledger};
 use crate::account::state::producer;
 use crate::history::{History, Position, Replay};
 use crate::sim::Sim;
+use crate::world::action::Action;
 use crate::world::step::Step;
 use kraftscope_protocol::id::{NodeId, NodeKind, StepId, TopicPartition};
 use kraftscope_protocol::note::Note;
@@ -36,13 +37,7 @@ pub struct LedgerTracker {
 impl Ledger {
     /// Replays a run up to its cursor. The harms are those after `start`.
     pub fn of(history: &History, start: Position) -> Ledger {
-        let first = if start.event.0 > MAX_EARLIER_EVENTS { start.event.0 - LEAD_IN_EVENTS } else { 0 };
-        let mut sim = Replay::near(history, StepId(first)).into_sim();
-        sim.stop_checking();
-        let mut replay = Replay::new(sim);
-        // The result must not depend on which snapshots the history has kept.
-        while replay.event().0 < first && replay.advance(history) {}
-        let mut tracker = LedgerTracker::new(replay.sim());
+        let (mut tracker, mut replay) = LedgerTracker::until(history, start.event.min(history.event()));
         while replay.event() < history.event() && replay.advance(history) {
             tracker.observe(replay.sim(), replay.step());
         }
@@ -51,6 +46,21 @@ impl Ledger {
 }
 
 impl LedgerTracker {
+    /// A tracker that has followed a run up to this event, and its replay.
+    pub(in crate::account) fn until(history: &History, event: StepId) -> (LedgerTracker, Replay) {
+        let first = if event.0 > MAX_EARLIER_EVENTS { event.0 - LEAD_IN_EVENTS } else { 0 };
+        let mut sim = Replay::near(history, StepId(first)).into_sim();
+        sim.stop_checking();
+        let mut replay = Replay::new(sim);
+        // The result must not depend on which snapshots the history has kept.
+        while replay.event().0 < first && replay.advance_or_simulate(history) {}
+        let mut tracker = LedgerTracker::new(replay.sim());
+        while replay.event() < event && replay.advance_or_simulate(history) {
+            tracker.observe(replay.sim(), replay.step());
+        }
+        (tracker, replay)
+    }
+
     /// Starts at any point of a run, with the records that the logs and the clients have there.
     pub fn new(sim: &Sim) -> LedgerTracker {
         let at = Position { event: sim.event(), time: sim.now() };
@@ -69,6 +79,9 @@ impl LedgerTracker {
     /// Applies an event. `sim` is the cluster just after it.
     pub fn observe(&mut self, sim: &Sim, step: &Step) {
         let at = Position { event: step.event, time: step.time };
+        if let Some(Action::FailDisk(broker, _)) = step.action {
+            self.partitions.check_disk(sim, broker, Origin::new(at, HarmCause::BrokenDisk { broker }));
+        }
         if let Some(node) = step.node {
             if node.kind() == NodeKind::Broker {
                 self.check_disk(sim, node, &step.notes, at);

@@ -24,7 +24,7 @@ const RESOLUTION_PER_LANE: Span = Span::micros(10);
 const ROUTINE_FACTOR: u64 = 50;
 
 /// Builds a [`Timeline`] from the events of a replay.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TimelineTracker {
     pub(crate) timeline: Timeline,
     pub(crate) downtime: ControllerDowntime,

@@ -432,7 +432,9 @@ impl Search {
             (Kind::Idle, Some(obstacle)) => {
                 Vec::from([background::of_obstacle(obstacle, self.beat.from, to)])
             }
-            _ => Vec::new(),
+            _ => Vec::from_iter(
+                countdown.and_then(|it| background::of_former_member(it, &self.classifier.view, to)),
+            ),
         };
         Progress::Found(Box::new(Beat { subject, kind, to, countdown, parts, ..self.beat.clone() }), None)
     }

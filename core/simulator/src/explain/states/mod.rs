@@ -105,6 +105,10 @@ pub enum State {
     OpenTransaction,
     /// A request makes no progress, and no obstacle is known.
     Wait,
+    /// This consumer has restarted, but its old membership still has the partition.
+    OldMember(NodeId),
+    /// The partition has records, but was added after the reader last refreshed its metadata.
+    UnknownPartition,
 }
 
 /// What a state means for the client.
@@ -141,6 +145,8 @@ pub enum Remedy {
     ControllerSession(NodeId),
     /// A controller must be elected, and load its state.
     ControllerElection,
+    /// This follower must wait out the backoff after a failed fetch.
+    Backoff(NodeId),
 }
 
 /// A state, and what the cluster is doing about it.
@@ -216,6 +222,8 @@ impl State {
             State::Processing => ("processing", Flow::Impaired),
             State::OpenTransaction => ("open-transaction", Flow::Stopped),
             State::Wait => ("wait", Flow::Stopped),
+            State::OldMember(_) => ("old-member", Flow::Stopped),
+            State::UnknownPartition => ("unknown-partition", Flow::Stopped),
         }
     }
 
@@ -235,7 +243,8 @@ impl State {
             | State::OldLeader(node)
             | State::EarlierWrite(node)
             | State::StaleLeader(node)
-            | State::OwnerDown(node) => NodeList::of(&[node]),
+            | State::OwnerDown(node)
+            | State::OldMember(node) => NodeList::of(&[node]),
             State::Leaderless(nodes)
             | State::Registering(nodes)
             | State::SlowVoters(nodes)

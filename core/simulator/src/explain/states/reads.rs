@@ -22,6 +22,8 @@ struct Member {
     has_partition: bool,
     /// Whether the coordinator can still get heartbeats with this member's id.
     is_heard: bool,
+    /// Whether its process runs with another member id.
+    is_former: bool,
 }
 
 /// The consumer in a process, which can also be the input of a producer.
@@ -54,6 +56,9 @@ impl Probe<'_> {
         let Some(consumer) = self.running_consumer(id) else {
             return Sample::idle(State::ClientDown, client);
         };
+        if self.is_unaware(consumer, partition) {
+            return self.unknown(partition, client);
+        }
         let position = consumer.positions.get(&partition).copied().unwrap_or_default();
         let status = self.fetch(consumer, partition, &position);
         Sample { status, client, backlog: self.unread(consumer, partition, &position) }
@@ -71,6 +76,9 @@ impl Probe<'_> {
             .max_by_key(|(sample, epoch)| (!sample.status.is_stopped(), *epoch));
         match (best.map(|(sample, _)| sample), running.count()) {
             (_, 0) => Sample::idle(State::ClientDown, None),
+            (None, _) if self.running_members(group).all(|it| self.is_unaware(it, partition)) => {
+                self.unknown(partition, None)
+            }
             // A single member has no other to hand the partition to.
             (Some(sample), 1) => sample,
             // An unreachable or busy owner can lose the partition to another member, which `handover` examines.
@@ -79,6 +87,21 @@ impl Probe<'_> {
             }
             (stuck, _) => self.handover(group, partition, stuck),
         }
+    }
+
+    /// Whether a consumer knows the topic with fewer partitions. No error makes it ask again.
+    fn is_unaware(&self, consumer: &Consumer, partition: TopicPartition) -> bool {
+        (1..=partition.partition).contains(&consumer.network.metadata.partition_count(partition.topic))
+    }
+
+    /// Nobody misses an unknown partition while it is empty.
+    fn unknown(&self, partition: TopicPartition, client: Option<NodeId>) -> Sample {
+        let log = self.leader(partition).and_then(|leader| self.log(leader, partition)).map(|it| &it.log);
+        if log.is_none_or(|log| log.series(log.start(), log.end()).all(|(_, entry)| entry.body.is_no_op())) {
+            return Sample::idle(State::Works, client);
+        }
+        let state = State::UnknownPartition;
+        Sample { backlog: Some(Backlog { first: 0, suspect: state }), ..Sample::idle(state, client) }
     }
 
     /// The running consumers of a group, in the order of their slots.
@@ -122,6 +145,9 @@ impl Probe<'_> {
             (Some(owner), _) if !self.is_up(owner.node) => {
                 Sample::idle(State::OwnerDown(owner.node).until(session(owner)), Some(owner.node))
             }
+            (Some(owner), _) if owner.is_former => {
+                Sample::idle(State::OldMember(owner.node).until(session(owner)), Some(owner.node))
+            }
             // A rebalance can wait for the session of any silent member, not only for that of the owner.
             _ => Sample::idle(State::Rebalance.until(members.iter().find_map(session)), None),
         }
@@ -145,7 +171,8 @@ impl Probe<'_> {
             let own = self.running_consumer(node).and_then(|consumer| consumer.membership.as_ref());
             // A restarted consumer has another member id, so the old member's session expires although its node is up.
             let is_heard = own.is_some_and(|own| own.member == id) && self.connects(node, coordinator);
-            Some(Member { node, has_partition: assignment.contains(&partition), is_heard })
+            let is_former = own.is_some_and(|own| own.member != id);
+            Some(Member { node, has_partition: assignment.contains(&partition), is_heard, is_former })
         };
         let group = self.broker(coordinator)?.groups.shards.get(&offsets)?.groups.get(&name);
         Some(match group.map(|group| &group.members) {

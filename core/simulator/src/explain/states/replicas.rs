@@ -126,6 +126,9 @@ impl Probe<'_> {
             let replacement = self.succession(node, partition);
             return if is_isolated { State::LeaderCutOff(node).until(replacement) } else { state.into() };
         }
+        if is_blocked && silent.iter().all(|follower| self.is_backing_off(follower, node, partition)) {
+            return state.until(silent.first().map(Remedy::Backoff));
+        }
         // A write gets past a slow follower without a controller.
         let remedy = self.shrink(leader, state.nodes().without(node), minimum);
         state.until(remedy.filter(|remedy| is_blocked || !remedy.lacks_controller()))
@@ -144,6 +147,14 @@ impl Probe<'_> {
         // A fetch that is already on its way still counts, whatever has become of its sender.
         self.is_arriving(follower.id, leader)
             || (self.connects(leader, follower.id) && is_following && !is_idle)
+    }
+
+    /// Whether a follower that reaches its leader only waits to fetch again.
+    fn is_backing_off(&self, follower: NodeId, leader: NodeId, partition: TopicPartition) -> bool {
+        let following = self.replica(follower, partition).and_then(|replica| replica.as_follower());
+        self.connects(leader, follower)
+            && following
+                .is_some_and(|it| it.leader == Some(leader) && matches!(it.fetch, FetchState::Delayed(_)))
     }
 
     /// Whether a leader has records for a follower, but holds its fetch because of `replica.fetch.min.bytes`.

@@ -54,7 +54,7 @@ fn check(audit: &mut Audit, history: &History, start: Position, place: &str) {
 fn every_sentence_of_an_outcome_is_true() {
     let is_factual = |name: &str| {
         let measured = ["state", "why", "remedy", "until", "flow", "harm", "origin", "spared", "ledger"];
-        let general = ["rule", "row", "word", "lane", "same", "early"];
+        let general = ["rule", "row", "word", "lane", "same", "early", "more"];
         let family = name.split('.').next().unwrap_or_default();
         ["harm.lost", "harm.twice", "flow.open", "flow.open.mostly"].contains(&name)
             || !(measured.contains(&family) || general.contains(&family))

@@ -104,6 +104,11 @@ impl Model {
         matches!(self.profile().rank, Rank::Guided | Rank::Excursion)
     }
 
+    /// Whether a lesson, a challenge or an exercise is open, even below an excursion.
+    pub(super) fn has_prepared_run(&self) -> bool {
+        self.stack().any(|activity| activity.profile().rank == Rank::Guided)
+    }
+
     /// Whether the stage shows several variants of the run.
     pub fn is_comparing(&self) -> bool {
         self.profile().rank == Rank::Comparison

@@ -8,12 +8,13 @@ pub(super) use narration::UNEVENTFUL_SPAN;
 
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::{actions, what_if};
-use crate::model::experiment;
+use crate::i18n::{actions, story, what_if};
+use crate::model::experiment::{self, Prompt, Scope};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
 use crate::run::select::Selection;
+use kraftscope_core::account::Passage;
 use kraftscope_core::beats::{Beat, Fact, Position, Stretch, Subject};
 use kraftscope_core::id::{NodeKind, StepId, TopicPartition};
 use kraftscope_scenes::{Hit, Viewer, choice, welcome};
@@ -22,7 +23,7 @@ use std::rc::Rc;
 
 /// The number of search slices that run synchronously on a key press. The rest run in the following frames.
 const SLICES_AT_ONCE: u32 = 320;
-/// The maximum number of beats that "next notable" skips.
+/// The maximum number of beats that one key press skips.
 const MAX_SKIPPED_BEATS: u32 = 200;
 /// How many times the page around a scene is redrawn during a wait, when nearly every frame has new events.
 const DRAWINGS_PER_WAIT: f64 = 16.0;
@@ -50,11 +51,26 @@ impl Model {
         let caption = self.activity.caption(self, beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         caption.why = self.partition_choice(beat).unwrap_or(caption.why);
+        if let Some(passage) = self.passage(beat) {
+            caption = self.words(|words| story::tell(words, self.subject(), beat, caption, &passage)).caption;
+        }
         let viewer = Viewer { applications: self.profile().applications, ..Viewer::default() };
         for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
             *text = self.words(|words| viewer.rename(words, text));
         }
         caption
+    }
+
+    /// The turning points that a beat's caption tells. A prepared run keeps them for its own questions and texts, and a
+    /// point of view has only what its node knows.
+    fn passage(&self, beat: &Beat) -> Option<Rc<Passage>> {
+        let is_prepared = self.welcome || self.is_comparing() || self.has_prepared_run();
+        if is_prepared || self.viewpoint.is_some() { None } else { self.session.passage(beat) }
+    }
+
+    /// Whether a beat has a turning point to tell.
+    fn has_news(&self, beat: &Beat) -> bool {
+        self.passage(beat).is_some_and(|it| self.words(|words| story::has_news(words, self.subject(), &it)))
     }
 
     /// Rewords "You broke the disk" in a recording or a comparison, where most actions are not the user's.
@@ -328,6 +344,27 @@ impl Model {
         (0..MAX_SKIPPED_BEATS)
             .map_while(|_| self.jump_beat().then(|| is_notable(&self.reel)))
             .any(|found| found)
+    }
+
+    /// Whether the user's own experiment has nothing after the cursor but the way to its result.
+    pub(super) fn may_jump_to_result(&self) -> bool {
+        experiment::scope(self) == Some(Scope::Free)
+            && experiment::awaits_result(self)
+            && self.player.has_stops
+            && self.moves_by_beats()
+            && !self.session.is_large()
+            && self.session.event() == self.session.end()
+    }
+
+    /// Steps until the result appears, without showing the beats.
+    pub(super) fn jump_to_result(&mut self) {
+        for _ in 0..MAX_SKIPPED_BEATS {
+            self.next_beat();
+            self.complete_step();
+            if matches!(experiment::prompt(self), Some(Prompt::Result(_))) {
+                break;
+            }
+        }
     }
 
     /// Pauses and shows the last frame of the beat before the current one.

@@ -98,6 +98,9 @@ impl Model {
         if beat.kind != Kind::Idle || !is_endless || beat.to.time.since(beat.from.time) < UNEVENTFUL_SPAN {
             return None;
         }
+        if self.has_news(beat) {
+            return None;
+        }
         Some(match experiment::time_to_goal(self) {
             Some(span) => Routine::GoalAhead(span),
             None if experiment::awaits_result(self) => Routine::Settling,
@@ -192,7 +195,7 @@ impl Model {
         let beat = self.reel.shot().map(|shot| &*shot.beat).or(self.reel.latest.beat())?;
         let is_idle =
             beat.kind == Kind::Idle && !self.shows_sequence() && experiment::time_to_goal(self).is_none();
-        is_idle.then(|| plain(warning.to_owned(), String::new()))
+        (is_idle && !self.has_news(beat)).then(|| plain(warning.to_owned(), String::new()))
     }
 
     /// Whether a still picture is described by its events, because the user inspects them or moves by them.

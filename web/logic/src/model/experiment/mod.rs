@@ -19,7 +19,6 @@ mod forecast;
 mod moves;
 mod overview;
 mod prompt;
-mod safeguard;
 mod stops;
 
 pub(super) use follow_up::{

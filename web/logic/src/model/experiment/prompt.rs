@@ -173,10 +173,6 @@ fn report_since(model: &Model, start: Position) -> Report {
         }
         Report::of(outcome::of_run(words, model.subject(), Run::new(history, start)), &[String::new()])
     });
-    if scope(model) == Some(Scope::Free) && report.runs.first().is_some_and(|run| run.sheet.harms.is_empty())
-    {
-        model.words(|words| super::safeguard::explain(words, history, start, &mut report));
-    }
     if let Some(syllabus) = model.profile().syllabus {
         report.restrict(model.lang, syllabus);
     }

@@ -12,6 +12,7 @@ mod opening;
 mod plan;
 mod recheck;
 mod sites;
+mod story;
 mod view;
 
 pub use feed::{Feed, FeedUpdate};
@@ -71,6 +72,7 @@ pub struct Session {
     recheck: Option<Box<recheck::MarkedRecheck>>,
     /// `None` unless playback follows the records of the latest actions.
     key_records: Option<key_records::Known>,
+    told: RefCell<story::Told>,
 }
 
 impl Session {
@@ -137,6 +139,7 @@ impl Session {
             view: RefCell::new(Same::new(view::picture(&history))),
             is_view_stale: Cell::new(false),
             recent: RefCell::default(),
+            told: RefCell::default(),
             names: Rc::new(history.names()),
             history,
             marks: Marks::default(),

@@ -118,6 +118,16 @@ impl Truth<'_> {
             }
             "flow.open" => self.deliveries(said).contains(&false),
             "flow.open.mostly" => self.deliveries(said).contains(&true),
+            "exit" => said.nodes("nodes").into_iter().all(|client| {
+                self.since(|node, note| match note {
+                    Note::ConsumerFailed { error, .. }
+                    | Note::ProducerFenced { error, .. }
+                    | Note::ProducerFailed { error, .. } => {
+                        node == Some(client) && said.text("error").contains(error.name())
+                    }
+                    _ => false,
+                })
+            }),
             "unanswered" => self.logs().any(
                 |log| matches!(log.note, Note::AdminWaits { timeout } if log.time + timeout >= self.view.now),
             ),

@@ -2,16 +2,39 @@
 
 use super::{PRODUCER, Truth};
 use kraftscope_core::config::Acks;
+use kraftscope_core::history::Replay;
+use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::ReplicaRole;
 use std::collections::BTreeSet;
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {
+    /// The brokers whose log was shorter after a crash than before it.
+    fn shortened_by_crash(&self) -> Vec<NodeId> {
+        let crashes =
+            self.logs().filter(|log| log.event > self.start.event).filter_map(|log| match log.note {
+                Note::Crashed { node, .. } => Some((log.event, node)),
+                _ => None,
+            });
+        let is_shorter = |&(event, node): &(StepId, NodeId)| {
+            self.cells_before(event.next(), node).len() < self.cells_before(event, node).len()
+        };
+        crashes.filter(is_shorter).map(|(_, node)| node).collect()
+    }
+
     pub(super) fn records(&self, name: &str, said: &Sentence) -> Option<bool> {
         // Until a crashed leader serves again, the others keep what it has lost.
         let is_vacant = self.row().leader.is_none_or(|node| self.copy(node).role == ReplicaRole::Offline);
-        let holders = self.row().copies.iter().filter(|copy| copy.is_true_leader || is_vacant);
+        let is_broken = |node| {
+            let slot = self.history.sim().world().slot(node);
+            slot.is_some_and(|slot| slot.logs().dirs.iter().any(|dir| dir.broken))
+        };
+        let holders = self
+            .row()
+            .copies
+            .iter()
+            .filter(|copy| (copy.is_true_leader || is_vacant) && !is_broken(copy.broker));
         let records = holders.flat_map(|copy| &copy.log.cells).filter_map(|cell| cell.record);
         let stored: Vec<u32> =
             records.filter(|record| record.producer == PRODUCER).map(|record| record.value).collect();
@@ -50,6 +73,15 @@ impl Truth<'_> {
                 repeats == 0 && self.since(|_, note| matches!(note, Note::BatchSent { attempt: 2.., .. }))
             }
             "intact" | "intact.open" => lost.is_empty(),
+            "saved.flushed" => lost.is_empty() && self.shortened_by_crash().is_empty(),
+            "saved.copied" => lost.is_empty() && self.shortened_by_crash().contains(&said.node("node")),
+            "saved.in-sync" => {
+                let election = self.logs().filter(|log| matches!(log.note, Note::LeaderElected { partition, .. } if partition == self.row().partition)).last()?;
+                let before = Replay::before(self.history, election.event).sim().view(0);
+                lost.is_empty()
+                    && self.leads(said.node("node"))
+                    && before.partitions[0].isr.contains(said.node("node"))
+            }
             _ => return None,
         })
     }

@@ -2,6 +2,7 @@
 
 use super::context::is_unclean_election_due;
 use super::truth::{LogId, Truth};
+use crate::i18n::caption::rounded;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::transaction::TransactionState;
@@ -100,8 +101,10 @@ fn of_partition(name: &str, sentence: &Sentence, truth: &Truth<'_>, row: &Partit
         }),
         "ReaderWaitsForTransaction" => {
             is_blocked()
-                && transactions
-                    .any(|it| it.times_out.is_some_and(|at| at.to_string() == sentence.text("until")))
+                && transactions.any(|it| {
+                    it.times_out
+                        .is_some_and(|at| rounded(at.since(truth.after.view.now)) == sentence.span("until"))
+                })
         }
         "ReaderWaitsForTransaction.decided" => {
             is_blocked() && transactions.any(|it| it.state != TransactionState::Ongoing)
@@ -127,7 +130,7 @@ fn is_out_of_contact(truth: &Truth<'_>, broker: NodeId) -> bool {
         || (!servers.is_empty() && servers.iter().all(|it| !can_talk(state.sim, broker, *it)))
 }
 
-/// Whether a session of the broker ends at the time that the sentence names.
+/// Whether a session of the broker ends after the time that the sentence names.
 fn has_session(sentence: &Sentence, truth: &Truth<'_>, broker: NodeId) -> bool {
     let view = &truth.after.view;
     let in_zookeeper = view.ensemble.iter().flat_map(|it| &it.sessions).map(|it| (it.client, it.expires));
@@ -137,5 +140,5 @@ fn has_session(sentence: &Sentence, truth: &Truth<'_>, broker: NodeId) -> bool {
         .flat_map(|it| &it.sessions)
         .map(|it| (it.broker, it.expires))
         .chain(in_zookeeper);
-    all.any(|(owner, expires)| owner == broker && expires.to_string() == sentence.text("until"))
+    all.any(|(owner, expires)| owner == broker && rounded(expires.since(view.now)) == sentence.span("until"))
 }

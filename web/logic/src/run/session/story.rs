@@ -1,0 +1,47 @@
+//! The turning points of the beats that playback shows.
+
+use super::Session;
+use kraftscope_core::account::{Passage, Story};
+use kraftscope_core::beats::{Beat, Position};
+use std::rc::Rc;
+
+/// With more partitions, following every client through a wait would stall the picture.
+const MAX_PARTITIONS: usize = 24;
+/// How many passages are kept, so that stepping back replays nothing.
+const MAX_PASSAGES: usize = 200;
+
+/// A story, and what it has told of one version of the past.
+#[derive(Debug, Default)]
+pub(super) struct Told {
+    past: u64,
+    story: Story,
+    passages: Vec<([Position; 2], Rc<Passage>)>,
+}
+
+impl Session {
+    /// What a beat of this run has to tell. `None` for a live cluster or one with many partitions.
+    pub fn passage(&self, beat: &Beat) -> Option<Rc<Passage>> {
+        if self.is_fed() || self.view.borrow().partitions.len() > MAX_PARTITIONS {
+            return None;
+        }
+        let told = &mut *self.told.borrow_mut();
+        if told.past != self.past {
+            let intact = if told.past + 1 == self.past { self.same_until } else { Default::default() };
+            told.passages.retain(|([_, to], _)| to.event < intact);
+            if told.story.event() > intact {
+                told.story = Story::default();
+            }
+            told.past = self.past;
+        }
+        let ends = [beat.from, beat.to];
+        if let Some((_, known)) = told.passages.iter().rfind(|(own, _)| *own == ends) {
+            return Some(Rc::clone(known));
+        }
+        let passage = Rc::new(told.story.passage(&self.history, beat.from, beat.to));
+        if told.passages.len() == MAX_PASSAGES {
+            told.passages.remove(0);
+        }
+        told.passages.push((ends, Rc::clone(&passage)));
+        Some(passage)
+    }
+}

@@ -1,0 +1,59 @@
+//! The turning points in the page's captions.
+
+use super::*;
+use crate::activities::lesson::LessonMsg;
+use kraftscope_core::beats::{self, Beat, Position};
+
+#[test]
+fn the_captions_tell_a_loss_and_a_stop_before_the_result_does() {
+    let mut model = sandbox();
+    for line in ["acks producer-1 1", "cut broker-1 broker-2", "cut broker-1 broker-3"] {
+        act(&mut model, line);
+    }
+    step_to(&mut model, Kind::Acknowledge);
+    act(&mut model, "crash broker-1");
+    let mut seen = step_to_result(&mut model);
+    let result = seen.pop().expect("a result");
+    assert!(result.contains("acknowledged record was lost"), "{result}");
+    for part in ["Meanwhile, writes and reads are blocked.", "acknowledged record: it is lost."] {
+        assert!(seen.iter().any(|caption| caption.contains(part)), "{part}: {seen:#?}");
+    }
+}
+
+#[test]
+fn a_step_back_shows_the_same_caption_after_another_action_has_been_undone() {
+    let mut model = sandbox();
+    act(&mut model, "crash broker-1");
+    step_to(&mut model, Kind::Fence);
+    let back = |model: &mut Model| {
+        model.send(TimeMsg::Back);
+        model.caption().expect("a beat").sentence()
+    };
+    let wait = back(&mut model);
+    assert!(wait.ends_with("Meanwhile, writes and reads are blocked."), "{wait}");
+    act(&mut model, "crash broker-2");
+    model.send(ActMsg::Undo);
+    step_to(&mut model, Kind::Fence);
+    assert_eq!(back(&mut model), wait);
+}
+
+#[test]
+fn a_lesson_keeps_the_turning_points_for_its_own_questions() {
+    let mut model = Model::sample();
+    model.send(LessonMsg::OpenAt("03-leader-dies".into(), 4));
+    let run = (Position::default(), model.position());
+    let all = beats::between(model.session.history(), model.subject(), run, false);
+    let has_stop = |beat: &&Beat| model.session.passage(beat).is_some_and(|it| !it.stops.is_empty());
+    let wait =
+        all.iter().filter(|beat| beat.kind == Kind::Wait).find(has_stop).expect("a wait during a stop");
+    assert!(!model.caption_of(wait).sentence().contains("blocked"));
+}
+
+#[test]
+fn the_end_key_goes_on_to_the_result() {
+    let mut model = sandbox();
+    act(&mut model, "isolate broker-1");
+    model.complete_step();
+    model.send(TimeMsg::ToEnd);
+    assert!(text(&model).starts_with("Result:"), "{}", text(&model));
+}
