@@ -5,6 +5,7 @@ use super::wording::Wording;
 use super::{Cause, Line, Mark, Quantity, Value, arrows, evidence};
 use crate::{Paint, parts};
 use kraftscope_core::account::Batch;
+use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
@@ -12,7 +13,7 @@ use kraftscope_core::note::{ChangeReason, LeaderChoice, Note, ResignReason};
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::member_node;
-use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::wire::{ErrorCode, Message, ProduceRequest};
 use kraftscope_words::caption::ActionGroup;
 use kraftscope_words::{actions, capital, caption, has, message, sentence};
 
@@ -127,6 +128,18 @@ pub(super) fn send(wording: Wording<'_>, event: &Event, destination: Option<Node
 /// Records that were sent with `acks=0`. No event reports their loss.
 pub(super) fn missing(wording: Wording<'_>, count: u64) -> DraftMark {
     DraftMark::plain(None, wording.with("mark.missing", count), MarkKind::Warning)
+}
+
+/// The rejection of a write with `acks=0`, which no response shows.
+pub(super) fn silent_rejection(wording: Wording<'_>, event: &Event) -> Option<DraftMark> {
+    let Some(Message::ProduceRequest(ProduceRequest { acks: Acks::Zero, .. })) = event.message() else {
+        return None;
+    };
+    let error = event.notes.iter().find_map(|note| match note {
+        Note::ProduceRefused { error, .. } => Some(error.name()),
+        _ => None,
+    })?;
+    Some(DraftMark::plain(event.node, wording.with("mark.rejected", error), MarkKind::Warning))
 }
 
 /// The commit of a metadata record.
@@ -355,6 +368,8 @@ fn kind_of(note: &Note) -> MarkKind {
         | Note::DeliveryTimedOut { .. }
         | Note::ProduceFailed { .. }
         | Note::ClientDeclined { .. }
+        | Note::CommandRefused { .. }
+        | Note::ConsumerFailed { .. }
         | Note::StartupFailed { .. } => MarkKind::Warning,
         _ => MarkKind::Work,
     }

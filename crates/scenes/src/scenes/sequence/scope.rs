@@ -205,6 +205,9 @@ impl Scope {
             Note::TopicCreated { topic, .. } | Note::TopicDeleted { topic, .. } => {
                 self.subject.partition().is_some_and(|own| own.topic == topic)
             }
+            Note::CommandRefused { .. } | Note::ConsumerFailed { .. } | Note::ProducerFenced { .. } => {
+                return self.has_node(node).then_some(Weight::Change);
+            }
             Note::ClientDeclined { behind: true, .. } => return Some(Weight::Detail),
             Note::BrokerStopped | Note::QuorumHalted { .. } => {
                 return self.has_node(node).then_some(Weight::Change);

@@ -63,6 +63,8 @@ struct Selection<'a> {
     samples: Vec<Signature>,
     /// The last mark that says who cannot be elected.
     passed_over: Option<DraftMark>,
+    /// The last mark of a rejected write with `acks=0`.
+    rejection: Option<DraftMark>,
 }
 
 pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) -> Vec<Step> {
@@ -75,6 +77,7 @@ pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) 
         failures: Vec::new(),
         samples: Vec::new(),
         passed_over: None,
+        rejection: None,
     };
     for index in recording.first..recording.events.len() {
         selection.consider_event(index);
@@ -135,6 +138,12 @@ impl Selection<'_> {
             marks::passed_over(self.wording, event).filter(|mark| self.passed_over.as_ref() != Some(mark))
         {
             self.passed_over = Some(mark.clone());
+            marks.push(mark);
+        }
+        if let Some(mark) =
+            marks::silent_rejection(self.wording, event).filter(|mark| self.rejection.as_ref() != Some(mark))
+        {
+            self.rejection = Some(mark.clone());
             marks.push(mark);
         }
         let has_marks = !marks.is_empty() || !marks::of(self.wording, recording, index, &[]).is_empty();
