@@ -215,6 +215,17 @@ impl Demonstration {
             |frame: &Frame| (!frame.verdict.is_empty(), frame.what_if.is_empty(), frame.timeline.is_none());
         (0..self.frames.len()).max_by_key(|index| rank(&self.frames[*index])).unwrap_or_default()
     }
+
+    /// The results that lead to the deciding one, which is the last. Each covers only the actions since the previous one.
+    pub fn results(&self) -> Vec<&Frame> {
+        let (earlier, rest) = self.frames.split_at(self.deciding_frame());
+        let Some(last) = rest.first().filter(|frame| !frame.verdict.is_empty()) else { return Vec::new() };
+        let is_step = |frame: &&Frame| !frame.verdict.is_empty() && frame.what_if == last.what_if;
+        let mut results = Vec::from_iter(earlier.iter().filter(is_step).chain([last]));
+        // A result appears again with its timeline.
+        results.dedup_by(|next, known| next.verdict == known.verdict && next.at == known.at);
+        results
+    }
 }
 
 impl Frame {

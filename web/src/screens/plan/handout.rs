@@ -166,6 +166,10 @@ pub(super) fn of_demonstration(shown: &Demonstration, lang: Lang) -> Figure {
     let url = html_text(&crate::platform::files::shared_link(&address.to_string()));
     let words = html_text(&format!("{} {} {}", frame.what_if, frame.sentence(), frame.reason));
     let mut caption = format!("<a href=\"{url}\">{words}</a>");
+    let results = shown.results();
+    for earlier in results.iter().rev().skip(1) {
+        caption = format!("{}<br>{caption}", html_text(&earlier.sentence()));
+    }
     // A rehearsal that stopped before its result ends with any beat, whose caption would not fit this picture.
     if index != result && !shown.frames[result].verdict.is_empty() {
         let result = &shown.frames[result];

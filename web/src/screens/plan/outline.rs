@@ -3,6 +3,7 @@
 use super::class::material;
 use super::{is_added, shelf};
 use crate::i18n::{Lang, t, tr};
+use crate::run::report::paragraph;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::Run;
 use kraftscope_tutorials::plan::{BLANK, Field, Plan, PlanStep, StepKind};
@@ -53,7 +54,7 @@ pub(super) fn summary(open: &OpenPlan, lang: Lang) -> Vec<Vec<Run>> {
     let line = |step: &PlanStep| match point(open, step) {
         Some(point) => Some(point),
         None if !is_added(step) || step.is_text() => None,
-        None => Some(plain(&match verdict(open, step) {
+        None => Some(plain(&match verdict(open, step, lang) {
             Some(verdict) => t(lang, "compare.caption", &[("pane", heading(open, step, lang))]) + &verdict,
             None => heading(open, step, lang),
         })),
@@ -113,10 +114,12 @@ fn heading(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     }
 }
 
-fn verdict(open: &OpenPlan, step: &PlanStep) -> Option<String> {
-    let shown = material(open, step)?.demonstration.as_ref()?;
-    let frame = &shown.frames[shown.deciding_frame()];
-    (!frame.verdict.is_empty()).then(|| format!("{} {}", frame.what_if, frame.verdict).trim().to_owned())
+fn verdict(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<String> {
+    let results = material(open, step)?.demonstration.as_ref()?.results();
+    let (first, later) = results.split_first()?;
+    let opening = format!("{} {}", first.what_if, first.verdict).trim().to_owned();
+    let later = later.iter().map(|frame| t(lang, "result.then", &[("text", frame.verdict.clone())]));
+    Some(paragraph(lang, [opening].into_iter().chain(later)))
 }
 
 /// A text as prose. A link or a figure is recognised only within one run, so the text is split at their brackets.

@@ -355,3 +355,17 @@ fn a_what_if_that_is_extended_before_it_has_moved_is_recorded_at_once() {
     assert!(question(&page).is_some_and(|text| text.contains("controller")), "{:?}", question(&page));
     assert_ne!(question(&page), first);
 }
+
+#[test]
+fn the_summary_of_a_demonstration_has_each_of_its_results() {
+    let mut page = rehearse_crash();
+    let stop = page.model.report().expect("a result").verdict.clone();
+    settle(&mut page, ActMsg::Line("start broker-3".into()));
+    step_until(&mut page, |model| model.report().is_some());
+    let repair = page.model.report().expect("a result").verdict.clone();
+    page.go("plan=blank");
+    page.send(PickerMsg::Add(Source::Shown));
+    let Some(Ok(open)) = &page.screens.plan.open else { panic!("there is no plan") };
+    let summary = format!("{:?}", crate::screens::plan::outline::summary(open, Lang::English));
+    assert!(summary.contains(&format!("{stop} Then: {repair}")), "{summary}");
+}
