@@ -156,6 +156,10 @@ impl Player<'_> {
         let is_timed = !self.is_starting();
         let is_reached = self.wait(limit, |player| player.state.holds(condition))?;
         ensure!(is_reached, "'{condition}' did not become true on Kafka within {} s", limit.as_secs());
+        // A broker can report that it leads before the controller reports the change, so the facts may not have moved yet.
+        if condition.contains("leads ") {
+            self.changed = Instant::now();
+        }
         let took = self.take_time();
         let until = Entry::Until(self.stage.line, condition.to_owned(), took);
         // No setting decides how long a JVM takes to finish starting or to exit.
