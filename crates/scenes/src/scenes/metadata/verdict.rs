@@ -35,6 +35,9 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
     let count =
         stage.fill("meta.holders", &[("n", holders.to_string()), ("all", voters.count().to_string())]);
     let size = canvas.fonts.small;
+    // In a narrow column, the reason would reach the controllers' wires.
+    let is_too_long = bold_width_of(&stage.count(key, latest), size) + space::NORMAL > line.w;
+    let key = if key == "meta.unacknowledged" && is_too_long { "meta.uncommitted" } else { key };
     let mut texts = vec![stage.count(key, latest)];
     if latest >= log.committed || context.scene.beat.is_some_and(|beat| beat.kind == Kind::LogCommit) {
         texts.push(count);
