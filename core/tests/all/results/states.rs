@@ -372,7 +372,8 @@ fn a_state_is_the_first_obstacle_on_the_clients_own_path() {
         names.join(" ")
     };
     assert_eq!(states("zombie-and-crashed-follower | ", 0), "works follower old-leader works");
-    assert_eq!(states("busy-owner | ", 1), "busy rebalance works");
+    // The busy consumer returns with a new member id, and the new coordinator still has the old one.
+    assert_eq!(states("busy-owner | ", 1), "busy old-member works");
     assert_eq!(states("manual-transaction | ", 2), "open-transaction works");
 }
 

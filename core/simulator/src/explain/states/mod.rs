@@ -105,7 +105,7 @@ pub enum State {
     OpenTransaction,
     /// A request makes no progress, and no obstacle is known.
     Wait,
-    /// This consumer has restarted, but its old membership still has the partition.
+    /// This consumer has a new member id, as after a restart, but its old membership still has the partition.
     OldMember(NodeId),
     /// The partition has records, but was added after the reader last refreshed its metadata.
     UnknownPartition,

@@ -70,7 +70,7 @@ fn a_write_to_a_frozen_leader_is_sent_and_later_appended_in_vain() {
 #[test]
 fn counts_and_waits_cover_everything_that_they_stand_for() {
     let history = run(Mode::KRaft, 1, BUSY, "pause b1; run 20s; resume b1; run 2s");
-    assert_run_tells(&history, PARTITION, &["resumes", "later batches and retries ×"]);
+    assert_run_tells(&history, PARTITION, &["resumes", "Produce, again and again ×5"]);
     let history = run(Mode::KRaft, 1, SMALL, &format!("cut b1 b3; {WRITE}; run 50s"));
     assert_run_tells(&history, PARTITION, &["REQUEST_TIMED_OUT", "tea, after 39."]);
     let history =

@@ -121,6 +121,10 @@ pub(super) fn groups(key: &str, sentence: &Sentence, Moment { before, after, .. 
             !after.talks(node(), group.coordinator)
                 || memberships(before, node()).any(|(_, it)| it.expires == member.expires)
         }),
+        "wait.former-member" => {
+            let own = after.consumer(node()).membership.as_ref().map(|it| it.member);
+            after.is_up(node()) && memberships(before, node()).any(|(_, member)| Some(member.member) != own)
+        }
         "wait.poll" => [before, after].iter().any(|truth| truth.consumer(node()).busy_since.is_some()),
         "unreadable" => after.cells().any(|it| it.offset == position().1 && it.value.as_str() == "junk"),
         "unreadable.why" => after.consumer(sentence.node("at")).positions.contains(&position()),
