@@ -9,6 +9,7 @@ use crate::remark::{self, Remark};
 use kraftscope_core::config::Racks;
 use kraftscope_core::id::NODE_LIST_CAPACITY;
 use kraftscope_core::release::Release;
+use kraftscope_core::sort::Order;
 use kraftscope_core::world::genesis::{
     MAX_BROKERS, MAX_CLIENTS, MAX_CONTROLLERS, MAX_PARTITIONS, MAX_ZOOKEEPERS,
 };
@@ -291,7 +292,7 @@ impl Draft {
             self.at_most("partitions", usize::try_from(all).unwrap_or(usize::MAX), MAX_PARTITIONS as usize)
                 as u32;
         let mut topics: Vec<(String, Topic)> = std::mem::take(&mut self.topics).into_iter().collect();
-        topics.sort_by_key(|(_, topic)| !topic.partitions.values().any(is_troubled));
+        topics.order_by(|(_, topic)| !topic.partitions.values().any(is_troubled));
         for (name, mut topic) in topics {
             let count = topic.count.unwrap_or(1).min(remaining);
             remaining -= count;
@@ -359,7 +360,7 @@ impl Draft {
             self.lag.of.clear();
             return;
         }
-        sample.sort_by_key(|name| !self.topics[*name].partitions.values().any(is_troubled));
+        sample.order_by(|name| !self.topics[*name].partitions.values().any(is_troubled));
         let sample = sample.into_iter().take(SAMPLED_TOPICS).cloned().collect::<Vec<_>>().join(",");
         let acks = if self.settings.contains_key("acks") { "" } else { " acks all" };
         self.clients.push(format!("producer topics {sample} interval 500ms keys 12{acks}"));

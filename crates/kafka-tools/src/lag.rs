@@ -4,6 +4,7 @@
 //! offset at the point where exactly its lag remains to be produced.
 
 use crate::known::Topic;
+use kraftscope_core::sort::Order;
 use std::collections::BTreeMap;
 
 /// The maximum lag that is reproduced for a group in one partition, in records.
@@ -43,7 +44,7 @@ impl Lag {
         let mut remaining = MAX_LAGS;
         for (partition, lags) in all {
             let mut lags = Vec::from_iter(lags);
-            lags.sort_by_key(|(_, lag)| core::cmp::Reverse(*lag));
+            lags.order_by(|(_, lag)| core::cmp::Reverse(*lag));
             let fits = is_led(&partition) && self.of.len() < MAX_LAGGING;
             let rest = lags.split_off(if fits { remaining.min(lags.len()) } else { 0 });
             remaining -= lags.len();
@@ -81,7 +82,7 @@ impl Lag {
     fn fall_behind(&self, partition: &str, lags: &BTreeMap<String, u64>, lines: &mut Vec<String>) {
         let mut lags: Vec<(u64, &String)> =
             lags.iter().map(|(group, lag)| ((*lag).min(MAX_LAG_RECORDS), group)).collect();
-        lags.sort_by_key(|(lag, _)| core::cmp::Reverse(*lag));
+        lags.order_by(|(lag, _)| core::cmp::Reverse(*lag));
         let mut left = lags.first().map_or(0, |(lag, _)| *lag);
         for (lag, group) in lags {
             if left > lag {

@@ -1,5 +1,6 @@
 //! Warnings and errors about an import. Each is a message template from `crates/kafka-tools/i18n` with its placeholders filled in.
 
+use kraftscope_core::sort::Order;
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -241,7 +242,7 @@ pub(crate) fn shorten(items: &[impl AsRef<str>]) -> String {
 /// Sorts remarks, most severe first. Remarks whose only placeholder is `keys` or `names` are merged into one list; for
 /// any other message, the first few are kept and the rest are counted.
 pub(crate) fn grouped(mut remarks: Vec<Remark>) -> Vec<Remark> {
-    remarks.sort();
+    remarks.order();
     remarks.dedup();
     let mut grouped = Vec::new();
     for same in remarks.chunk_by(|one, next| one.key == next.key) {

@@ -15,6 +15,7 @@ use crate::draft::Draft;
 use crate::read::list;
 use crate::recorder::{Goal, Laggard, Recorder};
 use crate::remark;
+use kraftscope_core::sort::Order;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -212,7 +213,7 @@ impl Draft {
                 let ring = self.ring(topic, *number);
                 let mut leading = partition.replicas.clone();
                 if leads_early && let Some(leader) = partition.last_leader() {
-                    leading.sort_by_key(|broker| *broker != leader);
+                    leading.order_by(|broker| *broker != leader);
                 }
                 if ring != leading {
                     place.push(format!("reassign {name}-{number} {}", list(&leading)));

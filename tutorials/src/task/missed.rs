@@ -6,6 +6,7 @@ use super::round::Round;
 use super::{Answer, Category, Item, ItemMark, Mark, Say, Task, Verdict, Work};
 use crate::drill::Drill;
 use crate::{Chapter, Language, Run};
+use kraftscope_core::sort::Order;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -162,7 +163,7 @@ impl Topic {
             *counts.entry(mistake).or_default() += 1;
         }
         let mut counts = Vec::from_iter(counts);
-        counts.sort_by_key(|(_, count)| Reverse(*count));
+        counts.order_by(|(_, count)| Reverse(*count));
         let mistakes: Vec<_> = counts.iter().map(|(mistake, count)| format!("{count} × {mistake}")).collect();
         let share = [("percent", self.percent_wrong()), ("n", self.wrong()), ("of", self.results.len())];
         let share = translate("missed.share", &share.map(|(name, number)| (name, number.to_string())));

@@ -6,6 +6,7 @@
 use super::Submission;
 use super::gather::comparable;
 use super::name::{is_same_name, spellings};
+use kraftscope_core::sort::Order;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The name and the participant id in a path. The default group has no id.
@@ -36,7 +37,7 @@ pub(super) fn remove_repeats(answers: &mut Vec<Submission>) {
     let is_upload = |index: usize| folders[index].is_some() && !answers[index].from.contains("_onlinetext");
     let is_placeholder = |index: usize| answers[index].text == Err(None) && !is_upload(index);
     let mut order: Vec<usize> = (0..answers.len()).collect();
-    order.sort_by_key(|index| (is_placeholder(*index), folders[*index].is_none()));
+    order.order_by(|index| (is_placeholder(*index), folders[*index].is_none()));
     let mut owners = HashSet::new();
     let mut texts = HashSet::new();
     let mut is_repeat = vec![false; answers.len()];

@@ -4,6 +4,7 @@ use super::size::use_size;
 use crate::platform::frame::Frames;
 use crate::run::variant::bars::GrowingChart;
 use crate::widgets::{markup, parent, text};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::chart::{Chart, Entry, Part, Spot};
 use kraftscope_scenes::{Picture, enlargement, svg};
@@ -130,7 +131,7 @@ fn tables(chart: &Chart) -> Html {
             start += segment.span.0;
         }
         cells.extend((!bar.total.is_empty()).then_some((start, &bar.total)));
-        cells.sort_by_key(|(at, _)| *at);
+        cells.order_by(|(at, _)| *at);
         rows.push(row(
             format!("{group} {}", bar.name).trim(),
             cells.into_iter().map(|(_, label)| label).collect(),

@@ -10,6 +10,7 @@ use kraftscope_protocol::group::assignors::{
     Assignment, Member, NamedPartition, Topics, cooperative_sticky, range, round_robin, sticky, uniform,
 };
 use kraftscope_protocol::id::Text;
+use kraftscope_protocol::sort::Order;
 use kraftscope_simulator::scenario::words;
 
 pub(super) const COMPONENT: Component = Component {
@@ -92,7 +93,7 @@ impl AssignorPart {
         let assignment = one_of(ASSIGNORS)(name)?(&self.members, &self.topics);
         let show = |(id, partitions): &(Text, Vec<NamedPartition>)| {
             let mut sorted = partitions.clone();
-            sorted.sort();
+            sorted.order();
             let shown: Vec<String> =
                 sorted.iter().map(|(topic, partition)| format!("{topic}-{partition}")).collect();
             format!("{id}: {}", if shown.is_empty() { String::from("nothing") } else { shown.join(" ") })

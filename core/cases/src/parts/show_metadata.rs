@@ -8,6 +8,7 @@ use alloc::{format, vec};
 use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::process::{Broker, Process};
 use kraftscope_protocol::record::MetadataRecord;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::znode::Path;
 use kraftscope_protocol::zookeeper::Database;
 use kraftscope_simulator::sim::Sim;
@@ -111,7 +112,7 @@ fn tree(sim: &Sim, title: &str, database: &Database, wanted: &[TopicPartition]) 
         let line = format!("{} version={}{owner} {value}", show_path(path, &names), znode.stat.version);
         lines.push(line.trim_end().to_string());
     }
-    lines.sort();
+    lines.order();
     lines.insert(0, format!("{title} zxid={}", database.zxid()));
     lines
 }

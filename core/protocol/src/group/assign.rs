@@ -6,6 +6,7 @@ use crate::group::assignors::{
 };
 use crate::id::{Text, TopicId, TopicPartition};
 use crate::short::ShortMap;
+use crate::sort::Order;
 use crate::wire::{ServerAssignor, Strategy, Subscription};
 use alloc::vec::Vec;
 
@@ -84,7 +85,7 @@ fn shares(
         |(name, partition): NamedPartition| ids.get(&name).map(|&topic| TopicPartition { topic, partition });
     let share = |(member, partitions): (Text, Vec<NamedPartition>)| {
         let mut mine: Vec<TopicPartition> = partitions.into_iter().filter_map(numbered).collect();
-        mine.sort();
+        mine.order();
         (member, mine)
     };
     assignment.into_iter().map(share).collect()

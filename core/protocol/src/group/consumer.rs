@@ -17,6 +17,7 @@ use crate::config::Settings;
 use crate::id::{Text, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::short::ShortMap;
+use crate::sort::Order;
 use crate::time::Time;
 use crate::wire::{
     ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, ErrorCode, GroupMessage, MemberEpoch,
@@ -266,7 +267,7 @@ impl ConsumerGroup {
         };
         let mut claims: Vec<MemberSubscription> = self.members.iter().map(claim).collect();
         // The uniform assignor breaks ties by this order. In Kafka it is the hash order of random UUIDs.
-        claims.sort_by_key(|claim| (random_part(claim.member), claim.member));
+        claims.order_by(|claim| (random_part(claim.member), claim.member));
         by_coordinator(preferred.unwrap_or_default(), &claims, topics)
     }
 

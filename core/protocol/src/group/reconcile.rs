@@ -6,6 +6,7 @@
 //! Source: `CurrentAssignmentBuilder`, KIP-848.
 
 use crate::id::{Text, TopicId, TopicPartition};
+use crate::sort::Order;
 use crate::time::{Span, Time};
 use crate::wire::ServerAssignor;
 use alloc::vec::Vec;
@@ -116,7 +117,7 @@ impl Member {
         self.state = if waits { MemberState::UnreleasedPartitions } else { MemberState::Stable };
         self.assigned = keeps;
         self.assigned.extend(free);
-        self.assigned.sort();
+        self.assigned.order();
         self.revoking.clear();
         self.previous_epoch = self.epoch;
         self.epoch = target_epoch;

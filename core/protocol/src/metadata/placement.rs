@@ -11,6 +11,7 @@
 use crate::config::Rack;
 use crate::id::{NODE_LIST_CAPACITY, NodeId, NodeList};
 use crate::node::Out;
+use crate::sort::Order;
 use crate::wire::ErrorCode;
 use alloc::vec::Vec;
 
@@ -54,7 +55,7 @@ impl StripedReplicaPlacer {
         out: &mut Out,
     ) -> StripedReplicaPlacer {
         let mut names: Vec<Option<Rack>> = unfenced.iter().chain(fenced).map(|&id| rack_of(id)).collect();
-        names.sort();
+        names.order();
         names.dedup();
         let mut list = |brokers: &[NodeId], rack| {
             BrokerList::new(brokers.iter().copied().filter(|&id| rack_of(id) == rack).collect(), out)
@@ -123,7 +124,7 @@ impl StripedReplicaPlacer {
 
 impl BrokerList {
     fn new(mut brokers: Vec<NodeId>, out: &mut Out) -> BrokerList {
-        brokers.sort();
+        brokers.order();
         let offset = if brokers.is_empty() { 0 } else { out.pick(brokers.len() as u32) };
         BrokerList { brokers, offset, index: 0, epoch: 0 }
     }

@@ -20,6 +20,7 @@ use crate::metadata::topic_name;
 use crate::node::{Command, CommandResult, Out};
 use crate::note::Note;
 use crate::record::TopicConfig;
+use crate::sort::Order;
 use crate::wire::{ErrorCode, ZkReply, ZkRequest};
 use crate::znode::{CreateMode, Data, Op, Path, ReplicaAssignment, TopicAssignment, ZooKeeperError};
 use alloc::sync::Arc;
@@ -261,7 +262,7 @@ impl KafkaController {
         if !key.is_unset(value) {
             config.push((key, value));
         }
-        config.sort();
+        config.order();
         let data = Data::Config(Arc::new(config));
         let write = match exists {
             true => ZkRequest::Write(Op::SetData(path, data, None)),

@@ -18,6 +18,7 @@ use crate::metadata::internal::TRANSACTIONS_TOPIC;
 use crate::node::Out;
 use crate::note::Note;
 use crate::record::{LeaderRecoveryState, TopicConfig};
+use crate::sort::Order;
 use crate::wire::{ZkReply, ZkRequest};
 use crate::znode::{CreateMode, Data, Op, PartitionState, Path};
 use alloc::vec::Vec;
@@ -161,7 +162,7 @@ impl KafkaController {
     fn topics_without_isr(&self, reads: &[Read]) -> Vec<TopicId> {
         let nobody = |read: &&Read| self.context.live_of(&read.known.state.isr).is_empty();
         let mut topics: Vec<TopicId> = reads.iter().filter(nobody).map(|read| read.partition.topic).collect();
-        topics.sort();
+        topics.order();
         topics.dedup();
         topics
     }

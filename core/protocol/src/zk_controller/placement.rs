@@ -12,6 +12,7 @@
 use crate::config::{Rack, Racks};
 use crate::id::{NodeId, NodeList};
 use crate::node::Out;
+use crate::sort::Order;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -80,7 +81,7 @@ fn alternate(brokers: &[NodeId], rack_of: impl Fn(NodeId) -> Option<Rack>) -> (V
         (rank, rack_of(id), id)
     });
     let mut ranked: Vec<_> = ranked.collect();
-    ranked.sort();
+    ranked.order();
     let racks = ranked.iter().filter(|(rank, ..)| *rank == 0).count() as u32;
     (ranked.into_iter().map(|(.., id)| id).collect(), racks)
 }

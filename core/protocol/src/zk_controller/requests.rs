@@ -18,6 +18,7 @@ use crate::node::{self, Out};
 use crate::note::{ChangeReason, Note};
 use crate::record::LeaderRecoveryState;
 use crate::sequence::ProducerId;
+use crate::sort::Order;
 use crate::wire::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, AlterPartitionRequest, AlterPartitionResponse,
     ControlMessage, ControlledShutdownRequest, ErrorCode, IsrAnswer, IsrProposal, Message, ZkReply,
@@ -153,7 +154,7 @@ impl KafkaController {
                 WriteStatus::Moved => return self.controller_moved(out),
             }
         }
-        given.sort_by_key(|answer| answer.partition);
+        given.order_by(|answer| answer.partition);
         let moving = done.iter().filter(|id| self.context.reassigning.contains(id));
         let complete: Vec<Step> = moving.map(|&id| Step::MaybeCompleteReassignment(id)).collect();
         let brokers = self.context.live_or_shutting_down();

@@ -6,6 +6,7 @@ use crate::view::{ClusterView, PartitionView};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use kraftscope_protocol::id::{Text, TopicPartition};
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Span;
 
 /// A shorter wait is no effect at all.
@@ -67,7 +68,7 @@ impl Account<'_> {
         }
         // Harm comes before any wait.
         if let Some(Reader::Group(group)) = self.ledger().harms.first().and_then(|harm| harm.reader) {
-            affected.sort_by_key(|focus| *focus != Focus::Group(group));
+            affected.order_by(|focus| *focus != Focus::Group(group));
         }
         affected
     }
@@ -76,7 +77,7 @@ impl Account<'_> {
     fn impacts(&self, rows: &[&PartitionView]) -> Vec<(Impact, TopicPartition)> {
         let mut impacts =
             Vec::from_iter(rows.iter().filter_map(|row| Some((self.impact(row.partition)?, row.partition))));
-        impacts.sort_by_key(|(impact, _)| Reverse(*impact));
+        impacts.order_by(|(impact, _)| Reverse(*impact));
         impacts
     }
 

@@ -3,6 +3,7 @@
 use super::{Flow, Interval, Position, Timeline};
 use crate::history::History;
 use alloc::vec::Vec;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Time;
 
 /// A period in which writes to some partition were stopped or held up.
@@ -29,7 +30,7 @@ pub fn outages(history: &History, now: Time) -> Vec<Outage> {
         let stops = intervals.skip_while(has_obstacle).filter(has_obstacle);
         all.extend(stops.map(|it| Outage { from: it.start.time, to: (it.end < end.time).then_some(it.end) }));
     }
-    all.sort_by_key(|outage| outage.from);
+    all.order_by(|outage| outage.from);
     all.dedup_by(|next, known| {
         let overlaps = known.to.is_none_or(|to| next.from <= to);
         if overlaps {

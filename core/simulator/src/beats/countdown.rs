@@ -14,6 +14,7 @@ use kraftscope_protocol::kraft::Role;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::{Note, ResignReason};
 use kraftscope_protocol::release::Fix;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
 
 /// A follower or request counts as late after this long.
@@ -239,7 +240,7 @@ pub fn countdowns(sim: &Sim, view: &ClusterView, subject: Subject) -> Vec<Countd
     if !matches!(subject, Subject::Quorum | Subject::Voters(_) | Subject::Group(_) | Subject::METADATA) {
         search.producers(subject);
     }
-    search.found.sort_by_key(|countdown| (countdown.timeout, countdown.due()));
+    search.found.order_by(|countdown| (countdown.timeout, countdown.due()));
     search.found
 }
 

@@ -19,6 +19,7 @@ use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::record::TopicConfig;
 use kraftscope_protocol::release::Release;
 use kraftscope_protocol::short::ShortMap;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Span;
 
 /// The line that applies production settings. It is printed in expanded form.
@@ -88,7 +89,7 @@ pub(super) fn parse_with(
         key => key.map_or(1, unit_factor),
     };
     let mut others: Vec<_> = lines.iter().filter(|(_, line)| !is_release(line) && !is_mode(line)).collect();
-    others.sort_by_key(|(number, line)| (Reverse(unit(line)), *number));
+    others.order_by(|(number, line)| (Reverse(unit(line)), *number));
     for (number, line) in others {
         read(&mut genesis, line).map_err(|message| ScenarioError { line: *number, message })?;
     }

@@ -36,6 +36,7 @@ use kraftscope_protocol::id::{NodeId, NodeKind, PacketId, TopicPartition};
 use kraftscope_protocol::mode::{MetadataPlane, Mode, ReplicationPlane};
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::process::{Broker, Process};
+use kraftscope_protocol::sort::Order;
 use serde::Serialize;
 
 #[allow(deprecated)]
@@ -396,7 +397,7 @@ fn nodes_of(place: Target<'_>, sim: &Sim, names: &Names) -> Result<Vec<NodeId>, 
             let partition = partition(text)?;
             let mut members = replicas(sim, partition);
             let leader = leader(sim, partition);
-            members.sort_by_key(|node| Some(*node) != leader);
+            members.order_by(|node| Some(*node) != leader);
             smallest_majority(sim, members)
         }
         Target::MetadataMajority => {

@@ -15,6 +15,7 @@ use kraftscope_protocol::kraft::{Quorum, Role};
 use kraftscope_protocol::metadata::image::Image;
 use kraftscope_protocol::metadata::lifecycle::BrokerState;
 use kraftscope_protocol::process::{Controller, Process};
+use kraftscope_protocol::sort::Order;
 
 /// How much of each replica's log a view has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -302,7 +303,7 @@ fn timers(sim: &Sim) -> Vec<TimerView> {
             latest: armed.latest,
         }));
     }
-    all.sort_by_key(|timer: &TimerView| (timer.node, timer.timer));
+    all.order_by(|timer: &TimerView| (timer.node, timer.timer));
     all
 }
 

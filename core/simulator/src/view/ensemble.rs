@@ -11,6 +11,7 @@ use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeKind, NodeList};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::raft::RaftRole;
 use kraftscope_protocol::record::Entry;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::{Proposal, Txn};
 use kraftscope_protocol::znode::{Data, Op, Path, SessionId, Stat, Zxid};
@@ -151,7 +152,7 @@ pub(super) fn ensemble(sim: &Sim) -> Option<EnsembleView> {
     for parent in [Path::BrokerIds, Path::IsrChanges] {
         paths.extend(tree.children(parent).map(|(path, _)| path));
     }
-    paths.sort();
+    paths.order();
     let tracker = servers(sim).find_map(ZooKeeperServer::tracker);
     let session = |(id, session): (&SessionId, &Session)| {
         let tracked = tracker?.get(*id)?;
@@ -163,7 +164,7 @@ pub(super) fn ensemble(sim: &Sim) -> Option<EnsembleView> {
         })
     };
     let mut shown: Vec<ZooSessionView> = sessions.iter().filter_map(session).collect();
-    shown.sort_by_key(|session| (session.client, session.session));
+    shown.order_by(|session| (session.client, session.session));
     Some(EnsembleView {
         zxid: database.zxid(),
         znodes: paths.into_iter().filter_map(|path| znode_in(sim, database, path)).collect(),

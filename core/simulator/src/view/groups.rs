@@ -8,6 +8,7 @@ use kraftscope_protocol::config::GroupProtocol;
 use kraftscope_protocol::group::classic::State;
 use kraftscope_protocol::group::coordinator::groups::{Group, Members};
 use kraftscope_protocol::id::{NodeId, Offset, Text, TopicPartition};
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
 use serde::Serialize;
 
@@ -102,7 +103,7 @@ pub(super) fn all(sim: &Sim) -> Vec<GroupView> {
             );
         }
     }
-    found.sort_by_key(|view| (view.group, view.coordinator));
+    found.order_by(|view| (view.group, view.coordinator));
     found
 }
 

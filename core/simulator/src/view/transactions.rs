@@ -15,6 +15,7 @@ use kraftscope_protocol::record::RecordAttributes;
 use kraftscope_protocol::replication::ReplicaLog;
 use kraftscope_protocol::replication::transactions::{TransactionFate, Transactions};
 use kraftscope_protocol::sequence::{ProducerEpoch, ProducerId};
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::transaction::TransactionState;
 use kraftscope_protocol::transaction::coordinator::Transaction;
@@ -84,7 +85,7 @@ pub(super) fn all(sim: &Sim) -> Vec<TransactionView> {
             );
         }
     }
-    found.sort_by_key(|view| (view.id, view.coordinator));
+    found.order_by(|view| (view.id, view.coordinator));
     found
 }
 

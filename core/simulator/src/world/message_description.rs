@@ -7,6 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::{self, Write};
 use kraftscope_protocol::id::{NodeId, PacketId};
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Api;
 use serde::Serialize;
@@ -73,7 +74,7 @@ impl MessageDescription<'_> {
         let mut alike: Vec<(u64, PacketId)> = alike.map(|(_, id, packet)| (distance(packet), id)).collect();
         let nearest = alike.iter().min()?.0;
         alike.retain(|&(distance, _)| distance == nearest);
-        alike.sort();
+        alike.order();
         alike.get(self.nth as usize).or(alike.last()).map(|&(_, id)| id)
     }
 }

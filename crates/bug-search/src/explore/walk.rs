@@ -7,6 +7,7 @@ use super::world::{
 };
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
+use kraftscope_core::sort::Order;
 use kraftscope_core::wire::Message;
 use kraftscope_models::explore::Model;
 use kraftscope_models::seen::fold;
@@ -329,7 +330,7 @@ impl<W: World> Walk<W> {
             sent.eager && facts.up && !(sent.request && facts.closed)
         };
         let mut found: Vec<u32> = board.bag().iter().copied().filter(|&message| heard(message)).collect();
-        found.sort_by_key(|&message| tables.messages[message as usize].channel);
+        found.order_by(|&message| tables.messages[message as usize].channel);
         found
     }
 

@@ -7,6 +7,7 @@ use crate::logs::clock;
 use crate::metrics::{Metric, name_of};
 use crate::shift::{HOLD, Shift};
 use kraftscope_core::scenario::words;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
 const DEFAULT_LINES: usize = 25;
@@ -126,7 +127,7 @@ fn logs(shift: &mut Shift, args: &Args) -> Printed {
     shift.look();
     let mut lines: Vec<(&String, &str)> =
         sources.iter().flat_map(|source| shift.logs.lines(source).map(move |line| (source, line))).collect();
-    lines.sort_by_key(|(_, line)| line.split_once(']').map(|(time, _)| time));
+    lines.order_by(|(_, line)| line.split_once(']').map(|(time, _)| time));
     // Instances share a client id, so a merged log names the instance before each line.
     let show = |(source, line): &(&String, &str)| {
         if sources.len() > 1 { format!("{source} | {line}\n") } else { format!("{line}\n") }

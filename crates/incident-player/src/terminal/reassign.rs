@@ -8,6 +8,7 @@ use crate::shift::Shift;
 use kraftscope_core::id::{NODE_LIST_CAPACITY, NodeList, TopicId, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::record::PartitionRegistration;
+use kraftscope_core::sort::Order;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -224,7 +225,7 @@ fn generate(shift: &mut Shift, args: &Args) -> Printed {
     brokers.dedup();
     let all = brokers.clone();
     let rack = |id| shift.history.genesis().rack_of(id);
-    brokers.sort_by_key(|&id| all.iter().filter(|&&other| other < id && rack(other) == rack(id)).count());
+    brokers.order_by(|&id| all.iter().filter(|&&other| other < id && rack(other) == rack(id)).count());
     shift.look();
     let image = shift.metadata()?;
     let current: Plan = topics

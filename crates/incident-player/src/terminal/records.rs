@@ -11,6 +11,7 @@ use kraftscope_core::node::Command;
 use kraftscope_core::record::Record;
 use kraftscope_core::scenario::Count;
 use kraftscope_core::sim::action::Action;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Time, Timestamp};
 use kraftscope_tools::print::timestamp;
 use serde::Deserialize;
@@ -112,7 +113,7 @@ fn read(
             .filter_map(|at| Some((id, at, holder(Offset(at))?.log.record(Offset(at))?.body)));
         records.extend(found.filter(|(.., record)| !record.is_no_op()));
     }
-    records.sort_by_key(|(.., record)| record.timestamp);
+    records.order_by(|(.., record)| record.timestamp);
     records
 }
 

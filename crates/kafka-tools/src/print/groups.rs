@@ -7,6 +7,7 @@ use kraftscope_core::id::{NodeId, Text, TopicPartition};
 use kraftscope_core::process::Process;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{GroupMemberView, GroupView};
 use kraftscope_core::world::limits::CLIENT_ID;
 use std::collections::BTreeSet;
@@ -81,7 +82,7 @@ fn rows(sim: &Sim, group: &GroupView) -> Vec<Row> {
     let shows_assignment = group.protocol != "classic" || group.state == "Stable";
     let mut members: Vec<&GroupMemberView> =
         group.members.iter().filter(|member| shows_assignment && !member.assigned.is_empty()).collect();
-    members.sort_by_key(|member| std::cmp::Reverse(member.assigned.len()));
+    members.order_by(|member| std::cmp::Reverse(member.assigned.len()));
     let taken: BTreeSet<TopicPartition> =
         members.iter().flat_map(|member| member.assigned.iter().copied()).collect();
     let free: Vec<TopicPartition> =
@@ -142,7 +143,7 @@ fn partitions(
         consumer: consumer.clone(),
     };
     let mut rows: Vec<Row> = partitions.iter().map(row).collect();
-    rows.sort_by_key(|row| row.partition);
+    rows.order_by(|row| row.partition);
     // Up to 3.7 the tool is written in Scala, where a small map preserves insertion order.
     if !world.genesis.settings.release.is_before(Release::V3_9) {
         hash_map::order(&mut rows, hash_map::DEFAULT_CAPACITY, |row| {
@@ -150,7 +151,7 @@ fn partitions(
         });
     }
     // The tool does not query partitions without a leader (KAFKA-19435).
-    rows.sort_by_key(|row| row.end.is_none());
+    rows.order_by(|row| row.end.is_none());
     rows
 }
 

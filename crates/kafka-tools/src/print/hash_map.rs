@@ -2,6 +2,8 @@
 //!
 //! Entries within a bucket stay in insertion order, so a stable sort by bucket is sufficient.
 
+use kraftscope_core::sort::Order;
+
 /// The default initial capacity of a `HashMap`.
 pub(super) const DEFAULT_CAPACITY: usize = 16;
 
@@ -21,7 +23,7 @@ pub(super) fn order<T>(items: &mut [T], size: usize, hash: impl Fn(&T) -> u32) {
     while items.len() > buckets * 3 / 4 {
         buckets *= 2;
     }
-    items.sort_by_key(|item| {
+    items.order_by(|item| {
         let hash = hash(item);
         (hash ^ hash >> 16) as usize % buckets
     });

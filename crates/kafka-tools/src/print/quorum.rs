@@ -8,6 +8,7 @@ use kraftscope_core::kraft::{LeaderState, Quorum, ReplicaState};
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
 /// How long the leader tracks an observer that has stopped fetching (`OBSERVER_SESSION_TIMEOUT_MS`).
@@ -153,7 +154,7 @@ impl QuorumInfo<'_> {
         let mut voters: Vec<Replica> = state.voters().iter().map(replica).collect();
         hash_map::order(&mut voters, hash_map::DEFAULT_CAPACITY, |voter| voter.id);
         let mut observers: Vec<Replica> = observers(sim, me, state).map(replica).collect();
-        observers.sort_by_key(|observer| observer.id);
+        observers.order_by(|observer| observer.id);
         Ok(QuorumInfo { quorum, leader: replica(own), voters, observers })
     }
 }

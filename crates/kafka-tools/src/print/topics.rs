@@ -10,6 +10,7 @@ use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::record::{PartitionRegistration, TopicConfig};
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 use std::fmt::Write;
 
 /// Selects the partitions to print.
@@ -37,7 +38,7 @@ pub fn topics(sim: &Sim, filters: &[Filter]) -> Result<String, DescribeError> {
     let Some(image) = sim.world().truth() else { return Ok(text) };
     let settings = &sim.world().genesis.process_settings();
     let mut topics: Vec<(&TopicId, &TopicImage)> = image.topics.iter().collect();
-    topics.sort_by_key(|(_, topic)| topic.name.as_str());
+    topics.order_by(|(_, topic)| topic.name.as_str());
     if !asks_zookeeper(settings.release) {
         // Brokers forget a topic as soon as its deletion starts (`ZkMetadataCache.updateMetadata`).
         topics.retain(|(id, _)| !is_marked(sim, **id));

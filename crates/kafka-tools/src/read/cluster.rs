@@ -6,6 +6,7 @@ use super::settings::{self, is_placeholder};
 use super::{Input, installation, merge, mounts};
 use crate::known::{Clues, ClusterDescription, Origins};
 use crate::remark;
+use kraftscope_core::sort::Order;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The first id that a broker generates in ZooKeeper mode (`reserved.broker.max.id` + 1).
@@ -202,7 +203,7 @@ fn mode(servers: &mut Vec<Server>, zookeepers: &[ZooKeeper], known: &mut Cluster
         known.zookeepers = 0;
         known.uses_zookeeper = false;
     }
-    used.sort_by_key(|entry| entry.id);
+    used.order_by(|entry| entry.id);
     let names: BTreeSet<&String> = used.iter().map(|entry| &entry.name).collect();
     for unused in zookeepers.iter().filter(|server| !names.contains(&server.name)) {
         known.remarks.push(remark::unused_zookeepers(&unused.name));
@@ -231,7 +232,7 @@ fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Ser
             nodes.push((id, server));
         }
     }
-    unnumbered.sort_by_key(|server| !server.is_controller());
+    unnumbered.order_by(|server| !server.is_controller());
     // Tool output may already have named the brokers.
     let mut described = known.brokers.clone().into_iter();
     let first = if unnumbered.iter().any(Server::is_zookeeper_mode) { FIRST_GENERATED_ID } else { 1 };
@@ -242,7 +243,7 @@ fn number(servers: Vec<Server>, known: &mut ClusterDescription) -> Vec<(u16, Ser
             server.config.insert("node.id".into(), id.to_owned());
         }
         let mut voters = server.voters();
-        voters.sort_by_key(|(id, address)| {
+        voters.order_by(|(id, address)| {
             (server.id() != Some(id), !server.hosts.iter().any(|own| own == host(address)))
         });
         let voters: Vec<u16> = voters.iter().filter_map(|(id, _)| known.node(id)).collect();
@@ -322,7 +323,7 @@ fn roles(nodes: &[(u16, Server)], known: &mut ClusterDescription) {
 /// The release of the brokers' images; the oldest, if they differ.
 fn release(nodes: &[(u16, Server)], known: &mut ClusterDescription) {
     let mut releases: Vec<&str> = nodes.iter().filter_map(|(_, server)| server.release.as_deref()).collect();
-    releases.sort_by_key(|release| (crate::known::version(release), *release));
+    releases.order_by(|release| (crate::known::version(release), *release));
     releases.dedup();
     if releases.len() > 1 {
         known.remarks.push(remark::mixed_releases(releases.join(", ")));

@@ -8,6 +8,7 @@ use super::settings::{is_broker_only, is_secret, key_use};
 use super::{Input, image, properties, shell, variables};
 use crate::remark;
 use kraftscope_core::config::is_vendor_key;
+use kraftscope_core::sort::Order;
 
 /// Only a server sets these.
 const SERVER_KEYS: [&str; 8] = [
@@ -135,7 +136,7 @@ pub(super) fn settings(image: &str, environment: Config) -> (Config, Vec<String>
     let mut config = Config::new();
     let mut others = Vec::new();
     let mut variables: Vec<_> = environment.into_iter().collect();
-    variables.sort_by_key(|(name, _)| name.starts_with("KAFKA_CFG_"));
+    variables.order_by(|(name, _)| name.starts_with("KAFKA_CFG_"));
     for (name, value) in variables {
         let prefixed = name.strip_prefix("KAFKA_CFG_");
         // Debezium's image has these without a prefix.

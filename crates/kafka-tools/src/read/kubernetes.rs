@@ -6,6 +6,7 @@ use super::server::Config;
 use super::yaml::{self, items, plain, take, take_text};
 use super::{Input, properties, strimzi, symptoms};
 use crate::remark;
+use kraftscope_core::sort::Order;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -43,7 +44,7 @@ pub(super) fn finish(input: &mut Input) {
     container::read_all(containers, input);
     strimzi::read(own, input);
     if before == (input.servers.len(), input.declared.len()) && !input.known.has_broker_settings {
-        others.sort();
+        others.order();
         others.dedup();
         input.known.remarks.push(remark::no_resource(remark::shorten(&others)));
     }

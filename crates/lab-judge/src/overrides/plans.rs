@@ -8,6 +8,7 @@ use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::rule::{Case, WhatIf};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::Health;
 
@@ -38,7 +39,7 @@ impl Planner<'_> {
         let end = |broker: NodeId| log_of(self.sim, broker, partition).map(|log| log.end());
         let mut replicas: Vec<NodeId> =
             self.nodes(NodeKind::Broker).filter(|&id| end(id).is_some()).collect();
-        replicas.sort_by_key(|&id| end(id));
+        replicas.order_by(|&id| end(id));
         let heirs: Vec<NodeId> = match self.what_if.case {
             Case::Leader(_) => self.what_if.answer.broker().into_iter().collect(),
             Case::Isr(_, follower) => vec![follower],

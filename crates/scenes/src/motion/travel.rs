@@ -10,12 +10,12 @@ use crate::parts::tracks::{Delivery, Route, SIGN, Shipment, Way};
 use crate::parts::{links, stranded, tier};
 use crate::picture::icons::ARROW;
 use crate::picture::layout::stroke;
-use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::timing::{ease, within};
 use crate::picture::{Form, Item, Layer, Shape};
 use crate::script::{Message, Phase, Script, Token};
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::sort::Order;
 
 /// The length of an arrowhead. It emerges from the sender over this distance.
 const ARROWHEAD_LENGTH: f64 = 11.0;

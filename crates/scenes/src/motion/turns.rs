@@ -3,7 +3,7 @@
 use super::travel::Flight;
 use crate::geometry::Rect;
 use crate::picture::layout::space;
-use crate::picture::order::Order;
+use kraftscope_core::sort::Order;
 use kraftscope_words::caption::distinct;
 
 /// The most messages of one phase that take turns. More would be too fast to follow.

@@ -9,9 +9,9 @@ use crate::parts::canvas::Canvas;
 use crate::parts::slots::{Label, Pill};
 use crate::parts::tracks::LabelArea;
 use crate::picture::layout::space;
-use crate::picture::order::Order;
 use crate::picture::{Item, Layer};
 use crate::script::{Callout, Phase, Trip};
+use kraftscope_core::sort::Order;
 
 /// A wire that a message uses.
 pub(crate) struct LitWire<'l> {

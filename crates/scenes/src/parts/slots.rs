@@ -12,6 +12,7 @@ use crate::picture::{Item, Layer, Paint, Shape};
 use crate::script::{Callout, Phase};
 use crate::text::{bold_width_of, wrap_bold};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::sort::Order;
 use kraftscope_words::capital;
 use kraftscope_words::caption::distinct;
 
@@ -209,7 +210,7 @@ fn names(canvas: &Canvas<'_>, subjects: &[Place]) -> Option<String> {
     let name = match subjects[0] {
         Place::Node(_) | Place::Replica(_) | Place::ControllerRole(_) => {
             let mut nodes = distinct(subjects.iter().filter_map(|subject| subject.node()));
-            nodes.sort();
+            nodes.order();
             let mut list = words.list(&nodes);
             if nodes.len() > 1 {
                 // A label's verb is in the singular.

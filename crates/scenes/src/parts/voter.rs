@@ -4,12 +4,12 @@ use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::figure::Rank;
 use crate::parts::{self, second_hand};
-use crate::picture::order::Order;
 use crate::picture::{Paint, Shape};
 use crate::state::{committed, metadata, network};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, TopicPartition};
 use kraftscope_core::node::Timer;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{
     CellView, ClusterView, ControllerView, Health, LogView, QuorumRole, RaftRoleView, ReplicaView,

@@ -4,7 +4,6 @@ pub(crate) mod blend;
 pub mod geometry;
 pub(crate) mod icons;
 pub(crate) mod layout;
-pub(crate) mod order;
 pub(crate) mod place;
 pub(crate) mod strobe;
 pub mod svg;

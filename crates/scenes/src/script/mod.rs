@@ -22,10 +22,10 @@ pub(crate) use message::{Load, Message, Token, Track, Trip};
 
 use crate::arrow::ArrowId;
 use crate::picture::Paint;
-use crate::picture::order::Order;
 use crate::picture::place::{CELLS, Place, Records, Replica};
 use crate::state::metadata::{Metadata, NamedRecord};
 use kraftscope_core::id::{NodeId, NodeList, Offset, TopicPartition};
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::CellView;
 use std::sync::Arc;
 

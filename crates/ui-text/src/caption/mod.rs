@@ -37,6 +37,7 @@ use kraftscope_core::check::INVARIANTS;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::{Point, Rule};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
 #[allow(deprecated)]
@@ -311,7 +312,7 @@ pub(crate) fn link(words: &Words<'_>, mut phrases: Vec<Phrase>, nodes: &[NodeId]
 /// The items, sorted and deduplicated.
 pub fn distinct<T: Ord>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut items: Vec<T> = items.into_iter().collect();
-    items.sort();
+    items.order();
     items.dedup();
     items
 }

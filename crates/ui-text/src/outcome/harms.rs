@@ -6,6 +6,7 @@ use crate::caption::distinct;
 use crate::story::services::reader_name;
 use crate::words::Word;
 use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, RecordClass, Track};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
 use std::cmp::Reverse;
@@ -36,7 +37,7 @@ fn groups<'a>(analysis: &'a Analysis<'_>) -> impl Iterator<Item = Group<'a>> {
     };
     let keys = distinct(harms.clone().map(|harm| (harm.kind, harm.reader)));
     let mut groups = Vec::from_iter(keys.into_iter().filter_map(group));
-    groups.sort_by_key(|group| (group.kind, Reverse(group.count)));
+    groups.order_by(|group| (group.kind, Reverse(group.count)));
     groups.into_iter()
 }
 

@@ -10,6 +10,7 @@ use kraftscope_core::account::{
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
 /// One lane of the timeline.
@@ -111,7 +112,7 @@ fn open(analysis: &Analysis<'_>) -> Vec<Finding> {
             None => groups.push((open_key(analysis, stop), vec![stop])),
         }
     }
-    groups.sort_by_key(|(_, stops)| (!stops[0].is_felt(), !stops[0].service.access.is_write()));
+    groups.order_by(|(_, stops)| (!stops[0].is_felt(), !stops[0].service.access.is_write()));
     groups.into_iter().map(|(key, stops)| open_stops(analysis, key, &stops)).collect()
 }
 

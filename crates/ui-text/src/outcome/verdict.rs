@@ -4,6 +4,7 @@ use super::finding::{Analysis, Finding, Notice, Topic, count};
 use super::{Outcome, Row, Setting, failures, harms, reasons, stops};
 use crate::caption::distinct;
 use kraftscope_core::account::{HarmKind, NOTICEABLE};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
 /// A verdict names this many harms and lasting stops, and counts the others.
@@ -94,7 +95,7 @@ pub(super) fn of_difference(with: &Analysis<'_>, without: &Analysis<'_>, setting
             topic > Topic::Reads || (Topic::Harm(HarmKind::StoredTwice)..Topic::Writes).contains(&topic);
         is_lesser && with.find(topic).is_none()
     };
-    topics.sort_by_key(|topic| (*topic > Topic::Reads, is_spared(*topic)));
+    topics.order_by(|topic| (*topic > Topic::Reads, is_spared(*topic)));
     let first = topics
         .into_iter()
         .find_map(|topic| Some(Finding { topic, ..difference(with, without, topic, &setting)? }));

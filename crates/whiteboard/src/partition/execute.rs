@@ -10,6 +10,7 @@ use crate::recorder::{ROUND_TRIP, Recorder, Stop};
 use crate::step::Change;
 use kraftscope_core::node::Timer;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 
 struct Executor<'a, 'p> {
     run: Recorder<'a>,
@@ -218,7 +219,7 @@ impl Executor<'_, '_> {
         let ends = self.logs.shared_with(&self.logs[leader]);
         let mut leaving: Vec<usize> =
             self.isr.iter().copied().filter(|&row| self.goal.rows[row].out).collect();
-        leaving.sort_by_key(|&row| {
+        leaving.order_by(|&row| {
             (row == leader, self.goal.leader.is_none() && self.goal.rows[row].down, ends[row])
         });
         self.fence(leaving, true)?;

@@ -7,6 +7,7 @@
 use crate::drawing::{Drawing, Epoch};
 use crate::epoch_plan::{EpochPlan, choose_leaders};
 use crate::logs::{Logs, before, rank};
+use kraftscope_core::sort::Order;
 
 /// The most plans that are simulated for one high watermark.
 const MAX_PLANS: usize = 24;
@@ -69,7 +70,7 @@ pub(crate) fn plans(goal: &Drawing) -> Vec<Plan> {
             break;
         }
     }
-    plans.sort_by_key(|plan| {
+    plans.order_by(|plan| {
         (plan.raises_min_isr, plan.epoch_plans.last().map(|planned| planned.epoch), plan.needs_spare)
     });
     plans.truncate(MAX_PLANS);

@@ -9,6 +9,7 @@ use kraftscope_core::config::{ConfigError, Settings, Value, find};
 use kraftscope_core::keyboard::fold;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
+use kraftscope_core::sort::Order;
 
 /// The table of the result has room for this many variants.
 const MAX_VARIANTS: usize = 3;
@@ -61,7 +62,7 @@ impl Setup {
     pub(super) fn variants(&self) -> Vec<Variant> {
         let mut variants = self.difference.variants();
         variants.truncate(MAX_VARIANTS);
-        variants.sort_by_key(|variant| Mode::ALL.iter().position(|mode| Some(*mode) == variant.mode));
+        variants.order_by(|variant| Mode::ALL.iter().position(|mode| Some(*mode) == variant.mode));
         variants
     }
 

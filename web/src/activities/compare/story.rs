@@ -4,6 +4,7 @@ use super::findings::{Findings, is_send, picture_of};
 use kraftscope_core::account::{NOTICEABLE, Phase, PhaseKind};
 use kraftscope_core::beats::{self, Beat, Fact, Kind, Position, Subject};
 use kraftscope_core::history::History;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 
 /// The steps of a variant in one scene.
@@ -47,7 +48,7 @@ impl Story {
         let mut story = Story { subject, beats, steps: Vec::new() };
         let mut chosen = story.of_wait(history, findings);
         chosen.extend(story.of_actions(findings));
-        chosen.sort_by_key(|(beat, _)| beat.to);
+        chosen.order_by(|(beat, _)| beat.to);
         let mut from = findings.start;
         for (beat, topic) in chosen {
             if beat.to > from {

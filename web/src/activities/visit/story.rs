@@ -17,6 +17,7 @@ use kraftscope_core::account::fate;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeKind;
+use kraftscope_core::sort::Order;
 use kraftscope_scenes::Hit;
 
 /// How long playback rests on a step, in milliseconds.
@@ -69,7 +70,7 @@ pub(super) fn steps(
     }
     texts.retain(|(at, _)| (start..=end).contains(at));
     texts.push((end, destination.label.clone()));
-    texts.sort_by_key(|(at, _)| at.event);
+    texts.order_by(|(at, _)| at.event);
     let step = |texts: &[(Position, String)]| {
         let at = texts[0].0;
         let mut copies = Vec::new();

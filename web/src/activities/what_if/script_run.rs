@@ -16,6 +16,7 @@ use kraftscope_core::scenario::Condition;
 use kraftscope_core::sim::NotEnabled;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::adapt::together;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
 use kraftscope_core::world::message_description::MessageDescription;
@@ -185,9 +186,8 @@ impl ScriptRun {
             }
             assumption.follow_roles(&current);
         }
-        assumptions.sort_by_key(|assumption| {
-            (assumption.phase(&current), assumption.name, assumption.nodes.clone())
-        });
+        assumptions
+            .order_by(|assumption| (assumption.phase(&current), assumption.name, assumption.nodes.clone()));
         let mut done = Vec::new();
         for assumption in assumptions {
             if let Change::Lines(lines) = &assumption.change {

@@ -10,6 +10,7 @@ use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
 use kraftscope_core::sim::action::Action;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
 
 /// The menu's items.
@@ -89,7 +90,7 @@ fn of_replicas(model: &Model, view: &ClusterView, names: &[&str]) -> Option<Item
 /// A partition's brokers, with the one that is also the controller last. A fault of its link would block ISR changes too.
 fn plain_brokers_first(row: &PartitionView, view: &ClusterView) -> impl Iterator<Item = NodeId> {
     let mut brokers = Vec::from_iter(row.replicas.iter());
-    brokers.sort_by_key(|broker| Some(*broker) == active(view));
+    brokers.order_by(|broker| Some(*broker) == active(view));
     brokers.into_iter()
 }
 

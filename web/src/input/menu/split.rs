@@ -5,6 +5,7 @@ use crate::model::Model;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::net::Link;
 use kraftscope_core::sim::action::Action;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, PartitionView, QuorumRole};
 
 /// The commands for the search. Unlike the menu, it offers a split while other links are cut, and always a repair.
@@ -56,7 +57,7 @@ fn smaller_side(view: &ClusterView, partition: Option<&PartitionView>) -> Vec<No
 }
 
 fn minority(mut members: Vec<NodeId>, leader: Option<NodeId>) -> Vec<NodeId> {
-    members.sort_by_key(|member| (Some(*member) != leader, *member));
+    members.order_by(|member| (Some(*member) != leader, *member));
     members.truncate(members.len().saturating_sub(1) / 2);
     members
 }

@@ -6,6 +6,7 @@ use crate::run::select::Selection;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
 use kraftscope_core::scenario::words::show_timer;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
 
 /// The armed timers of the selection's process, earliest deadline first.
@@ -15,7 +16,7 @@ pub(super) fn of(ctx: &InspectorContext<'_>, selected: Selection) -> Vec<Fact> {
         _ => return Vec::new(),
     };
     let mut own: Vec<_> = ctx.view.timers.iter().filter(|timer| timer.node == node).collect();
-    own.sort_by_key(|timer| timer.due);
+    own.order_by(|timer| timer.due);
     let fact = |timer: &&kraftscope_core::view::TimerView| Fact {
         name: show_timer(timer.timer),
         value: left(ctx, timer.due),

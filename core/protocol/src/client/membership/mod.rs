@@ -26,6 +26,7 @@ use crate::group::assign::Catalogue;
 use crate::id::{Correlation, NodeId, Offset, Text, TopicId, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
+use crate::sort::Order;
 use crate::time::{Span, Time};
 use crate::wire::{ErrorCode, GroupMessage, Message};
 use alloc::collections::BTreeMap;
@@ -449,7 +450,7 @@ impl Consumer {
                 out.note(Note::PartitionAssigned { group, partition, epoch: membership.epoch });
             }
         }
-        membership.owned.sort();
+        membership.owned.order();
     }
 
     fn subscribed(&self) -> Vec<TopicId> {

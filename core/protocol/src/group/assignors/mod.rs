@@ -21,6 +21,7 @@ pub use uniform::uniform;
 
 use crate::id::Text;
 use crate::short::ShortMap;
+use crate::sort::Order;
 use alloc::vec::Vec;
 
 /// A topic name and a partition index.
@@ -56,7 +57,7 @@ impl Member {
 /// Static members first, by instance id, then the others by member id (`MemberInfo.compareTo`).
 fn sorted(members: &[Member]) -> Vec<&Member> {
     let mut order: Vec<&Member> = members.iter().collect();
-    order.sort_by_key(|member| (member.instance.is_none(), member.instance, member.id));
+    order.order_by(|member| (member.instance.is_none(), member.instance, member.id));
     order
 }
 

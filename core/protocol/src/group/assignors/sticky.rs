@@ -8,6 +8,7 @@
 
 use super::{Assignment, Member, NamedPartition, Topics, all_partitions, empty};
 use crate::id::Text;
+use crate::sort::Order;
 use alloc::vec::Vec;
 
 /// `StickyAssignor`: assigns all partitions in one round.
@@ -65,7 +66,7 @@ fn constrained(members: &[Member], topics: &Topics, owned: Assignment) -> Assign
     let mut assignment = owned;
     for place in map_order(members) {
         let kept = &mut assignment[place].1;
-        kept.sort_by_key(|&(topic, partition)| (partition, topic));
+        kept.order_by(|&(topic, partition)| (partition, topic));
         if kept.len() >= max && at_max < extra {
             kept.truncate(max);
             at_max += 1;
@@ -79,7 +80,7 @@ fn constrained(members: &[Member], topics: &Topics, owned: Assignment) -> Assign
         .collect();
     left.reverse();
     let mut order: Vec<usize> = (0..assignment.len()).collect();
-    order.sort_by_key(|&place| assignment[place].0);
+    order.order_by(|&place| assignment[place].0);
     // First fill every member up to the minimum quota, round robin; then give the remainder to the first members.
     while order.iter().any(|&place| assignment[place].1.len() < min) {
         for &place in &order {
@@ -110,7 +111,7 @@ fn map_order(members: &[Member]) -> Vec<usize> {
         (hash ^ (hash >> 16)) as usize & (size - 1)
     };
     let mut order: Vec<usize> = (0..members.len()).collect();
-    order.sort_by_key(|&place| bucket(members[place].id));
+    order.order_by(|&place| bucket(members[place].id));
     order
 }
 
@@ -119,7 +120,7 @@ fn general(members: &[Member], topics: &Topics, owned: Assignment) -> Assignment
     let takers = |topic: Text| members.iter().filter(|member| member.subscribes(topic)).count();
     let mut left = all_partitions(members, topics);
     left.retain(|entry| assignment.iter().all(|(_, had)| !had.contains(entry)));
-    left.sort_by_key(|&(topic, partition)| (takers(topic), topic, partition));
+    left.order_by(|&(topic, partition)| (takers(topic), topic, partition));
     for partition in left {
         if let Some(place) = emptiest(members, &assignment, partition.0) {
             assignment[place].1.push(partition);

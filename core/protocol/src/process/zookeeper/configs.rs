@@ -16,6 +16,7 @@ use crate::node::Out;
 use crate::record::TopicConfig;
 use crate::replication::ReplicaManager;
 use crate::short::ShortSet;
+use crate::sort::Order;
 use crate::time::Time;
 use crate::wire::{LeaderAndIsrRequest, ZkReply, ZkRequest};
 use crate::znode::{Data, Path, ZooKeeperError};
@@ -46,7 +47,7 @@ impl ZooKeeperPlane {
         let mut topics: Vec<TopicId> = request.partitions.iter().map(|info| info.partition.topic).collect();
         topics.dedup();
         topics.retain(|topic| !self.configs.known.contains(topic));
-        topics.sort();
+        topics.order();
         topics.dedup();
         topics
     }

@@ -5,6 +5,7 @@
 //! `-`, such as `eu-west-1a`. If brokers have custom `node.id`s, the list follows their order.
 
 use crate::id::{NodeId, Text};
+use crate::sort::Order;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -74,7 +75,7 @@ impl Racks {
     pub fn parse(text: &str) -> Option<Racks> {
         let mut long_names: Vec<&str> =
             text.split(',').take(RACK_SLOTS).filter(|name| name.len() > 1).collect();
-        long_names.sort();
+        long_names.order();
         long_names.dedup();
         let mut racks = Racks { long_names: Text::new(&long_names.join(","))?, ..Racks::NONE };
         for (place, name) in text.split(',').enumerate() {

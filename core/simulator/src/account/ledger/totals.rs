@@ -13,6 +13,7 @@ use crate::world::words::Names;
 use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::id::TopicPartition;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Time;
 
 /// How many of its records a harm names.
@@ -129,7 +130,7 @@ impl Totals {
     }
 
     pub(super) fn finish(mut self) -> Ledger {
-        self.ledger.harms.sort_by_key(|harm| (harm.kind, harm.at));
+        self.ledger.harms.order_by(|harm| (harm.kind, harm.at));
         self.ledger
     }
 

@@ -19,6 +19,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 use kraftscope_protocol::id::{NodeId, NodeList, Offset, Text, TopicPartition};
 use kraftscope_protocol::node::Command;
+use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::ErrorCode;
 
@@ -123,7 +124,7 @@ fn merge(
         points.extend(stop.resumption().map(|at| TurningPoint { at, turn: Turn::Resume(stop.clone()) }));
         points.push(TurningPoint { at: stop.noticed(), turn: Turn::Stop(stop) });
     }
-    points.sort_by_key(|point| (point.at.time, point.at.event));
+    points.order_by(|point| (point.at.time, point.at.event));
     points
 }
 

@@ -16,6 +16,7 @@ pub use track::Track;
 
 use crate::clip::Items;
 use crate::{Item, Picture, svg};
+use kraftscope_core::sort::Order;
 use serde::Serialize;
 use track::Recorder;
 
@@ -57,7 +58,7 @@ impl Motion {
 /// Adds a frame. An item starts a new track if more than its numbers has changed, or its place in the order of painting.
 fn record(recorders: &mut Vec<Recorder>, sample: usize, mut items: Vec<Item>) {
     // Transparent items are included, so that a fade starts from nothing.
-    items.sort_by_key(|item| item.layer);
+    items.order_by(|item| item.layer);
     let mut next = 0;
     for item in items {
         let own = recorders[next..].iter().position(|recorder| recorder.awaits(sample, &item));

@@ -9,7 +9,6 @@ use crate::parts::tracks::{Route, SIGN};
 use crate::parts::{self, Look};
 use crate::picture::icons::{self, ARROW, RECORD};
 use crate::picture::layout::{radius, space, stroke};
-use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Form, Hit, Item, Layer, Paint, Shape};
 use crate::script::{Message, Script, Token, Track, Trip};
@@ -18,6 +17,7 @@ use crate::text::bold_width_of;
 use crate::wire::{self, Payload, copied_record, flights, verdict};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{CellView, ClusterView, FlightView};
 use kraftscope_tutorials::Sign;
 

@@ -10,6 +10,7 @@ use crate::picture::layout::space;
 use crate::picture::{Paint, Shape};
 use crate::script::Token;
 use crate::text::bold_width_of;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::FlightView;
 use kraftscope_words::caption::distinct;
 
@@ -25,7 +26,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, mut copies: Vec<&FlightView>) {
     let size = canvas.fonts.small;
     let from = canvas.name(sender);
     let mut receivers = distinct(copies.iter().map(|flight| flight.to));
-    receivers.sort();
+    receivers.order();
     let to = canvas.stage.words.list(&receivers);
     let [from_width, to_width] = [&from, &to].map(|name| bold_width_of(name, size) + space::NORMAL);
     let line = canvas.footer.cut_top(canvas.fonts.label_height(1) + space::HAIR);

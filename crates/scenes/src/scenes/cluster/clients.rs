@@ -9,9 +9,9 @@ use super::{Drawing, LINE, describe, slot};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{extent, space};
-use crate::picture::order::Order;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
+use kraftscope_core::sort::Order;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::distinct;
 

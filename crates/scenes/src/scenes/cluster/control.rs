@@ -10,10 +10,10 @@ use crate::parts::ground::{self, Membership};
 use crate::parts::second_hand;
 use crate::parts::slots::Align;
 use crate::picture::layout::{extent, space};
-use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{EnsembleView, Health};
 use kraftscope_core::znode::Path;
 

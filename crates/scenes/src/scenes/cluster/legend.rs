@@ -6,11 +6,11 @@ use crate::parts::canvas::{Canvas, NARROW_BELOW};
 use crate::parts::figure::{Figure, Kind, Rank};
 use crate::picture::icons::{CROWN, DOT, HEART};
 use crate::picture::layout::{space, stroke};
-use crate::picture::order::Order;
 use crate::picture::{Form, Layer, Paint, Shape};
 use crate::text::width_of;
 use crate::{Stage, parts};
 use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::CellView;
 use kraftscope_tutorials::Sign;
 

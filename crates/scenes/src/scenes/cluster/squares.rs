@@ -3,10 +3,10 @@
 use super::state::{Condition, Row, State};
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
-use crate::picture::order::Order;
 use crate::picture::{Form, Hit, Layer, Paint, Shape, svg};
 use crate::state::partitions::crowned;
 use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{BrokerView, Health};
 
 /// The distances between squares: the greatest, the least at which each can be clicked, and the least of all.

@@ -3,7 +3,6 @@
 use crate::parts::canvas::Scene;
 use crate::parts::figure::Figure;
 use crate::parts::split;
-use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Paint};
 use crate::state::partitions::crowned;
@@ -11,6 +10,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{BrokerView, ClusterView, Health, PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_words::caption::Sides;
@@ -87,7 +87,7 @@ impl<'v> State<'v> {
         let view = scene.view;
         let dead = view.links.iter().filter(|link| link.cut || link.loss >= 1_000_000);
         let mut cuts: Vec<(NodeId, NodeId)> = dead.map(|link| (link.from, link.to)).collect();
-        cuts.sort();
+        cuts.order();
         let mut racks: Vec<(Option<char>, Vec<&BrokerView>)> = Vec::new();
         let racked = if view.sites.is_empty() { &view.brokers[..] } else { &[] };
         for broker in racked {

@@ -16,9 +16,9 @@ use super::{Drawing, FONTS, LINE, clients, grid, rack, sites, slot, summary};
 use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
 use crate::picture::layout::{extent, space};
-use crate::picture::order::Order;
 use crate::picture::{Layer, Paint};
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 
 /// The least height of a stage on which tiles leave space for the legend.
 const MIN_HEIGHT_FOR_LEGEND: f64 = 500.0;
@@ -198,7 +198,7 @@ fn draw_open_row(state: &State<'_>, drawing: &mut Drawing<'_>, open: &Row<'_>, a
     let mut brokers: Vec<NodeId> = open.view.copies.iter().map(|copy| copy.broker).collect();
     brokers.order_by(|id| (!state.scene.script.cast.contains(id), open.view.leader != Some(*id), *id));
     brokers.truncate((((area.w - name_width + gap) / (REPLICA_WIDTH.min + gap)) as usize).max(1));
-    brokers.sort();
+    brokers.order();
     let width = extent(brokers.len().max(1), REPLICA_WIDTH.max, gap).min(area.w - name_width);
     let area = Rect::around(area.middle(), name_width + width, area.h);
     let cards = Rect { x: area.x + name_width, w: width, ..area }.columns(brokers.len(), gap);

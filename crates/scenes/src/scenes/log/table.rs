@@ -4,11 +4,11 @@ use crate::geometry::Rect;
 use crate::parts;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{Viewport, line_height, radius, space};
-use crate::picture::order::Order;
 use crate::picture::{Layer, Paint, Shape};
 use crate::state::partitions::record_value;
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::id::Text;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{CellView, LogView};
 
 const MAX_KEYS: usize = 4;

@@ -2,7 +2,6 @@
 
 use super::ports::Concern;
 use crate::parts::canvas::Scene;
-use crate::picture::order::Order;
 use crate::state::metadata::entry::Key;
 use crate::state::metadata::state::{Metadata, RECENT, Store, is_internal};
 use crate::state::metadata::step;
@@ -11,6 +10,7 @@ use kraftscope_core::beats::{Beat, Kind, Part, Subject};
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::znode::Path;
 use std::ops::Range;
 
@@ -136,7 +136,7 @@ impl Focus {
                 chosen.push(*key);
             }
         }
-        chosen.sort();
+        chosen.order();
         chosen
     }
 }

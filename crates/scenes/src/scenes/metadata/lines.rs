@@ -1,9 +1,9 @@
 //! Chooses the lines of the log that fit, and folds the stretches between them.
 
-use crate::picture::order::Order;
 use crate::state::metadata::state::LogStore;
 use kraftscope_core::id::Offset;
 use kraftscope_core::record::MetadataRecord;
+use kraftscope_core::sort::Order;
 use std::ops::Range;
 
 /// Up to this many partitions that change together have a line each.

@@ -3,9 +3,9 @@
 use super::Context;
 use super::ports::Concern;
 use crate::picture::Hit;
-use crate::picture::order::Order;
 use crate::state::metadata::state::TreeStore;
 use kraftscope_core::id::TopicId;
+use kraftscope_core::sort::Order;
 use kraftscope_core::znode::Path;
 
 /// With so few rows, a notification goes without its watched parent.

@@ -11,7 +11,6 @@ use crate::parts::figure::{self, Figure};
 use crate::parts::slots::Align;
 use crate::picture::icons::HEART;
 use crate::picture::layout::{space, stroke};
-use crate::picture::order::Order;
 use crate::picture::place::Place;
 use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::state::metadata::state::{Store, TreeStore};
@@ -20,6 +19,7 @@ use crate::state::servers::controller_broker;
 use crate::text::{bold_width_of, width_of};
 use kraftscope_core::beats::{Kind, Part};
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::show_path;
 use kraftscope_core::znode::{Data, Path, SessionId, ZooKeeperError};
 use kraftscope_core::zookeeper::Znode;
@@ -242,7 +242,7 @@ impl Panel<'_> {
                 omitted += usize::from(self.znode(path).is_some());
             }
         }
-        chips.sort();
+        chips.order();
         for (path, text) in &chips {
             let area = self.draw_value(canvas, *path, text.clone(), row);
             canvas.target(Hit::Znode(*path), area, format!("{}{text}", Path::BrokerIds));

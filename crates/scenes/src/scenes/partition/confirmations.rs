@@ -14,6 +14,7 @@ use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
 use kraftscope_tutorials::Sign;
 
@@ -77,7 +78,7 @@ impl Confirmations {
         for (follower, has_confirmed) in &mut seats[1..] {
             *has_confirmed &= offset < hw || !is_still_to_confirm(scene, *follower, offset);
         }
-        seats.sort();
+        seats.order();
         Some(Confirmations {
             partition: row.partition,
             leader: copy.broker,

@@ -6,10 +6,10 @@ use crate::parts::election::Step;
 use crate::parts::tally::{self, Question, Tally};
 use crate::parts::voter::Voter;
 use crate::picture::layout::Viewport;
-use crate::picture::order::Order;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeList, Offset};
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, PartitionView, QuorumRole};
 
 /// The width that a narrow stage needs for one line: for its margins and the title, and for each replica.

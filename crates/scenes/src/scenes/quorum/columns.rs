@@ -1,6 +1,7 @@
 //! Chooses the offsets that all logs show, and folds the stretches between them.
 
 use crate::geometry::Rect;
+use kraftscope_core::sort::Order;
 use std::ops::Range;
 
 /// The width of a fold between two records, and the width to which it shrinks before a record is left out.
@@ -78,7 +79,7 @@ impl Selection {
         for fold in self.folds().into_iter().rev() {
             if self.width() - self.fold + (fold.end - fold.start) as f64 * self.record <= width {
                 self.offsets.extend(fold);
-                self.offsets.sort();
+                self.offsets.order();
             }
         }
     }

@@ -11,6 +11,7 @@ use crate::state::network;
 use crate::text::wrap_bold;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, QuorumRole};
 use kraftscope_words::capital;
 
@@ -109,7 +110,7 @@ fn remark(scene: &Scene<'_, '_>, voters: &[Voter<'_>]) -> Option<Vec<String>> {
     } else {
         ("newest", newest_logs(voters)?)
     };
-    nodes.sort();
+    nodes.order();
     let numbers: Vec<String> = nodes.iter().map(|node| format!("#{}", node.number())).collect();
     let long = scene.stage.count(&format!("quorum.{key}"), scene.stage.words.list(&nodes));
     Some(vec![capital(&long), scene.stage.count(&format!("quorum.{key}.short"), numbers.join(", "))])

@@ -12,6 +12,7 @@ use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 
 const HOLDERS: Paint = Paint::Ok;
 const ELECTORS: Paint = Paint::Blue;
@@ -56,8 +57,8 @@ impl Overlap {
                 others.push(voter.id);
             }
         }
-        holders.sort();
-        others.sort();
+        holders.order();
+        others.order();
         holders.push(refuser.id);
         let majority = electorate().count() / 2 + 1;
         if holders.len() < majority || !others.contains(&refusal.candidate) {

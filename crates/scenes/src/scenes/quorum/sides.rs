@@ -6,10 +6,10 @@ use crate::parts::ground::{self, Membership};
 use crate::parts::split;
 use crate::parts::voter::Voter;
 use crate::picture::layout::space;
-use crate::picture::order::Order;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::bold_width_of;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::Health;
 use kraftscope_words::caption::Sides;
 

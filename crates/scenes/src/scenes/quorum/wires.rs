@@ -13,6 +13,7 @@ use crate::picture::{Hit, Layer, Paint, Shape};
 use crate::script::{Load, Message, Track, Trip};
 use crate::state::network;
 use kraftscope_core::id::NodeId;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, QuorumRole};
 use std::rc::Rc;
 
@@ -114,7 +115,7 @@ impl Wire {
     /// Makes it clickable from end to end. If it `has_button`, the keyboard reaches it too.
     fn add_targets(&self, canvas: &mut Canvas<'_>, path: Curve, has_button: bool) {
         let mut ends = self.ends;
-        ends.sort();
+        ends.order();
         let [a, b] = ends;
         let square = |along| Rect::around(path.at(along), TARGET, TARGET);
         let label = if has_button {

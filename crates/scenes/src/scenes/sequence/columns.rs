@@ -3,8 +3,8 @@
 use super::recording::Recording;
 use super::wording::Wording;
 use super::{Column, Lifeline, Line, Row};
-use crate::picture::order::Order;
 use kraftscope_core::id::{NodeId, NodeKind};
+use kraftscope_core::sort::Order;
 use kraftscope_words::capital;
 use kraftscope_words::caption::distinct;
 

@@ -11,10 +11,10 @@ use crate::packet::Fate;
 use crate::parts::links;
 use crate::picture::icons::CROSS;
 use crate::picture::layout::{extent, radius, space, stroke};
-use crate::picture::order::Order;
 use crate::text::{bold_width_of, fit_bold};
 use crate::{Hit, Item, Layer, Paint, Picture, Shape, Target, parts};
 use kraftscope_core::id::NodeKind;
+use kraftscope_core::sort::Order;
 
 const PILL_HEIGHT: f64 = 22.0;
 /// The opacity of the ground of a mark that is only a step of a node's work.

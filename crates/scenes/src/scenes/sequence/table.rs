@@ -3,13 +3,13 @@
 use super::recording::{Event, Recording};
 use super::wording::Wording;
 use super::{Cell, Heading, Lifeline, Quantity, Role, Row, Value, Variable};
-use crate::picture::order::Order;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::explain::Clue;
 use kraftscope_core::history::NoteLog;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::QuorumRole;
 use kraftscope_words::caption::distinct;
 

@@ -1,7 +1,6 @@
 //! Where a node's knowledge differs from the real cluster.
 
 use super::Witness;
-use crate::picture::order::Order;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, Offset, Text, TopicPartition};
@@ -9,6 +8,7 @@ use kraftscope_core::kraft::ReplicaState;
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_core::view::{Health, LogView, PartitionView};
 use kraftscope_core::world::World;

@@ -2,7 +2,6 @@
 
 use super::Witness;
 use crate::CELLS;
-use crate::picture::order::Order;
 use kraftscope_core::client::sender::Fate;
 use kraftscope_core::config::Acks;
 use kraftscope_core::epochs::LeaderEpochCache;
@@ -11,6 +10,7 @@ use kraftscope_core::log::Log;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::{Record, RecordAttributes};
 use kraftscope_core::replication::ReplicaLog;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::{CellView, LogView, TransactionFate};
 
 /// The end of a node's own log, without the contents of its records.

@@ -10,6 +10,7 @@ use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::process::{Broker, Process};
 use kraftscope_core::record::MetadataRecord;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::sort::Order;
 use kraftscope_core::view::Health;
 use kraftscope_core::view::records::{MetadataLog, default_log_node};
 use kraftscope_core::world::words::Names;
@@ -207,7 +208,7 @@ impl TreeStore {
             Some((is_internal(names, topic), Reverse(changed.stat.mzxid), path))
         });
         let mut ranked: Vec<_> = ranked.collect();
-        ranked.sort();
+        ranked.order();
         if let Some(state) = ranked.iter().position(|it| matches!(it, (false, _, Path::PartitionState(_)))) {
             ranked[..=state].rotate_right(1);
         }

@@ -6,6 +6,7 @@ use crate::run::report::{Report, paragraph};
 use crate::run::session::Session;
 use kraftscope_core::account::{self, State, Status};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::sort::Order;
 use std::cmp::Reverse;
 
 pub(super) fn report(words: &Words<'_>, session: &Session) -> Report {
@@ -20,7 +21,7 @@ pub(super) fn report(words: &Words<'_>, session: &Session) -> Report {
             None => obstacles.push((status, 1)),
         }
     }
-    obstacles.sort_by_key(|(status, count)| Reverse((status.state.flow(), *count)));
+    obstacles.order_by(|(status, count)| Reverse((status.state.flow(), *count)));
     let stopped: usize =
         obstacles.iter().filter(|(status, _)| status.is_stopped()).map(|(_, count)| count).sum();
     let counts = [

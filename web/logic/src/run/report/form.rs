@@ -5,6 +5,7 @@ use crate::i18n::outcome::{self, LabelledLane, LaneKind, Tone};
 use crate::i18n::{Lang, t, tr};
 use kraftscope_core::account::{HarmKind, Track};
 use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::Paint;
 use kraftscope_scenes::chart::{Bar, Chart, Entry, Header, LedgerLine, Part, Segment};
@@ -86,7 +87,7 @@ impl Form {
         form.chart.axis = length;
         let mut kinds =
             Vec::from_iter(report.runs.iter().flat_map(|run| &run.sheet.lanes).map(|lane| lane.kind));
-        kinds.sort_by_key(|kind| *kind as u8);
+        kinds.order_by(|kind| *kind as u8);
         kinds.dedup();
         kinds.retain(|kind| Some(*kind) != omitted);
         for kind in kinds {

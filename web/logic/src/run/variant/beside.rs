@@ -8,6 +8,7 @@ use super::script::Script;
 use super::{act, mode_title, title};
 use kraftscope_core::account::{Account, Breakdown, HORIZON};
 use kraftscope_core::mode::Mode;
+use kraftscope_core::sort::Order;
 use kraftscope_tutorials::compared;
 
 use crate::i18n::words::Words;
@@ -90,7 +91,7 @@ impl Beside {
             self.writes = [own, &self.session]
                 .map(|run| (run.genesis().mode, slowest_write(run, self.start, end)))
                 .into();
-            self.writes.sort_by_key(|(mode, _)| Mode::ALL.iter().position(|other| other == mode));
+            self.writes.order_by(|(mode, _)| Mode::ALL.iter().position(|other| other == mode));
         }
     }
 
