@@ -262,9 +262,8 @@ fn leadership(
         "leaderless.why" => {
             !row.isr.iter().chain(row.elr.iter()).any(|it| is_available(&it) && after.is_up(it))
         }
-        "resign" | "resign.deposed" => !after.is(sentence.node("at"), "Leader"),
-        "resign.plain" if after.view.zookeepers.is_empty() => !after.is(sentence.node("at"), "Leader"),
-        "resign.plain" => after.broker(sentence.node("at")).controller_epoch.is_none(),
+        "resign" | "resign.deposed" | "resign.plain" => !after.is(sentence.node("at"), "Leader"),
+        "resign.controller" => after.broker(sentence.node("at")).controller_epoch.is_none(),
         "activate.loaded" => after.broker(sentence.node("at")).controller_epoch.is_some(),
         "race" | "race.lost" => after.view.ensemble.as_ref()?.controller() == Some(sentence.node("winner")),
         _ => return None,
