@@ -236,7 +236,7 @@ fn print_beats(history: &History, subject: Subject) {
     let end = Position::of(history);
     progress::begin("finding the beats");
     let mut story = Story::default();
-    // As in the sandbox, a hopeless election or write is told once after each action.
+    // As in the sandbox, a hopeless election or write gets one beat after each action.
     for beat in Finder::new(subject).without_repeats().between(history, (Position::default(), end), false) {
         let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
         let caption = caption.unwrap_or_else(|| caption::of(&words, &beat));

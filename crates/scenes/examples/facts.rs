@@ -1,6 +1,6 @@
 //! Lists what the scenes show: every line of the description of every beat, in the lessons and in seeded runs.
 //!
-//! Run it before and after you redraw a scene. Each line stands alone, so `diff` shows the facts that are gone.
+//! Run it before and after you redraw a scene. Each line is self-contained, so `diff` shows the facts that are gone.
 //!
 //! ```text
 //! cargo run -p kraftscope-scenes --example facts > facts.txt

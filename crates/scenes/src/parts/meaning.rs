@@ -91,7 +91,7 @@ impl Canvas<'_> {
         result
     }
 
-    /// The button that was added last stands for this role of its process.
+    /// The button that was added last represents this role of its process.
     pub(crate) fn attribute_button(&mut self, role: Place) {
         if let Some(meanings) = &mut self.meanings {
             meanings.roles.insert(self.picture.targets.len() - 1, role);

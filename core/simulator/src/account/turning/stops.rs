@@ -60,7 +60,7 @@ impl Service {
 }
 
 impl Access {
-    /// Whether it is that of a producer.
+    /// Whether it belongs to a producer.
     pub const fn is_write(self) -> bool {
         matches!(self, Access::Writes(_))
     }

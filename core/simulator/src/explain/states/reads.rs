@@ -148,7 +148,7 @@ impl Probe<'_> {
             (Some(owner), _) if owner.is_former => {
                 Sample::idle(State::OldMember(owner.node).until(session(owner)), Some(owner.node))
             }
-            // A rebalance can wait for the session of any silent member, not only for that of the owner.
+            // A rebalance can wait for the session of any silent member, not only for the owner's.
             _ => Sample::idle(State::Rebalance.until(members.iter().find_map(session)), None),
         }
     }

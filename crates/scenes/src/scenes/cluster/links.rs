@@ -144,7 +144,7 @@ fn has_session_keeper(state: &State<'_>, drawing: &Drawing<'_>) -> bool {
     drawing.grid.active.is_some() || servers::has_majority(state.view)
 }
 
-/// A wire from each broker's ring to the keeper of its session. That of a crashed broker lasts as long as the session.
+/// A wire from each broker's ring to the keeper of its session. A crashed broker's wire lasts as long as the session.
 fn draw_heartbeat_wires(state: &State<'_>, drawing: &mut Drawing<'_>) {
     let Drawing { canvas, grid, .. } = drawing;
     for broker in &state.view.brokers {

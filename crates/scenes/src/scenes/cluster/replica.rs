@@ -143,7 +143,7 @@ pub(super) fn outside_isr(shelf: Shape) -> Shape {
     shelf.edged(Paint::Bad, stroke::THIN).dashed()
 }
 
-/// An icon in this colour. A crown looks like that of a figure.
+/// An icon in this colour. A crown looks like a figure's crown.
 pub(super) fn sign(icon: &'static str, paint: Paint, centre: Point, scale: f64) -> Shape {
     let crown = |rank, health| figure::crown(Rect::around(centre, 0.0, ICON_HEIGHT * scale), rank, health);
     match (icon, paint) {

@@ -62,7 +62,7 @@ struct Server {
     names_epoch: bool,
     /// Whether it is the active controller.
     is_active: bool,
-    /// Whether its figure is solid, as that of the active controller or of ZooKeeper's leader is.
+    /// Whether its figure is solid, as for the active controller or ZooKeeper's leader.
     is_solid: bool,
     description: String,
 }

@@ -103,7 +103,7 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, store: &TreeS
     ports
 }
 
-/// Draws the servers at the start of the title's line, and removes their area from it. One figure stands for them all
+/// Draws the servers at the start of the title's line, and removes their area from it. One figure represents them all
 /// if they would not leave the width of its `words`.
 fn draw_servers(context: &Context<'_>, canvas: &mut Canvas<'_>, line: &mut Rect, size: f64, words: f64) {
     let scene = context.scene;

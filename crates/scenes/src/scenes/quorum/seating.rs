@@ -189,7 +189,7 @@ impl Plan {
         };
         let outer = |centre: Point, side: f64, timer: Rect| {
             let head = beside(centre, side, indent, centre.y - half);
-            // A shelf reaches under its own ring if it can, so that it is not taken for that of the voter below.
+            // A shelf reaches under its own ring if it can, so that it is not taken for the next voter's shelf.
             let is_tucked = count > 3 && centre.y < base && half >= radius;
             let log = beside(centre, side, if is_tucked { radius / 2.0 } else { indent }, centre.y + half);
             self.station(centre, timer, head, log)

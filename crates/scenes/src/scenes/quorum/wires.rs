@@ -187,7 +187,7 @@ impl Tracks for Wires {
     }
 }
 
-/// The ends of a line from the edge of one ring to that of another, this far to the right of their centres.
+/// The ends of a line from the edge of one ring to the edge of another, this far to the right of their centres.
 fn between([from, to]: [Rect; 2], lane: f64) -> [Point; 2] {
     let distance = from.middle().distance(to.middle());
     let heading = to.middle().by(-from.middle().x, -from.middle().y);
