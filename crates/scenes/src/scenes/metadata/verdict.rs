@@ -22,10 +22,13 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         log.replicas.iter().filter(|replica| controllers.iter().any(|it| it.id == replica.node && it.voter));
     let has_leader = controllers.iter().any(|it| it.id == log.owner && it.role == QuorumRole::Leader);
     let holders = voters.clone().filter(|replica| latest < replica.shared_end).count();
+    let size = canvas.fonts.small;
+    // A longer label would reach the controllers' wires.
+    let fits = |key| bold_width_of(&stage.count(key, latest), size) + space::NORMAL <= line.w;
     let (key, ground, ink) = match (latest < log.committed, has_leader) {
         (true, _) => ("meta.committed-to", Paint::Ink, Paint::Panel),
         // The leader learns what a follower has only from its next Fetch.
-        (false, true) if 2 * holders > voters.clone().count() => {
+        (false, true) if 2 * holders > voters.clone().count() && fits("meta.unacknowledged") => {
             ("meta.unacknowledged", Paint::WARNING_BED, Paint::Ink)
         }
         (false, true) => ("meta.uncommitted", Paint::WARNING_BED, Paint::Ink),
@@ -34,10 +37,6 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
 
     let count =
         stage.fill("meta.holders", &[("n", holders.to_string()), ("all", voters.count().to_string())]);
-    let size = canvas.fonts.small;
-    // In a narrow column, the reason would reach the controllers' wires.
-    let is_too_long = bold_width_of(&stage.count(key, latest), size) + space::NORMAL > line.w;
-    let key = if key == "meta.unacknowledged" && is_too_long { "meta.uncommitted" } else { key };
     let mut texts = vec![stage.count(key, latest)];
     if latest >= log.committed || context.scene.beat.is_some_and(|beat| beat.kind == Kind::LogCommit) {
         texts.push(count);
