@@ -5,7 +5,7 @@ use core::cmp::Ordering;
 
 /// Sorting with one copy of the algorithm.
 ///
-/// The standard library's sort is compiled anew for each type and key, and each copy adds kilobytes to the page. This
+/// The standard library's sort is compiled again for each type and key, and each copy adds kilobytes to the page. This
 /// one allocates, so the hottest paths call the library directly.
 #[doc(hidden)]
 pub trait Order<T> {
