@@ -29,7 +29,6 @@ pub(crate) struct Findings {
     broken: BTreeMap<String, (u32, Vec<String>)>,
     /// How many frames were checked.
     pub(crate) frames: usize,
-    beats: usize,
     /// Whether to check the beats and the details that only the sandbox shows.
     is_sandbox: bool,
     /// The number that a lesson shows on each record.
@@ -88,12 +87,11 @@ impl Findings {
         let names = history.names();
         let mode = history.genesis().mode;
         let mut reached = from;
-        for beat in beats {
+        for (number, beat) in (stages::first_turn(name)..).zip(beats) {
             let place = format!("{name}, {}, {:?} at {}", subject.show(&names), beat.kind, beat.to.time);
             self.check("beats are contiguous and ordered", || place.clone(), order(&beat, reached, until));
             reached = beat.to;
-            self.beats += 1;
-            let screens = stages::for_beat(self.beats);
+            let screens = stages::for_beat(number);
             if screens.is_empty() {
                 continue;
             }

@@ -43,6 +43,11 @@ impl Screen {
     }
 }
 
+/// The number of a run's first beat. It depends on no other run, so a sample checks nothing that a full run omits.
+pub(crate) fn first_turn(run: &str) -> usize {
+    run.bytes().map(usize::from).sum()
+}
+
 /// The screens for the beat with this number.
 pub(crate) fn for_beat(number: usize) -> Vec<Screen> {
     let every =

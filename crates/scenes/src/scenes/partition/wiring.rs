@@ -120,7 +120,7 @@ impl Wiring {
     /// The point on a lane's right edge that is this many ports below its middle.
     fn port(&self, lane: usize, steps: f64) -> Point {
         let area = self.ports[lane].area;
-        let pitch = (area.h / (2 * self.lane_count()) as f64).min(PORT_PITCH);
+        let pitch = (area.h / (3 * self.lane_count()) as f64).min(PORT_PITCH);
         area.at(1.0, 0.5).by(0.0, steps * pitch)
     }
 
@@ -283,7 +283,7 @@ impl Tracks for Wiring {
         let middles = [away * space::LOOSE, -away * space::WIDE]
             .map(|gap| port.y + gap + gap.signum() * HEIGHT_AT_WIRE / 2.0);
         let is_free = |area: &Rect| {
-            let is_inside = zone.y <= area.y && area.bottom() <= zone.bottom() + space::LOOSE;
+            let is_inside = zone.y <= area.y && area.bottom() <= zone.bottom() + space::SNUG;
             is_inside && canvas.wires.iter().all(|wire| wire.distance_to(*area) > SIGN / 2.0)
         };
         let areas = middles.map(|y| Rect::new(x, y - HEIGHT_AT_WIRE / 2.0, width, HEIGHT_AT_WIRE));

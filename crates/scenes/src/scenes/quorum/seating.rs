@@ -55,7 +55,7 @@ const SHOULDER_SHARE: f64 = 0.4;
 const TRIANGLE_SLOPE: f64 = 0.95;
 const PENTAGON_SLOPE: f64 = 0.4;
 /// The distance from such a wire to the top voter's offsets, in which a record passes them.
-const RECORD_CLEARANCE: f64 = 24.0;
+const RECORD_CLEARANCE: f64 = 32.0;
 
 pub(super) struct Seating {
     /// In reading order. The last two are the lowest.
