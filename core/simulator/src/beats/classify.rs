@@ -151,7 +151,7 @@ impl Classifier {
     }
 
     /// Whether the subject covers this partition. A partition created during the beat counts unless it is internal.
-    fn covers(&self, partition: TopicPartition) -> bool {
+    pub(super) fn covers(&self, partition: TopicPartition) -> bool {
         match self.subject.partition() {
             Some(own) => own == partition,
             None => self.subject.partitions(&self.view).any(|row| row.partition.topic == partition.topic),

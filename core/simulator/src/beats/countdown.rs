@@ -13,6 +13,7 @@ use kraftscope_protocol::id::{NodeId, TopicPartition};
 use kraftscope_protocol::kraft::Role;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::{Note, ResignReason};
+use kraftscope_protocol::process::Process;
 use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
@@ -437,8 +438,14 @@ impl Timers<'_> {
                     .iter()
                     .any(|member| member.node() == Some(consumer.id) && member.revoking.is_empty());
             let interval = self.sim.settings_of(consumer.id).max_poll_interval;
+            // An application that fails on a record pauses, and then polls again.
+            let process = self.sim.world().process(consumer.id);
+            let is_polling = matches!(process, Some(Process::Consumer(it)) if it.pace.is_stuck());
             let is_timed = |since: &Time| {
-                consumer.health == Health::Up && !is_bystander && self.view.now.since(*since) <= interval
+                consumer.health == Health::Up
+                    && !is_bystander
+                    && !is_polling
+                    && self.view.now.since(*since) <= interval
             };
             if let Some(since) = consumer.busy_since.filter(is_timed) {
                 self.add(Timeout::Poll, consumer.id, since, since + interval);

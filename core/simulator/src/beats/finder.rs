@@ -7,7 +7,7 @@ use super::{KeyRecords, Search, Stretch, Subject};
 use crate::sim::Sim;
 use kraftscope_protocol::time::{Span, Time};
 
-const USUAL_IDLE_SPAN: Span = Span::secs(4);
+pub(super) const USUAL_IDLE_SPAN: Span = Span::secs(4);
 
 /// Which beats to look for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +19,7 @@ pub struct Finder {
     pub(super) key_records: Option<KeyRecords>,
     pub(super) omits_repeats: bool,
     pub(super) omits_attempts: bool,
+    pub(super) omits_routine: bool,
     /// In a run without a known end, an idle beat ends after this time.
     pub(super) max_idle_span: Span,
 }
@@ -33,6 +34,7 @@ impl Finder {
             key_records: None,
             omits_repeats: false,
             omits_attempts: false,
+            omits_routine: false,
             max_idle_span: USUAL_IDLE_SPAN,
         }
     }
@@ -70,6 +72,14 @@ impl Finder {
     #[must_use]
     pub const fn without_attempts(self) -> Finder {
         Finder { omits_attempts: true, ..self }
+    }
+
+    /// Leaves out a short pause in which nothing is blocked, and a step that only echoes an earlier one. Lessons and stored
+    /// demonstrations count beats, so they keep these.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn without_routine(self) -> Finder {
+        Finder { omits_routine: true, ..self }
     }
 
     /// Lets an idle beat last this long in a run without a known end.

@@ -25,6 +25,9 @@ macro_rules! kinds {
 
 kinds! {
     // These kinds have negative numbers, so that the others keep theirs.
+    /// Records are lost. It takes no time and follows the beat that caused the loss. A search never finds it: it comes
+    /// from the run's turning points.
+    Loss "loss" = -66;
     /// A Raft leader checks whether it can answer a consumer's Fetch.
     ReadCheck "read-check" = -65;
     /// A change of the metadata begins, before anything is stored.

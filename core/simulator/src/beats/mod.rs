@@ -170,6 +170,13 @@ impl Beat {
         self.parts.iter().filter_map(|part| Some((part.node?, part.note()?)))
     }
 
+    /// The position after which its turning points lie. Those of a [`Kind::Loss`] precede it.
+    #[doc(hidden)]
+    pub fn news_start(&self) -> Position {
+        let (Kind::Loss, Some(first)) = (self.kind, self.parts.first()) else { return self.from };
+        Position { event: self.to.event, time: Time(first.at.time.0.saturating_sub(1)) }
+    }
+
     /// Whether nothing happens in the beat except that time passes.
     pub const fn is_lapse(&self) -> bool {
         matches!(self.kind, Kind::Wait | Kind::Idle)

@@ -13,7 +13,7 @@ pub use stops::{Access, MIN_STOP, Service, Stop};
 pub use story::{Passage, Story};
 
 use super::timeline::FLEETING;
-use super::{Account, Harm, HarmCause, Ledger, Remedy, Timeline};
+use super::{Account, Harm, HarmCause, HarmKind, Ledger, Remedy, Timeline};
 use crate::history::Position;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -76,6 +76,14 @@ impl TurningPoint {
 }
 
 impl Turn {
+    /// The harm, if it is a loss of records.
+    pub const fn loss(&self) -> Option<&Harm> {
+        match self {
+            Turn::Harm(harm @ Harm { kind: HarmKind::Lost | HarmKind::LostUnacknowledged, .. }) => Some(harm),
+            _ => None,
+        }
+    }
+
     /// The partition that it is about.
     pub const fn partition(&self) -> Option<TopicPartition> {
         match self {
@@ -106,6 +114,14 @@ impl Account<'_> {
     }
 }
 
+impl Ledger {
+    /// The turning points that are harms, for a telling that follows no stops. They are ordered by kind.
+    #[doc(hidden)]
+    pub fn turning_points(&self) -> impl Iterator<Item = TurningPoint> {
+        self.moments().iter().map(harm)
+    }
+}
+
 /// The points of all sources. `events` are those that notes report.
 fn merge(
     stops: Vec<Stop>,
@@ -119,7 +135,7 @@ fn merge(
     };
     let mut points = Vec::from_iter(events.iter().filter(is_of_user).cloned());
     points.extend(vacancies(timeline, events, end));
-    points.extend(ledger.moments().iter().map(harm));
+    points.extend(ledger.turning_points());
     for stop in stops {
         points.extend(stop.resumption().map(|at| TurningPoint { at, turn: Turn::Resume(stop.clone()) }));
         points.push(TurningPoint { at: stop.noticed(), turn: Turn::Stop(stop) });

@@ -115,6 +115,18 @@ impl Stop {
         !self.service.access.is_write() && !self.is_absence() && all.iter().any(covers)
     }
 
+    /// The stop as it was known at an earlier time.
+    pub(super) fn as_of(&self, time: Time) -> Stop {
+        let mut stop = self.clone();
+        if self.is_open || self.resumption().map_or(self.latest().end, |at| at.time) > time {
+            let begun = self.intervals.iter().filter(|it| it.start.time <= time).count();
+            stop.intervals.truncate(begun.max(1));
+            stop.is_open = true;
+            stop.resumed = None;
+        }
+        stop
+    }
+
     pub(super) fn noticed(&self) -> Position {
         Position { event: self.intervals[0].start.event, time: self.noticed }
     }

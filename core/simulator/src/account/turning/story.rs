@@ -1,6 +1,6 @@
 //! Follows a run from beat to beat, to find the turning points of each.
 
-use super::{EventTracker, Stop, TurningPoint, merge, stops};
+use super::{EventTracker, Stop, Turn, TurningPoint, merge, stops};
 use crate::account::{Flow, LedgerTracker, Service, State, TimelineTracker};
 use crate::history::{History, Position, Replay};
 use crate::sim::Sim;
@@ -24,6 +24,32 @@ pub struct Passage {
     pub hindrances: Vec<(Service, State)>,
     /// The number of partitions of the user's topics.
     pub partitions: usize,
+}
+
+impl Passage {
+    /// What is known of it at a position inside it.
+    #[must_use]
+    pub fn until(&self, at: Position) -> Passage {
+        let mut passage = Passage { points: Vec::new(), stops: Vec::new(), ..self.clone() };
+        let mut stops = Vec::from_iter(&self.stops);
+        for point in &self.points {
+            let turn = match &point.turn {
+                Turn::Stop(stop) => Turn::Stop(stop.as_of(at.time)),
+                turn => turn.clone(),
+            };
+            if let Turn::Stop(stop) | Turn::Resume(stop) = &point.turn
+                && !stops.contains(&stop)
+            {
+                stops.push(stop);
+            }
+            if point.has_happened(at) {
+                passage.points.push(TurningPoint { at: point.at, turn });
+            }
+        }
+        let noticed = stops.into_iter().filter(|stop| stop.noticed().time <= at.time);
+        passage.stops.extend(noticed.map(|stop| stop.as_of(at.time)).filter(|stop| stop.is_open));
+        passage
+    }
 }
 
 /// The trackers of an [`Account`](crate::account::Account), kept between beats. It does not borrow the run, so its owner

@@ -1,9 +1,10 @@
 //! Decides which facts are folded into the background of a beat, and which stand out even in a steady workload.
 
 use super::{Search, Stretch};
+use crate::beats::finder::USUAL_IDLE_SPAN;
 use crate::beats::grouping::MERGE_WINDOW;
 use crate::beats::repeats::Repeats;
-use crate::beats::{Countdown, Fact, Kind, Part, Position, background};
+use crate::beats::{Countdown, Fact, Kind, Part, Position, Subject, background};
 use crate::history::{History, NoteLog};
 use crate::view::{ClusterView, Health};
 use crate::world::action::Action;
@@ -29,6 +30,9 @@ impl Search {
             let is_timeout = |part: &Part| matches!(part.note(), Some(Note::ProduceTimedOut { .. }));
             parts.retain(|part| !self.repeats.has(part) && !is_timeout(part));
         }
+        if self.finder.omits_routine {
+            parts.retain(|part| !self.is_echo(history, part));
+        }
         if self.finder.omits_attempts {
             let is_rate =
                 |part: &Part| matches!(part.fact, Fact::Action(Action::Call(_, Command::SetRate { .. })));
@@ -42,6 +46,33 @@ impl Search {
             let distracts = |kind: Kind| kind == Kind::Duplicate || (has_key && kind.is_traffic());
             parts.retain(|part| !part.kind.is_some_and(distracts) || self.is_key(history, part));
         }
+    }
+
+    /// Whether a fact only repeats, for another node or partition, what a beat has just shown.
+    fn is_echo(&self, history: &History, part: &Part) -> bool {
+        match part.note() {
+            // The controller's refusal has a beat.
+            Some(Note::IsrChangeRejected { .. }) => self.classifier.subject == Subject::Cluster,
+            Some(Note::IsrExpandProposed { partition, joining, .. })
+                if self.classifier.subject == Subject::Cluster && !self.is_open() =>
+            {
+                let recent =
+                    self.earlier_notes(history).take_while(|log| log.time + USUAL_IDLE_SPAN >= part.at.time);
+                recent.into_iter().any(|log| {
+                    matches!(log.note, Note::IsrExpandProposed { partition: other, joining: same, .. }
+                        if other != partition && same == joining && self.classifier.covers(other))
+                })
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether the time until the next fact is too short and too uneventful for a beat of its own.
+    pub(super) fn is_short_pause(&self, until: Position, countdown: Option<Countdown>) -> bool {
+        self.finder.omits_routine
+            && countdown.is_none()
+            && self.states.obstacle().is_none()
+            && until.time.since(self.beat.from.time) < USUAL_IDLE_SPAN
     }
 
     /// Whether the latest event, whose facts are of this kind, belongs to the background.
@@ -92,7 +123,16 @@ impl Search {
         let has_just_resumed = |part: &Part| {
             let notes = history.notes(0..history.first_note(part.at.event.min(history.end().next())));
             let mut recent = notes.rev().take_while(|log| log.time + MERGE_WINDOW >= part.at.time);
-            recent.any(|log| matches!(log.note, Note::Resumed { node } if Some(node) == part.node))
+            let is_resumption =
+                |log: &NoteLog| matches!(log.note, Note::Resumed { node } if Some(node) == part.node);
+            // The other requests that have waited for it say the same as the first.
+            let is_shown = |log: &NoteLog| {
+                self.finder.omits_routine
+                    && log.event <= self.beat.from.event
+                    && log.node == part.node
+                    && matches!(log.note, Note::RecordsAppended { .. })
+            };
+            recent.find(|log| is_resumption(log) || is_shown(log)).is_some_and(|log| is_resumption(&log))
         };
         let is_stale = |part: &Part| background::stale_append(part, &self.classifier.view).is_some();
         parts.iter().any(|part| is_stale(part) && has_just_resumed(part))

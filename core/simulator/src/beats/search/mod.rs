@@ -248,7 +248,7 @@ impl Search {
         let (ended, expiry) =
             ending.filter(|(timer, _)| !is_fired || timer.timeout == Timeout::Election).unzip();
         let countdown = ended.or_else(|| self.still_running(just_before.time));
-        if self.is_worth_a_beat(just_before.time, countdown) {
+        if self.is_worth_a_beat(just_before.time, countdown) && !self.is_short_pause(just_before, countdown) {
             return Some(self.lapse(just_before, countdown, expiry.and_then(Part::partition)));
         }
         self.absorb(history, kind, parts);
