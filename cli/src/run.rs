@@ -237,14 +237,18 @@ fn print_beats(history: &History, subject: Subject) {
     progress::begin("finding the beats");
     let mut story = Story::default();
     // As in the sandbox, a hopeless election or write gets one beat after each action.
-    for beat in Finder::new(subject).without_repeats().between(history, (Position::default(), end), false) {
-        let caption = caption::under_rule(&words, &beat, history.genesis().settings.rule);
-        let caption = caption.unwrap_or_else(|| caption::of(&words, &beat));
-        let caption = kraftscope_words::what_if::caption(&words, history, &beat, caption);
-        let passage = story.passage(history, beat.from, beat.to);
-        let sentence = story::tell(&words, subject, &beat, caption, &passage).caption.sentence();
-        let time = beat.to.time.to_string();
-        outln!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());
+    let finder = Finder::new(subject).without_repeats().without_routine();
+    for cause in finder.between(history, (Position::default(), end), false) {
+        let passage = story.passage(history, cause.from, cause.to);
+        let loss = story::loss_after(words.mode, subject, &cause, &passage);
+        for beat in [&cause].into_iter().chain(&loss) {
+            let caption = caption::under_rule(&words, beat, history.genesis().settings.rule);
+            let caption = caption.unwrap_or_else(|| caption::of(&words, beat));
+            let caption = kraftscope_words::what_if::caption(&words, history, beat, caption);
+            let sentence = story::tell(&words, subject, beat, caption, &passage).caption.sentence();
+            let time = beat.to.time.to_string();
+            outln!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());
+        }
     }
 }
 

@@ -28,3 +28,18 @@ fn a_renamed_lesson_passes_from_inside_its_folder() {
         crate::kraftscope().current_dir(folder).args(["lesson", "en.md"]).output().expect("it starts");
     assert!(output.status.success(), "{output:?}");
 }
+
+/// The lessons are copies from that release, and the lists are the first columns of its output. Never edit them.
+#[test]
+fn lessons_that_were_written_with_0_1_2_show_the_same_beats() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../tutorials/tests/release-0.1.2");
+    for number in ["02", "05", "18"] {
+        let lesson = format!("{folder}/lesson-{number}.txt");
+        let output = crate::kraftscope().args(["lesson", "--beats", &lesson]).output().expect("it starts");
+        let printed = String::from_utf8(output.stdout).expect("text");
+        let lines = printed.lines().filter(|line| line.starts_with("card ") || line.starts_with("  "));
+        let names = lines.map(|line| String::from_iter(line.chars().take(36)).trim_end().to_owned());
+        let expected = std::fs::read_to_string(format!("{folder}/beats-{number}.txt")).expect("a list");
+        assert_eq!(Vec::from_iter(names), Vec::from_iter(expected.lines()), "lesson {number}");
+    }
+}

@@ -111,7 +111,8 @@ fn roles(opening: &str) -> [(&'static str, Vec<NodeId>); 11] {
 const SETUPS: [(&str, &str); 5] = [
     (
         "one member",
-        "topic orders replicas 3 min.insync.replicas 2 first-broker 1; consumer topics orders group billing",
+        "topic orders replicas 3 min.insync.replicas 2 first-broker 1; \
+         consumer topics orders group billing fails-on junk",
     ),
     (
         "two groups",
@@ -135,7 +136,7 @@ const SETUPS: [(&str, &str); 5] = [
          consumer topics orders group billing",
     ),
 ];
-const ACTIONS: [&str; 19] = [
+const ACTIONS: [&str; 20] = [
     "crash consumer-1",
     "shutdown consumer-1",
     "crash consumer-1; run 4s; start consumer-1",
@@ -155,11 +156,12 @@ const ACTIONS: [&str; 19] = [
     "fail-disk broker-1",
     "fail-disk broker-1; fail-disk broker-2; fail-disk broker-3",
     "start down",
+    "send producer-1 orders k value junk",
 ];
 
 /// What [`ordinary`] lacks: members that leave, restart or are fenced, a lost coordinator, several topics, producers and
-/// groups, added partitions, refused requests, timed actions and broken disks. Unlike other scripts, a few cannot be
-/// played, such as a start when nothing is down.
+/// groups, added partitions, refused requests, timed actions, bad records and broken disks. Unlike other scripts, a few
+/// cannot be played, such as a start when nothing is down.
 pub fn varied() -> Vec<Script> {
     let mut scripts = Vec::new();
     for mode in ["mode kraft", "mode kraft; set group.protocol consumer", "mode zookeeper"] {

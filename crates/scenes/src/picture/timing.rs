@@ -23,7 +23,7 @@ pub const fn motion_millis(beat: &Beat) -> f64 {
         Kind::Crash => 1400.0,
         Kind::Wait | Kind::Idle | Kind::Replicate | Kind::Reject | Kind::PreVote | Kind::ReadCheck => 2000.0,
         Kind::Start | Kind::Pause | Kind::Resume | Kind::Cut | Kind::Heal | Kind::Send => 800.0,
-        Kind::Action | Kind::Other | Kind::Acknowledge | Kind::Read => 1200.0,
+        Kind::Action | Kind::Other | Kind::Acknowledge | Kind::Read | Kind::Loss => 1200.0,
         Kind::LogFetch | Kind::Apply | Kind::ZnodeRead | Kind::ZnodeRefusal | Kind::Snapshot => 2000.0,
         _ => 1600.0,
     }
@@ -60,6 +60,7 @@ pub const fn hold_millis(beat: &Beat) -> f64 {
     match beat.kind {
         _ if states_result(beat) => 1900.0,
         Kind::Idle => 100.0,
+        Kind::Loss => 2600.0,
         // Their labels can be read for half of their motion, and a failover should not drag.
         Kind::Crash | Kind::Fence => 1100.0,
         kind if kind.is_traffic() => 900.0,

@@ -12,6 +12,7 @@ use kraftscope_core::check::InvariantId;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
+use kraftscope_core::record::Record;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::view::StoreCondition;
 use kraftscope_core::world::limits::Limit;
@@ -261,6 +262,33 @@ impl Writer<'_> {
             self.add(Callout { phase: Phase::Warning, ..warning });
             self.remove(records, self.stage.text(loss_key));
         }
+    }
+
+    /// Names the lost records, and frames the copies that a former leader still has.
+    pub(super) fn loss(&mut self) {
+        let mut total = 0;
+        let mut name = String::new();
+        for part in self.beat.main() {
+            let Some(Note::ProduceFailed { partition, first, count, .. }) = part.note() else { continue };
+            total += count;
+            self.script.partitions.push(partition);
+            let is_lost = |record: Record| {
+                Some(record.producer) == part.node && (first..first + count).contains(&record.value)
+            };
+            for copy in row(self.after, partition).into_iter().flat_map(|row| &row.copies) {
+                for cell in copy.log.cells.iter().filter(|cell| cell.record.is_some_and(is_lost)) {
+                    name = partitions::record_name(self.stage, cell);
+                    let records = Replica { partition, broker: copy.broker }.record(cell.offset);
+                    self.highlight(Target::Records(records), Paint::Bad);
+                }
+            }
+        }
+        let text = if total == 1 && !name.is_empty() {
+            self.stage.count("loss.named", name)
+        } else {
+            self.stage.count("loss", total)
+        };
+        self.label(Place::Scene, text, Paint::Bad);
     }
 
     /// Says what harm was done, and frames the record that it is about.

@@ -58,6 +58,11 @@ impl Script {
         }
         // Every fact of a beat is drawn, also one that another outranks in the caption.
         let others = beat.parts.iter().filter(|part| part.kind.is_some_and(|kind| kind != beat.kind));
+        // The parts of a loss are not events.
+        if beat.kind == Kind::Loss {
+            writer.loss();
+            return writer.script;
+        }
         for part in beat.main().chain(others) {
             let first_message = writer.script.messages.len();
             writer.write(part);

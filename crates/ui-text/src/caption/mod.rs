@@ -164,6 +164,9 @@ struct Draft<'a> {
 
 impl Draft<'_> {
     fn key(&mut self) -> Option<String> {
+        if self.beat.kind == Kind::Loss {
+            return Some("loss".to_owned());
+        }
         self.lapse().or_else(|| self.metadata()).or_else(|| self.fault()).or_else(|| self.note())
     }
 

@@ -113,13 +113,14 @@ impl Draft<'_> {
         });
         Some(match note {
             Note::LeaderElected { .. } | Note::BecameLeader { .. } => {
+                let became_leader = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
                 let (first, leader) = leaders.clone().next()?;
                 if leaders.clone().any(|(partition, _)| partition != first) {
                     self.who(leaders.map(|(_, leader)| leader));
-                    return Some("leader.several");
+                    let is_known = self.beat.main().any(became_leader);
+                    return Some(if is_known { "leader.several" } else { "leader.chosen.several" });
                 }
                 self.node("leader", leader);
-                let became_leader = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
                 let is_moved = |(_, note)| matches!(note, Note::ReassignmentCompleted { .. });
                 let is_old = |part: &Part| {
                     matches!(part.note(), Some(Note::LeaderElected { .. }))

@@ -3,12 +3,11 @@
 use super::HarmEntry;
 use super::finding::{Analysis, Arg, Finding, Topic, count};
 use crate::caption::distinct;
+use crate::story::causes;
 use crate::story::services::reader_name;
-use crate::words::Word;
 use kraftscope_core::account::{Flow, Harm, HarmCause, HarmKind, RecordClass, Track};
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
-use kraftscope_core::wire::ErrorCode;
 use std::cmp::Reverse;
 
 /// The most records or readers that are named.
@@ -134,9 +133,6 @@ pub(super) fn is_timeout(analysis: &Analysis<'_>) -> bool {
 }
 
 fn reason(analysis: &Analysis<'_>, group: &Group<'_>) -> Option<String> {
-    let node = |id| vec![analysis.node(id)];
-    let pair = |id, other| vec![analysis.node(id), analysis.other(other)];
-    let failure = |id, error: ErrorCode| vec![analysis.node(id), ("error", error.word(&analysis.words))];
     let Some(cause) = group.main.cause else {
         let (_, what_if) = analysis.run.history.what_if()?;
         return Some(
@@ -145,48 +141,12 @@ fn reason(analysis: &Analysis<'_>, group: &Group<'_>) -> Option<String> {
                 .tell("what-if.decides", &[("deed", crate::what_if::deed(&analysis.words, what_if))]),
         );
     };
-    let (key, mut args) = match cause {
-        HarmCause::Unreplicated { leader, successor } => ("unreplicated", pair(leader, successor)),
-        HarmCause::StaleLeader { leader, successor } => ("stale-leader", pair(leader, successor)),
-        HarmCause::UncleanElection { successor } => ("unclean", node(successor)),
-        HarmCause::PowerFailure { broker } => ("power", node(broker)),
-        HarmCause::EmptyDisk { broker } => ("disk", node(broker)),
-        HarmCause::BrokenDisk { broker } => ("broken-disk", node(broker)),
-        HarmCause::Truncation { broker } => ("truncated", node(broker)),
-        HarmCause::NotDelivered { broker } => ("undelivered", node(broker)),
-        HarmCause::Rejected { broker, error } => ("rejected", failure(broker, error)),
-        HarmCause::ProducerCrashed { producer } => ("producer", node(producer)),
-        HarmCause::RetryWithoutIdempotence { producer } if group.kind == HarmKind::Reordered => {
-            ("overtaken", node(producer))
-        }
-        HarmCause::RetryWithoutIdempotence { producer } => ("retry", node(producer)),
-        HarmCause::NoCommittedOffset { consumer } => ("no-offset", node(consumer)),
-        HarmCause::DeletedUnread => ("deleted", Vec::new()),
-        HarmCause::OutOfRange { consumer } => ("out-of-range", node(consumer)),
-        HarmCause::TopicRecreated { consumer } => ("recreated", node(consumer)),
-        HarmCause::PositionPastTruncation => ("past-truncation", Vec::new()),
-        HarmCause::Uncommitted { previous, consumer } if previous == consumer => {
-            ("uncommitted.own", node(consumer))
-        }
-        HarmCause::Uncommitted { previous, consumer } => ("uncommitted", pair(previous, consumer)),
-        HarmCause::StaleOwner { consumer, owner } => ("stale-owner", pair(consumer, owner)),
-        HarmCause::ConsumerRestarted { consumer } => ("restarted", node(consumer)),
-        HarmCause::OffsetsReset => ("reset", Vec::new()),
-        HarmCause::ManualCommit { consumer } => ("manual", node(consumer)),
-        HarmCause::StoredTwice => ("stored-twice", Vec::new()),
-        HarmCause::DeliveryTimeout { producer } => ("delivery", node(producer)),
-        HarmCause::BlockTimeout { producer } => ("block", node(producer)),
-        HarmCause::Error { producer, error } => ("error", failure(producer, error)),
-        _ => return None,
-    };
     let records = match group.records[..] {
         [only] if group.count == 1 => format!("“{}”", value(analysis, only)),
         _ if group.main.count == group.count => analysis.phrase("word.them", &[count(group.count)]),
         _ => analysis.phrase("word.some", &[count(group.main.count)]),
     };
-    args.push(("records", records));
-    args.push(("acks", u8::from(group.kind == HarmKind::Lost).to_string()));
-    Some(analysis.say(&format!("origin.{key}"), &args))
+    causes::of_harm(&analysis.words, group.kind, cause, records)
 }
 
 /// The finding that a harm of the run `without` does not occur in the run `with`.

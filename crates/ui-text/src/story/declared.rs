@@ -1,9 +1,13 @@
 //! Which turning points the captions of beats state by themselves.
 
+use crate::caption::distinct;
 use kraftscope_core::account::Turn;
 use kraftscope_core::beats::{Beat, Part};
 use kraftscope_core::id::{NodeId, NodeList, TopicPartition};
 use kraftscope_core::note::Note;
+
+/// The most members that get a sentence each for their new partitions.
+const MAX_OWNERS: usize = 3;
 
 /// Whether the sentence `beat.<key>` states this turning point of its beat.
 pub(super) fn is_stated(key: &str, beat: &Beat, turn: &Turn) -> bool {
@@ -14,7 +18,7 @@ pub(super) fn is_stated(key: &str, beat: &Beat, turn: &Turn) -> bool {
     let is_first_in = |partition: TopicPartition| first.and_then(Part::partition) == Some(partition);
     let is_actor = |node: NodeId| beat.main().any(|part| part.node == Some(node));
     match (turn, family) {
-        (Turn::Leader { .. }, "leader") if key == "leader.several" => true,
+        (Turn::Leader { .. }, "leader") if key.ends_with(".several") => true,
         (Turn::Leader { partition, leader }, "leader") => {
             is_first_in(*partition) && first.is_some_and(|part| elects(part, *leader))
         }
@@ -29,7 +33,11 @@ pub(super) fn is_stated(key: &str, beat: &Beat, turn: &Turn) -> bool {
         (Turn::Owner { group, owner, .. }, "assign") => {
             let is_of_group =
                 |note| matches!(note, Note::PartitionAssigned { group: own, .. } if own == *group);
-            is_actor(*owner) && first.and_then(Part::note).is_some_and(is_of_group)
+            // One sentence about several members does not say who gets what. For many, that would take too long.
+            let members = distinct(beat.main().map(|part| part.node)).len();
+            is_actor(*owner)
+                && !(2..=MAX_OWNERS).contains(&members)
+                && first.and_then(Part::note).is_some_and(is_of_group)
         }
         (Turn::Truncation { partition, broker, .. }, "truncate") => {
             is_first_in(*partition)

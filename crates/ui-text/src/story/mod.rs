@@ -1,15 +1,19 @@
 //! A run's turning points in its captions.
 //!
 //! A beat's own caption says what its events do. [`tell`] adds a short sentence for each turning point of the beat that
-//! this caption does not state, and says during a wait what is stopped meanwhile. The texts are `story.NAME`.
+//! this caption does not state, and says during a wait what is stopped meanwhile. A loss has a
+//! beat of its own, which [`loss_beat`] makes. The texts are `story.NAME`.
 
 pub(crate) mod causes;
 mod declared;
+mod loss;
 mod scope;
 mod sentences;
 pub(crate) mod services;
 #[cfg(test)]
 mod tests;
+
+pub use loss::{loss_after, loss_beat};
 
 use crate::Lang;
 use crate::caption::{self, Caption, MAX_CAPTION_WORDS, Phrase};
@@ -33,8 +37,32 @@ pub fn has_news(words: &Words<'_>, subject: Subject, passage: &Passage) -> bool 
     passage.points.iter().any(|point| scope::has_turn(subject, words.mode, &point.turn))
 }
 
-/// Completes the `usual` caption of a beat in the scene `subject`. `passage` must be the beat's.
+/// Whether a client of this scene is stopped at the end of a passage.
+pub fn has_stops(subject: Subject, passage: &Passage) -> bool {
+    passage.stops.iter().any(|stop| scope::has_service(subject, stop.service))
+}
+
+/// Completes the `usual` caption of a beat in the scene `subject`, except for what its [`loss_beat`] tells. `passage`
+/// must be the beat's, from its [`Beat::news_start`].
 pub fn tell(words: &Words<'_>, subject: Subject, beat: &Beat, usual: Caption, passage: &Passage) -> Telling {
+    let mut own = passage.clone();
+    if beat.kind == Kind::Loss {
+        own.points.retain(|point| point.turn.loss().is_some());
+        own.stops.clear();
+    } else if loss::defers_losses(beat) {
+        own.points.retain(|point| point.turn.loss().is_none());
+    }
+    tell_all(words, subject, beat, usual, &own)
+}
+
+/// Like [`tell`], for a playback that has no beats for losses.
+pub fn tell_all(
+    words: &Words<'_>,
+    subject: Subject,
+    beat: &Beat,
+    usual: Caption,
+    passage: &Passage,
+) -> Telling {
     let key = caption::key_of(words, beat).unwrap_or_default();
     // Another sentence has taken the place of the beat's own, as after an override.
     let is_own = usual.sentence() == caption::of(words, beat).sentence();
@@ -52,11 +80,18 @@ pub fn tell(words: &Words<'_>, subject: Subject, beat: &Beat, usual: Caption, pa
         return Telling { caption: usual, stated };
     }
     let own = if beat.kind == Kind::Idle && !is_flowing { narrator.time_passes() } else { usual };
-    let why = own.why.clone();
+    let why = causes::of_harms(words, &untold).unwrap_or_else(|| own.why.clone());
     let own = Sentence { caption: own, points: Vec::new() };
+    let has_owners = untold.iter().any(|point| matches!(point.turn, Turn::Owner { .. }));
     let mut sentences = news;
-    // The news of an idle beat is usually at its start.
-    sentences.insert(if beat.kind == Kind::Idle { sentences.len() } else { 0 }, own);
+    match beat.kind {
+        // The news says all that their own sentence would.
+        Kind::Loss => {}
+        Kind::Assign if has_owners && is_own => {}
+        // The news of an idle beat is usually at its start.
+        Kind::Idle => sentences.push(own),
+        _ => sentences.insert(0, own),
+    }
     let mut phrases = Vec::new();
     for sentence in sentences.into_iter().chain(lasting) {
         if !phrases.is_empty() && words.lang != Lang::Chinese {

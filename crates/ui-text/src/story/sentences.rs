@@ -144,6 +144,7 @@ impl Narrator<'_> {
             ) => ("lacks", vec![successor]),
             (HarmKind::Lost, _) => ("lost", Vec::new()),
             (HarmKind::LostUnacknowledged, _) => ("unnoticed", Vec::new()),
+            (HarmKind::Skipped, Some(HarmCause::DeletedUnread)) => ("skipped.deleted", Vec::new()),
             (HarmKind::Skipped, _) => ("skipped", Vec::new()),
             (HarmKind::StoredTwice, _) => ("twice", Vec::new()),
             (HarmKind::Reordered, _) => ("reordered", Vec::new()),
@@ -169,6 +170,7 @@ impl Narrator<'_> {
             _ => who.len() as u64,
         };
         args.extend([("who", self.words.list(&who)), ("n", count.to_string())]);
+        let is_obvious = self.is_obvious() || partitions.is_empty();
         args.push(("partition", services::partitions(self.words, partitions)));
         let mut key = format!("story.{key}");
         if let Some(longest) = stops.iter().map(|stop| stop.span()).max() {
@@ -179,7 +181,7 @@ impl Narrator<'_> {
             {
                 key += ".several";
             }
-        } else if self.is_obvious() && crate::has(self.words.lang, &format!("{key}.here")) {
+        } else if is_obvious && crate::has(self.words.lang, &format!("{key}.here")) {
             key += ".here";
         }
         Sentence { caption: self.say(&key, &args, &who), points }

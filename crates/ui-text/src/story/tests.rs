@@ -6,7 +6,7 @@
 use super::*;
 use crate::outcome::{self, Outcome, Run};
 use kraftscope_core::account::{Account, Flow, HarmKind, Lane, MIN_STOP, State, Story, Tenure, Timeline};
-use kraftscope_core::beats::{self, Position};
+use kraftscope_core::beats::{self, Finder, Position};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::time::{Span, Time};
@@ -50,13 +50,18 @@ impl Told {
         let mut story = Story::default();
         let mut usually_stated = 0;
         let mut told = Vec::new();
-        for beat in beats::between(&history, Subject::Cluster, (start, Position::of(&history)), false) {
+        let finder = Finder::new(Subject::Cluster).without_repeats().without_routine();
+        for beat in finder.between(&history, (start, Position::of(&history)), false) {
             let passage = story.passage(&history, beat.from, beat.to);
             let key = caption::key_of(&words, &beat).unwrap_or_default();
             usually_stated +=
                 passage.points.iter().filter(|it| declared::is_stated(&key, &beat, &it.turn)).count();
-            let telling = tell(&words, Subject::Cluster, &beat, caption::of(&words, &beat), &passage);
-            told.push((beat, telling));
+            let loss = loss_after(words.mode, Subject::Cluster, &beat, &passage);
+            for beat in [beat].into_iter().chain(loss) {
+                let passage = story.passage(&history, beat.news_start(), beat.to);
+                let telling = tell(&words, Subject::Cluster, &beat, caption::of(&words, &beat), &passage);
+                told.push((beat, telling));
+            }
         }
         let account = Account::new(&history, start);
         let timeline = account.timeline().clone();
@@ -154,7 +159,7 @@ fn signs(turn: &Turn) -> (&'static [&'static str], Option<NodeId>) {
         Turn::Owner { owner, .. } => (&["over"], Some(*owner)),
         Turn::Harm(harm) => match harm.kind {
             HarmKind::Lost | HarmKind::LostUnacknowledged => (&["lost"], None),
-            _ => (&["skips", "twice", "order", "again", "not be written"], None),
+            _ => (&["skips", "deleted", "twice", "order", "again", "not be written"], None),
         },
         Turn::Truncation { broker, .. } => (&["truncate", "discard"], Some(*broker)),
         Turn::Refusal { .. } => (&["refused"], None),
@@ -165,7 +170,11 @@ fn signs(turn: &Turn) -> (&'static [&'static str], Option<NodeId>) {
 
 fn is_complete(told: &Told) -> Result<(), String> {
     for point in &told.points {
-        let own = told.beats.iter().find(|(beat, _)| point.has_happened(beat.to));
+        let is_loss = point.turn.loss().is_some();
+        let may_tell = |beat: &Beat| !is_loss || matches!(beat.kind, Kind::Loss | Kind::Idle);
+        let mut later = told.beats.iter().filter(|(beat, _)| point.has_happened(beat.to));
+        // A loss is told by the beat after its cause.
+        let own = later.next().map(|own| if may_tell(&own.0) { own } else { later.next().unwrap_or(own) });
         // The last moment of a run can be too short for a beat.
         let Some((beat, telling)) = own else { continue };
         let is_same = |it: &TurningPoint| {
@@ -178,7 +187,7 @@ fn is_complete(told: &Told) -> Result<(), String> {
             && node.is_none_or(|node| {
                 text.split(|c: char| !c.is_ascii_digit()).any(|it| it == node.number().to_string())
             });
-        require(telling.stated.iter().any(is_same) && is_worded, || {
+        require(telling.stated.iter().any(is_same) && is_worded && may_tell(beat), || {
             format!("{:?} at {}: '{text}' omits {point:?}", beat.kind, beat.to.time)
         })?;
     }
@@ -201,6 +210,14 @@ fn is_consistent(told: &Told) -> Result<(), String> {
             let is_denied = text.contains(&format!("{name} has no leader"));
             require(!(has_leader && is_denied), || format!("at {}: {text}", beat.to.time))?;
         }
+        let mut states = told
+            .timeline
+            .partitions
+            .values()
+            .flat_map(|own| own.lanes())
+            .map(|(_, lane)| lane.at(beat.to.time));
+        let has_failed = states.any(|it| it.is_some_and(|it| it.state == State::ClientFailed));
+        require(!(has_failed && text.contains("does not poll")), || format!("at {}: {text}", beat.to.time))?;
         require(!(is_stopped && text.contains("keep flowing")), || format!("at {}: {text}", beat.to.time))?;
     }
     for point in told.points.iter().filter(|point| matches!(point.turn, Turn::Refusal { .. })) {
@@ -338,6 +355,25 @@ fn each_check_fails_on_a_planted_omission() {
         omit(&mut planted);
         assert!(check(&planted).is_err(), "{name}");
     }
+}
+
+#[test]
+fn a_passage_knows_at_each_moment_what_one_that_ends_there_knows() {
+    let history = History::from_text(LOSS).expect("a run");
+    let (from, to) = (Position::default(), Position::of(&history));
+    let whole = Story::default().passage(&history, from, to);
+    let outline = |passage: &Passage| {
+        let points = Vec::from_iter(passage.points.iter().map(|point| (point.at, discriminant(&point.turn))));
+        (points, Vec::from_iter(passage.stops.iter().map(|stop| stop.service)))
+    };
+    let mut story = Story::default();
+    let mut has_stops = false;
+    for beat in beats::between(&history, Subject::Cluster, (from, to), false) {
+        let expected = story.passage(&history, from, beat.to);
+        has_stops |= !expected.stops.is_empty();
+        assert_eq!(outline(&whole.until(beat.to)), outline(&expected), "{beat:?}");
+    }
+    assert!(has_stops);
 }
 
 #[test]

@@ -56,7 +56,7 @@ pub(super) fn of(wording: Wording<'_>, recording: &Recording, indexes: &[usize],
             }
         }
     };
-    let lost: u32 = events().map(|event| event.lost).sum();
+    let lost: u64 = events().map(|event| event.lost).sum();
     let why = if lost > 0 { wording.with("mark.lost", lost) } else { why };
     plain(wording.renamed(&text), wording.renamed(&why))
 }

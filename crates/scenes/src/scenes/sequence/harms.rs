@@ -1,10 +1,11 @@
-//! The harm to records in each episode, according to the ledger.
+//! The harm to records in each episode, according to the run's turning points.
 
 use super::Episode;
 use super::wording::Wording;
-use kraftscope_core::account::{Harm, HarmCause, HarmKind, LedgerTracker, Reader};
+use kraftscope_core::account::{Harm, HarmCause, HarmKind, LedgerTracker, Reader, Turn, TurningPoint};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::{History, Replay};
+use kraftscope_core::sim::Sim;
 
 /// The kinds that a title states, with their texts.
 const KINDS: [(HarmKind, &str); 5] = [
@@ -22,9 +23,15 @@ pub(super) struct Harms {
     counts: [u64; KINDS.len()],
     /// All lost records that were sent with `acks=0`, if the episode has added to them.
     pub(super) missing: Option<u64>,
+    /// The acknowledged records that it and the recent episodes before it have lost.
+    pub(super) total_lost: u64,
 }
 
 impl Harms {
+    pub(super) const fn has_loss(self) -> bool {
+        self.counts[0] > 0
+    }
+
     pub(super) fn phrases(self, wording: Wording<'_>) -> impl Iterator<Item = String> {
         let harmed = KINDS.into_iter().zip(self.counts).filter(|(_, count)| *count > 0);
         harmed.map(move |((_, key), count)| wording.with(key, count))
@@ -39,21 +46,30 @@ pub(super) fn measure(history: &History, episodes: &mut [Episode]) {
     sim.stop_checking();
     let mut tracker = LedgerTracker::new(&sim);
     let mut replay = Replay::new(sim);
+    let mut total_lost = 0;
     for episode in episodes {
         let start = Position { event: replay.event(), time: replay.sim().now() };
         while replay.event() < episode.limit.event && replay.advance_or_simulate(history) {
             tracker.observe(replay.sim(), replay.step());
         }
-        let since = |start| {
-            let all = tracker.finish(replay.sim(), start).harms;
-            Vec::from_iter(all.into_iter().filter(|harm| concerns(harm, subject)))
-        };
+        let since = |start| of_subject(&tracker, replay.sim(), start, subject);
         let harms = since(start);
+        total_lost += count(&harms, HarmKind::Lost);
         episode.harms = Harms {
             counts: KINDS.map(|(kind, _)| count(&harms, kind)),
             missing: (missing(&harms) > 0).then(|| missing(&since(Position::default()))),
+            total_lost,
         };
     }
+}
+
+/// The harms to a subject after `start`, each with the event that has brought it about.
+pub(super) fn of_subject(tracker: &LedgerTracker, sim: &Sim, start: Position, subject: Subject) -> Vec<Harm> {
+    let own = |point: TurningPoint| match point.turn {
+        Turn::Harm(harm) if concerns(&harm, subject) => Some(harm),
+        _ => None,
+    };
+    tracker.finish(sim, start).turning_points().filter_map(own).collect()
 }
 
 fn concerns(harm: &Harm, subject: Subject) -> bool {

@@ -3,9 +3,9 @@
 use super::pipeline::{self, RequestRef};
 use super::scope::Scope;
 use super::values::ValueTracker;
-use super::{Episode, Quantity, Transfer, Value, Values, Variable};
+use super::{Episode, Quantity, Transfer, Value, Values, Variable, harms};
 use crate::packet::{Fate, Packet};
-use kraftscope_core::account::{self, Batch, BatchTracker};
+use kraftscope_core::account::{self, Batch, BatchTracker, Harm, HarmKind, LedgerTracker};
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::{self, Conclusion, Decision, RuleKind};
 use kraftscope_core::history::{EventReport, History, Replay};
@@ -50,9 +50,9 @@ pub(super) struct Event {
     /// The end of the node's metadata log afterwards.
     pub(super) metadata_end: Option<Offset>,
     /// The number of acknowledged records of the subject that it lost.
-    pub(super) lost: u32,
+    pub(super) lost: u64,
     /// The same, including the earlier losses.
-    pub(super) total_lost: u32,
+    pub(super) total_lost: u64,
     /// For a response from ZooKeeper, the request of each reply.
     pub(super) answered: Vec<RequestRef>,
 }
@@ -95,7 +95,8 @@ impl Recording {
             .and_then(|id| replay.sim().world().registration(id))
             .map_or(NodeList::EMPTY, |state| state.elr);
         let mut batches = partition.map(|id| BatchTracker::new(replay.sim(), id));
-        let mut lost = lost_records(replay.sim(), &scope);
+        let start = Position { event: replay.event(), time: replay.sim().now() };
+        let mut ledger = episode.harms.has_loss().then(|| LedgerTracker::new(replay.sim()));
         let mut declined = BTreeSet::new();
         let mut fenced = fenced_brokers(replay.sim());
         let controller = replay.sim().world().active_controller();
@@ -112,10 +113,8 @@ impl Recording {
             // A real client's group is known only from its requests.
             let member = event.member_of(scope.subject).filter(|member| !scope.members.contains(member));
             scope.members.extend(member);
-            if event.is_action || event.has_effect() {
-                let before = std::mem::replace(&mut lost, lost_records(replay.sim(), &scope));
-                event.lost = lost.saturating_sub(before);
-                event.total_lost = lost;
+            if let Some(ledger) = &mut ledger {
+                ledger.observe(replay.sim(), replay.step());
             }
             // A broker that ZooKeeper refuses keeps trying.
             event.notes.retain(|note| match *note {
@@ -130,6 +129,10 @@ impl Recording {
         }
         pipeline::pair(&mut events);
         let sim = replay.into_sim();
+        if let Some(ledger) = ledger {
+            let harms = harms::of_subject(&ledger, &sim, start, scope.subject);
+            mark_losses(&mut events, &harms, episode.harms.total_lost);
+        }
         Recording {
             episode: *episode,
             scope,
@@ -201,11 +204,14 @@ fn lead_in(history: &History, episode: &Episode) -> StepId {
     before.find(|event| episode.is_write() && is_near(*event)).unwrap_or(start.event)
 }
 
-fn lost_records(sim: &Sim, scope: &Scope) -> u32 {
-    account::lost_records(sim)
-        .filter(|(partition, _)| scope.is(*partition))
-        .map(|(_, lost)| lost.record.count)
-        .sum()
+/// `total` counts the losses up to the last event.
+fn mark_losses(events: &mut [Event], harms: &[Harm], mut total: u64) {
+    for event in events.iter_mut().rev() {
+        let own = harms.iter().filter(|harm| harm.kind == HarmKind::Lost && harm.at.event == event.at.event);
+        event.lost = own.map(|harm| harm.count).sum();
+        event.total_lost = total;
+        total = total.saturating_sub(event.lost);
+    }
 }
 
 fn needs_evidence(scope: &Scope, decision: &Decision) -> bool {

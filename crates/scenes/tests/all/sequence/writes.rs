@@ -120,6 +120,15 @@ fn losses_are_marked_without_an_acknowledgement_and_without_a_controller() {
 }
 
 #[test]
+fn a_write_into_a_cut_link_has_a_row_while_it_is_on_its_way() {
+    let genesis = "topic orders replicas 3 first-broker 1; producer topics orders acks 0 interval 500ms";
+    let send = "send producer-1 orders-0";
+    let script = format!("{send}; run 3s; isolate b1; run 1s; {send}; run 1s; {send}; run 5s");
+    let text = assert_run_tells(&run(Mode::ZooKeeper, 1, genesis, &script), PARTITION, &[]);
+    assert!(!text.contains("Nothing has happened"), "{text}");
+}
+
+#[test]
 fn an_append_that_is_marked_has_its_request_and_its_acknowledgement() {
     let genesis = format!("set enable.idempotence false; {BUSY}");
     let history = run(Mode::ZooKeeper, 1, &genesis, "cut b1 -> p1; run 35s; heal all; run 5s");

@@ -16,6 +16,7 @@ mod storage;
 mod truth;
 
 use crate::checks::DESKTOP;
+use kraftscope_core::account::Story;
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Subject};
 use kraftscope_core::history::{History, NoteLog, Replay};
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
@@ -24,6 +25,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_scenes::{Picture, Snapshot, Stage};
 use kraftscope_words::Lang;
+use kraftscope_words::story::loss_after;
 use kraftscope_words::transcript::{self, Entry};
 use kraftscope_words::words::Words;
 use runs::Run;
@@ -75,6 +77,7 @@ impl Moment {
             self.before.partition = partition;
             self.after.partition = partition;
             match sentence.key.split_once('.')? {
+                (_, "loss" | "loss.named") => Some(self.has_lost_its_records()),
                 ("beat", key) => captions::holds(key, sentence, self),
                 (_, key) => {
                     raft::remarks(key, sentence, self).or_else(|| remarks::holds(key, sentence, &self.after))
@@ -82,6 +85,18 @@ impl Moment {
             }
         });
         verdicts.max().flatten()
+    }
+
+    /// Whether no running leader has the first record of each loss.
+    fn has_lost_its_records(&self) -> bool {
+        self.beat.parts.iter().all(|part| {
+            let Some(Note::ProduceFailed { partition, first, .. }) = part.note() else { return false };
+            let row = self.after.view.partitions.iter().find(|row| row.partition == partition);
+            let leader = row.and_then(|row| row.copies.iter().find(|copy| Some(copy.broker) == row.leader));
+            let running = leader.filter(|copy| self.after.is_up(copy.broker));
+            let mut records = running.iter().flat_map(|copy| &copy.log.cells).filter_map(|cell| cell.record);
+            !records.any(|record| Some(record.producer) == part.node && record.value == first)
+        })
     }
 }
 
@@ -167,11 +182,16 @@ fn check(audit: &mut Audit, Run { name, mut history, subjects, has_workload_beat
         history.seek(end.event);
         let stage = Stage::new(words, subject, DESKTOP);
         let mut repeats = BTreeMap::new();
-        for beat in Finder::new(subject)
-            .with_follower_watermarks()
-            .with_key_records(Default::default())
-            .between(&history, stretch, has_workload_beats)
-        {
+        let finder = Finder::new(subject).with_follower_watermarks().with_key_records(Default::default());
+        let mut story = Story::default();
+        let mut beats = Vec::new();
+        for beat in finder.between(&history, stretch, has_workload_beats) {
+            let passage = story.passage(&history, beat.from, beat.to);
+            let loss = loss_after(words.mode, subject, &beat, &passage);
+            beats.push(beat);
+            beats.extend(loss);
+        }
+        for beat in beats {
             let Beat { kind, from, to, .. } = beat;
             let mut said = captioned(&stage, &beat);
             let count = repeats.entry((kind, said.first().map(|entry| entry.0.clone()))).or_insert(0);

@@ -141,5 +141,5 @@ fn a_brief_obstacle_that_delays_no_write_is_no_stop() {
     let first = history.interventions()[0];
     let run = Run::new(&history, Position { event: StepId(first.event.0 - 1), time: first.time });
     let outcome = with_words(&history, |words| of_run(words, Subject::Cluster, run));
-    assert!(outcome.headline.ends_with("No write had to wait."), "{outcome:?}");
+    assert!(outcome.headline.ends_with("but no record had to wait."), "{outcome:?}");
 }

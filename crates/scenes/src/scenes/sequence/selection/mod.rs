@@ -109,6 +109,14 @@ pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) 
             None => steps.push(Step { index: recording.first, arrow: None, marks: vec![mark] }),
         }
     }
+    // A write that is still on its way has no arrow yet.
+    if steps.is_empty()
+        && let Some(event) = recording.events.get(recording.first)
+        && recording.scope.is_send(&event.action)
+    {
+        let mark = marks::send(wording, event, selection.destination(recording.first));
+        steps.push(Step { index: recording.first, arrow: None, marks: vec![mark] });
+    }
     steps
 }
 
