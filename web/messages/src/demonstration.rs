@@ -41,11 +41,12 @@ macro_rules! stored_as_array {
 type Switch = fn(Finder) -> Finder;
 
 /// The options of a [`Finder`] without a value, by their stored names.
-const SWITCHES: [(&str, Switch); 5] = [
+const SWITCHES: [(&str, Switch); 6] = [
     ("follower-watermarks", Finder::with_follower_watermarks),
     ("late-messages", Finder::with_late_messages),
     ("no-repeats", Finder::without_repeats),
     ("no-attempts", Finder::without_attempts),
+    ("no-routine", Finder::without_routine),
     ("long-wait", |finder| finder.with_idle_span(kraftscope_core::account::HORIZON)),
 ];
 
@@ -269,7 +270,7 @@ impl BeatSearch {
         let switches = SWITCHES.iter().filter(|(_, switch)| switch(finder) == finder);
         BeatSearch {
             kind: beat.kind.name().to_owned(),
-            from: beat.from.into(),
+            from: beat.news_start().into(),
             to: beat.to.into(),
             until: stretch.until.map(Moment::from),
             has_workload: stretch.workload,

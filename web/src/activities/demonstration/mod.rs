@@ -10,13 +10,16 @@ pub(crate) use rehearsal::Rehearsal;
 
 use super::what_if;
 use crate::i18n::caption::{Caption, Phrase};
+use crate::i18n::story;
 use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
 use crate::model::navigation::Section;
 use crate::model::{Effect, Model, Notice, PresentMsg, TimeMsg};
 use crate::run::session::Session;
-use kraftscope_core::beats::{Beat, Subject};
+use kraftscope_core::account::Story;
+use kraftscope_core::beats::{Beat, KeyRecords, Kind, Subject};
+use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_messages::demonstration::{CaptionPhrase, Demonstration, Frame, MarkedRecord};
+use kraftscope_messages::demonstration::{BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord};
 use kraftscope_scenes::Hit;
 use kraftscope_scenes::chart::Chart;
 use kraftscope_tutorials::Sign;
@@ -102,7 +105,7 @@ fn stage(model: &mut Model, frame: &Frame) {
     let records = frame.key_records(model.session.history());
     model.session.set_key_records(records);
     if let Some(beat) =
-        frame.beat.as_ref().and_then(|search| search.find(model.session.history(), subject, records))
+        frame.beat.as_ref().and_then(|search| find(model.session.history(), search, subject, records))
     {
         let is_past = beat.to.event < at.event;
         model.player.jump(beat.from.time);
@@ -116,6 +119,20 @@ fn stage(model: &mut Model, frame: &Frame) {
         model.reel.extend(&model.session);
     }
     model.player.jump(at.time);
+}
+
+fn find(
+    history: &History,
+    search: &BeatSearch,
+    subject: Subject,
+    records: Option<KeyRecords>,
+) -> Option<Beat> {
+    if search.kind != Kind::Loss.name() {
+        return search.find(history, subject, records);
+    }
+    let end = search.to.position();
+    let passage = Story::default().passage(history, search.from.position(), end);
+    story::loss_beat(history.genesis().mode, subject, end, &passage)
 }
 
 /// The caption on the screen, unless it has to wait for the end of the motion.

@@ -289,7 +289,8 @@ impl Entry {
     fn covers(&self, new: &Entry) -> bool {
         let own = &self.frame;
         let other = &new.frame;
-        let is_same = own.beat.as_ref().map(|beat| beat.to) == other.beat.as_ref().map(|beat| beat.to)
+        let end = |frame: &Frame| frame.beat.as_ref().map(|beat| (beat.to, beat.kind == Kind::Loss.name()));
+        let is_same = end(own) == end(other)
             && (own.beat.is_some() || own.phrases == other.phrases)
             && own.verdict == other.verdict
             && own.timeline.is_some() == other.timeline.is_some();

@@ -21,6 +21,29 @@ fn the_captions_tell_a_loss_and_a_stop_before_the_result_does() {
 }
 
 #[test]
+fn a_loss_is_a_step_of_its_own_in_both_directions() {
+    let mut model = sandbox();
+    for line in ["acks producer-1 1", "cut broker-1 broker-2", "cut broker-1 broker-3"] {
+        act(&mut model, line);
+    }
+    step_to(&mut model, Kind::Acknowledge);
+    act(&mut model, "crash broker-1");
+    step_to(&mut model, Kind::Leader);
+    let kind = |model: &Model| model.reel.shot().map(|shot| shot.beat.kind);
+    assert!(!model.caption().expect("a beat").sentence().contains("lost"));
+    let position = model.position();
+    step_to(&mut model, Kind::Loss);
+    let caption = model.caption().expect("a beat");
+    assert_eq!(caption.sentence(), "Broker 2 lacks an acknowledged record: it is lost.");
+    assert!(caption.why.contains("acks=1") && model.position() == position, "{caption:?}");
+    model.send(TimeMsg::Back);
+    assert_eq!(kind(&model), Some(Kind::Leader));
+    model.send(TimeMsg::Forward);
+    model.complete_step();
+    assert_eq!(kind(&model), Some(Kind::Loss));
+}
+
+#[test]
 fn a_step_back_shows_the_same_caption_after_another_action_has_been_undone() {
     let mut model = sandbox();
     act(&mut model, "crash broker-1");
@@ -38,7 +61,7 @@ fn a_step_back_shows_the_same_caption_after_another_action_has_been_undone() {
 }
 
 #[test]
-fn a_lesson_keeps_the_turning_points_for_its_own_questions() {
+fn a_lesson_keeps_the_turning_points_until_its_last_question_is_answered() {
     let mut model = Model::sample();
     model.send(LessonMsg::OpenAt("03-leader-dies".into(), 4));
     let run = (Position::default(), model.position());
@@ -56,4 +79,16 @@ fn the_end_key_goes_on_to_the_result() {
     model.complete_step();
     model.send(TimeMsg::ToEnd);
     assert!(text(&model).starts_with("Result:"), "{}", text(&model));
+}
+
+#[test]
+fn a_wait_tells_nothing_before_it_has_happened() {
+    let mut model = sandbox();
+    act(&mut model, "crash broker-1");
+    model.complete_step();
+    model.send(TimeMsg::Forward);
+    assert!(model.reel.is_moving() && model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Wait));
+    assert!(!model.caption().expect("a beat").sentence().contains("blocked"));
+    model.complete_step();
+    assert!(model.caption().expect("a beat").sentence().contains("blocked"));
 }

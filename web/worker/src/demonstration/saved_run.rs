@@ -49,10 +49,17 @@ pub(crate) fn of_run(run: &str, title: &str, scene: &str, lang: Lang) -> Result<
     while let Some((beat, frame)) = next_frame(history, subject, from, end) {
         from = beat.to;
         let passage = story.passage(history, beat.from, beat.to);
-        if beat.kind != Kind::Idle || story::has_news(&words, subject, &passage) {
+        let caption = |beat: &Beat| {
             let usual =
-                kraftscope_scenes::caption(&words, subject, &[], history.genesis().settings.rule, &beat);
-            frames.push(captioned(frame, story::tell(&words, subject, &beat, usual, &passage).caption));
+                kraftscope_scenes::caption(&words, subject, &[], history.genesis().settings.rule, beat);
+            story::tell(&words, subject, beat, usual, &passage).caption
+        };
+        if beat.kind != Kind::Idle || story::has_news(&words, subject, &passage) {
+            frames.push(captioned(frame.clone(), caption(&beat)));
+        }
+        if let Some(loss) = story::loss_after(words.mode, subject, &beat, &passage) {
+            let search = BeatSearch::of(&loss, Finder::new(subject), Stretch::default(), None);
+            frames.push(captioned(Frame { beat: Some(search), ..frame }, caption(&loss)));
         }
     }
     let outcome = outcome::of_run(&words, subject, Run::new(history, start));
@@ -78,7 +85,11 @@ fn next_frame(
 ) -> Option<(Box<Beat>, Frame)> {
     let mut frame = blank_frame(history, subject, from);
     let records = frame.key_records(history)?;
-    let finder = Finder::new(subject).with_late_messages().without_repeats().with_key_records(records);
+    let finder = Finder::new(subject)
+        .with_late_messages()
+        .without_repeats()
+        .without_routine()
+        .with_key_records(records);
     let stretch = Stretch { until: Some(end), workload: false };
     let mut search = finder.search(Replay::after(history, from.event).into_sim(), from.time, stretch);
     let Progress::Found(beat, _) = search.advance(history, u64::MAX) else { return None };

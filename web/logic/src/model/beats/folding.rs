@@ -22,6 +22,10 @@ impl Model {
         }
         if experiment::scope(self) == Some(Scope::Free) {
             finder = finder.without_repeats();
+            // In a healthy cluster, the pauses between records show the heartbeats.
+            if experiment::awaits_result(self) {
+                finder = finder.without_routine();
+            }
         }
         if self.welcome {
             finder = finder.without_attempts();

@@ -3,19 +3,19 @@
 mod folding;
 mod narration;
 mod recall;
+mod story;
 
 pub(super) use narration::UNEVENTFUL_SPAN;
 
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::{actions, story, what_if};
+use crate::i18n::{actions, what_if};
 use crate::model::experiment::{self, Prompt, Scope};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
 use crate::run::select::Selection;
-use kraftscope_core::account::Passage;
-use kraftscope_core::beats::{Beat, Fact, Position, Stretch, Subject};
+use kraftscope_core::beats::{Beat, Fact, Kind, Position, Stretch, Subject};
 use kraftscope_core::id::{NodeKind, StepId, TopicPartition};
 use kraftscope_scenes::{Hit, Viewer, choice, welcome};
 use kraftscope_tutorials::Sign;
@@ -51,26 +51,12 @@ impl Model {
         let caption = self.activity.caption(self, beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         caption.why = self.partition_choice(beat).unwrap_or(caption.why);
-        if let Some(passage) = self.passage(beat) {
-            caption = self.words(|words| story::tell(words, self.subject(), beat, caption, &passage)).caption;
-        }
+        let mut caption = self.with_turning_points(beat, caption);
         let viewer = Viewer { applications: self.profile().applications, ..Viewer::default() };
         for text in caption.phrases.iter_mut().map(|phrase| &mut phrase.text).chain([&mut caption.why]) {
             *text = self.words(|words| viewer.rename(words, text));
         }
         caption
-    }
-
-    /// The turning points that a beat's caption tells. A prepared run keeps them for its own questions and texts, and a
-    /// point of view has only what its node knows.
-    fn passage(&self, beat: &Beat) -> Option<Rc<Passage>> {
-        let is_prepared = self.welcome || self.is_comparing() || self.has_prepared_run();
-        if is_prepared || self.viewpoint.is_some() { None } else { self.session.passage(beat) }
-    }
-
-    /// Whether a beat has a turning point to tell.
-    fn has_news(&self, beat: &Beat) -> bool {
-        self.passage(beat).is_some_and(|it| self.words(|words| story::has_news(words, self.subject(), &it)))
     }
 
     /// Rewords "You broke the disk" in a recording or a comparison, where most actions are not the user's.
@@ -251,6 +237,7 @@ impl Model {
         let stretch = self.stretch();
         let next = (self.activity.hooks().find_beat)(self, stretch, &mut go_on);
         if next == Next::Started {
+            self.hold_for_news();
             self.playback.report(Report::BeatStarted);
         } else if next == Next::End {
             self.playback.end_step();
@@ -267,6 +254,9 @@ impl Model {
     pub fn find_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
         if self.session.skip_preparation() {
             self.player.jump(self.session.now());
+        }
+        if self.maybe_start_loss() {
+            return Next::Started;
         }
         self.find_key_records();
         if let Some(at) = experiment::follow_up_position(self) {
@@ -384,9 +374,14 @@ impl Model {
         self.find_key_records();
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
+        let leaves_loss = self.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss);
         let time =
             self.reel.show_before(&mut self.session, &mut self.playback, until, floor, finder, workload);
         self.player.jump(time);
+        // A search of the past finds only the cause.
+        if !leaves_loss && self.maybe_start_loss() {
+            self.reel.finish(&mut self.session);
+        }
     }
 }
 

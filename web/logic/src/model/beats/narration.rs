@@ -103,6 +103,7 @@ impl Model {
         }
         Some(match experiment::time_to_goal(self) {
             Some(span) => Routine::GoalAhead(span),
+            None if experiment::awaits_result(self) && self.has_stops(beat) => return None,
             None if experiment::awaits_result(self) => Routine::Settling,
             // In a Raft group, the routine is worth its own caption.
             None if beat.subject.partition().is_some()

@@ -33,11 +33,11 @@ impl Session {
             }
             told.past = self.past;
         }
-        let ends = [beat.from, beat.to];
+        let ends = [beat.news_start(), beat.to];
         if let Some((_, known)) = told.passages.iter().rfind(|(own, _)| *own == ends) {
             return Some(Rc::clone(known));
         }
-        let passage = Rc::new(told.story.passage(&self.history, beat.from, beat.to));
+        let passage = Rc::new(told.story.passage(&self.history, ends[0], ends[1]));
         if told.passages.len() == MAX_PASSAGES {
             told.passages.remove(0);
         }

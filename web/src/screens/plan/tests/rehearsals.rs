@@ -223,6 +223,24 @@ fn a_stored_demonstration_plays_by_its_times_and_a_damaged_one_keeps_its_place()
     }
 }
 
+/// That release's page stored this plan. Its demonstration has short pauses, which the sandbox now leaves out.
+#[test]
+fn a_demonstration_that_was_rehearsed_with_0_1_2_shows_each_of_its_beats() {
+    let stored = include_str!("../../../../../tutorials/tests/release-0.1.2/plan.txt");
+    let packed = stored.split_whitespace().find_map(|word| word.strip_prefix("shown:")).expect("a step");
+    let text = kraftscope_tutorials::unpack(packed).expect("a demonstration");
+    let expected =
+        Vec::from_iter(text.split(r#""beat":{"kind":""#).skip(1).filter_map(|rest| rest.split('"').next()));
+    let mut page = TestPage::open(&Page::Plan(stored.to_owned()).to_string());
+    settle(&mut page, PlanEditorMsg::Present(Entry::Step(0)));
+    let mut shown = Vec::new();
+    while !page.model.shows_slide() {
+        shown.extend(page.model.reel.shot().map(|shot| shot.beat.kind.name()));
+        settle(&mut page, NEXT);
+    }
+    assert!(expected.len() > 30 && shown == expected, "{shown:?}\n{expected:?}");
+}
+
 /// A rehearsal outside presentation mode, at the result of a follower's crash.
 fn rehearse_crash() -> TestPage {
     let mut page = rehearse(false, SCENES[0]);
