@@ -67,7 +67,8 @@ impl Finder {
         Finder { omits_repeats: true, ..self }
     }
 
-    /// Leaves out what a producer is told to send and what it retries, and the last traffic of a failed process.
+    /// Leaves out attempts, such as a retry, a pre-vote or a proposal, the replies that only confirm a result, and the
+    /// last traffic of a failed process.
     #[doc(hidden)]
     #[must_use]
     pub const fn without_attempts(self) -> Finder {

@@ -116,9 +116,12 @@ impl Draft<'_> {
                 let became_leader = |part: &Part| matches!(part.note(), Some(Note::BecameLeader { .. }));
                 let (first, leader) = leaders.clone().next()?;
                 if leaders.clone().any(|(partition, _)| partition != first) {
+                    let partitions = leaders.clone().map(|(partition, _)| partition);
+                    self.args
+                        .push(("partitions", crate::story::services::partitions(self.words, partitions)));
                     self.who(leaders.map(|(_, leader)| leader));
                     let is_known = self.beat.main().any(became_leader);
-                    return Some(if is_known { "leader.several" } else { "leader.chosen.several" });
+                    return Some(if is_known { "leader.known.several" } else { "leader.chosen.several" });
                 }
                 self.node("leader", leader);
                 let is_moved = |(_, note)| matches!(note, Note::ReassignmentCompleted { .. });

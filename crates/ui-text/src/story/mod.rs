@@ -47,7 +47,8 @@ pub fn has_stops(subject: Subject, passage: &Passage) -> bool {
 pub fn tell(words: &Words<'_>, subject: Subject, beat: &Beat, usual: Caption, passage: &Passage) -> Telling {
     let mut own = passage.clone();
     if beat.kind == Kind::Loss {
-        own.points.retain(|point| point.turn.loss().is_some());
+        own.points
+            .retain(|point| point.turn.loss().is_some() && beat.parts.iter().any(|it| it.at == point.at));
         own.stops.clear();
     } else if loss::defers_losses(beat) {
         own.points.retain(|point| point.turn.loss().is_none());
@@ -107,9 +108,18 @@ pub fn tell_all(
     Telling { caption, stated }
 }
 
-/// Whether a partition that has lost its leader gets one in the same beat, which is then the only news.
+/// Whether a later point says all that matters about this one.
 fn is_overtaken(point: &TurningPoint, passage: &Passage) -> bool {
-    let Turn::Leaderless { partition: own } = point.turn else { return false };
     let mut later = passage.points.iter().filter(|other| other.at.event > point.at.event);
-    later.any(|other| matches!(other.turn, Turn::Leader { partition, .. } if partition == own))
+    match &point.turn {
+        // The partition gets a leader in the same beat.
+        Turn::Leaderless { partition: own } => {
+            later.any(|other| matches!(other.turn, Turn::Leader { partition, .. } if partition == *own))
+        }
+        // It has just ended, and the next beat says how long it lasted.
+        Turn::Stop(own) => {
+            own.has_resumed() && !later.any(|other| matches!(&other.turn, Turn::Resume(stop) if stop == own))
+        }
+        _ => false,
+    }
 }

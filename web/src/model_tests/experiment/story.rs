@@ -85,10 +85,43 @@ fn the_end_key_goes_on_to_the_result() {
 fn a_wait_tells_nothing_before_it_has_happened() {
     let mut model = sandbox();
     act(&mut model, "crash broker-1");
-    model.complete_step();
-    model.send(TimeMsg::Forward);
-    assert!(model.reel.is_moving() && model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Wait));
+    while model.reel.shot().is_none_or(|shot| shot.beat.kind != Kind::Wait) {
+        model.complete_step();
+        model.send(TimeMsg::Forward);
+    }
     assert!(!model.caption().expect("a beat").sentence().contains("blocked"));
     model.complete_step();
     assert!(model.caption().expect("a beat").sentence().contains("blocked"));
+}
+
+/// The captions up to the result of an action in a cluster with a steady producer.
+fn captions_after(cluster: &str, line: &str) -> Vec<String> {
+    let mut model = sandbox();
+    let topic = "topic orders replicas 3 first-broker 1\nconsumer topics orders";
+    model.send(RunMsg::Load(format!("{topic}\n{cluster}\n----\nuntil ready\nrun 12s\n")));
+    model.send(TimeMsg::Pause);
+    act(&mut model, line);
+    step_to_result(&mut model)
+}
+
+#[test]
+fn the_end_of_a_stop_is_told_before_the_result() {
+    let seen = captions_after("producer topics orders interval 500ms", "crash broker-1");
+    for part in ["rites have resumed", "eads have resumed"] {
+        assert_eq!(seen.iter().filter(|caption| caption.contains(part)).count(), 1, "{part}: {seen:#?}");
+    }
+}
+
+#[test]
+fn losses_within_one_microsecond_are_counted_once() {
+    let mut seen =
+        captions_after("mode zookeeper\nproducer topics orders interval 500ms acks 1", "pause broker-1 30s");
+    let count = |text: &str| {
+        let (before, _) = text.split_once(" acknowledged record")?;
+        let word = before.rsplit(' ').next()?;
+        text.contains("lost").then(|| word.parse().unwrap_or(1))
+    };
+    let result: Option<u32> = count(&seen.pop().expect("a result"));
+    let told = Vec::from_iter(seen.iter().filter_map(|caption| count(caption)));
+    assert!(told.len() > 1 && Some(told.iter().sum()) == result, "{result:?}: {seen:#?}");
 }

@@ -34,9 +34,7 @@ impl Search {
             parts.retain(|part| !self.is_echo(history, part));
         }
         if self.finder.omits_attempts {
-            let is_rate =
-                |part: &Part| matches!(part.fact, Fact::Action(Action::Call(_, Command::SetRate { .. })));
-            parts.retain(|part| !matches!(part.kind, Some(Kind::Send | Kind::Retry)) && !is_rate(part));
+            parts.retain(|part| !is_attempt_or_reply(part));
             if self.is_from_failed_process() {
                 parts.retain(|part| !part.kind.is_some_and(Kind::is_traffic));
             }
@@ -137,6 +135,19 @@ impl Search {
         let is_stale = |part: &Part| background::stale_append(part, &self.classifier.view).is_some();
         parts.iter().any(|part| is_stale(part) && has_just_resumed(part))
     }
+}
+
+/// Whether a fact only prepares or confirms a change.
+fn is_attempt_or_reply(part: &Part) -> bool {
+    use Kind::{Acknowledge, Duplicate, Elected, Follow, PreVote, Propose, Retry, Send, Unfence};
+    matches!(
+        part.kind,
+        Some(Send | Retry | PreVote | Propose | Acknowledge | Duplicate | Follow | Elected | Unfence)
+    ) || matches!(part.fact, Fact::Action(Action::Call(_, Command::SetRate { .. })))
+        || matches!(
+            part.note(),
+            Some(Note::VoteGranted { pre_vote: true, .. } | Note::VoteRefused { pre_vote: true, .. })
+        )
 }
 
 /// Whether a steady workload is running whose records would clutter the beats.

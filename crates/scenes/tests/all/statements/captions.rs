@@ -251,7 +251,7 @@ fn leadership(
             // The controller can have chosen it in the previous beat.
             before.row().isr.iter().chain(elr).all(|it| it == leader())
         }
-        "leader.several" | "leader.chosen.several" => {
+        "leader.known.several" | "leader.chosen.several" => {
             let leaders = sentence.nodes("who");
             let led =
                 after.view.partitions.iter().filter_map(|it| it.leader).filter(|it| leaders.contains(it));

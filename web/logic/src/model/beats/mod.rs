@@ -258,6 +258,9 @@ impl Model {
         if self.maybe_start_loss() {
             return Next::Started;
         }
+        if self.welcome && !self.reel.is_searching() {
+            self.restart_controller();
+        }
         self.find_key_records();
         if let Some(at) = experiment::follow_up_position(self) {
             let until_due = Stretch { until: Some(at), ..stretch };

@@ -38,6 +38,9 @@ impl Model {
             if self.shows_sequence() {
                 return None;
             }
+            if self.welcome {
+                return self.welcome_ending();
+            }
             let shot = self.reel.shot()?;
             self.pending_caption(shot).or_else(|| self.routine_caption(&shot.beat))
         };
@@ -51,7 +54,7 @@ impl Model {
 
     /// What is happening, while the picture has yet to reach the result. Without motion, it shows that at once.
     fn pending_caption(&self, shot: &Shot) -> Option<Caption> {
-        if !self.reel.is_caption_pending() || self.player.reduces_motion {
+        if !self.reel.is_caption_pending() || self.player.reduces_motion || self.welcome {
             return None;
         }
         let beat = &*shot.beat;
@@ -98,7 +101,7 @@ impl Model {
         if beat.kind != Kind::Idle || !is_endless || beat.to.time.since(beat.from.time) < UNEVENTFUL_SPAN {
             return None;
         }
-        if self.has_news(beat) {
+        if self.welcome || self.has_news(beat) {
             return None;
         }
         Some(match experiment::time_to_goal(self) {

@@ -5,7 +5,7 @@ use crate::i18n::story;
 use crate::model::Model;
 use crate::model::experiment::Scope;
 use crate::run::reel::Timing;
-use kraftscope_core::account::Passage;
+use kraftscope_core::account::{Passage, Turn, TurningPoint};
 use kraftscope_core::beats::Beat;
 use std::rc::Rc;
 
@@ -37,6 +37,12 @@ impl Model {
     /// Whether a beat has a turning point to tell.
     pub(super) fn has_news(&self, beat: &Beat) -> bool {
         self.passage(beat).is_some_and(|it| self.words(|words| story::has_news(words, self.subject(), &it)))
+    }
+
+    /// Whether a beat tells that a stop has ended.
+    pub(in crate::model) fn has_resumption(&self, beat: &Beat) -> bool {
+        let is_resumption = |point: &TurningPoint| matches!(point.turn, Turn::Resume(_));
+        self.has_news(beat) && self.passage(beat).is_some_and(|it| it.points.iter().any(is_resumption))
     }
 
     /// Whether a client is stopped at the end of a beat.
