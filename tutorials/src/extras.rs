@@ -9,6 +9,8 @@ pub enum RecordLabel {
     Epoch,
     /// `label sequences`: an idempotent producer's sequence number.
     Sequence,
+    /// `label log-ends`: no number on the records, but each replica's log end offset and own high watermark.
+    LogEnds,
 }
 
 /// A chart that takes the place of the picture.
@@ -34,9 +36,10 @@ impl Extra {
         Some(match (words.next()?, words.next(), words.next()) {
             ("label", Some("epochs"), None) => Ok(Extra::Label(RecordLabel::Epoch)),
             ("label", Some("sequences"), None) => Ok(Extra::Label(RecordLabel::Sequence)),
-            ("label", ..) => {
-                Err(format!("'{line}' names no label: write 'label epochs' or 'label sequences'"))
-            }
+            ("label", Some("log-ends"), None) => Ok(Extra::Label(RecordLabel::LogEnds)),
+            ("label", ..) => Err(format!(
+                "'{line}' names no label: write 'label epochs', 'label sequences' or 'label log-ends'"
+            )),
             ("chart", Some("failover"), None) => Ok(Extra::Chart(CardChart::Failover)),
             ("chart", Some("designs"), None) => Ok(Extra::Chart(CardChart::Designs)),
             ("chart", ..) => {

@@ -34,10 +34,7 @@ impl Clickable {
             "reset-offsets" | "delete-group" => Some(Clickable::Group),
             "reassign" => Some(Clickable::Replica),
             "add-partitions" | "elect" | "min-isr" | "unclean" => Some(Clickable::Partition),
-            _ => {
-                let node = line.split_whitespace().find_map(|word| NodeId::parse(word).ok());
-                node.map(|node| Clickable::Node(node.kind()))
-            }
+            _ => target(line).map(|node| Clickable::Node(node.kind())),
         }
     }
 
@@ -61,6 +58,17 @@ impl Clickable {
 pub(crate) fn matches(pattern: &str, line: &str) -> bool {
     verb(pattern) == verb(line)
         && pattern.split_whitespace().all(|word| line.split_whitespace().any(|other| other == word))
+}
+
+/// The first node in a script line.
+fn target(line: &str) -> Option<NodeId> {
+    line.split_whitespace().find_map(|word| NodeId::parse(word).ok())
+}
+
+/// How many moves a student needs for a script line. Records can be sent one by one.
+fn moves(line: &str) -> u32 {
+    let count = line.split_whitespace().next_back().and_then(|word| word.parse().ok());
+    if verb(line) == Some("send") { count.unwrap_or(1) } else { 1 }
 }
 
 /// The actions after the event `since` and up to the cursor, as script lines.
@@ -101,11 +109,16 @@ impl Goal {
         self.needs(line) || self.alternatives.iter().any(|pattern| matches(pattern, line))
     }
 
-    /// Whether these actions are the start of the solution, which has more.
+    /// Whether these actions are a part of the solution, in any order, and the solution has more.
     #[doc(hidden)]
     pub fn is_begun_by(&self, actions: &[String]) -> bool {
-        actions.len() < self.actions().count()
-            && self.actions().zip(actions).all(|(own, line)| matches(own, line))
+        let is_step = |line: &String| {
+            let has_target = |own| target(own).is_none_or(|node| target(line) == Some(node));
+            self.actions().any(|own| action_kind(own) == action_kind(line) && has_target(own))
+                || self.alternatives.iter().any(|pattern| matches(pattern, line))
+        };
+        let done: u32 = actions.iter().map(|line| moves(line)).sum();
+        done < self.actions().map(moves).sum() && actions.iter().all(is_step)
     }
 
     /// The states that the solution waits for before a further action.

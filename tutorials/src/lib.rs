@@ -23,6 +23,8 @@
 //! module, such as the command line and the tests; the web app fetches the files that it needs and parses them with
 //! this crate.
 
+mod act;
+mod answer_story;
 mod articles;
 mod beginning;
 #[doc(hidden)]
@@ -36,6 +38,8 @@ pub mod consequence;
 #[doc(hidden)]
 pub mod drawing;
 pub mod drill;
+mod ending;
+mod entries;
 mod extras;
 mod files;
 mod focus;
@@ -77,6 +81,10 @@ mod track;
 
 mod deprecated;
 
+#[doc(hidden)]
+pub use act::{CardAct, Target};
+#[doc(hidden)]
+pub use answer_story::{AnswerStory, StoryRun};
 pub use articles::{ARTICLES, Article, ArticleIndex};
 #[doc(hidden)]
 pub use articles::{ArticleText, Control, ControlOption};

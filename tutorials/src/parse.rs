@@ -13,18 +13,22 @@
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
 //! - `optional`: an empty block that takes the card out of the [main path](crate::optional)
+//! - `act`: what the student [does in the picture](crate::act)
+//! - `story`: how a wrong option [plays out](crate::answer_story)
+//! - `ending`: the [pins](crate::ending) of the summary
 //! - `goal`: the conditions to meet, hints, a solution, the other right and wrong actions, and a takeaway
 //!
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
 //! between `<details>` and `</details>` is optional further reading.
 
 use crate::card_names::heading;
+use crate::entries::blocks;
 use crate::keyboard::{entry, split_label};
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::ASK;
 use crate::storyboard::{Direction, is_direction};
-use crate::{drawing, optional, prose, script, spot, takeaway, timing};
+use crate::{act, answer_story, drawing, ending, optional, prose, script, spot, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use std::collections::BTreeMap;
@@ -158,6 +162,9 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
             read_optional(section, step, is_first_or_last)?;
             read_takeaway(section, step)?;
             step.read_spots(block_lines(section, "predict"))?;
+            blocks(section, act::KEYWORD).try_for_each(|fence| step.read_act(fence))?;
+            blocks(section, answer_story::KEYWORD).try_for_each(|fence| step.read_story(fence))?;
+            blocks(section, ending::KEYWORD).try_for_each(|fence| step.read_ending(fence))?;
             read_premise(section, step)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
@@ -186,24 +193,13 @@ fn check_timing(fence: &Fence<'_>) -> Result<(), LessonError> {
 
 /// The lines of a section's blocks of one kind.
 fn block_lines<'a>(section: &'a Section<'a>, kind: &'a str) -> impl Iterator<Item = Line<'a>> {
-    let fences = section.elements.iter().filter_map(move |element| match element {
-        Element::Fence(fence) if fence.kind() == kind => Some(fence),
-        _ => None,
-    });
-    fences.flat_map(|fence| fence.entries())
+    blocks(section, kind).flat_map(|fence| fence.entries())
 }
 
 fn read_optional(section: &Section<'_>, step: &mut Step, is_first_or_last: bool) -> Result<(), LessonError> {
-    for element in &section.elements {
-        if let Element::Fence(fence) = element
-            && fence.kind() == optional::KEYWORD
-        {
-            return step
-                .set_optional(is_first_or_last)
-                .map_err(|message| LessonError { line: fence.line, message: message.into() });
-        }
-    }
-    Ok(())
+    let Some(fence) = blocks(section, optional::KEYWORD).next() else { return Ok(()) };
+    step.set_optional(is_first_or_last)
+        .map_err(|message| LessonError { line: fence.line, message: message.into() })
 }
 
 fn read_takeaway(section: &Section<'_>, step: &mut Step) -> Result<(), LessonError> {
@@ -272,8 +268,8 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         "scenario" => step.script.extend(lines().map(String::from)),
         "predict" => step.predict = Some(predict(fence)?),
         "goal" => step.goal = Some(goal(fence)?),
-        // `read_optional` stores it on the card.
-        optional::KEYWORD => {}
+        // These are read when the card is complete.
+        optional::KEYWORD | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
         timing::KEYWORD => {
             let message = "the timing applies to the whole lesson: move this block above the first card";
             return Err(LessonError { line: fence.line, message: message.into() });
@@ -287,7 +283,7 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         other => {
             let message = format!(
                 "unknown block '{other}': expected genesis, drawing, scene, focus, holds, predict, \
-                 scenario, beats, goal or optional"
+                 scenario, beats, act, story, goal, ending or optional"
             );
             return Err(LessonError { line: fence.line, message });
         }

@@ -48,6 +48,14 @@ pub fn rename_in_lesson(text: &str, from: &str, to: &str) -> String {
             _ if CODE_BLOCKS.contains(&block) => 0,
             Some(("solution" | "wrong" | "also", _)) if block == "goal" => 0,
             Some(("reached" | "avoid", _)) if block == "goal" => line.find(" :: ").unwrap_or(0),
+            Some(("harm" | "setting", _)) if block == "story" => line.find(" :: ").unwrap_or(0),
+            _ if block == "story" && !line.contains(" :: ") => 0,
+            _ if block == "story" => {
+                let (script, caption) = line.split_at(line.find(" :: ").unwrap_or(0));
+                out += &replace(script, from, to, true);
+                out += &replace(caption, from, to, false);
+                continue;
+            }
             _ => line.len(),
         };
         let mut is_code = false;

@@ -19,6 +19,7 @@
 //!   that it leads.
 //! - Other actions: A taught action that reaches the goal, alone or in place of one step of the solution, and is not
 //!   listed under `also:`, `avoid:` or `wrong:`.
+//! - Stories: A harm that does not occur, or that occurs without the story's rules and settings too.
 //! - Comparison: A `compare` line for a cluster that cannot be built, or that equals the card's own.
 //!
 //! The checks do not read the labels inside the picture, and do not try longer detours or another order of the
@@ -96,7 +97,25 @@ impl Step {
         count_words(&runs(&self.after.text).collect::<Vec<_>>()) + longest.fold(0.0, f64::max)
     }
 
-    /// All text that is shown without expanding *More*, except the takeaway.
+    /// The text of the takeaway, the act, the stories and the ending.
+    fn extra_runs(&self) -> Vec<Run> {
+        let mut all = self.takeaway().unwrap_or_default();
+        if let Some(act) = self.act() {
+            all.extend(act.text);
+            for target in act.targets {
+                all.push(Run::Text(target.label));
+                all.extend(target.explanation);
+            }
+        }
+        for story in self.stories() {
+            all.extend(story.captions().map(|caption| Run::Text(caption.replace('*', ""))));
+            all.extend(story.harm);
+        }
+        all.extend(self.next_question().unwrap_or_default());
+        all
+    }
+
+    /// The text that is shown without expanding *More*, except [`Step::extra_runs`].
     pub(crate) fn all_runs(&self) -> Vec<&Run> {
         let predict = self.predict.iter().flat_map(Predict::runs);
         let goal = self.goal.iter().flat_map(|goal| {
@@ -117,6 +136,7 @@ impl Lesson {
             reading
                 + at(step.predict.is_some(), 20.0)
                 + at(!step.script.is_empty(), 12.0)
+                + at(step.act().is_some_and(|act| act.targets.len() > 1), 10.0)
                 + at(step.goal.is_some(), 60.0)
         });
         (seconds.sum::<f64>() / 60.0).ceil() as u32
@@ -134,6 +154,13 @@ impl Lesson {
         let mut found = self.check_text(chapter, terms);
         found.extend(self.check_run());
         found.extend(self.check_storyboards());
+        for (card, step) in self.steps.iter().enumerate() {
+            for story in step.stories() {
+                let place =
+                    format!("card {} '{}', the story of option {}", card + 1, step.title, story.option + 1);
+                found.extend(story.check(self, card).err().map(|problem| format!("{place}: {problem}")));
+            }
+        }
         found
     }
 
@@ -183,8 +210,8 @@ impl Lesson {
                 let problems = goal.check_instructions(&text, &self.syllabus(number, chapter, &[]));
                 found.extend(problems.iter().map(|problem| format!("{card}: {problem}")));
             }
-            let takeaway = step.takeaway().unwrap_or_default();
-            for run in step.all_runs().into_iter().chain(&takeaway) {
+            let extras = step.extra_runs();
+            for run in step.all_runs().into_iter().chain(&extras) {
                 for (from, to, term) in places(run.text(), terms) {
                     let word = &run.text()[from..to];
                     let lesson = place(&terms[term].chapter);

@@ -1,7 +1,8 @@
 //! Extracts the executable parts of a lesson as scenario texts. The lines keep their distances from the lesson file, so
 //! that errors point to the right line.
 
-use crate::drawing;
+use crate::card_names::heading;
+use crate::entries::blocks;
 use crate::keyboard::{entry, split_label};
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
@@ -9,13 +10,14 @@ use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
 use crate::spot::{self, Spot};
+use crate::{act, answer_story, drawing, ending};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Condition, Scenario, ScenarioError, words::Names};
 
 /// The separator between a scenario's setup and its script.
-const SEPARATOR: &str = "----";
+pub(crate) const SEPARATOR: &str = "----";
 
 /// The cost of an event grows by its base cost for each multiple of this many replicas.
 const REPLICAS_PER_COST_UNIT: u64 = 150;
@@ -90,6 +92,10 @@ impl Script {
                 ("scene", _) => self.scenes.push((number, folded.into_owned())),
                 ("predict", _) => {
                     self.spots.extend(spot::in_line(text).map(|spots| (number, spots.to_owned())))
+                }
+                (act::KEYWORD, Some(("right" | "wrong", rest))) => {
+                    self.spots
+                        .extend(act::split_target(rest).map(|[_, places, _]| (number, places.to_owned())));
                 }
                 ("holds", _) => self.put(number, &format!("expect {}", text.trim())),
                 ("goal", Some(("solution", action))) => self.put(number, action.trim()),
@@ -181,22 +187,45 @@ fn scripts(sections: &[Section<'_>]) -> Result<Vec<Script>, LessonError> {
     let mut all = Vec::new();
     let mut script = Script::default();
     let mut has_started = false;
-    for element in sections.iter().flat_map(|section| &section.elements) {
-        let Element::Fence(fence) = element else { continue };
-        let is_genesis = fence.kind() == "genesis" || drawing::is_drawing(fence);
-        if is_genesis && has_started {
-            all.push(script);
-            script = Script { offset: fence.line - 1, last_line: fence.line - 1, ..Script::default() };
+    // The index of each section's script.
+    let mut clusters = Vec::new();
+    for section in sections {
+        for element in &section.elements {
+            let Element::Fence(fence) = element else { continue };
+            let is_genesis = fence.kind() == "genesis" || drawing::is_drawing(fence);
+            if is_genesis && has_started {
+                all.push(script);
+                script = Script { offset: fence.line - 1, last_line: fence.line - 1, ..Script::default() };
+            }
+            has_started |= is_genesis || is_script(fence);
+            if drawing::is_drawing(fence) {
+                script.start_from(fence)?;
+            } else {
+                script.add(fence);
+            }
         }
-        has_started |= is_genesis || is_script(fence);
-        if drawing::is_drawing(fence) {
-            script.start_from(fence)?;
-        } else {
-            script.add(fence);
-        }
+        clusters.push(all.len());
     }
     all.push(script);
+    if let Some(summary) = sections.last() {
+        let cluster = recapped_section(sections).map_or(all.len() - 1, |section| clusters[section]);
+        all[cluster].spots.extend(pins(summary));
+    }
     Ok(all)
+}
+
+/// The earlier section whose run the summary shows.
+fn recapped_section(sections: &[Section<'_>]) -> Option<usize> {
+    let name = blocks(sections.last()?, "scene").flat_map(Fence::entries).find_map(parse::recapped_card)?;
+    sections.iter().position(|section| heading::split(section.title).1.contains(&name))
+}
+
+/// The places of a summary's pins, with their line numbers.
+fn pins<'a>(summary: &'a Section<'a>) -> impl Iterator<Item = (u32, String)> {
+    blocks(summary, ending::KEYWORD).flat_map(Fence::entries).filter_map(|line| {
+        let (key, places) = entry(line.text)?;
+        (key == "pin").then(|| (line.number, places.to_owned()))
+    })
 }
 
 /// Checks the syntax of everything executable: genesis blocks, script lines and conditions.
@@ -226,26 +255,66 @@ impl Lesson {
     }
 
     pub(crate) fn rehearse_with(source: &str, limit: u64, timing: ScriptTiming) -> Result<(), LessonError> {
-        let mut left = limit;
-        for script in scripts(&parse::sections(source)?)? {
-            let (mut history, mut runner) = script.read(|text| ScriptRunner::begin_with(text, timing))?;
-            // An event costs more when there are more replicas to query and check.
-            let topics = history.genesis().topics.iter();
-            let weight =
-                1 + topics.map(|topic| u64::from(topic.partitions) * u64::from(topic.replicas)).sum::<u64>()
-                    / REPLICAS_PER_COST_UNIT;
-            if !runner.go_on(&mut history, left / weight).map_err(|error| script.locate(error))? {
-                let message = format!(
-                    "this lesson takes too long to run (the limit is {limit} events, fewer on a large cluster): \
-                        shorten the waits in its scripts"
-                );
-                return Err(LessonError { line: 1, message });
-            }
+        let mut budget = Budget { limit, left: limit };
+        let sections = parse::sections(source)?;
+        for script in scripts(&sections)? {
+            let begun = script.read(|text| ScriptRunner::begin_with(text, timing))?;
+            let history = budget.run(begun, &|error| script.locate(error))?;
             script.check_scenes(&history)?;
             script.check_spots(&history)?;
-            left = left.saturating_sub(history.end().0 * weight);
         }
-        Ok(())
+        rehearse_stories(source, &sections, timing, &mut budget)
+    }
+}
+
+fn rehearse_stories(
+    source: &str,
+    sections: &[Section<'_>],
+    timing: ScriptTiming,
+    budget: &mut Budget,
+) -> Result<(), LessonError> {
+    if sections.iter().all(|section| blocks(section, answer_story::KEYWORD).next().is_none()) {
+        return Ok(());
+    }
+    let lesson = Lesson::read(source)?;
+    for (card, section) in sections.iter().skip(1).enumerate() {
+        for (fence, story) in blocks(section, answer_story::KEYWORD).zip(lesson.steps[card].stories()) {
+            let wrong =
+                |message| LessonError { line: fence.line, message: format!("in this story: {message}") };
+            let begun = ScriptRunner::begin_with(&story.scenario(&lesson, card), timing);
+            budget.run(begun.map_err(|error| wrong(error.message))?, &|error| wrong(error.message))?;
+        }
+    }
+    Ok(())
+}
+
+/// The events that a rehearsal may use.
+struct Budget {
+    limit: u64,
+    left: u64,
+}
+
+impl Budget {
+    /// Runs a script to its end. `locate` finds the line of an error.
+    fn run(
+        &mut self,
+        (mut history, mut runner): (History, ScriptRunner),
+        locate: &dyn Fn(ScenarioError) -> LessonError,
+    ) -> Result<History, LessonError> {
+        // An event costs more when there are more replicas to query and check.
+        let topics = history.genesis().topics.iter();
+        let replicas: u64 = topics.map(|topic| u64::from(topic.partitions) * u64::from(topic.replicas)).sum();
+        let weight = 1 + replicas / REPLICAS_PER_COST_UNIT;
+        if !runner.go_on(&mut history, self.left / weight).map_err(locate)? {
+            let message = format!(
+                "this lesson takes too long to run (the limit is {} events, fewer on a large cluster): shorten the \
+                 waits in its scripts",
+                self.limit
+            );
+            return Err(LessonError { line: 1, message });
+        }
+        self.left = self.left.saturating_sub(history.end().0 * weight);
+        Ok(history)
     }
 }
 

@@ -44,6 +44,19 @@ pub struct BeatStep {
     pub last_start: Option<Position>,
 }
 
+impl BeatStep {
+    /// One step for all of these beats, which lie between two positions. It shows the last of them that is not a wait.
+    pub(crate) fn folding(beats: &[Beat], [from, to]: [Position; 2], caption: &str) -> Option<BeatStep> {
+        let shown = beats.iter().rfind(|beat| !beat.is_lapse()).or(beats.last())?;
+        Some(BeatStep {
+            beat: Beat { from, to, ..shown.clone() },
+            caption: Some(caption.to_owned()),
+            covers: 0..=beats.len() - 1,
+            last_start: (shown.from > from).then_some(shown.from),
+        })
+    }
+}
+
 /// A line of a `beats` block.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Direction<'a> {

@@ -1,0 +1,95 @@
+//! A card's `act` block: something that the student does in the picture, and which starts the card's script.
+//!
+//! It earns no points, and is not stored.
+
+use crate::entries::fail;
+use crate::keyboard::{entry, split_label};
+use crate::markdown::Fence;
+use crate::{LessonError, Run, Spot, Step, prose};
+use kraftscope_core::scenario::words::{Names, fold_line};
+
+/// The kind of the block.
+pub(crate) const KEYWORD: &str = "act";
+
+/// What the student is asked to do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CardAct {
+    /// The instruction.
+    pub text: Vec<Run>,
+    /// What can be clicked. Exactly one is right.
+    pub targets: Vec<Target>,
+}
+
+/// Something to click.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Target {
+    /// The label of the button that does the same.
+    pub label: String,
+    /// Whether it is what the instruction asks for.
+    pub is_right: bool,
+    /// What the student reads after clicking it. It may be empty.
+    pub explanation: Vec<Run>,
+    places: String,
+}
+
+impl Target {
+    /// Its places in the picture.
+    pub fn spots(&self, names: &Names) -> Vec<Spot> {
+        Spot::parse_list(&self.places, names).unwrap_or_default()
+    }
+}
+
+/// The label, the places and the explanation in what follows `right:` or `wrong:`.
+pub(crate) fn split_target(text: &str) -> Option<[&str; 3]> {
+    let (label, rest) = split_label(text)?;
+    let (places, explanation) = split_label(rest).unwrap_or((rest, ""));
+    Some([label, places.trim(), explanation])
+}
+
+impl Step {
+    /// What the student does in the picture on this card.
+    #[doc(hidden)]
+    pub fn act(&self) -> Option<CardAct> {
+        let [_, _, text] = self.entries(KEYWORD).find(|[key, ..]| *key == "text")?;
+        let target = |[key, places, text]: [&str; 3]| {
+            let (label, explanation) = text.split_once(" ::").unwrap_or((text, ""));
+            Target {
+                label: label.to_owned(),
+                is_right: key == "right",
+                explanation: prose::line(explanation.trim()),
+                places: places.to_owned(),
+            }
+        };
+        let targets = self.entries(KEYWORD).filter(|[key, ..]| *key != "text").map(target).collect();
+        Some(CardAct { text: prose::line(text), targets })
+    }
+
+    pub(crate) fn read_act(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
+        for line in fence.entries() {
+            match entry(line.text).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
+                Some(("text", text)) => self.push_entry(KEYWORD, "text", text),
+                Some((key @ ("right" | "wrong"), rest))
+                    if let Some([label, places, explanation]) = split_target(rest) =>
+                {
+                    let code = format!("{key} {}", fold_line(places));
+                    self.push_entry(KEYWORD, &code, &format!("{label} :: {explanation}"));
+                }
+                _ => {
+                    let expected =
+                        "expected 'text: …', 'right: label :: PLACES' or 'wrong: label :: PLACES :: why not'";
+                    return fail(line.number, expected);
+                }
+            }
+        }
+        let count = |wanted| self.entries(KEYWORD).filter(|[key, ..]| *key == wanted).count();
+        if count("text") != 1 || count("right") != 1 {
+            return fail(fence.line, "an 'act' block needs one 'text:' line and one 'right:' line");
+        }
+        if self.goal.is_some() {
+            return fail(fence.line, "a task already lets the student act: move this block to another card");
+        }
+        Ok(())
+    }
+}

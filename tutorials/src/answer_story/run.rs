@@ -1,0 +1,88 @@
+//! Runs a story, and the same faults under the lesson's own rules.
+
+use super::AnswerStory;
+use crate::storyboard::BeatStep;
+use crate::{Lesson, Sign};
+use kraftscope_core::beats::{self, Position, Subject};
+use kraftscope_core::history::{History, Intervention};
+use kraftscope_core::scenario::{Condition, MAX_EVENTS_PER_LINE};
+
+/// A story, computed to its end.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct StoryRun {
+    /// The run.
+    pub history: History,
+    /// The card's scene.
+    pub subject: Subject,
+    /// What the card leaves out of it.
+    pub hidden: Vec<Sign>,
+    /// One step for each caption.
+    pub steps: Vec<BeatStep>,
+    /// The actions of the story that are neither overrides nor settings.
+    faults: Vec<Intervention>,
+}
+
+impl AnswerStory {
+    /// The whole story as scenario text.
+    pub(crate) fn scenario(&self, lesson: &Lesson, card: usize) -> String {
+        let mut lines = match &self.cluster {
+            Some(cluster) => vec![cluster.clone()],
+            None => [&lesson.scenario_before(card), lesson.steps[card].premise()].concat(),
+        };
+        lines.extend(self.lines.iter().map(|line| line.script.clone()));
+        lines.join("\n") + "\n"
+    }
+
+    fn start(&self, lesson: &Lesson, card: usize) -> Result<History, String> {
+        match &self.cluster {
+            Some(cluster) => History::from_text(cluster).map_err(|error| error.to_string()),
+            None => lesson.opening(card),
+        }
+    }
+
+    /// Runs the story, which is on this card. The error identifies the script line.
+    pub fn run(&self, lesson: &Lesson, card: usize) -> Result<StoryRun, String> {
+        let mut history = self.start(lesson, card)?;
+        let (subject, hidden) = lesson.scene(card, &history.names())?;
+        let mut steps = Vec::new();
+        let mut faults = Vec::new();
+        let mut from = Position::of(&history);
+        for (index, line) in self.lines.iter().enumerate() {
+            let known = history.interventions().len();
+            Lesson::play(&mut history, std::slice::from_ref(&line.script))?;
+            if !line.is_departure {
+                faults.extend_from_slice(&history.interventions()[known..]);
+            }
+            let to = Position::of(&history);
+            if !line.caption.is_empty() {
+                let beats = beats::between(&history, subject, (from, to), false);
+                let step = BeatStep::folding(&beats, [from, to], &line.caption);
+                steps.push(step.ok_or_else(|| format!("'{}': this step shows nothing", line.script))?);
+            }
+            if !line.caption.is_empty() || index < self.premise {
+                from = to;
+            }
+        }
+        Ok(StoryRun { history, subject, hidden, steps, faults })
+    }
+
+    /// Checks that the harm occurs, and that the story's faults alone do not cause it.
+    pub(crate) fn check(&self, lesson: &Lesson, card: usize) -> Result<(), String> {
+        let run = self.run(lesson, card)?;
+        let harm = Condition::parse(&self.condition, &run.history.names())?;
+        if !run.history.holds(&harm) {
+            return Err(format!("'{}' does not hold at the end of the story", self.condition));
+        }
+        let mut control = self.start(lesson, card)?;
+        for fault in run.faults {
+            control.run_to(fault.time, MAX_EVENTS_PER_LINE);
+            control.act(fault.time.max(control.now()), fault.action).map_err(|error| error.to_string())?;
+        }
+        control.run_to(run.history.now(), MAX_EVENTS_PER_LINE);
+        if control.holds(&harm) {
+            return Err(format!("'{}' also holds without the story's rules and settings", self.condition));
+        }
+        Ok(())
+    }
+}
