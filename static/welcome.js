@@ -9,8 +9,6 @@ import { frameAt, paint } from './keyframes.js';
  * @property {import('./keyframes.js').Motion} motion
  * @property {number} hold how long its last frame stays, in milliseconds
  * @property {string} caption as markup
- * @property {number} reveal when the caption appears, in milliseconds
- * @property {string} pending the caption until then
  * @property {string} suggestion the label of the red button after it
  */
 /**
@@ -135,10 +133,9 @@ export class Welcome {
     const frame = frameAt(beat.motion, recording.items, millis);
     this.fit(frame);
     paint(this.picture, frame);
-    const caption = millis < beat.reveal ? beat.pending : beat.caption;
-    if (caption === this.captioned) return;
-    this.captioned = caption;
-    this.caption.innerHTML = caption;
+    if (beat.caption === this.captioned) return;
+    this.captioned = beat.caption;
+    this.caption.innerHTML = beat.caption;
     this.actButton.textContent = beat.suggestion;
     this.stage.closest('.still')?.classList.add('is-moving');
   }

@@ -6,9 +6,9 @@ use kraftscope_scenes::clip::Items;
 use kraftscope_scenes::keyframes::{Footage, Motion};
 use kraftscope_scenes::svg::DEFS;
 use kraftscope_scenes::welcome::{Recording, Suggestion};
-use kraftscope_scenes::{Stage, hold_millis, motion_millis, states_result};
+use kraftscope_scenes::{Stage, hold_millis};
 use kraftscope_words::Lang;
-use kraftscope_words::caption::{self, Caption};
+use kraftscope_words::caption::Caption;
 use maud::html;
 use serde::Serialize;
 
@@ -25,10 +25,6 @@ struct Beat {
     motion: Motion,
     hold: f64,
     caption: String,
-    /// When the caption appears, in milliseconds.
-    reveal: f64,
-    /// The caption until then.
-    pending: String,
     suggestion: String,
 }
 
@@ -70,13 +66,10 @@ fn draw(recording: &Recording, stage: &Stage<'_>) -> File {
 fn beat(footage: &Footage, stage: &Stage<'_>, items: &mut Items) -> Beat {
     let caption = stage.caption(&footage.beat);
     let suggestion = Suggestion::of(&footage.end().view, stage.subject);
-    let pending = states_result(&footage.beat).then(|| caption::pending(&stage.words, &footage.beat));
     Beat {
         motion: footage.motion(stage, items),
         hold: hold_millis(&footage.beat),
-        reveal: if states_result(&footage.beat) { motion_millis(&footage.beat) } else { 0.0 },
         caption: markup(&caption),
-        pending: pending.as_ref().map(markup).unwrap_or_default(),
         suggestion: suggestion.map(|it| it.label(&stage.words)).unwrap_or_default(),
     }
 }

@@ -4,6 +4,7 @@
 //! player. Its `view` module belongs to the view layer and its `menu` module to the input layer; the rest needs no
 //! browser. [`open`] and [`present`] are not activities: they lead to them.
 
+pub mod answer_story;
 pub mod challenge;
 pub mod claim;
 pub mod compare;

@@ -140,6 +140,8 @@ fn a_lost_arrow_changes_the_episode() {
 #[test]
 fn a_lost_arrow_of_a_summary_starts_a_what_if_in_the_same_view() {
     let mut model = Model::after(LessonMsg::OpenAt("01-partition".into(), usize::MAX));
+    assert!(!model.shows_sequence(), "a lesson ends on its picture");
+    model.send(SequenceMsg::Show(true));
     lose(&mut model, "Produce");
     assert!(model.origin().is_some() && model.shows_sequence(), "{:?}", model.refusal());
     for _ in 0..30 {
@@ -177,6 +179,7 @@ fn a_changed_value_is_explained_in_its_own_row() {
 #[test]
 fn hidden_values_start_below_the_first_row_and_the_remote_reveals_them() {
     let mut model = Model::after(LessonMsg::OpenAt("02-election".into(), usize::MAX));
+    model.send(SequenceMsg::Show(true));
     model.send(PresentMsg::Toggle);
     model.send(SequenceMsg::HideValues(true));
     for first_hidden in 1..=shown(&model).rows.len() {

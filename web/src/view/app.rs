@@ -14,6 +14,7 @@ use super::toolbar::toolbar;
 use super::transport::transport;
 use super::warnings::Warnings;
 use super::{cards, staging, viewpoint, welcome};
+use crate::activities::answer_story::{self, StoryState};
 use crate::activities::challenge::view::challenge_view;
 use crate::activities::compare;
 use crate::activities::consequence::{self, ConsequenceState};
@@ -251,7 +252,9 @@ impl App {
     /// The first screen, or a lesson.
     fn quiet(&self, model: &Model) -> Body {
         let card = || {
-            what_if::view::card(model, &self.send).unwrap_or_else(|| lesson::view::card(model, &self.send))
+            what_if::view::card(model, &self.send)
+                .or_else(|| answer_story::view::card(model, &self.send))
+                .unwrap_or_else(|| lesson::view::card(model, &self.send))
         };
         let (look, intro, words) = match model.welcome {
             true => ("is-quiet", welcome::intro(model), welcome::welcome(model, &self.send)),
@@ -351,6 +354,9 @@ impl App {
         } else {
             staging::stage(model, &self.send, &self.ask)
         };
+        if let Some(story) = model.activity.get::<StoryState>() {
+            return answer_story::view::framed(stage, model, story);
+        }
         let stage = consequence::view::marked(viewpoint::framed(stage, model, &self.send), model);
         let stage = super::old_release::framed(stage, model);
         let stage = compare::view::framed(stage, model, &self.send);

@@ -131,6 +131,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         hides_keys: model.profile().hides_keys,
         explains: model.explains_clicks(),
         guesses: Vec::new(),
+        mark_style: pointing::style(model),
         on_guess: None,
         on,
     }

@@ -5,7 +5,6 @@ use super::props::Dispatcher;
 use crate::activities::lesson::LessonMsg;
 use crate::i18n::tr;
 use crate::model::{ActMsg, Model, PageMsg};
-use kraftscope_scenes::welcome::Suggestion;
 use kraftscope_tutorials::CHAPTERS;
 use yew::prelude::*;
 
@@ -17,15 +16,14 @@ pub(super) fn intro(model: &Model) -> Html {
 /// The first screen's strip: the caption and three ways to continue.
 pub(super) fn welcome(model: &Model, send: &Dispatcher) -> Html {
     let lang = model.lang;
-    let suggestion = Suggestion::of(&model.session.view(), model.subject())
-        .map(|suggestion| (model.words(|words| suggestion.label(words)), suggestion.action()));
+    let suggestion = model.suggestion().map(|suggestion| model.words(|words| suggestion.label(words)));
     html! {
         <section class="narration is-welcome" data-testid="welcome" aria-label={tr(lang, "welcome.label")}>
             { controls(lang, Controls { playing: model.playback.is_playing(), enabled: [true; 3] }, send) }
             <div class="narration-words">{ caption(&model.shown_caption().unwrap_or_else(|| model.still_caption())) }</div>
             <div class="turn">
-                { for suggestion.map(|(text, action)| html! {
-                    <button class="button is-harm" data-testid="welcome-act" onclick={send.on_click(ActMsg::Do(vec![action]))}>{ text }</button>
+                { for suggestion.map(|text| html! {
+                    <button class="button is-harm" data-testid="welcome-act" onclick={send.on_click(ActMsg::FollowSuggestion)}>{ text }</button>
                 }) }
                 <button class="button primary" data-testid="welcome-course" onclick={send.on_click(LessonMsg::Open(CHAPTERS[0].name.into()))}>{ tr(lang, "welcome.course") }</button>
                 <button class="button" data-testid="welcome-sandbox" onclick={send.on_click(PageMsg::Sandbox)}>{ tr(lang, "welcome.sandbox") }</button>

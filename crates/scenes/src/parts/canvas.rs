@@ -402,6 +402,10 @@ impl<'a> Canvas<'a> {
 
     /// `Broker 1`, or the name of a client's application.
     pub(crate) fn name(&self, node: NodeId) -> String {
+        if self.stage.is_plain() && node.is_client() {
+            let key = if node.kind() == NodeKind::Producer { "welcome.producer" } else { "welcome.consumer" };
+            return self.stage.words.tell(key, &[]);
+        }
         let application = self.stage.viewer.applications.iter().find(|(client, _)| *client == node);
         application.map_or_else(|| capital(&self.stage.words.node(node)), |(_, name)| name.clone())
     }

@@ -94,6 +94,10 @@ pub(crate) fn producer(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, producer: &Pr
     if scene.is_peer(producer.id) {
         return card;
     }
+    if scene.stage.is_plain() {
+        card.facts.push(Fact::new(scene.stage.words.tell("welcome.producer.role", &[]), Paint::Quiet));
+        return card;
+    }
     if let Some(name) = producer.outside.filter(|name| !name.is_empty()) {
         card.title = name.to_string();
     }
@@ -162,8 +166,7 @@ pub(crate) fn idempotence(scene: &Scene<'_, '_>, producer: NodeId) -> Option<Str
 }
 
 fn acknowledged(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, count: u32) -> Fact {
-    // This scene has no beat for an acknowledgement, and a first lesson has not explained it.
-    if scene.stage.subject == Subject::Logs && !scene.shows(Sign::Acks) {
+    if !scene.stage.names_acknowledgements() {
         return Fact::new(canvas.stage.count("written", count), Paint::Ink);
     }
     let [key, brief] = if counts_other_partitions(scene) {
@@ -221,6 +224,10 @@ pub(crate) fn consumer(
 ) -> Card {
     let mut card = client(scene, canvas, consumer.id, consumer.health);
     if scene.is_peer(consumer.id) {
+        return card;
+    }
+    if scene.stage.is_plain() {
+        card.facts.push(Fact::new(scene.stage.words.tell("welcome.consumer.role", &[]), Paint::Quiet));
         return card;
     }
     if scene.machine(consumer.id).is_some()

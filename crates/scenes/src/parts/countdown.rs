@@ -150,8 +150,8 @@ fn on_wire(
         }
         None => reading.limit,
     };
-    let lines = [countdown.timeout.setting().to_owned(), limit];
-    for (text, line) in lines.into_iter().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
+    let lines = (!canvas.stage.is_plain()).then(|| [countdown.timeout.setting().to_owned(), limit]);
+    for (text, line) in lines.into_iter().flatten().zip(canvas.footer.rows(2, line_height(size), 0.0)) {
         shapes.push(Shape::text(line.middle(), text, size, Paint::Quiet).centred());
     }
     canvas.add("countdown", Layer::Front, None, shapes);
@@ -161,7 +161,7 @@ fn on_wire(
 /// Draws all of it in the footer, and returns its area.
 fn in_footer(canvas: &mut Canvas<'_>, countdown: Countdown, reading: Reading, now: Time) -> Rect {
     let size = canvas.fonts.small;
-    let setting = countdown.timeout.setting();
+    let setting = if canvas.stage.is_plain() { "" } else { countdown.timeout.setting() };
     let mut parts = arrange(canvas.footer, size, &reading, setting);
     let limit = parts.bar.cut_right(bold_width_of(&reading.limit, size) + space::NORMAL);
     let bar = Rect::around(parts.bar.middle(), parts.bar.w, BAR_HEIGHT);
@@ -196,7 +196,8 @@ fn bar(area: Rect, reading: &Reading) -> [Shape; 2] {
 fn overrun(canvas: &Canvas<'_>, countdown: Countdown, now: Time) -> Option<String> {
     let is_periodic =
         matches!(countdown.timeout, Timeout::BrokerSession | Timeout::ZooKeeperSession | Timeout::ReplicaLag);
-    (is_periodic && now > countdown.due()).then(|| canvas.stage.text("cluster.next-check"))
+    (is_periodic && now > countdown.due() && !canvas.stage.is_plain())
+        .then(|| canvas.stage.text("cluster.next-check"))
 }
 
 /// The areas of a countdown. The bar's includes the limit.

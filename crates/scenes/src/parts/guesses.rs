@@ -1,9 +1,9 @@
 //! Marks the options of a question. A mark is part of the layout, so it moves with its process or its offsets.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::guess::{Guess, GuessStatus, letter};
+use crate::guess::{Guess, GuessStatus, MarkStyle, letter};
 use crate::parts::canvas::{Canvas, Cell};
-use crate::picture::icons::{DIAMOND, TICK};
+use crate::picture::icons::{DIAMOND, POINTER, TICK};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Picture, Shape};
@@ -48,7 +48,12 @@ fn figure_in(canvas: &Canvas<'_>, spot: &Spot, area: Rect) -> Option<Rect> {
 /// A letter on the lower left corner of a figure, where it has neither a crown nor a badge.
 fn on_figure(canvas: &Canvas<'_>, guess: &Guess, area: Rect, figure: Rect) -> Vec<Shape> {
     let inset = (figure.w / 2.0 - BADGE_EMS * canvas.fonts.small - space::NORMAL).clamp(-space::TIGHT, 0.0);
-    mark(canvas, guess, area, figure.at(0.0, 1.0).by(inset, 0.0))
+    let mut shapes = mark(canvas, guess, area, figure.at(0.0, 1.0).by(inset, 0.0));
+    if canvas.stage.mark_style == MarkStyle::Action {
+        let ring = Shape::rect(figure.grow(space::TIGHT), figure.w / 2.0, Paint::None);
+        shapes.insert(2, ring.edged(Paint::Blue, stroke::THICK));
+    }
+    shapes
 }
 
 /// A bracket below some records, with the letter on it. Below another option's, it is lower.
@@ -102,12 +107,32 @@ fn area(canvas: &Canvas<'_>, spot: &Spot) -> Option<Rect> {
     }
 }
 
-/// The invisible areas that can be clicked, and a letter as near to `at` as there is room. A wrong guess is only
-/// grey, because red is a failure of the cluster.
+/// The invisible areas that can be clicked, and a badge as near to `at` as there is room.
 fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape> {
     let size = canvas.fonts.small;
     let reach = BADGE_EMS * size;
     let centre = free_place(canvas, at, reach);
+    let mut shapes = vec![
+        Shape::rect(area, 0.0, Paint::None).faded(0.0),
+        Shape::new(Form::Arc(centre, reach, 1.0), Paint::None).faded(0.0),
+    ];
+    let disc = |paint| Shape::rect(Rect::around(centre, 1.8 * reach, 1.8 * reach), reach, paint);
+    shapes.extend(match canvas.stage.mark_style {
+        MarkStyle::Options => letter_badge(guess, centre, reach, size),
+        MarkStyle::Action => [
+            disc(Paint::Blue).edged(Paint::Panel, stroke::THIN),
+            Shape::icon(POINTER, centre, reach / 16.0, Paint::Panel),
+        ],
+        MarkStyle::Pins => [
+            disc(Paint::Ok).edged(Paint::Panel, stroke::THIN),
+            Shape::text(centre, (guess.option + 1).to_string(), size, Paint::Panel).bold().centred(),
+        ],
+    });
+    shapes
+}
+
+/// A wrong guess is only grey, because red is a failure of the cluster.
+fn letter_badge(guess: &Guess, centre: Point, reach: f64, size: f64) -> [Shape; 2] {
     let (ground, edge, ink) = match guess.status {
         GuessStatus::Open => (Paint::Panel, Paint::Ink, Paint::Ink),
         GuessStatus::Chosen => (Paint::Ink, Paint::Panel, Paint::Panel),
@@ -119,12 +144,7 @@ fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape>
         GuessStatus::Right => Shape::icon(TICK, centre, scale / 2.0, ink),
         _ => Shape::text(centre, letter(guess.option), size, ink).bold().centred(),
     };
-    vec![
-        Shape::rect(area, 0.0, Paint::None).faded(0.0),
-        Shape::new(Form::Arc(centre, reach, 1.0), Paint::None).faded(0.0),
-        Shape::icon(DIAMOND, centre, scale, ground).edged(edge, stroke::THIN / scale),
-        sign,
-    ]
+    [Shape::icon(DIAMOND, centre, scale, ground).edged(edge, stroke::THIN / scale), sign]
 }
 
 /// The point nearest to `wanted` at which a diamond covers no text, no session ring and no other letter.
@@ -155,7 +175,10 @@ fn free_place(canvas: &Canvas<'_>, wanted: Point, reach: f64) -> Point {
 
 /// Says that the marks can be chosen, unless the footer is in use.
 pub(crate) fn invite(canvas: &mut Canvas<'_>) {
-    if !is_open(canvas) || canvas.picture.guesses().next().is_none() {
+    if canvas.stage.mark_style != MarkStyle::Options
+        || !is_open(canvas)
+        || canvas.picture.guesses().next().is_none()
+    {
         return;
     }
     let footer = canvas.footer;

@@ -15,6 +15,7 @@ pub(super) fn wordings(canvas: &Canvas<'_>, cell: &CellView) -> Option<[String; 
     match stage.record_label? {
         _ if cell.removed || canvas.is_drawn => None,
         RecordLabel::Epoch => Some([stage.count("epoch", cell.epoch), format!("e{}", cell.epoch)]),
+        RecordLabel::LogEnds => None,
         RecordLabel::Sequence => {
             let stamp = cell.record?.stamp;
             let number = stamp.sequence.0;

@@ -17,6 +17,8 @@ pub(crate) const QUESTION: &str =
 pub(crate) const CLOCK: &str = "M0-11A11 11 0 0 1 0 11 11 11 0 0 1 0-11ZM-1.5-7V1.5H6V-1.5H1.5V-7Z";
 /// A triangle that points at an offset which a decision compares.
 pub(crate) const POSITION: &str = "M0-8 10 8H-10Z";
+/// A mouse pointer.
+pub(crate) const POINTER: &str = "M-5-10 9 2 2.5 2.8 6 9.5 3 11-0.5 4.2-5 8.5Z";
 pub(crate) const CROSS: &str = "M-8-5-5-8 0-3 5-8 8-5 3 0 8 5 5 8 0 3-5 8-8 5-3 0Z";
 pub(crate) const PAUSE: &str = "M-7-8H-2V8H-7ZM2-8H7V8H2Z";
 /// The symbol of a power button.

@@ -1,7 +1,7 @@
 //! A stage with the marks that a lesson's card adds to its scene.
 
 use crate::Stage;
-use crate::guess::Guess;
+use crate::guess::{Guess, MarkStyle};
 use kraftscope_tutorials::RecordLabel;
 use std::ops::Deref;
 
@@ -13,12 +13,13 @@ pub struct AnnotatedStage<'a> {
     pub(crate) record_label: Option<RecordLabel>,
     /// The options of the card's question that are marked.
     pub(crate) guesses: &'a [Guess],
+    pub(crate) mark_style: MarkStyle,
 }
 
 impl<'a> AnnotatedStage<'a> {
     /// This stage without marks.
     pub fn of(plain: &Stage<'a>) -> AnnotatedStage<'a> {
-        AnnotatedStage { plain: *plain, record_label: None, guesses: &[] }
+        AnnotatedStage { plain: *plain, record_label: None, guesses: &[], mark_style: MarkStyle::Options }
     }
 
     /// Shows this number on each record.
@@ -29,6 +30,11 @@ impl<'a> AnnotatedStage<'a> {
     /// Marks these options of a question.
     pub fn with_guesses(self, guesses: &'a [Guess]) -> AnnotatedStage<'a> {
         AnnotatedStage { guesses, ..self }
+    }
+
+    /// Draws those marks in this style.
+    pub fn with_mark_style(self, mark_style: MarkStyle) -> AnnotatedStage<'a> {
+        AnnotatedStage { mark_style, ..self }
     }
 }
 

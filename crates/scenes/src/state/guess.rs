@@ -34,6 +34,19 @@ pub enum GuessStatus {
     Wrong,
 }
 
+/// What the marks of a card are for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MarkStyle {
+    /// A choice, in which each option has a letter.
+    #[default]
+    Options,
+    /// The one thing that the student is asked to click.
+    Action,
+    /// The numbered points of a summary.
+    Pins,
+}
+
 /// The letter that links an option in a list to its mark. A digit would look like a broker or an offset.
 pub fn letter(option: usize) -> String {
     ('A'..='Z').nth(option).map(String::from).unwrap_or_default()

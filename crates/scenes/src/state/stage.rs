@@ -10,7 +10,18 @@ use kraftscope_core::time::Time;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
-use kraftscope_words::{capital, t};
+use kraftscope_words::{capital, has, t};
+
+/// What the first screen hides. No lesson lists these in this order.
+pub(crate) const PLAIN: [Sign; 7] = [
+    Sign::Segments,
+    Sign::Transactions,
+    Sign::Readers,
+    Sign::Elr,
+    Sign::Epochs,
+    Sign::Acks,
+    Sign::MetadataLog,
+];
 
 /// Which scene is drawn, and for whom.
 #[derive(Clone, Copy, Debug)]
@@ -99,6 +110,11 @@ impl<'a> Stage<'a> {
 
     /// The caption of a beat. Unlike [`caption::of`], it does not mention what this stage hides.
     pub fn caption(&self, beat: &Beat) -> Caption {
+        if self.is_plain()
+            && let Some(caption) = caption::plain(&self.words, beat)
+        {
+            return caption;
+        }
         let pulses = beat.pulses.iter().copied().filter(|pulse| self.shows_pulse(pulse)).collect();
         caption::of(&self.words, &Beat { pulses, ..caption::without_hidden(beat, self.hidden) })
     }
@@ -119,6 +135,17 @@ impl<'a> Stage<'a> {
         self.subject.is_raft_group(self.words.mode)
     }
 
+    /// Whether this is the first screen, which has plain words instead of Kafka's terms.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.hidden == PLAIN
+    }
+
+    /// Whether acknowledgements have been explained. The first lesson has neither them nor a controller.
+    pub(crate) fn names_acknowledgements(&self) -> bool {
+        let hides = |sign| self.hidden.contains(&sign);
+        !(hides(Sign::Acks) && (self.subject == Subject::Logs || hides(Sign::Controller)))
+    }
+
     /// The text under `scene.KEY`.
     pub(crate) fn text(&self, key: &str) -> String {
         self.fill(key, &[])
@@ -131,7 +158,9 @@ impl<'a> Stage<'a> {
 
     /// The same with these values.
     pub(crate) fn fill(&self, key: &str, args: &[(&str, String)]) -> String {
-        t(self.words.lang, &["scene.", key].concat(), args)
+        let plain = self.is_plain().then(|| format!("welcome.scene.{key}"));
+        let plain = plain.filter(|key| has(self.words.lang, key));
+        t(self.words.lang, &plain.unwrap_or_else(|| ["scene.", key].concat()), args)
     }
 }
 

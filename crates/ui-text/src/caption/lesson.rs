@@ -3,9 +3,9 @@
 //! An explanation with an untaught word is left out. A sentence with one is replaced by `beat.NAME.plain`, and
 //! [`review_captions`] reports the sentences that have no such form.
 
-use super::{Caption, Draft, MAX_CAPTION_WORDS, Phrase, of};
+use super::{Caption, Draft, MAX_CAPTION_WORDS, Phrase, from_key, of};
 use crate::words::Words;
-use crate::{Lang, actions};
+use crate::{Lang, actions, has};
 use kraftscope_core::beats::{Beat, Fact, Kind, Part};
 use kraftscope_core::note::Note;
 use kraftscope_tutorials::{CardRun, Chapter, Lesson, Sign, Syllabus, Term};
@@ -59,6 +59,19 @@ pub fn on_card(run: &CardRun, beat: &Beat, syllabus: &Syllabus, lang: Lang) -> C
     let words = Words { lang, mode: run.history.genesis().mode, topics: &run.history.names() };
     let beat = without_hidden(beat, &run.hidden);
     in_lesson(&words, &beat, of(&words, &beat), syllabus, true)
+}
+
+/// The caption in the first screen's words, `welcome.beat.NAME`, if it has one for this beat.
+#[doc(hidden)]
+pub fn plain(words: &Words<'_>, beat: &Beat) -> Option<Caption> {
+    let beat = &super::partition::narrowed(beat);
+    let mut draft = Draft { words, beat, lab: None, args: Vec::new(), named: Vec::new() };
+    let own = draft.key()?;
+    // Most beats of one kind share a text.
+    let names = [own.as_str(), own.split('.').next()?];
+    let key =
+        names.map(|name| format!("welcome.beat.{name}")).into_iter().find(|key| has(words.lang, key))?;
+    Some(from_key(words, &key, &draft.args, &draft.named))
 }
 
 /// A caption from a `beats` block. A phrase between asterisks is emphasised.

@@ -24,7 +24,7 @@ mod tiers;
 
 pub use action_group::ActionGroup;
 pub use election::Ballot;
-pub use lesson::{authored, in_lesson, on_card, review_captions, without_hidden};
+pub use lesson::{authored, in_lesson, on_card, plain, review_captions, without_hidden};
 pub use metadata::principal_request;
 pub use pending::pending;
 pub use sites::site_label;

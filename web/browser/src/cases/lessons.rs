@@ -67,7 +67,7 @@ pub(super) fn take_and_check(page: &mut Page, check: impl Fn(&Page) -> Result<()
         ensure!(*hidden == json!([]), "the scene lacks something: {hidden}");
         check(page)?;
         match seen[2]["button"].as_str().with_context(|| format!("no button leads on: {before}"))? {
-            "lesson-skip" => skip(page)?,
+            "lesson-skip" | "story-skip" => skip(page)?,
             "lesson-after" | "lesson-leave" => {
                 ensure!(page.sees("lesson-play-on")?, "the last card does not offer its cluster");
                 let done = page.js_text("document.querySelector('[data-testid=lesson]').dataset.done")?;
@@ -86,7 +86,7 @@ pub(super) const NEXT: &str = "(() => {
     const find = (id, rest = '') => document.querySelector(`[data-testid=${id}]${rest}`);
     const visible = (id) => find(id)?.checkVisibility() && id;
     const button = find('predict', '[data-answered=false]') && 'answer-0'
-      || ['lesson-skip', 'lesson-run', 'hint'].find(visible)
+      || ['story-skip', 'story-return', 'lesson-skip', 'lesson-run', 'hint'].find(visible)
       || find('goal', '[data-reached=false]') && 'solve'
       || ['lesson-next', 'lesson-after', 'lesson-leave'].find(visible);
     return { button: button || null };
@@ -99,7 +99,8 @@ const HIDDEN: &str =
 
 /// Skips to the end of the script, unless it has already finished.
 fn skip(page: &Page) -> Result<()> {
-    page.run("document.querySelector('[data-testid=lesson-skip]')?.click()", &[]).map(drop)
+    page.run("document.querySelector('[data-testid=lesson-skip], [data-testid=story-skip]')?.click()", &[])
+        .map(drop)
 }
 
 /// The parts of a lesson's state that a click can change.

@@ -82,6 +82,7 @@ mod smoke;
 mod stages;
 mod steady;
 mod storage;
+mod stories;
 mod tasks;
 mod texts;
 mod verdict;
@@ -162,6 +163,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("oncall", oncall::CASES),
     ("labs", labs::CASES),
     ("lessons", lessons::CASES),
+    ("stories", stories::CASES),
     ("articles", articles::CASES),
     ("search", search::CASES),
     ("logs", logs::CASES),

@@ -31,6 +31,8 @@ pub enum ActMsg {
     CrashBeforeCommit(NodeId),
     /// Lose the response to the next write of this producer. A record is sent if none is due.
     LoseAcknowledgement(NodeId),
+    /// Do what the first screen suggests.
+    FollowSuggestion,
     /// Cause a split vote, and pause in the close-up of its election.
     SplitVote,
     /// Act on the open message, at a time when it is in flight.
@@ -90,6 +92,7 @@ impl Model {
             }
             ActMsg::StartElection(controller) => self.start_election(controller),
             ActMsg::LoseAcknowledgement(producer) => self.lose_acknowledgement(producer),
+            ActMsg::FollowSuggestion => self.follow_suggestion(),
             ActMsg::SplitVote => self.split_vote(),
             ActMsg::Intercept(action) => self.intercept(action),
             ActMsg::SkipUntil(condition) => self.skip_until(&condition),

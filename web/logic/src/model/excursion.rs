@@ -70,12 +70,14 @@ pub struct Origin {
     reopen: Option<Msg>,
     /// The id of the element that gets the focus on return.
     pub focus: Option<&'static str>,
+    /// The message that continues it on return.
+    pub then: Option<Msg>,
 }
 
 impl Origin {
     /// An origin whose view is gone, so that this message has to open it again.
     pub const fn closed(place: Option<Place>, reopen: Option<Msg>) -> Origin {
-        Origin { place, view: None, reopen, focus: None }
+        Origin { place, view: None, reopen, focus: None, then: None }
     }
 }
 
@@ -146,7 +148,7 @@ impl Model {
             has_tools: self.panels.has_tools,
             previous: self.previous.take(),
         };
-        Origin { place: self.place_of_activity(), view: Some(view), reopen: None, focus }
+        Origin { place: self.place_of_activity(), view: Some(view), reopen: None, focus, then: None }
     }
 
     /// Sets the excursion's bounds, and shows its start in this scene.
@@ -179,7 +181,9 @@ impl Model {
         self.playback.restore(&view.playback);
         self.panels.has_tools = view.has_tools;
         self.previous = view.previous;
-        origin.focus.map(Effect::Focus).into_iter().chain([Effect::Save]).collect()
+        let mut effects = origin.then.map(|msg| self.update(msg)).unwrap_or_default();
+        effects.extend(origin.focus.map(Effect::Focus).into_iter().chain([Effect::Save]));
+        effects
     }
 
     /// Handles the ways back to the origin, and lets the remote step through the excursion instead of the

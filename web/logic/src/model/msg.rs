@@ -7,6 +7,7 @@ use super::{
 };
 use crate::address::{Address, Continuation, Place};
 use crate::run::select::{Selection, WindowPoint};
+use kraftscope_core::id::NodeId;
 use kraftscope_scenes::controls::Setting;
 use std::rc::Rc;
 
@@ -147,6 +148,8 @@ pub enum Overlay {
     Hands,
     /// The conditions to wait for.
     Until,
+    /// The value of a record that this producer is to send.
+    OwnRecord(NodeId),
     /// Saving all work to a file, and loading it.
     Backup,
     /// The import of a real cluster.

@@ -220,6 +220,7 @@ impl Model {
             Overlay::WhatIfs => Some(Effect::Focus("overlay-close")),
             Overlay::Search => Some(Effect::Focus("palette-input")),
             Overlay::Until => Some(Effect::Focus("until-input")),
+            Overlay::OwnRecord(_) => Some(Effect::Focus("own-record-input")),
             Overlay::Menu(target, at) => {
                 self.open_menu(target, at);
                 return Vec::new();

@@ -1,9 +1,16 @@
-//! Continues the first screen where its keyframes are (`static/welcome.js`), so that nothing jumps when the simulator
-//! starts.
+//! The first screen's story of three presses. It continues where its keyframes are (`static/welcome.js`), so that
+//! nothing jumps when the simulator starts.
 
 use super::{ActMsg, Model};
+use crate::i18n::caption::Caption;
 use crate::run::reel::Timing;
-use kraftscope_scenes::welcome::Suggestion;
+use kraftscope_core::beats::Kind;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::view::Health;
+use kraftscope_scenes::welcome::{self, Suggestion};
+
+/// Each part of the story ends within this many beats.
+const MAX_PART_BEATS: usize = 16;
 
 /// How far the keyframes have played.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -19,6 +26,57 @@ pub struct Playback {
 }
 
 impl Model {
+    /// What the red button does.
+    pub fn suggestion(&self) -> Option<Suggestion> {
+        Suggestion::after(self.session.history(), &self.session.view())
+    }
+
+    /// Does that. An earlier press gets its result first, because each part of the story needs the one before.
+    pub(super) fn follow_suggestion(&mut self) {
+        if !self.session.shown_interventions().is_empty() {
+            self.finish_beat();
+            for _ in 0..MAX_PART_BEATS {
+                if self.result_of_press().is_none() {
+                    self.start_beat(|| true);
+                    self.finish_beat();
+                }
+            }
+            self.restart_controller();
+        }
+        if let Some(suggestion) = self.suggestion() {
+            self.show_scene(suggestion.subject());
+            self.act(&[suggestion.action()]);
+            self.playback.play();
+        }
+    }
+
+    fn result_of_press(&self) -> Option<Caption> {
+        self.words(|words| welcome::ending(self.session.history(), &self.session.view(), words))
+    }
+
+    /// The result of the latest press, once the beats that lead to it have had their captions.
+    pub(super) fn welcome_ending(&self) -> Option<Caption> {
+        let is_step =
+            |kind: Kind| kind.is_traffic() || matches!(kind, Kind::Leader | Kind::Isr | Kind::Activate);
+        if !self.welcome || self.reel.shot().is_some_and(|shot| is_step(shot.beat.kind)) {
+            return None;
+        }
+        self.result_of_press()
+    }
+
+    /// Starts the old controller after the last ending, so that the visitor inherits a healthy cluster.
+    pub(super) fn restart_controller(&mut self) {
+        let down =
+            self.session.view().controllers.iter().find(|it| it.health == Health::Down).map(|it| it.id);
+        if let Some(controller) = down
+            && self.session.event() == self.session.end()
+            && self.result_of_press().is_some()
+            && self.session.act(self.position().time, &[Action::Start(controller)]).is_ok()
+        {
+            self.session.join_last_actions();
+        }
+    }
+
     /// Replays the first screen up to this point. Does nothing if a link has opened something else.
     pub fn continue_welcome(&mut self, playback: Playback) {
         if !self.is_untouched_welcome() {
@@ -51,7 +109,7 @@ mod tests {
     use super::*;
     use crate::i18n::Lang;
     use crate::model::Theme;
-    use kraftscope_core::beats::Kind;
+    use kraftscope_scenes::Stage;
     use kraftscope_scenes::keyframes::Footage;
     use kraftscope_scenes::welcome::Recording;
 
@@ -79,6 +137,81 @@ mod tests {
             }
             assert_eq!(failover.last().map(|footage| footage.beat.kind), Some(Kind::Leader));
         }
+    }
+
+    /// Presses the red button, and returns the texts of the captions and the pictures up to the ending, which is last.
+    fn press(model: &mut Model) -> Vec<String> {
+        model.update(ActMsg::FollowSuggestion.into());
+        let mut texts = Vec::new();
+        for _ in 0..MAX_PART_BEATS {
+            model.finish_beat();
+            texts.extend(picture_texts(model));
+            let caption = model.shown_caption().unwrap();
+            texts.extend([caption.why.clone(), caption.sentence()]);
+            if model.welcome_ending().is_some() {
+                return texts;
+            }
+            model.start_beat(|| true);
+        }
+        panic!("no ending: {texts:#?}");
+    }
+
+    fn picture_texts(model: &Model) -> Vec<String> {
+        let shot = model.reel.shot().unwrap();
+        let mut texts = Vec::new();
+        for size in [(1366.0, 514.0), (390.0, 367.0)] {
+            model.words(|words| {
+                let stage = Stage { hidden: &welcome::HIDDEN, ..Stage::new(*words, model.subject(), size) };
+                for progress in [0.1, 0.3, 0.5, 0.7, 1.0] {
+                    let picture = match &shot.ends {
+                        Some(ends) => stage.animate(&shot.beat, &ends.0, &ends.1).frame(progress),
+                        None => stage.lapse(&shot.beat, &model.session.snapshot(model.subject()), progress),
+                    };
+                    texts.extend(
+                        picture.items.iter().flat_map(|it| it.texts()).map(|(text, _)| text.to_owned()),
+                    );
+                }
+            });
+        }
+        texts
+    }
+
+    #[test]
+    fn three_presses_end_with_the_results_of_the_run_in_plain_words() {
+        let plain =
+            ["broker", "leader", "follower", "controller", "producer", "consumer", "in sync", "replica"];
+        let terms = kraftscope_tutorials::glossary(Lang::English).unwrap();
+        let mut jargon = std::collections::BTreeSet::new();
+        for beats in 1..=6 {
+            let mut model = continued(beats, None, 0.0);
+            let texts = [(); 3].map(|()| press(&mut model));
+            let [survived, returned, elected] = texts.each_ref().map(|texts| texts.last().unwrap());
+            let view = model.session.view();
+            let count = view.producers[0].acknowledged - 1;
+            assert_eq!(*survived, format!("The leader died, and all {count} orders survived."));
+            assert!(
+                returned.contains("3 copies") && elected.contains("never stopped"),
+                "{returned} {elected}"
+            );
+            assert!(view.controllers.iter().all(|it| it.health == Health::Up));
+            for text in texts.concat() {
+                let mut found = kraftscope_tutorials::places(&text, &terms).into_iter();
+                let is_plain = found.all(|(_, _, term)| plain.contains(&terms[term].name.as_str()));
+                jargon.extend(
+                    (!is_plain || text.contains(['{', '_']) || text.contains("orders-0")).then_some(text),
+                );
+            }
+        }
+        assert!(jargon.is_empty(), "{jargon:#?}");
+    }
+
+    #[test]
+    fn three_presses_in_a_hurry_tell_the_same_story() {
+        let mut model = continued(1, None, 0.0);
+        for _ in 0..2 {
+            model.update(ActMsg::FollowSuggestion.into());
+        }
+        assert!(press(&mut model).last().unwrap().contains("never stopped"));
     }
 
     #[test]

@@ -46,7 +46,9 @@ impl LessonState {
             let resume = button("lesson-continue", "lesson.continue", TimeMsg::Play);
             Buttons { others: vec![skip()], ..only(resume, true) }
         } else if !self.progress().ran && !self.now().script.is_empty() {
-            only(button("lesson-run", "lesson.run", LessonMsg::Run), true)
+            let is_choosing = self.open_act().is_some_and(|act| act.targets.len() > 1);
+            let label = if is_choosing { "lesson.solve" } else { "lesson.run" };
+            only(button("lesson-run", label, LessonMsg::Run), !is_choosing)
         } else if !self.is_done() {
             self.goal_buttons(is_homework)
         } else if !self.has_next()

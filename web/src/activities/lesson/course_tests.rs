@@ -1,7 +1,7 @@
 //! The core course, from its first card to the three designs.
 
 use super::LessonMsg;
-use super::pacing_tests::{main_label, open, press, state, watch_all};
+use super::pacing_tests::{answer_first, main_label, open, press, state, watch_all};
 use crate::address::Page;
 use crate::i18n::Lang;
 use crate::model::WidthClass;
@@ -15,7 +15,7 @@ fn the_main_button_leads_through_the_core_course_to_the_three_designs() {
     while state(&model).chapter.name != "10-zookeeper" {
         lessons.extend(state(&model).chapter.number());
         match main_label(&model) {
-            _ if state(&model).open_question().is_some() => model.send(LessonMsg::Answer(0)),
+            _ if state(&model).open_question().is_some() => answer_first(&mut model),
             "lesson.skip-task" => model.send(LessonMsg::Solve),
             _ => press(&mut model),
         }

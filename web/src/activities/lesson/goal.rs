@@ -6,6 +6,7 @@ use crate::model::coursework::homework::Work;
 use crate::run::player::Pace;
 use crate::run::session::Session;
 use kraftscope_core::time::Span;
+use kraftscope_core::view::{Health, ReplicaRole};
 use kraftscope_tutorials::task::Answer;
 use kraftscope_tutorials::{Beginning, Goal, Part, actions_since};
 
@@ -46,13 +47,22 @@ pub(super) fn check_goal(model: &mut Model) {
         },
     };
     let is_on_course = goal.is_begun_by(&actions);
-    state.parts = parts(Some(goal), &model.session);
+    let parts = parts(Some(goal), &model.session);
+    let is_met = !matches!(attempt, Attempt::Failed { .. }) && parts.iter().all(|part| part.is_met());
+    if is_met && !progress.shown && has_unaware_leader(&model.session) {
+        let now = model.session.now();
+        if now < *state.met_since.get_or_insert(now) + PAYOFF {
+            return;
+        }
+    }
+    state.met_since = None;
+    state.parts = parts;
     state.progress_mut().attempt = attempt;
     if matches!(attempt, Attempt::Failed { .. }) {
         if attempt != before {
             stop_after_beat(model);
         }
-    } else if state.parts.iter().all(|part| part.is_met()) {
+    } else if is_met {
         let progress = state.progress_mut();
         progress.reached = true;
         progress.solved = true;
@@ -67,6 +77,14 @@ pub(super) fn check_goal(model: &mut Model) {
         report_goal(model);
     }
     super::result::look_ahead(model, is_on_course);
+}
+
+/// Whether the controller has chosen a leader that the picture still shows as a follower.
+fn has_unaware_leader(session: &Session) -> bool {
+    session.view().partitions.iter().any(|row| {
+        let leader = row.copies.iter().find(|copy| Some(copy.broker) == row.leader);
+        leader.is_some_and(|copy| copy.health == Health::Up && copy.role != ReplicaRole::Leader)
+    })
 }
 
 /// Pauses, but lets the beat on the screen play to its end.

@@ -5,7 +5,8 @@ use crate::input::menu::Item;
 use crate::input::menu::task::SPECIALISED;
 use crate::model::Model;
 use crate::run::select::Selection;
-use kraftscope_tutorials::{Clickable, Goal, action_kind};
+use kraftscope_core::id::NodeKind;
+use kraftscope_tutorials::{Clickable, Goal, Sign, action_kind};
 
 /// Variants of a taught action that would only lengthen a menu. They are offered if the goal has no other way.
 const VARIANTS: [&str; 7] =
@@ -23,6 +24,11 @@ pub fn in_lesson(mut items: Vec<Item>, target: Selection, model: &Model) -> Vec<
     };
     let Some(state) = state else { return items };
     let goal = state.now().goal.as_ref();
+    if matches!(target, Selection::Node(node) if node.kind() == NodeKind::Controller)
+        && state.hidden.contains(&Sign::Controller)
+    {
+        return Vec::new();
+    }
     items.retain(|item| {
         // Losing a message and running out of time need no introduction.
         let is_timeout = item.name == "fire" || item.name.starts_with("time-out");

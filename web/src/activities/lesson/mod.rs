@@ -21,6 +21,7 @@ mod result;
 pub(crate) mod resume;
 mod state;
 pub mod stops;
+pub(crate) mod stories;
 mod storyboard;
 #[cfg(test)]
 mod storyboard_tests;
@@ -34,6 +35,7 @@ mod wrong_move_tests;
 pub use buttons::{Button, Buttons};
 pub use state::{Attempt, LessonState, PartProgress, Progress};
 
+use crate::activities::answer_story::{self, OpenStory};
 use crate::address::card::find_chapter;
 use crate::i18n::Lang;
 use crate::model::activity::{Intent, MAIN_BUTTON, StoredRun};
@@ -59,6 +61,8 @@ pub enum LessonMsg {
     OpenAt(String, usize),
     /// Choose this answer to the card's question.
     Answer(usize),
+    /// Click this target of the card's act.
+    Click(usize),
     /// Play the card's script.
     Run,
     /// Skip to the end of the script, or to the result of a task that needs no further action.
@@ -94,6 +98,7 @@ pub fn titles(lang: Lang) -> impl Iterator<Item = (&'static str, &'static str)> 
 impl ActivityMsg for LessonMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
         let mut focus = None;
+        let mut story = None;
         model.overlay.take_if(|overlay| matches!(overlay, Overlay::Popup(..)));
         if matches!(self, LessonMsg::Open(_)) {
             model.job = None;
@@ -126,12 +131,18 @@ impl ActivityMsg for LessonMsg {
                 }
             }
             LessonMsg::Answer(number) => {
-                answer(model, number);
+                story = answer(model, number);
                 // The answer's button disappears while the beats play.
                 focus = Some(Effect::Focus(MAIN_BUTTON));
             }
+            LessonMsg::Click(number) => focus = click(model, number),
             LessonMsg::Run => run_script(model),
-            LessonMsg::Skip => model.skip(),
+            LessonMsg::Skip => {
+                if model.activity.get::<LessonState>().is_some_and(|state| state.open_act().is_some()) {
+                    run_script(model);
+                }
+                model.skip();
+            }
             LessonMsg::Next => turn_page(model, path::distance(model, 1)),
             LessonMsg::Previous => turn_page(model, path::distance(model, -1)),
             LessonMsg::Again => turn_page(model, 0),
@@ -154,7 +165,9 @@ impl ActivityMsg for LessonMsg {
             }
         }
         let record = progress_record(model).or(finished);
-        record.map(Effect::Progress).into_iter().chain(focus).chain([Effect::Save]).collect()
+        let opened = story.map(|story| answer_story::open(model, story, Some(LessonMsg::Run.into())));
+        let effects = record.map(Effect::Progress).into_iter().chain(focus).chain(opened.unwrap_or_default());
+        effects.chain([Effect::Save]).collect()
     }
 
     fn intent(&self) -> Intent<'_> {
@@ -290,6 +303,7 @@ fn begin_card(model: &mut Model) {
     let is_waived = is_waived && model.presentation.is_on;
     *state.progress_mut() = Progress { answer, is_waived, solved, ..Progress::default() };
     state.payoff_until = None;
+    state.met_since = None;
     state.script_end = None;
     state.pending_result = None;
     state.start = Position::of(model.session.history());
@@ -316,8 +330,9 @@ fn stage_card(model: &mut Model) {
     let start = state.start.time;
     model.viewpoint = state.lesson.viewpoint(state.step);
     // A class sees both, the sequence first.
-    let prefers_chart = state.lesson.chart(state.step).is_some() && !model.presentation.is_on;
-    model.sequence_view.is_open = state.lesson.shows_sequence(state.step) && !prefers_chart;
+    let prefers_picture = state.lesson.chart(state.step).is_some() || state.now().sums_up();
+    model.sequence_view.is_open =
+        state.lesson.shows_sequence(state.step) && (model.presentation.is_on || !prefers_picture);
     model.set_lesson_question(card_query(model));
     model.beside = variant.and_then(|variant| Beside::of(&model.session, variant, start, subject));
     if sends && let Some(beside) = &mut model.beside {
@@ -338,14 +353,30 @@ fn card_query(model: &Model) -> Option<Query> {
     state.lesson.why(state.step, &model.session.names())
 }
 
-fn answer(model: &mut Model, number: usize) {
-    let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    if state.open_question().is_some_and(|predict| number < predict.answers.len()) {
-        state.progress_mut().answer = Some(number);
-        let card = state.card_label();
-        model.report_work(Work { chose: vec![(card, number)], ..Work::default() });
+/// Records an answer. Returns its story, if that plays before the card's script.
+fn answer(model: &mut Model, number: usize) -> Option<OpenStory> {
+    let state = model.activity.get_mut::<LessonState>()?;
+    state.open_question()?.answers.get(number)?;
+    state.progress_mut().answer = Some(number);
+    let card = state.card_label();
+    let awaits_act = state.open_act().is_some();
+    model.report_work(Work { chose: vec![(card, number)], ..Work::default() });
+    let story = stories::of_answer(model);
+    if story.is_none() && !awaits_act {
         run_script(model);
     }
+    story
+}
+
+/// The right target of an act starts the card's script.
+fn click(model: &mut Model, number: usize) -> Option<Effect> {
+    let state = model.activity.get_mut::<LessonState>()?;
+    let is_right = state.open_act()?.targets.get(number)?.is_right;
+    state.progress_mut().clicked = Some(number);
+    (is_right && !state.now().script.is_empty()).then(|| {
+        run_script(model);
+        Effect::Focus(MAIN_BUTTON)
+    })
 }
 
 fn run_script(model: &mut Model) {

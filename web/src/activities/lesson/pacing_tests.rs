@@ -35,6 +35,12 @@ pub(super) fn press(model: &mut Model) {
     model.send(buttons.main.msg.expect("the button is enabled"));
 }
 
+/// Chooses the first option, and goes on to the card's script, past a story or an act.
+pub(super) fn answer_first(model: &mut Model) {
+    model.send(LessonMsg::Answer(0));
+    model.send(LessonMsg::Run);
+}
+
 /// What the student saw of one beat.
 #[derive(Debug)]
 pub(super) struct Viewing {
@@ -118,7 +124,7 @@ fn every_lesson_waits_for_its_reader_and_explains_each_step_once() {
             let mut seen = Vec::new();
             while state(&model).has_next() {
                 match main_label(&model) {
-                    _ if state(&model).open_question().is_some() => model.send(LessonMsg::Answer(0)),
+                    _ if state(&model).open_question().is_some() => answer_first(&mut model),
                     "lesson.skip-task" => model.send(LessonMsg::Solve),
                     // The button would pass optional cards.
                     "lesson.next" => model.send(LessonMsg::Card(state(&model).step + 1)),
@@ -235,16 +241,29 @@ fn a_task_never_pauses_without_a_prompt() {
 }
 
 #[test]
-fn a_summary_that_is_opened_early_shows_the_result_of_the_task() {
+fn a_task_is_done_only_when_its_new_leader_knows() {
     let mut model = open(Lang::English, "14-claims-checked", 6);
     model.send(ActMsg::Line("start controller-1".into()));
     model.send(ActMsg::Line("start controller-2".into()));
     while model.plays_beats() && !state(&model).progress().reached {
         model.pass(FRAME, || true);
     }
-    assert!(!model.session.holds("leads broker-2 orders-0"));
-    press(&mut model);
-    assert!(model.session.holds("leads broker-2 orders-0"));
+    assert!(state(&model).progress().reached && model.session.holds("leads broker-2 orders-0"));
+}
+
+#[test]
+fn a_right_first_move_is_never_answered_with_try_again() {
+    for chapter in test_support::sample_unless_ci(CHAPTERS, 6).into_iter().chain(&CHAPTERS[..3]) {
+        let lesson = chapter.lesson(Lang::English).expect("a lesson");
+        let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
+        let goal = lesson.steps[card].goal.as_ref().expect("a task");
+        for line in goal.actions() {
+            let mut model = open(Lang::English, chapter.name, card);
+            model.send(LessonMsg::Retry);
+            attempt(&mut model, line);
+            assert_eq!(state(&model).setback(false), None, "{}: {line}", chapter.name);
+        }
+    }
 }
 
 #[test]

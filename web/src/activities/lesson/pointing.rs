@@ -1,14 +1,52 @@
-//! Predictions by pointing: which options are marked in the picture, and what a click on one does.
+//! What a card marks in the picture, and what a click on a mark does: options, the targets of an act, or pins.
 
 use super::stops::{self, Stop};
 use super::{LessonMsg, LessonState};
 use crate::model::{Model, Msg, PresentMsg};
-use kraftscope_scenes::guess::{Guess, GuessStatus};
+use kraftscope_scenes::guess::{Guess, GuessStatus, MarkStyle};
+use kraftscope_tutorials::{CardAct, Target};
+
+/// The act whose targets are marked. A speaker only presses on.
+fn shown_act(model: &Model) -> Option<CardAct> {
+    if model.presentation.is_on { None } else { model.activity.get::<LessonState>()?.open_act() }
+}
+
+/// How the marks look.
+pub fn style(model: &Model) -> MarkStyle {
+    match model.activity.get::<LessonState>() {
+        Some(state) if state.now().has_pins() => MarkStyle::Pins,
+        _ if shown_act(model).is_some_and(|act| act.targets.len() == 1) => MarkStyle::Action,
+        _ => MarkStyle::Options,
+    }
+}
+
+/// The marks of the open card.
+pub fn guesses(model: &Model) -> Vec<Guess> {
+    let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
+    let names = model.session.names();
+    if let Some(act) = shown_act(model) {
+        let clicked = state.progress().clicked;
+        let is_settled = clicked.is_some_and(|number| act.targets[number].is_right);
+        let guess = |(option, target): (usize, &Target)| {
+            let status = match (clicked == Some(option), is_settled) {
+                (true, true) => GuessStatus::Right,
+                (true, false) => GuessStatus::Wrong,
+                (false, true) => return None,
+                (false, false) => GuessStatus::Open,
+            };
+            Some(Guess { option, spots: target.spots(&names), status })
+        };
+        return act.targets.iter().enumerate().filter_map(guess).collect();
+    }
+    let pins = state.now().pins(&names).into_iter().enumerate();
+    pins.map(|(option, spots)| Guess { option, spots, status: GuessStatus::Right })
+        .chain(options(model, state))
+        .collect()
+}
 
 /// Every option while the question is open, then the chosen one, and with the verdict also the correct one.
 /// The picture knows an option by its position in the list, which gives it its letter.
-pub fn guesses(model: &Model) -> Vec<Guess> {
-    let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
+fn options(model: &Model, state: &LessonState) -> Vec<Guess> {
     let Some(predict) = &state.now().predict else { return Vec::new() };
     let is_open = state.open_question().is_some();
     let chosen = if is_open && model.presentation.is_on {
@@ -38,6 +76,9 @@ pub fn guesses(model: &Model) -> Vec<Guess> {
 
 /// The message for a click on each mark, by its position. It is the same as for the option in the list.
 pub fn choices(model: &Model) -> Vec<Msg> {
+    if let Some(act) = shown_act(model) {
+        return (0..act.targets.len()).map(|number| LessonMsg::Click(number).into()).collect();
+    }
     let order =
         model.activity.get::<LessonState>().map(|state| state.now().option_order()).unwrap_or_default();
     let choose = |(number, option)| {
@@ -80,7 +121,9 @@ mod tests {
         let picture = model.words(|words| {
             let stage = Stage { hidden: &model.hidden(), ..Stage::new(*words, model.subject(), size) };
             let snapshot = model.session.snapshot(model.subject());
-            AnnotatedStage::of(&stage).with_guesses(&guesses(model)).still(&snapshot, model.session.now())
+            let marks = guesses(model);
+            let stage = AnnotatedStage::of(&stage).with_guesses(&marks).with_mark_style(style(model));
+            stage.still(&snapshot, model.session.now())
         });
         let badges = picture.guesses().map(|(_, [_, badge])| badge.middle());
         badges
@@ -126,6 +169,42 @@ mod tests {
         for chapter in TRACKS[..2].iter().flat_map(|track| track.chapters()) {
             assert!(!cards_with_spots(chapter).is_empty(), "{}", chapter.name);
         }
+    }
+
+    #[test]
+    fn each_core_lesson_has_an_act_before_its_task_and_every_act_and_pin_is_in_the_picture() {
+        for chapter in TRACKS[0].chapters() {
+            let steps = chapter.lesson(Lang::English).expect("a lesson").steps;
+            assert!(steps.iter().take_while(|step| step.goal.is_none()).any(|step| step.act().is_some()));
+            assert!(steps.last().is_some_and(|step| step.has_pins()), "{}", chapter.name);
+            for (card, step) in steps.iter().enumerate().filter(|(_, it)| it.act().is_some() || it.has_pins())
+            {
+                let mut model = open(Lang::English, chapter.name, card);
+                if let Some(right) = step.predict.iter().flat_map(|it| &it.answers).position(|it| it.right) {
+                    model.send(LessonMsg::Answer(right));
+                }
+                let count = guesses(&model).len();
+                for size in [(1020.0, 719.0), (956.0, 671.0), (390.0, 353.0)] {
+                    assert!(
+                        count > 0 && clickable(&model, size).len() == count,
+                        "{} {card} {size:?}",
+                        chapter.name
+                    );
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn only_the_right_cut_starts_the_script_and_no_cut_is_stored() {
+        let mut model = open(Lang::English, "03-leader-dies", 5);
+        model.send(LessonMsg::Answer(2));
+        let record = state(&model).record();
+        point_at(&mut model, 0);
+        assert_eq!(marks(&model), [(0, Wrong), (1, Open), (2, Open)]);
+        assert!(!state(&model).progress().ran);
+        point_at(&mut model, 1);
+        assert!(state(&model).progress().ran && state(&model).record() == record);
     }
 
     #[test]

@@ -31,6 +31,7 @@ pub(super) fn skip_to_result(model: &mut Model) {
     model.hold(|model| model.session.arrive());
     check_goal(model);
     model.hold(|model| model.session.seek_time(model.session.now() + PAYOFF));
+    check_goal(model);
 }
 
 #[cfg(test)]

@@ -12,7 +12,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{
-    Block, Chapter, Figure, Lesson, LessonError, Moment, Predict, Run, Scene, Sign, Step, Syllabus, Term,
+    Block, CardAct, Chapter, Figure, Lesson, LessonError, Moment, Predict, Run, Scene, Sign, Step, Syllabus,
+    Term,
 };
 use std::rc::Rc;
 
@@ -23,6 +24,8 @@ pub struct Progress {
     pub answer: Option<usize>,
     /// A presentation has passed the question without a vote. This is not stored.
     pub is_waived: bool,
+    /// The latest target of the card's act that was clicked. This is not stored.
+    pub clicked: Option<usize>,
     /// The script was started.
     pub ran: bool,
     /// The goal was reached.
@@ -116,6 +119,8 @@ pub struct LessonState {
     pub(super) shown_texts: Rc<ShownTexts>,
     /// The time until which the run plays on to show the result of the goal that was just reached.
     pub(super) payoff_until: Option<Time>,
+    /// Since when the goal's conditions have held while the picture does not show it yet.
+    pub(super) met_since: Option<Time>,
     /// The event at which playback ends: the last event of the key beat, or else of the script.
     pub(super) ends: StepId,
     /// The event at which waiting solves the task, once the student has acted.
@@ -161,6 +166,7 @@ impl LessonState {
             syllabus: Rc::default(),
             shown_texts: Rc::default(),
             payoff_until: None,
+            met_since: None,
             ends: StepId(0),
             pending_result: None,
             start: Position::default(),
@@ -192,6 +198,11 @@ impl LessonState {
     pub fn open_question(&self) -> Option<&Predict> {
         let progress = self.progress();
         if progress.answer.is_none() && !progress.is_waived { self.now().predict.as_ref() } else { None }
+    }
+
+    /// What the student is invited to do in the picture, between the answer and the script.
+    pub fn open_act(&self) -> Option<CardAct> {
+        if self.open_question().is_some() || self.progress().ran { None } else { self.now().act() }
     }
 
     /// Whether nothing remains to be done on the card.

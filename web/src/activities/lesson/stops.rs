@@ -3,7 +3,8 @@
 //!
 //! The stops use the lesson's own progress, so the lesson stays on the same card when the presentation ends.
 
-use super::{LessonMsg, LessonState, storyboard};
+use super::{LessonMsg, LessonState, stories, storyboard};
+use crate::activities::answer_story;
 use crate::model::presentation::{Cue, Lecture};
 use crate::model::{ActivityMsg, Effect, Model, PresentMsg, TimeMsg};
 use kraftscope_core::beats::{self, Beat, Position};
@@ -162,7 +163,16 @@ fn next_stop(model: &mut Model, stop: Stop, pressed: &TimeMsg) -> Vec<Effect> {
     match stop {
         Stop::Opening if seeks && !plays => turn(model, true),
         Stop::Opening if plays => run_card(model, pressed),
-        Stop::Asked => [reveal(model), run_card(model, pressed)].concat(),
+        Stop::Asked => {
+            let revealed = reveal(model);
+            let shown = match stories::of_answer(model) {
+                Some(story) => {
+                    answer_story::open(model, story, Some(PresentMsg::Advance(TimeMsg::Forward).into()))
+                }
+                None => run_card(model, pressed),
+            };
+            [revealed, shown].concat()
+        }
         Stop::Answered if shows => pass_answer(model, true),
         Stop::Watched => model.update_time(TimeMsg::Forward),
         Stop::Seen if seeks => turn(model, true),

@@ -1,6 +1,6 @@
 //! Key beats and folded steps, as a student sees them.
 
-use super::pacing_tests::{open, state, watch_all};
+use super::pacing_tests::{answer_first, open, state, watch_all};
 use super::{LessonMsg, LessonState, storyboard};
 use crate::i18n::Lang;
 use crate::model::{Model, PageMsg, TimeMsg};
@@ -18,7 +18,7 @@ fn play_card(model: &mut Model) -> Option<String> {
     let card = state(model).now().clone();
     let mut presses = 0;
     if !card.script.is_empty() {
-        model.send(if card.predict.is_some() { LessonMsg::Answer(0) } else { LessonMsg::Run });
+        answer_first(model);
         presses = watch_all(model, &mut Vec::new()).len();
     }
     if card.goal.is_some() {

@@ -114,6 +114,11 @@ fn verdict(model: &mut Model, goal: &Goal) -> &'static str {
         wait(model, goal, DELAY, None);
         goal::check_goal(model);
     }
+    // The verdict waits until the picture shows the new leader.
+    while state(model).met_since.is_some() && model.session.roll() {
+        model.session.arrive();
+        goal::check_goal(model);
+    }
     match state(model) {
         state if state.progress().reached => "solved",
         state if state.mistake().is_some() && main_label(model) == "lesson.retry" => "mistake",

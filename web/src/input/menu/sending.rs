@@ -1,7 +1,7 @@
 //! The menu of a producer's button *Send*.
 
-use super::{Item, clients, item, task};
-use crate::model::Model;
+use super::{Item, clients, item, page, task};
+use crate::model::{Model, Overlay, PageMsg};
 use crate::run::select::Selection;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text};
@@ -37,6 +37,7 @@ pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
         items.push(
             item("send-several", vec![send(shown, Text::EMPTY, SEVERAL_RECORDS)]).with("n", SEVERAL_RECORDS),
         );
+        items.push(page("send-own", PageMsg::Open(Overlay::OwnRecord(node))));
     }
     let keys = KEYS.into_iter().filter_map(Text::new);
     items.extend(keys.clone().map(|key| item("send-with-key", vec![send(None, key, 1)]).with("key", key)));
@@ -50,4 +51,36 @@ pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
     });
     items.extend(clients::more_partitions(model));
     task::offered(items, Selection::Node(node), model)
+}
+
+/// The action that sends a typed value to the scene's first topic. `None` if a run's text could not hold that value.
+pub fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option<Action> {
+    let value = Text::new(&Vec::from_iter(typed.split_whitespace()).join("-"))?;
+    let topic = model.subject().partitions(&model.session.view()).next()?.partition.topic;
+    let partition = model.subject().partition().map(|it| it.partition);
+    let action = Action::Call(producer, Command::SendValue { topic, partition, key: Text::EMPTY, value });
+    (model.session.read(&model.session.line(&action)).ok()? == [action]).then_some(action)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::ActMsg;
+    use crate::run::session::Session;
+
+    #[test]
+    fn a_typed_record_survives_a_reload_or_is_refused() {
+        for (typed, is_sent) in
+            [("green tea", true), ("龙井", true), ("<b>&", true), (" ", false), ("# x", false)]
+        {
+            let mut model = Model::sample();
+            let action = own_record(NodeId::producer(1), typed, &model);
+            assert_eq!(action.is_some(), is_sent, "{typed}");
+            if let Some(action) = action {
+                model.send(ActMsg::Do(vec![action]));
+                let loaded = Session::load(&model.text()).expect("a run");
+                assert_eq!(loaded.interventions().last().map(|done| done.action), Some(action));
+            }
+        }
+    }
 }

@@ -24,7 +24,9 @@ pub(super) struct LessonTracker {
 impl LessonTracker {
     /// Records new answers in the open lesson. An audience's answers are not the user's.
     pub(super) fn follow(&mut self, model: &Model, store: &mut ProgressStore) {
-        let Some(state) = model.activity.get::<LessonState>().filter(|state| state.own.is_none()) else {
+        // A wrong answer's story suspends the lesson at once.
+        let lesson = model.stack().find_map(|activity| activity.get::<LessonState>());
+        let Some(state) = lesson.filter(|state| state.own.is_none()) else {
             self.open = None;
             return;
         };
@@ -91,12 +93,23 @@ pub(super) struct CardQuestion {
     /// The texts of the earlier cards about the same cluster, each with its figures.
     pub earlier: Vec<(Vec<Block>, Vec<Figure>)>,
     pub predict: Predict,
+    /// The order in which the lesson lists the options.
+    order: Vec<usize>,
     pub figures: Vec<Figure>,
     /// The script that shows the answer.
     pub script: Vec<String>,
 }
 
 impl CardQuestion {
+    /// The options in an order in which none has its place from the lesson, so that a place cannot be memorised.
+    pub(super) fn shuffled(&self, seed: u64) -> Vec<usize> {
+        let mut order = self.order.clone();
+        if let Some(turns) = seed.checked_rem(order.len() as u64 - 1) {
+            order.rotate_left(1 + turns as usize);
+        }
+        order
+    }
+
     /// Reads the question from the lesson's text, and puts its card's picture on the stage.
     pub(super) fn stage(id: CardId, text: &str, model: &mut Model) -> Result<CardQuestion, String> {
         let lang = model.lang;
@@ -130,6 +143,7 @@ impl CardQuestion {
             premise,
             earlier,
             predict,
+            order: step.option_order(),
             figures,
             script: step.played_lines().to_vec(),
         })

@@ -23,7 +23,9 @@ impl RoundView<'_> {
             .iter()
             .map(|run: &Run| run.filled(&card.figures).text().to_owned())
             .collect();
-        let options = answers.iter().map(|answer| (prose.runs(&answer.text), answer.right)).collect();
+        let round = &self.active_round.round;
+        let order = card.shuffled(round.seed.wrapping_add(round.position as u64)).into_iter();
+        let options = order.map(|it| (it, prose.runs(&answers[it].text), answers[it].right)).collect();
         let mut side = Vec::new();
         if !card.earlier.is_empty() {
             let texts =
@@ -75,7 +77,7 @@ impl RoundView<'_> {
                 parent("ul", "round-facts", facts.collect()),
                 self.options(
                     prompt,
-                    options.map(|(number, label)| (label.into(), number == question.key)).collect(),
+                    options.map(|(number, label)| (number, label.into(), number == question.key)).collect(),
                 ),
                 self.feedback(reasons),
                 self.actions(),
@@ -106,16 +108,16 @@ impl RoundView<'_> {
         }
     }
 
-    /// The question with its options, each with whether it is right.
-    fn options(&self, question: String, options: Vec<(Html, bool)>) -> Html {
+    /// The question with its options, each with its index and whether it is right.
+    fn options(&self, question: String, options: Vec<(usize, Html, bool)>) -> Html {
         let is_settled = self.chosen().is_some();
-        let option = |(number, (text, is_right)): (usize, (Html, bool))| {
+        let option = |(number, text, is_right): (usize, Html, bool)| {
             let is_chosen = self.chosen() == Some(number);
             let verdict = if is_chosen || (is_settled && is_right) { result_name(is_right) } else { "open" };
             let shown = Choice { number, text, why: None, is_chosen, verdict, is_settled };
             choice(self.lang, shown, self.link.on_click(DrillMsg::Answer(Reply::Option(number))))
         };
-        let list = choices(question.clone(), options.into_iter().enumerate().map(option));
+        let list = choices(question.clone(), options.into_iter().map(option));
         parent("div", "round-options", vec![text("h3", "", question), list])
     }
 

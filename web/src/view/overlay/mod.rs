@@ -3,6 +3,7 @@
 mod copy;
 mod help;
 mod menu;
+mod own_record;
 mod popup;
 mod share;
 mod until;
@@ -33,6 +34,7 @@ pub fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
         Overlay::Popup(which, at) => popup::popup(which, at, model, screens, &send),
         Overlay::Search => search::dialog(&screens.search, lang, &send),
         Overlay::Until => html! { <until::Until {lang} {send} /> },
+        Overlay::OwnRecord(producer) => html! { <own_record::OwnRecord {lang} {producer} {send} /> },
         Overlay::Import => import::view(&screens.import, lang, &send),
         Overlay::Backup => backup::view(&screens.backup, model, &send),
         Overlay::Code => audience::code_view(&screens.audience, lang, &send),

@@ -12,7 +12,7 @@ use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::controls::Setting;
-use kraftscope_scenes::guess::Guess;
+use kraftscope_scenes::guess::{Guess, MarkStyle};
 use kraftscope_scenes::{Hit, Reply, Snapshot};
 use kraftscope_tutorials::{RecordLabel, Sign};
 use std::borrow::Cow;
@@ -105,6 +105,9 @@ pub struct SceneProps {
     /// The options of a lesson's question that are marked.
     #[prop_or_default]
     pub guesses: Vec<Guess>,
+    /// How they look.
+    #[prop_or_default]
+    pub mark_style: MarkStyle,
     /// Receives the option whose mark was clicked, while the question is open.
     #[prop_or_default]
     pub on_guess: Option<Callback<usize>>,

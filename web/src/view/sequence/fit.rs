@@ -86,6 +86,7 @@ mod tests {
         let mut model = Model::sample();
         for chapter in TRACKS[0].chapters() {
             model.send(LessonMsg::OpenAt(chapter.name.into(), usize::MAX));
+            model.send(crate::model::SequenceMsg::Show(true));
             for lang in Lang::WRITTEN {
                 model.send(PageMsg::SetLang(lang));
                 assert!(model.shows_sequence(), "{}", chapter.name);

@@ -99,7 +99,11 @@ fn status(canvas: &Canvas<'_>, row: &Row<'_>) -> Phrase {
 }
 
 fn name(canvas: &Canvas<'_>, row: &Row<'_>, line: Rect) -> Shape {
-    let name = fit_partition(&canvas.stage.words.partition(row.view.partition), line.w, NAME);
+    let words = &canvas.stage.words;
+    let partition = row.view.partition;
+    let name =
+        if canvas.stage.is_plain() { words.tell("welcome.orders", &[]) } else { words.partition(partition) };
+    let name = fit_partition(&name, line.w, NAME);
     Shape::text(line.at(0.0, 0.5), name, NAME, Paint::Ink).bold()
 }
 

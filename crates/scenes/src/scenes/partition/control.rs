@@ -122,6 +122,11 @@ fn belief(scene: &Scene<'_, '_>, controller: NodeId) -> Option<Leadership> {
 fn active(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, node: NodeId) -> Card {
     let words = &canvas.stage.words;
     let mut card = process(scene, canvas, row, node);
+    if scene.stage.is_plain() {
+        card.title = canvas.stage.text("controller.title");
+        card.facts.push(Fact::new(words.tell("welcome.controller.role", &[]), Paint::Quiet));
+        return card;
+    }
     if node.kind() == NodeKind::Broker {
         card.title = canvas.stage.text("controller.title");
         card.facts.push(Fact::new(canvas.stage.count("on", words.node(node)), Paint::Ink));

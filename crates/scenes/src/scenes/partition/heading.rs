@@ -71,14 +71,13 @@ impl Heading<'_> {
             let last =
                 self.in_sync.last().filter(|lane| shows_election(scene) && lane.line_below().is_some());
             let bottom = last.map_or(self.bottom(), |lane| lane.shelf.bottom() + space::TIGHT);
-            let mut shapes = vec![marks::vertical(x, area.y - space::LOOSE, bottom, Paint::Ink)];
-            shapes.extend(pill(
-                self.row,
-                canvas,
-                &text,
-                x,
-                top.cut_bottom(fonts.label_height(1) + space::HAIR),
-            ));
+            let is_named = !scene.stage.is_plain();
+            let start = if is_named { area.y - space::LOOSE } else { ruler.middle().y };
+            let mut shapes = vec![marks::vertical(x, start, bottom, Paint::Ink)];
+            if is_named {
+                let line = top.cut_bottom(fonts.label_height(1) + space::HAIR);
+                shapes.extend(pill(self.row, canvas, &text, x, line));
+            }
             canvas.add("hw", Layer::Marker, None, shapes);
         }
     }
@@ -131,6 +130,9 @@ impl Heading<'_> {
 
     /// Writes the partition's name at the start of `line`, and removes that part from it.
     fn name(&self, canvas: &mut Canvas<'_>, line: &mut Rect, max_width: f64, size: f64) {
+        if canvas.stage.is_plain() {
+            return;
+        }
         let name = canvas.stage.words.partition(self.row.partition);
         let text = fit_partition(&name, max_width, size);
         let area = line.cut_left(bold_width_of(&text, size));

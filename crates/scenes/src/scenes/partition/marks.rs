@@ -2,7 +2,7 @@
 
 use super::lane::LaneAreas;
 use super::records::Window;
-use super::shows_isr;
+use super::{names_log_ends, shows_isr};
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::{space, stroke};
@@ -30,7 +30,7 @@ pub(super) fn own_high_watermark(
         return None;
     }
     let is_raised = scene.beat.is_some_and(|beat| beat.main().any(Part::is_follower_watermark));
-    let is_wanted = decides || scene.stage.viewer.details;
+    let is_wanted = decides || scene.stage.viewer.details || names_log_ends(scene);
     copy.log.hw.filter(|own| is_raised || (is_wanted && *own < high_watermark(row)))
 }
 

@@ -29,7 +29,7 @@ use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::space;
 use gutter::SharedTrack;
 use kraftscope_core::mode::ReplicationPlane;
-use kraftscope_core::view::PartitionView;
+use kraftscope_core::view::{Health, PartitionView};
 use kraftscope_tutorials::{RecordLabel, Sign};
 use plan::Plan;
 use ports::NARROW_TOKEN_WIDTH;
@@ -81,6 +81,14 @@ fn shows_isr(scene: &Scene<'_, '_>) -> bool {
     scene.view.mode.replication() == ReplicationPlane::Isr
         && scene.shows(Sign::Isr)
         && !scene.is_seen_by_client()
+        && (!scene.stage.is_plain() || has_had_failure(scene))
+}
+
+/// The first screen introduces the ISR when it begins to matter.
+fn has_had_failure(scene: &Scene<'_, '_>) -> bool {
+    let is_changed = |row: &PartitionView| row.leader_epoch.0 > 0 || row.isr.len() < row.replicas.len();
+    scene.view.brokers.iter().any(|broker| broker.health != Health::Up)
+        || scene.view.partitions.iter().any(is_changed)
 }
 
 /// Whether the partition is a Raft group, and the lesson has introduced elections. A client sees none of them.
@@ -91,4 +99,9 @@ fn shows_election(scene: &Scene<'_, '_>) -> bool {
 /// Whether epochs are named above the records. A drawing's records and labelled records name their own.
 fn names_epochs(scene: &Scene<'_, '_>) -> bool {
     scene.shows(Sign::Epochs) && !scene.is_drawn() && scene.stage.record_label != Some(RecordLabel::Epoch)
+}
+
+/// Whether a lesson's card is about the replicas' own offsets.
+fn names_log_ends(scene: &Scene<'_, '_>) -> bool {
+    scene.stage.record_label == Some(RecordLabel::LogEnds)
 }

@@ -14,7 +14,7 @@ use crate::state::partitions::{crowned, high_watermark};
 use crate::text::{fit_number, width_of};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_tutorials::{RecordLabel, Sign};
 
 const GAP: f64 = space::SNUG;
 /// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.
@@ -54,7 +54,7 @@ impl Window {
         let least = if canvas.narrow { MIN_COUNT } else { MIN_COUNT.min((area.w / SQUEEZED_PITCH) as u64) };
         let mut count = if needed > usual { most.max(least) } else { usual };
         // A phone's low records have their number beside their name.
-        if canvas.narrow && canvas.stage.record_label.is_some() {
+        if canvas.narrow && canvas.stage.record_label.is_some_and(|it| it != RecordLabel::LogEnds) {
             count = count.min(MIN_COUNT);
         }
         if canvas.is_drawn && needed > count {
@@ -112,7 +112,10 @@ pub(super) fn ruler(
     window: Window,
     line: Rect,
 ) {
-    if line.h <= 0.0 || !row.copies.iter().any(|copy| second_hand::is_known(&copy.log)) {
+    if line.h <= 0.0
+        || scene.stage.is_plain()
+        || !row.copies.iter().any(|copy| second_hand::is_known(&copy.log))
+    {
         return;
     }
     let place = Place::Partition(row.partition);

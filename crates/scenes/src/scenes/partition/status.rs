@@ -1,6 +1,6 @@
 //! What the head of a replica's lane says about it.
 
-use super::{marks, shows_election, shows_isr};
+use super::{marks, names_log_ends, shows_election, shows_isr};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::facts::Fact;
 use crate::parts::{gauges, second_hand, sites};
@@ -43,6 +43,10 @@ pub(super) fn facts(
     }
     if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
         facts.push(Fact::new(canvas.stage.text("diverges"), Paint::Bad));
+    }
+    if names_log_ends(scene) {
+        let [text, brief] = ["log-end", "log-end.brief"].map(|key| canvas.stage.count(key, copy.log.end));
+        facts.push(Fact::new(text, Paint::Ink).or_brief(brief));
     }
     if let Some(own) = marks::own_high_watermark(scene, row, copy) {
         facts.push(

@@ -75,7 +75,7 @@ fn closing_window(model: &mut Model) -> Option<Prompt> {
 pub(super) fn result(model: &mut Model) -> Option<Prompt> {
     let beat = &model.reel.shot()?.beat;
     let is_routine = beat.is_lapse() || (beat.kind.is_traffic() && !folds_workload(model));
-    if !is_routine || !awaits_result(model) {
+    if !is_routine || !awaits_result(model) || model.has_resumption(beat) {
         return None;
     }
     let start = unreported_start(model)?;

@@ -8,6 +8,7 @@ use kraftscope_core::node::Command;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_scenes::welcome;
 
 /// The value of the record with which a run without steady writes opens. The user has not sent it.
 const FIRST_VALUE: &str = "hello";
@@ -35,7 +36,9 @@ impl Session {
         let mut session = Session::new(genesis)?;
         session.until("ready", MAX_STEP_EVENTS)?;
         if session.genesis().producers.iter().any(|producer| producer.interval != Span::ZERO) {
-            session.until(kraftscope_scenes::welcome::OPENING, MAX_STEP_EVENTS)?;
+            let is_first = *session.genesis() == welcome::genesis();
+            session
+                .until(if is_first { welcome::FIRST_OPENING } else { welcome::OPENING }, MAX_STEP_EVENTS)?;
         } else if !session.genesis().producers.is_empty() && !session.is_large() {
             session.run_to(Time::ZERO + WARM_UP);
             if let Some(write) = session.opening_write() {

@@ -1,6 +1,9 @@
 //! A lesson's card, beside or below its scene: the card's text and question, then the caption of each beat, then the verdict.
 
 pub mod chart;
+mod invitations;
+
+pub(crate) use invitations::story_buttons;
 
 use super::{
     Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress, is_card_concluded, storyboard, time,
@@ -9,9 +12,9 @@ use crate::address::round::RoundKind;
 use crate::i18n::caption::Caption;
 use crate::i18n::decision::Fact;
 use crate::i18n::{Lang, t, tr};
-use crate::model::Model;
 use crate::model::activity::{CARD_HEADING, MAIN_BUTTON};
 use crate::model::experiment;
+use crate::model::{Model, SequenceMsg};
 use crate::platform::focus;
 use crate::view::caption::{Controls, caption, controls};
 use crate::view::props::Dispatcher;
@@ -47,6 +50,8 @@ pub struct LessonProps {
     pub has_why: bool,
     /// The values that decided what the `why` line asks about. They replace the key beat's caption.
     pub values: Vec<Fact>,
+    /// Whether the sequence is shown, on a summary that has one.
+    pub shows_recap: Option<bool>,
     /// The Why card is open.
     pub is_explaining: bool,
     /// The playback buttons; `None` when the sandbox's playback bar is shown.
@@ -69,6 +74,7 @@ pub fn card(model: &Model, send: &Dispatcher) -> Html {
         has_why && storyboard::rests_on_key_beat(model) && !lesson_state.now().after.more.is_empty();
     let is_crowded = lesson_state.passage.is_some() || has_why_and_more || model.homework_item().is_some();
     let has_what_ifs = model.offers_what_ifs() && !lesson_state.now().sums_up() && !is_crowded;
+    let shows_recap = lesson_state.lesson.has_recap(lesson_state.step).then(|| model.shows_sequence());
     memo(
         lesson,
         LessonProps {
@@ -82,6 +88,7 @@ pub fn card(model: &Model, send: &Dispatcher) -> Html {
             prompt_buttons: experiment::prompt_buttons(model),
             is_resting: storyboard::rests_on_key_beat(model) && is_card_concluded(model),
             has_why,
+            shows_recap,
             values: model.lesson_values(),
             is_explaining: model.is_explaining(),
             controls,
@@ -110,9 +117,15 @@ pub fn lesson(props: &LessonProps) -> Html {
             // A column has room to keep the premise.
             <>
                 <div class="prose premise">{ ProseRenderer::new(&[], &lesson_state.figures).written_in(language).blocks(&step.before.text) }</div>
-                { prediction(lang, lesson_state) }
+                { prediction(lang, lesson_state, true) }
                 { caption(beat_caption) }
                 if props.controls.is_some() { { crate::view::cards::why::button(lang, props.is_explaining, send) } }
+            </>
+        },
+        (_, predict) if let Some(act) = lesson_state.open_act() => html! {
+            <>
+                if predict.is_some() { { prediction(lang, lesson_state, true) } } else { { scene(lang, &step.before, &renderer, "before") } }
+                { invitations::act(props, &act, &renderer) }
             </>
         },
         // The premise of a task that is done no longer holds.
@@ -125,7 +138,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         },
         (_, predict) => html! {
             <>
-                { prediction(lang, lesson_state) }
+                { prediction(lang, lesson_state, false) }
                 { for predict.as_ref().map(|predict| verdict(lang, predict, progress.answer, &renderer)) }
                 if props.is_resting && props.values.is_empty() { { for props.caption.as_ref().map(key_caption) } }
                 { crate::widgets::values(&props.values) }
@@ -147,7 +160,8 @@ pub fn lesson(props: &LessonProps) -> Html {
             data-has-question={step.predict.is_some().to_string()} aria-label={lesson_state.lesson.title.clone()}>
             <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-hidden="true" />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
-            <div class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
+            // A new key scrolls to the top, where the verdict is.
+            <div key={if is_concluded { "after" } else { "before" }} class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
                 if is_passage {
                     <h2 class="passage-title" id={CARD_HEADING} tabindex="-1">{ &step.title }</h2>
                 } else {
@@ -156,9 +170,11 @@ pub fn lesson(props: &LessonProps) -> Html {
                 if open_goal.is_some() && !progress.reached && !props.is_homework {
                     <button class="button skip-link" data-testid="to-picture" onclick={|_| focus::move_to(".sc-target[data-node]")}>{ tr(lang, "lesson.to-picture") }</button>
                 }
-                <div class="narration-text">
+                <div class={classes!("narration-text", step.has_pins().then_some("has-pins"))}>
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
+                    if !*watching { { story_buttons(lang, lesson_state, props.is_homework, send) } }
+                    { ending(props, &renderer) }
                     { for optional_cards(props) }
                     if let Some(goal) = open_goal { { target(props, goal, &renderer) } }
                     if let Some(card) = skipped_goal {
@@ -192,6 +208,8 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
         None
     } else if lesson_state.chapter.ends_core_course() {
         Some(tr(*lang, "lesson.core-end"))
+    } else if lesson_state.now().next_question().is_some() {
+        None
     } else {
         let next = lesson_state.chapter.next();
         next.map(|next| t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]))
@@ -222,6 +240,21 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
             { for lesson_state.chapter.reproduction().map(|it| crate::widgets::reproduction(*lang, it)) }
             if let Some(outlook) = outlook { <span class="finish-next">{ outlook }</span> }
         </p>
+    }
+}
+
+/// Below a summary's points: the way to its sequence, and the question of the next lesson.
+fn ending(props: &LessonProps, renderer: &ProseRenderer<'_>) -> Html {
+    let question = if props.is_homework { None } else { props.lesson_state.now().next_question() };
+    html! {
+        <>
+            if let Some(is_shown) = props.shows_recap {
+                <button class="optional-cards" data-testid="lesson-recap" onclick={props.send.on_click(SequenceMsg::Show(!is_shown))}>
+                    { tr(props.lang, if is_shown { "lesson.recap.picture" } else { "lesson.recap" }) }
+                </button>
+            }
+            if let Some(question) = question { <p class="question" data-testid="next-question">{ renderer.without_terms().runs(&question) }</p> }
+        </>
     }
 }
 
@@ -276,15 +309,15 @@ fn question(
     }
 }
 
-/// The question and the chosen answer, without a verdict.
-fn prediction(lang: Lang, lesson_state: &LessonState) -> Html {
+/// The chosen answer, without a verdict. Above a verdict, the question would only push that down.
+fn prediction(lang: Lang, lesson_state: &LessonState, has_question: bool) -> Html {
     let Some(predict) = &lesson_state.now().predict else { return Html::default() };
     let renderer =
         ProseRenderer::new(&[], &lesson_state.figures).written_in(foreign_language(lang, lesson_state));
     let chosen = lesson_state.progress().answer.and_then(|number| predict.answers.get(number));
     html! {
         <p class="prediction" data-testid="prediction">
-            <span>{ renderer.runs(&predict.question) }</span>{ " " }
+            if has_question { <span>{ renderer.runs(&predict.question) }</span>{ " " } }
             if let Some(chosen) = chosen { <b>{ tr(lang, "lesson.chosen") }{ " " }{ renderer.runs(&chosen.text) }</b> }
         </p>
     }
@@ -391,6 +424,11 @@ fn turn(props: &LessonProps) -> Html {
         html! { <button class="button" data-testid={id} onclick={msg.map(|msg| send.on_click(msg))}>{ tr(lang, label) }</button> }
     };
     let is_disabled = main.msg.is_none();
+    let only_target = lesson_state.open_act().and_then(|act| <[_; 1]>::try_from(act.targets).ok());
+    let label = match only_target {
+        Some([target]) if main.id == "lesson-run" => target.label,
+        _ => tr(lang, main.label),
+    };
     html! {
         <div class="turn">
             <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ tr(lang, "lesson.previous") }</button>
@@ -398,7 +436,7 @@ fn turn(props: &LessonProps) -> Html {
             // One child whatever their number, so that the main button keeps its place among its siblings.
             { others.into_iter().map(other).collect::<Html>() }
             <button class={classes!("button", is_primary.then_some("primary"))} id={MAIN_BUTTON} data-testid={main.id} aria-disabled={is_disabled.to_string()}
-                title={is_disabled.then(|| tr(lang, "lesson.answer-first"))} onclick={main.msg.map(|msg| send.on_click(msg))}>{ tr(lang, main.label) }</button>
+                title={is_disabled.then(|| tr(lang, "lesson.answer-first"))} onclick={main.msg.map(|msg| send.on_click(msg))}>{ label }</button>
         </div>
     }
 }

@@ -7,8 +7,10 @@ mod words;
 use crate::activities::challenge::view::ChallengeView;
 use crate::activities::claim::ClaimState;
 use crate::activities::demonstration::DemonstrationState;
+use crate::activities::lesson::stops::Stop;
+use crate::activities::lesson::view::story_buttons;
 use crate::activities::lesson::{LessonState, stops};
-use crate::activities::what_if;
+use crate::activities::{answer_story, what_if};
 use crate::i18n::tr;
 use crate::model::{Model, PresentMsg, WhyMsg};
 use crate::screens::plan;
@@ -54,6 +56,9 @@ pub fn lecture(
             send.on_click(PresentMsg::Text),
         ));
     }
+    if let (Some(state), Some(Stop::Answered | Stop::Seen | Stop::Summary)) = (model.activity.get(), stop) {
+        buttons.push(story_buttons(lang, state, false, send));
+    }
     // A result has its own button.
     if model.may_explain() && model.report().is_none() {
         buttons.push(button("present-why", "", tr(lang, "do.why"), send.on_click(WhyMsg::Toggle)));
@@ -77,7 +82,7 @@ pub fn lecture(
         narration,
         notice: model.page_notice(),
         busy: model.progress(),
-        what_if: what_if::view::projected(model),
+        what_if: what_if::view::projected(model).or_else(|| answer_story::view::projected(model)),
         offers_what_ifs: model.offers_what_ifs(),
         values: crate::widgets::values(&model.lesson_values()),
         send: send.clone(),

@@ -20,7 +20,7 @@ use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
 use crate::widgets::{emblem, share, tagged};
-use kraftscope_tutorials::{Answer, Block, Goal, Predict, Run, Scene, Step};
+use kraftscope_tutorials::{Answer, Goal, Predict, Run, Scene, Step};
 use yew::prelude::*;
 
 /// Props of [`strip`].
@@ -169,7 +169,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
         }
         (Stop::Goal, _) if narration.prompt.is_some() => moment(narration),
         (Stop::Goal, _) => card.goal.iter().map(|goal| sought(lang, goal, lesson_state)).collect(),
-        (Stop::Summary, _) => learned(&card.before.text),
+        (Stop::Summary, _) => learned(card),
     }
 }
 
@@ -248,8 +248,8 @@ fn sought(lang: Lang, goal: &Goal, lesson_state: &LessonState) -> Html {
     }
 }
 
-fn learned(text: &[Block]) -> Html {
-    html! { <div class="strip-learned">{ blocks(text) }</div> }
+fn learned(card: &Step) -> Html {
+    html! { <div class={classes!("strip-learned", card.has_pins().then_some("has-pins"))}>{ blocks(&card.before.text) }</div> }
 }
 
 /// A challenge's task, or what happens while its solution is shown, and which of its goals are met.

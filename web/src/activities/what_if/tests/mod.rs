@@ -422,12 +422,12 @@ fn only_an_unclean_election_replaces_a_lost_isr() {
 
 #[test]
 fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
-    let mut model = lecture_at("01-partition", Kind::Acknowledge);
+    let mut model = lecture_at("03-leader-dies", Kind::Acknowledge);
     choose(&mut model, "the reply to the producer is lost");
     assert!(outcome(&mut model).contains("arrived twice, but was stored once."));
     choose(&mut model, "the reply to the producer is lost");
     choose(&mut model, "the producer is not idempotent");
-    assert!(outcome(&mut model).starts_with("One record was stored twice."));
+    assert!(outcome(&mut model).starts_with("2 records were stored twice."));
     choose(&mut model, "the producer is not idempotent");
     press(&mut model);
     while !what_if_offers(&model).all.iter().any(|assumption| assumption.name == "lose-ack") {
@@ -435,7 +435,7 @@ fn a_lost_acknowledgement_duplicates_a_record_only_without_idempotence() {
     }
     choose(&mut model, "the reply to the producer is lost");
     let result = outcome(&mut model);
-    assert!(result.starts_with("One record was stored twice."), "{result}");
+    assert!(result.starts_with("2 records were stored twice."), "{result}");
 }
 
 #[test]

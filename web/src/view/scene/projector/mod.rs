@@ -231,7 +231,10 @@ impl SceneProps {
             is_pane: self.is_pane,
         };
         let stage = Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer };
-        AnnotatedStage::of(&stage).with_record_label(self.record_label).with_guesses(&self.guesses)
+        AnnotatedStage::of(&stage)
+            .with_record_label(self.record_label)
+            .with_guesses(&self.guesses)
+            .with_mark_style(self.mark_style)
     }
 }
 

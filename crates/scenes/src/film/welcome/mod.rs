@@ -3,7 +3,12 @@
 //! The build draws its first beats as [keyframes](crate::keyframes), which move while the simulator downloads. The page
 //! then plays the same run, so it can continue where the keyframes are.
 
+mod ending;
+
+pub use ending::ending;
+
 use crate::keyframes::Footage;
+use crate::state::stage::PLAIN;
 use crate::{Snapshot, Stage};
 use kraftscope_core::beats::{Beat, Finder, Kind, Position, Progress, Search, Stretch, Subject};
 use kraftscope_core::history::History;
@@ -20,9 +25,11 @@ use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
 /// The signs that the first screen hides, because they need an explanation.
-pub const HIDDEN: [Sign; 2] = [Sign::Readers, Sign::Elr];
+pub const HIDDEN: [Sign; 7] = PLAIN;
 /// The page opens its clusters when this holds.
 pub const OPENING: &str = "acked >= 12";
+/// The first screen opens earlier, so that its records can be counted at a glance.
+pub const FIRST_OPENING: &str = "acked >= 3 and consumed >= 3";
 /// The number of beats that are recorded without a crash. They last about twice as long as the download at 1.6 Mbit/s.
 const RECORDED_BEATS: usize = 6;
 /// The most beats that are recorded from a crash on. A failover ends earlier.
@@ -67,6 +74,8 @@ pub enum Suggestion {
     Crash(NodeId),
     /// Restart a broker that is down.
     Restart(NodeId),
+    /// Crash the active controller.
+    CrashController(NodeId),
 }
 
 impl Suggestion {
@@ -79,10 +88,29 @@ impl Suggestion {
         }
     }
 
+    /// The next press of the story, at the cursor of its run. The controller's turn comes after a broker's return.
+    pub fn after(history: &History, view: &ClusterView) -> Option<Suggestion> {
+        let usual = Suggestion::of(view, subject())?;
+        let has_returned =
+            ending::last_press(history).is_some_and(|it| matches!(it.action, Action::Start(_)));
+        let has_standbys = view.controllers.iter().all(|node| node.health == Health::Up);
+        match (usual, view.controllers.iter().find(|node| node.active)) {
+            (Suggestion::Crash(_), Some(active)) if has_returned && has_standbys => {
+                Some(Suggestion::CrashController(active.id))
+            }
+            _ => Some(usual),
+        }
+    }
+
+    /// The scene that shows it.
+    pub fn subject(self) -> Subject {
+        if matches!(self, Suggestion::CrashController(_)) { Subject::Cluster } else { subject() }
+    }
+
     /// The action that carries it out.
     pub const fn action(self) -> Action {
         match self {
-            Suggestion::Crash(leader) => Action::Crash(leader, Loss::Nothing),
+            Suggestion::Crash(node) | Suggestion::CrashController(node) => Action::Crash(node, Loss::Nothing),
             Suggestion::Restart(broker) => Action::Start(broker),
         }
     }
@@ -91,6 +119,7 @@ impl Suggestion {
     pub fn label(self, words: &Words<'_>) -> String {
         match self {
             Suggestion::Crash(_) => kraftscope_words::tr(words.lang, "welcome.crash"),
+            Suggestion::CrashController(_) => kraftscope_words::tr(words.lang, "welcome.crash-controller"),
             Suggestion::Restart(broker) => {
                 kraftscope_words::t(words.lang, "welcome.restart", &[("node", words.node(broker))])
             }
@@ -117,7 +146,7 @@ impl Recording {
     pub fn new() -> Result<Recording, String> {
         let mut history = History::new(genesis()).map_err(|error| error.to_string())?;
         let names = history.names();
-        history.until(&Condition::parse(OPENING, &names)?, MAX_EVENTS_PER_LINE);
+        history.until(&Condition::parse(FIRST_OPENING, &names)?, MAX_EVENTS_PER_LINE);
         let mut recording = Recording { beats: Vec::new(), failovers: Vec::new(), genesis: genesis(), names };
         let mut position = Position::of(&history);
         for _ in 0..RECORDED_BEATS {

@@ -1,0 +1,59 @@
+//! The result of each of the first screen's three presses, read from its run.
+
+use super::subject;
+use kraftscope_core::history::{History, Intervention, NoteLog};
+use kraftscope_core::id::NodeKind;
+use kraftscope_core::note::Note;
+use kraftscope_core::scenario::Count;
+use kraftscope_core::sim::action::Action;
+use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_words::caption::{self, Caption};
+use kraftscope_words::words::Words;
+
+/// A press has had its result after this many notes, if it has one at all.
+const MAX_NOTES: usize = 400;
+
+/// The latest crash, or start of a broker, up to the cursor.
+pub(super) fn last_press(history: &History) -> Option<&Intervention> {
+    history.interventions().iter().rfind(|done| {
+        let is_press = match done.action {
+            Action::Start(node) => node.kind() == NodeKind::Broker,
+            action => matches!(action, Action::Crash(..)),
+        };
+        is_press && done.event <= history.event()
+    })
+}
+
+/// The result of the latest press, once it is complete. A run that the visitor has led elsewhere has none.
+pub fn ending(history: &History, view: &ClusterView, words: &Words<'_>) -> Option<Caption> {
+    let press = last_press(history)?;
+    let row = subject().partitions(view).next()?;
+    let producer = view.producers.first().filter(|it| it.health == Health::Up)?;
+    let is_waiting = producer.queued > 0 || !producer.in_flight.is_empty();
+    if is_waiting || producer.failed > 0 || Count::Lost.of(history.sim()) != Some(0) {
+        return None;
+    }
+    let since = history.first_note(press.event)..history.first_note(history.event().next());
+    let first = |is_wanted: fn(&NoteLog) -> bool| {
+        history.notes(since.clone()).take(MAX_NOTES).find(|it| is_wanted(it))
+    };
+    let (key, node, count, end) = match press.action {
+        Action::Start(broker) if row.isr.len() == row.replicas.len() => {
+            ("return", broker, row.isr.len(), press.time)
+        }
+        Action::Crash(node, _) if node.kind() == NodeKind::Broker => {
+            let takeover = first(|log| matches!(log.note, Note::BecameLeader { .. }))?;
+            ("failover", takeover.node?, producer.acknowledged, takeover.time)
+        }
+        Action::Crash(..) => {
+            let takeover = first(|log| matches!(log.note, Note::ControllerActivated { .. }))?;
+            first(|log| matches!(log.note, Note::ProduceAcknowledged { .. }))
+                .filter(|it| it.time < takeover.time)?;
+            ("election", takeover.node?, 0, takeover.time)
+        }
+        _ => return None,
+    };
+    let span = words.span(caption::rounded(end.since(press.time)));
+    let args = [("node", words.node(node)), ("n", count.to_string()), ("span", span)];
+    Some(caption::from_key(words, &format!("welcome.ending.{key}"), &args, &[node]))
+}

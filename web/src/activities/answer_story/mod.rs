@@ -1,0 +1,211 @@
+//! Plays the story of a lesson's wrong answer, step by step, up to its harm.
+//!
+//! It is an excursion, like a what-if: the page's address and stored state remain those of the lesson.
+
+#[cfg(test)]
+mod tests;
+pub mod view;
+
+use super::lesson::LessonState;
+use super::what_if::concerns_origin;
+use crate::address::Place;
+use crate::i18n::caption::{self, Caption};
+use crate::i18n::story;
+use crate::model::activity::{
+    Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
+};
+use crate::model::excursion::{Ending, Excursion};
+use crate::model::navigation::Section;
+use crate::model::{ActivityMsg, Effect, Model, Msg, TimeMsg};
+use crate::run::reel::{Next, Timing};
+use crate::run::session::Session;
+use kraftscope_core::account::Story;
+use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
+use kraftscope_tutorials::storyboard::BeatStep;
+use kraftscope_tutorials::{AnswerStory, Run, StoryRun};
+use std::rc::Rc;
+
+/// How long each step's last frame stays, in milliseconds. Its caption stays in the list anyway.
+const HOLD_MILLIS: f64 = 1400.0;
+
+/// Opens the story of this option of this card.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OpenStory(pub usize, pub usize);
+
+impl ActivityMsg for OpenStory {
+    fn apply(self, model: &mut Model) -> Vec<Effect> {
+        open(model, self, None)
+    }
+
+    fn intent(&self) -> Intent<'_> {
+        Intent::Stay
+    }
+}
+
+/// A story on the stage.
+#[derive(Debug)]
+pub struct StoryState {
+    story: AnswerStory,
+    steps: Vec<BeatStep>,
+    /// The beats of the steps, and then that of the loss, if there is one.
+    beats: Vec<Rc<Beat>>,
+    /// The text of the option.
+    answer: Vec<Run>,
+    /// Whether the student or the class chose it.
+    is_chosen: bool,
+    /// Whether the card has yet to show Kafka's choice.
+    precedes_answer: bool,
+    bookmark: Option<String>,
+    text: String,
+    status: Status,
+}
+
+impl Activity for StoryState {
+    fn permissions(&self, model: &Model) -> Permissions<'_> {
+        Permissions {
+            act: Act::Never(None),
+            explain: Explain::Never,
+            inspect: false,
+            close_up: false,
+            vary: false,
+            ..Permissions::without_excursions(model)
+        }
+    }
+
+    fn profile(&self) -> Profile<'_> {
+        Profile {
+            rank: Rank::Excursion,
+            section: Some(Section::Learn),
+            is_narrated: true,
+            ..Profile::default()
+        }
+    }
+
+    fn hooks(&self) -> Hooks {
+        Hooks {
+            intercept,
+            find_beat,
+            show_before,
+            stored_text: |model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default(),
+            ..Hooks::USUAL
+        }
+    }
+
+    fn place(&self, model: &Model) -> Option<Place> {
+        model.origin()?.place.clone()
+    }
+
+    fn bookmark(&self, _: &Model) -> Option<String> {
+        self.bookmark.clone()
+    }
+
+    fn status(&self) -> Status {
+        self.status.clone()
+    }
+
+    fn caption(&self, _: &Model, beat: &Beat, usual: Caption) -> Caption {
+        let step = self.steps.iter().find(|step| step.beat == *beat);
+        step.and_then(|step| step.caption.as_deref()).map_or(usual, caption::authored)
+    }
+}
+
+impl StoryState {
+    /// How many of the beats have begun.
+    fn progress(&self, model: &Model) -> usize {
+        let shown = model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.to);
+        self.beats.iter().take_while(|beat| beat.from < shown).count()
+    }
+
+    fn shows_harm(&self, model: &Model) -> bool {
+        model.is_at_end() || model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss)
+    }
+}
+
+/// Opens a story of the open lesson. `then` shows Kafka's choice on return.
+pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<Msg>) -> Vec<Effect> {
+    let Some(lesson) = model.activity.get::<LessonState>() else { return Vec::new() };
+    let step = &lesson.lesson.steps[card];
+    let (Some(story), Some(predict)) = (step.story(option), &step.predict) else { return Vec::new() };
+    let mut run = match story.run(&lesson.lesson, card) {
+        Ok(run) => run,
+        Err(what) => return model.refuse(what),
+    };
+    let loss = loss_beat(&mut run);
+    let beats = Vec::from_iter(run.steps.iter().map(|step| step.beat.clone()).chain(loss).map(Rc::new));
+    let (start, end) = (beats[0].from, run.history.event());
+    let state = StoryState {
+        answer: predict.answers[option].text.clone(),
+        is_chosen: lesson.steps[card].answer == Some(option),
+        precedes_answer: then.is_some(),
+        bookmark: model.bookmark(),
+        text: model.stored_text(),
+        status: model.activity.status(),
+        steps: run.steps,
+        story,
+        beats,
+    };
+    let mut origin = model.suspend(Some(MAIN_BUTTON));
+    origin.then = then;
+    model.enter(state, Session::of(run.history));
+    model.sequence_view.is_open = false;
+    let hidden = Rc::new(run.hidden);
+    model.excursion =
+        Some(Excursion { origin: Some(origin), ending: Ending::Verdict, hidden, ..Excursion::default() });
+    model.dismiss_notice();
+    model.start_excursion(run.subject, start, end);
+    if model.presentation.is_on {
+        model.next_beat()
+    } else {
+        model.playback.play()
+    }
+    vec![Effect::Focus(MAIN_BUTTON)]
+}
+
+/// The beat that marks the records that the story has lost. It gets one more event, so that the run ends with it.
+fn loss_beat(run: &mut StoryRun) -> Option<Beat> {
+    let (from, to) = (run.steps.first()?.beat.from, run.steps.last()?.beat.to);
+    let passage = Story::default().passage(&run.history, from, to);
+    let loss = story::loss_beat(run.history.genesis().mode, run.subject, to, &passage)?;
+    run.history.step()?;
+    Some(Beat { to: Position::of(&run.history), ..loss })
+}
+
+fn find_beat(model: &mut Model, _: Stretch, _: &mut dyn FnMut() -> bool) -> Next {
+    let Some(state) = model.activity.get::<StoryState>() else { return Next::End };
+    let Some(beat) = state.beats.get(state.progress(model)).map(|beat| Beat::clone(beat)) else {
+        return Next::End;
+    };
+    let timing = Timing { hold: HOLD_MILLIS, is_caption_last: false, ..Timing::of(&beat) };
+    model.reel.start_known(&mut model.session, beat);
+    model.reel.timing = Some(timing);
+    fold_shot(model);
+    Next::Started
+}
+
+fn show_before(model: &mut Model, until: Position) {
+    let Some(state) = model.activity.get::<StoryState>() else { return };
+    let beats = state.beats.iter().take_while(|beat| beat.from < until).cloned().collect();
+    let floor = model.bounds().start;
+    let time = model.reel.show_last(&mut model.session, &mut model.playback, beats, floor);
+    model.player.jump(time);
+    fold_shot(model);
+}
+
+fn fold_shot(model: &mut Model) {
+    let Some((state, shot)) = model.activity.get::<StoryState>().zip(model.reel.shot()) else { return };
+    let step = state.steps.iter().find(|step| step.beat == *shot.beat);
+    if let Some(last_start) = step.and_then(|step| step.last_start) {
+        model.reel.fold(&mut model.session, last_start);
+    }
+}
+
+/// The end of a story is its last step. A message for the lesson ends the story first.
+fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
+    if *msg == TimeMsg::ToEnd.into() {
+        let end = model.activity.get::<StoryState>()?.beats.last()?.to;
+        model.playback.pause();
+        show_before(model, end);
+        return Some(Vec::new());
+    }
+    concerns_origin(msg).then(|| [model.leave_excursion(), model.update(msg.clone())].concat())
+}
