@@ -11,7 +11,7 @@ use std::{env, fs};
 
 fn main() -> Result<(), Box<dyn Error>> {
     let mut lines = Vec::new();
-    for parent in ["chapters", "articles"] {
+    for parent in ["chapters", "articles", "classes"] {
         println!("cargo::rerun-if-changed={parent}");
         for folder in fs::read_dir(parent)? {
             let folder = folder?;

@@ -1,4 +1,4 @@
-//! Keeps the lines of a card's `act`, `story` and `ending` blocks in [`Step::staging`].
+//! Keeps the lines of a card's `act`, `story` and `ending` blocks, and its `given:` line, in [`Step::staging`].
 //!
 //! An entry has the block's kind, the part of a line that is the same in every language, and then its text.
 

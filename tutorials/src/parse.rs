@@ -26,7 +26,7 @@ use crate::entries::blocks;
 use crate::keyboard::{entry, split_label};
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
-use crate::premise::ASK;
+use crate::premise::{self, ASK};
 use crate::storyboard::{Direction, is_direction};
 use crate::{act, answer_story, drawing, ending, optional, prose, script, spot, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
@@ -162,6 +162,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
             read_optional(section, step, is_first_or_last)?;
             read_takeaway(section, step)?;
             step.read_spots(block_lines(section, "predict"))?;
+            step.read_given(block_lines(section, "predict"));
             blocks(section, act::KEYWORD).try_for_each(|fence| step.read_act(fence))?;
             blocks(section, answer_story::KEYWORD).try_for_each(|fence| step.read_story(fence))?;
             blocks(section, ending::KEYWORD).try_for_each(|fence| step.read_ending(fence))?;
@@ -315,7 +316,8 @@ fn text(fence: &Fence<'_>) -> String {
 
 fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
     let mut predict = Predict { question: Vec::new(), answers: Vec::new() };
-    for line in fence.entries().filter(|line| spot::in_line(line.text).is_none()) {
+    let is_own = |line: &Line<'_>| spot::in_line(line.text).is_none() && premise::given(line.text).is_none();
+    for line in fence.entries().filter(is_own) {
         let wrong = LessonError {
             line: line.number,
             message: "expected '? question', followed by '- [x] correct answer :: why' and '- [ ] wrong \

@@ -1,15 +1,21 @@
 //! The premise of a question: the part of a card's script that has already happened when the card opens.
 //!
 //! The line `ask` ends it. [`Step::script`] has the lines of both parts, so playing whole scripts gives the same run.
+//! The line `given:` of a `predict` block states the premise for a room that does not see the card's paragraph.
 
+use crate::keyboard::entry;
 use crate::level::{is_waiting, verb};
-use crate::{Block, Lesson, Run, Step};
+use crate::markdown::Line;
+use crate::{Block, Lesson, Run, Step, prose};
 use kraftscope_core::history::History;
 
 /// The line of a `scenario` block at which the question is asked.
 pub(crate) const ASK: &str = "ask";
 /// Starts the last entry of [`Step::staging`] on a card with a premise. The number of its lines follows.
 const MARK: &str = "```ask ";
+
+/// The key of the line that states the premise.
+const GIVEN: &str = "given";
 
 /// Each fault, and the words with which a text states it.
 const FAULTS: [(&str, &[&str]); 6] = [
@@ -23,7 +29,25 @@ const FAULTS: [(&str, &[&str]); 6] = [
 /// The words of a sentence that only announces a fault.
 const ANNOUNCEMENTS: [&str; 8] = ["will ", "about to", "if ", "将", "如果", "就要", "接下来", "马上"];
 
+/// The text of a `given:` line.
+pub(crate) fn given(line: &str) -> Option<&str> {
+    entry(line).filter(|(key, _)| key == GIVEN).map(|(_, text)| text)
+}
+
 impl Step {
+    /// The question's premise in one line, if the author has written that.
+    #[doc(hidden)]
+    pub fn given(&self) -> Option<Vec<Run>> {
+        self.entries(GIVEN).next().map(|[_, _, text]| prose::line(text))
+    }
+
+    /// Reads the lines of the card's `predict` block.
+    pub(crate) fn read_given<'a>(&mut self, mut lines: impl Iterator<Item = Line<'a>>) {
+        if let Some(text) = lines.find_map(|line| given(line.text)) {
+            self.push_entry(GIVEN, "text", text);
+        }
+    }
+
     /// The script lines that have run when the card opens.
     #[doc(hidden)]
     pub fn premise(&self) -> &[String] {

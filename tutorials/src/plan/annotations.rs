@@ -14,7 +14,11 @@
 //! ```
 //!
 //! A [`Field`] belongs to the step above it, and repeats its keyword on each line. All text is plain, not Markdown.
+//!
+//! Format 6 adds the fields `choice`, `right` and `deleted`, and the line `picture N`. The fields below that line belong
+//! to the step's Nth picture, counted from 1 with the deleted ones.
 
+use kraftscope_core::sort::Order;
 use serde::{Deserialize, Serialize};
 
 /// What a lecturer can write about a step.
@@ -33,12 +37,27 @@ pub enum Field {
     Answer,
     /// The step's line in the summary and the handout.
     Point,
+    /// The choices of the question, one on each line.
+    Choices,
+    /// The number of the right choice, counted from 1.
+    Right,
+    /// Any text leaves a picture out.
+    Deleted,
 }
 
 impl Field {
     /// Every field, in the order of the editor.
-    pub const ALL: &[Field] =
-        &[Field::Heading, Field::Lines, Field::Note, Field::Question, Field::Answer, Field::Point];
+    pub const ALL: &[Field] = &[
+        Field::Heading,
+        Field::Lines,
+        Field::Note,
+        Field::Question,
+        Field::Choices,
+        Field::Right,
+        Field::Answer,
+        Field::Point,
+        Field::Deleted,
+    ];
 
     /// The first word of its lines.
     pub const fn keyword(self) -> &'static str {
@@ -49,6 +68,9 @@ impl Field {
             Field::Question => "question",
             Field::Answer => "answer",
             Field::Point => "point",
+            Field::Choices => "choice",
+            Field::Right => "right",
+            Field::Deleted => "deleted",
         }
     }
 }
@@ -67,30 +89,58 @@ pub struct Annotations {
     pub omits_homework: bool,
     /// The homework practises the chosen steps. Otherwise it is the built-in plan's, whatever is taught.
     pub adapts_homework: bool,
-    /// A step's name, a field, and its text, which is not empty.
-    texts: Vec<(String, Field, String)>,
+    texts: Vec<Text>,
+}
+
+/// The text of one field.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Text {
+    step: String,
+    /// The index of one of the step's pictures; `None` for the step itself.
+    picture: Option<usize>,
+    field: Field,
+    /// Never empty.
+    text: String,
+}
+
+impl Text {
+    fn is(&self, step: &str, picture: Option<usize>, field: Field) -> bool {
+        (self.picture, self.field) == (picture, field) && self.step == step
+    }
 }
 
 impl Annotations {
     /// The text of a step's field, which may be empty.
     pub fn get(&self, step: &str, field: Field) -> &str {
-        self.texts
-            .iter()
-            .find(|(name, other, _)| name == step && *other == field)
-            .map_or("", |(.., text)| text)
+        self.get_at(step, None, field)
     }
 
-    /// Replaces that text.
+    /// The same for the step's picture with this index, if there is one.
+    pub fn get_at(&self, step: &str, picture: Option<usize>, field: Field) -> &str {
+        self.texts.iter().find(|it| it.is(step, picture, field)).map_or("", |it| &it.text)
+    }
+
+    /// Replaces the text of a step's field.
     pub fn set(&mut self, step: &str, field: Field, text: String) {
-        self.texts.retain(|(name, other, _)| name != step || *other != field);
+        self.set_at(step, None, field, text);
+    }
+
+    /// The same for the step's picture with this index, if there is one.
+    pub fn set_at(&mut self, step: &str, picture: Option<usize>, field: Field, text: String) {
+        self.texts.retain(|it| !it.is(step, picture, field));
         if !text.is_empty() {
-            self.texts.push((step.to_owned(), field, text));
+            self.texts.push(Text { step: step.to_owned(), picture, field, text });
         }
     }
 
     /// Forgets the texts of a step.
     pub fn remove(&mut self, step: &str) {
-        self.texts.retain(|(name, ..)| name != step);
+        self.texts.retain(|it| it.step != step);
+    }
+
+    /// Whether they need format 6.
+    pub(super) fn has_choices_or_pictures(&self) -> bool {
+        self.texts.iter().any(|it| it.picture.is_some() || matches!(it.field, Field::Choices | Field::Right))
     }
 
     /// Whether the lecturer has written anything.
@@ -98,8 +148,14 @@ impl Annotations {
         !self.title.is_empty() || !self.texts.is_empty()
     }
 
-    /// Returns whether the line is an annotation. `step` is the last step before it.
-    pub(super) fn maybe_read_line(&mut self, line: &str, step: Option<&str>) -> Result<bool, String> {
+    /// Returns whether the line is an annotation. `step` is the last step before it, and `picture` follows the
+    /// `picture` lines since then.
+    pub(super) fn maybe_read_line(
+        &mut self,
+        line: &str,
+        step: Option<&str>,
+        picture: &mut Option<usize>,
+    ) -> Result<bool, String> {
         let line = line.trim();
         let (keyword, text) = line.split_once(' ').unwrap_or((line, ""));
         match (keyword, text) {
@@ -111,14 +167,18 @@ impl Annotations {
             ("without", "homework") => self.omits_homework = true,
             ("without", _) => return Err("write 'without summary' or 'without homework'".into()),
             ("adapt", "homework") => self.adapts_homework = true,
+            ("picture", _) => {
+                let index = text.trim().parse().ok().and_then(|number: usize| number.checked_sub(1));
+                *picture = Some(index.ok_or("write 'picture' and its number, counted from 1")?);
+            }
             _ => {
                 let Some(&field) = Field::ALL.iter().find(|field| field.keyword() == keyword) else {
                     return Ok(false);
                 };
                 let step = step
                     .ok_or_else(|| format!("'{keyword}' belongs to a step: move it below a 'step' line"))?;
-                let joined = format!("{}\n{text}", self.get(step, field));
-                self.set(step, field, joined.trim().to_owned());
+                let joined = format!("{}\n{text}", self.get_at(step, *picture, field));
+                self.set_at(step, *picture, field, joined.trim().to_owned());
             }
         }
         Ok(true)
@@ -141,7 +201,21 @@ impl Annotations {
     }
 
     pub(super) fn lines_of(&self, step: &str) -> String {
-        Field::ALL.iter().map(|field| lines(field.keyword(), self.get(step, *field))).collect()
+        let fields = |picture| -> String {
+            Field::ALL
+                .iter()
+                .map(|field| lines(field.keyword(), self.get_at(step, picture, *field)))
+                .collect()
+        };
+        let mut pictures =
+            Vec::from_iter(self.texts.iter().filter(|it| it.step == step).filter_map(|it| it.picture));
+        pictures.order();
+        pictures.dedup();
+        let mut text = fields(None);
+        for index in pictures {
+            text += &format!("picture {}\n{}", index + 1, fields(Some(index)));
+        }
+        text
     }
 }
 

@@ -10,7 +10,8 @@
 //!
 //! Format 2 can also add drills, as in `step drill-vote-2 6`. Format 3 can add lessons and runs, as in
 //! `step lesson:15-acks 8`, and format 4 a range of named cards (see `addition.rs`).
-//! Format 5 has the blank plan, text steps, rehearsed demonstrations and [`Annotations`].
+//! Format 5 has the blank plan, text steps, rehearsed demonstrations and [`Annotations`], and format 6 the choices of a
+//! lecturer's question and the changes to single pictures.
 //! Edits are written in the lowest format that can hold them.
 //!
 //! `step` and `skip` give a step's name and minutes, in teaching order. If any step is listed, the unlisted ones are
@@ -27,8 +28,10 @@ const DRILL_FORMAT: &str = "2";
 const ADDITION_FORMAT: &str = "3";
 /// The format of edits that name cards.
 const NAMED_FORMAT: &str = "4";
-/// The format of a lecturer's own plan, and the latest one.
+/// The format of a lecturer's own plan.
 const OWN_FORMAT: &str = "5";
+/// The format of a plan with choices or with changes to single pictures, and the latest one.
+const CHOICE_FORMAT: &str = "6";
 /// How much of a step's name an error repeats.
 const MAX_QUOTED_CHARS: usize = 60;
 /// The longest duration of one step.
@@ -77,11 +80,16 @@ impl Edits {
     pub fn read_annotated(text: &str) -> Result<(Edits, Annotations), LessonError> {
         let mut edits = Edits::default();
         let mut annotations = Annotations::default();
+        let mut picture = None;
         for (number, line) in (1..).zip(text.lines()) {
             let locate = |message| LessonError { line: number, message };
             let step = edits.steps.last().map(|step| step.name.as_str());
-            if !annotations.maybe_read_line(line, step).map_err(locate)? {
+            if !annotations.maybe_read_line(line, step, &mut picture).map_err(locate)? {
+                let count = edits.steps.len();
                 edits.read_line(line).map_err(locate)?;
+                if edits.steps.len() > count {
+                    picture = None;
+                }
             }
         }
         Ok((edits, annotations))
@@ -109,7 +117,13 @@ impl Edits {
     /// The text that [`Edits::read_annotated`] parses.
     #[doc(hidden)]
     pub fn annotated_text(&self, annotations: &Annotations) -> String {
-        let format = if *annotations == Annotations::default() { self.format() } else { OWN_FORMAT };
+        let format = if annotations.has_choices_or_pictures() {
+            CHOICE_FORMAT
+        } else if *annotations == Annotations::default() {
+            self.format()
+        } else {
+            OWN_FORMAT
+        };
         let mut text = format!("plan {format}\nfrom {}\n{}", self.plan, annotations.header());
         text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
         for StepEdit { name, minutes, skipped } in &self.steps {
@@ -145,10 +159,14 @@ impl Edits {
 
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
-            [] | ["plan", FIRST_FORMAT | DRILL_FORMAT | ADDITION_FORMAT | NAMED_FORMAT | OWN_FORMAT] => {}
+            []
+            | [
+                "plan",
+                FIRST_FORMAT | DRILL_FORMAT | ADDITION_FORMAT | NAMED_FORMAT | OWN_FORMAT | CHOICE_FORMAT,
+            ] => {}
             ["plan", version] => {
                 return Err(format!(
-                    "plan format '{version}' needs a newer kraftscope: this version supports format {OWN_FORMAT}"
+                    "plan format '{version}' needs a newer kraftscope: this version supports format {CHOICE_FORMAT}"
                 ));
             }
             ["from", plan] => plan.clone_into(&mut self.plan),
@@ -167,7 +185,7 @@ impl Edits {
             }
             _ => {
                 return Err("expected 'from PLAN', 'topic NAME', 'step NAME MINUTES', 'skip NAME MINUTES', \
-                     or text after 'title', 'heading', 'line', 'note', 'question', 'answer' or 'point'"
+                     or text after 'title', 'heading', 'line', 'note', 'question', 'choice', 'right', 'answer' or 'point'"
                     .into());
             }
         }

@@ -17,7 +17,7 @@ pub use annotations::{Annotations, Field};
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
 use crate::drill::Drill;
-use crate::{Block, Language, Run};
+use crate::{Block, Chapter, Language, Run};
 use std::ops::RangeInclusive;
 
 macro_rules! plans {
@@ -33,13 +33,18 @@ macro_rules! plans {
     };
 }
 
-plans!["replication", "designs", "elections", "operations"];
+plans!["first-class", "replication", "designs", "elections", "operations"];
 
 /// The name of the plan without steps, from which lecturers build their own. It is not one of [`PLANS`].
 #[doc(hidden)]
 pub const BLANK: &str = "blank";
 const BLANK_FILES: [&str; Language::WRITTEN.len()] =
     [include_str!("../../plans/blank/en.md"), include_str!("../../plans/blank/zh.md")];
+/// The plan for a first class, and the lesson that only this plan presents: `classes/first-class/{en,zh}.md`.
+#[doc(hidden)]
+pub const FIRST_CLASS: &str = "first-class";
+const FIRST_CLASS_FILES: [&str; Language::WRITTEN.len()] =
+    [include_str!("../../classes/first-class/en.md"), include_str!("../../classes/first-class/zh.md")];
 /// The start of the name of a step that shows only the lecturer's text.
 const TEXT_PREFIX: &str = "text-";
 /// The topic in the lessons and challenges of every plan.
@@ -66,6 +71,15 @@ pub fn practice(name: &str, step: &str) -> Vec<String> {
 #[doc(hidden)]
 pub fn preparation(name: &str) -> Vec<String> {
     parse::block(source(name, Language::English).unwrap_or_default(), "before").map(str::to_owned).collect()
+}
+
+/// The text of the lesson that a step names: a lesson of the course, or the lesson of [`FIRST_CLASS`].
+#[doc(hidden)]
+pub fn lesson_source(name: &str, language: Language) -> Option<&'static str> {
+    if name == FIRST_CLASS {
+        return Some(FIRST_CLASS_FILES[language.of_lessons() as usize]);
+    }
+    Chapter::named(name).map(|chapter| chapter.source(language))
 }
 
 fn source(name: &str, language: Language) -> Option<&'static str> {
@@ -115,7 +129,7 @@ pub struct PlanStep {
 /// What happens in a step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum StepKind {
-    /// These 1-based cards of the named lesson.
+    /// These 1-based cards of the named lesson. The lesson `first-class` belongs to that plan, and is not a [`Chapter`].
     Lesson(String, RangeInclusive<usize>),
     /// The named challenge.
     Challenge(String),

@@ -1,6 +1,6 @@
 use super::*;
 use crate::task::Task;
-use crate::{Chapter, Level};
+use crate::{Chapter, Lesson, Level, count_words};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -16,16 +16,20 @@ fn edited(lines: &str) -> Result<Plan, String> {
     Plan::open(&format!("plan 1\nfrom replication\n{lines}"), Language::English)
 }
 
+fn lesson(name: &str, language: Language) -> Lesson {
+    Lesson::read(lesson_source(name, language).expect(name)).unwrap()
+}
+
 fn has_vote(step: &PlanStep) -> bool {
     let StepKind::Lesson(name, cards) = &step.kind else { return false };
-    let lesson = Chapter::named(name).unwrap().lesson(Language::English).unwrap();
+    let lesson = lesson(name, Language::English);
     lesson.steps[cards.start() - 1..*cards.end()].iter().any(|card| card.predict.is_some())
 }
 
 #[test]
 fn the_minutes_add_up_to_the_length_of_the_class() {
     let minutes: Vec<_> = all().map(|(plan, _)| plan.minutes()).collect();
-    assert_eq!(minutes, [45, 45, 45, 45, 90, 90, 240, 240]);
+    assert_eq!(minutes, [45, 45, 45, 45, 45, 45, 90, 90, 240, 240]);
 }
 
 #[test]
@@ -68,7 +72,7 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
         for step in &plan.steps {
             match &step.kind {
                 StepKind::Lesson(name, cards) => {
-                    let mut lesson = Chapter::named(name).expect(name).lesson(language).unwrap();
+                    let mut lesson = lesson(name, language);
                     lesson.steps = lesson.steps[cards.start() - 1..*cards.end()].to_vec();
                     assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
                     assert!(!lesson.steps.iter().any(crate::Step::is_optional), "{}", step.title);
@@ -127,7 +131,8 @@ fn edits_reorder_drop_and_retime_steps_and_keep_the_homework_last() {
 #[test]
 fn invalid_edits_are_rejected_with_the_reason() {
     for (lines, reason) in [
-        ("plan 6\n", "line 3: plan format '6' needs a newer kraftscope"),
+        ("picture 0\n", "line 3: write 'picture' and its number"),
+        ("plan 7\n", "line 3: plan format '7' needs a newer kraftscope"),
         ("note early\n", "line 3: 'note' belongs to a step"),
         ("id x\n", "line 3: an id is a number"),
         ("without me\n", "write 'without summary'"),
@@ -235,4 +240,50 @@ fn own_words_survive_a_link_even_if_they_look_like_its_keywords() {
     let text = crate::unpack(&crate::pack(&edits.annotated_text(&annotations))).unwrap();
     assert!(text.starts_with("plan 5\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
     assert_eq!(Edits::read_annotated(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
+}
+
+#[test]
+fn choices_and_single_pictures_need_format_6_and_stay_with_their_step() {
+    let text = "plan 6\nfrom blank\nstep text-1 2\nquestion Why?\nchoice step a 1\nchoice <b>\nright 2\n\
+        picture 2\ndeleted yes\npicture 10\nquestion Now?\nstep text-2 2\nquestion And?\n";
+    let (edits, mut annotations) = Edits::read_annotated(&text.replace('\n', " \r\n")).unwrap();
+    assert_eq!(edits.annotated_text(&annotations), text);
+    assert_eq!(annotations.get_at("text-1", Some(9), Field::Question), "Now?");
+    assert_eq!(annotations.get("text-2", Field::Question), "And?");
+    annotations.remove("text-1");
+    assert!(edits.annotated_text(&annotations).starts_with("plan 5\n"));
+}
+
+#[test]
+fn every_projected_question_has_its_premise_in_one_line() {
+    for (plan, language) in all() {
+        for step in &plan.steps {
+            let StepKind::Lesson(name, cards) = &step.kind else { continue };
+            for card in &lesson(name, language).steps[cards.start() - 1..*cards.end()] {
+                // A lesson that was written for the room keeps its own text.
+                let own = Vec::from_iter(card.before.text.iter().flat_map(Block::runs).cloned());
+                let premise = if name == FIRST_CLASS { Some(own) } else { card.given() };
+                let words = premise.map(|runs| count_words(&Vec::from_iter(&runs)));
+                let fits = words.is_some_and(|words| (5.0..=22.0).contains(&words));
+                assert!(card.predict.is_none() || fits, "{name}, '{}': {words:?}", card.title);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_first_class_is_one_run_with_one_rewind_and_passes_the_review() {
+    let [english, chinese] = Language::WRITTEN.map(|language| lesson(FIRST_CLASS, language));
+    let rewinds = english.steps.iter().enumerate().filter(|(_, card)| !card.genesis.is_empty());
+    let [(rewind, card)] = Vec::from_iter(rewinds)[..] else { panic!("expected one rewind") };
+    let crash = crate::card_names::CardNames::of(FIRST_CLASS).find("crash").unwrap();
+    let before_crash = english.history(crash).unwrap();
+    let mut rewound = english.history(rewind).unwrap();
+    rewound.seek(before_crash.event());
+    assert_eq!((card.title.as_str(), rewound.digest()), ("Rewind", before_crash.digest()));
+    let last = english.steps.len() - 1;
+    assert_eq!(english.scenario_before(last), chinese.scenario_before(last));
+    for (lesson, language) in [english, chinese].iter().zip(Language::WRITTEN) {
+        assert_eq!(lesson.review(None, &crate::glossary(language).unwrap()), [""; 0]);
+    }
 }
