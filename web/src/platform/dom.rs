@@ -183,12 +183,18 @@ pub fn scrolled(event: &Event) -> (f64, f64) {
 }
 
 /// Whether a key press targets a text field, and whether it targets a button, a link or a checkbox.
+///
+/// A remote's keys never belong to a field or a list that merely has the focus, nor to a clicked button in a presentation.
 pub fn focus_kind(event: &yew::KeyboardEvent) -> (bool, bool) {
     let Some(element) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) else {
         return (false, false);
     };
     let tag = element.tag_name();
+    let is_in = |selector| element.closest(selector).ok().flatten().is_some();
+    let key = event.key();
     let typing = match tag.as_str() {
+        "INPUT" | "SELECT" if key.starts_with("Page") && !is_in("dialog") => false,
+        "SELECT" if matches!(key.as_str(), "f" | "F" | "F5" | "." | "b") && !is_in("dialog") => false,
         "INPUT" => {
             element.get_attribute("type").is_none_or(|kind| !matches!(kind.as_str(), "checkbox" | "range"))
         }
@@ -196,7 +202,10 @@ pub fn focus_kind(event: &yew::KeyboardEvent) -> (bool, bool) {
         _ => element.has_attribute("contenteditable"),
     };
     let is_checkbox = element.get_attribute("type").is_some_and(|kind| kind == "checkbox");
-    (typing, is_checkbox || matches!(tag.as_str(), "BUTTON" | "A" | "SUMMARY"))
+    let is_button = is_checkbox || matches!(tag.as_str(), "BUTTON" | "A" | "SUMMARY");
+    let is_left_behind =
+        key == " " && element.has_attribute("data-clicked") && is_in(".lecture") && !is_in("dialog");
+    (typing, is_button && !is_left_behind)
 }
 
 /// Sets an element's text, unless it is unchanged.

@@ -8,10 +8,11 @@ use kraftscope_core::scenario::Scenario;
 use kraftscope_messages::demonstration::Demonstration;
 use kraftscope_messages::plan::{Material, OpenPlan};
 use kraftscope_tutorials::plan::{
-    Addition, Edits, MAX_STEP_MINUTES, Plan, PlanStep, StepKind, TOPIC, practice, preparation, takeaways,
+    Addition, Edits, MAX_STEP_MINUTES, Plan, PlanStep, StepKind, TOPIC, lesson_source, practice, preparation,
+    takeaways,
 };
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, rename_in_scenario};
-use kraftscope_tutorials::{Block, Challenge, Chapter, Lesson, Level, Run, challenges, level};
+use kraftscope_tutorials::{Block, Challenge, Lesson, Level, Run, challenges, level};
 use kraftscope_words::Lang;
 
 /// The maximum number of events in a lesson whose topic was renamed.
@@ -184,9 +185,7 @@ fn apply_topic(
 fn material_of(step: &PlanStep, challenges: &[Challenge], lang: Lang) -> Material {
     let mut material = Material { step: step.name.clone(), ..Material::default() };
     match &step.kind {
-        StepKind::Lesson(name, _) => {
-            material.text = Chapter::named(name).map_or("", |chapter| chapter.source(lang)).to_owned()
-        }
+        StepKind::Lesson(name, _) => material.text = lesson_source(name, lang).unwrap_or_default().to_owned(),
         StepKind::Challenge(name) => {
             let Some((words, text)) =
                 challenges.iter().find(|challenge| challenge.name == *name).zip(level(name))

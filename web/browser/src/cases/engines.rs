@@ -15,6 +15,7 @@ fn takes_a_lesson(page: &mut Page) -> Result<()> {
     page.click("course-01-partition")?;
     page.wait_until("document.querySelector('[data-testid=lesson]')?.checkVisibility()")?;
     page.click("answer-1")?;
+    page.click("lesson-run")?;
     page.wait_until("kraftscope.playing()")?;
     page.wait_until("document.querySelector('[data-verdict=right]')?.checkVisibility()")?;
     take(page)?;

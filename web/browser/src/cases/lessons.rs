@@ -16,7 +16,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the user's run is restored after a lesson", run: keeps_the_run },
     Case { name: "a challenge is solved by acting, and leads to the next", run: solves_a_challenge },
     Case { name: "the list of lessons shows progress and opens lessons", run: lists_the_course },
-    Case { name: "a lesson's card rests on its key beat with its question, also after a reload", run: rests },
+    Case { name: "a lesson's card rests on its key beat with its answer, also after a reload", run: rests },
     Case {
         name: "the search dialog finds words inside lessons, and says when there are none",
         run: searches,
@@ -188,16 +188,18 @@ fn retries(page: &mut Page) -> Result<()> {
 fn rests(page: &mut Page) -> Result<()> {
     const CHOICE: &str =
         "/this time.*as before/.test(document.querySelector('[data-testid=prediction]')?.innerText)";
+    const CHOSEN: &str =
+        "/^You chose.*as before/.test(document.querySelector('[data-testid=prediction]')?.innerText)";
     const KEY: &str = "/leaves the ELR/.test(document.querySelector('[data-testid=key-caption]')?.innerText)";
     page.look(View::phone())?;
     page.open("#lesson=07-last-replica-standing&card=7")?;
     page.click("answer-1")?;
     page.wait_until(CHOICE)?;
     skip(page)?;
-    page.wait_until(&format!("{CHOICE} && {KEY}"))?;
+    page.wait_until(&format!("{CHOSEN} && {KEY}"))?;
     ensure!(page.sees("prediction")? && page.sees("key-caption")?, "the phone hides a part of the card");
     page.reload()?;
-    page.wait_until(&format!("{CHOICE} && {KEY}"))
+    page.wait_until(&format!("{CHOSEN} && {KEY}"))
 }
 
 fn searches(page: &mut Page) -> Result<()> {

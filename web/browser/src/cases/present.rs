@@ -5,6 +5,7 @@ use super::{Case, Page, View};
 use anyhow::{Context, Result, ensure};
 
 pub(super) const CASES: &[Case] = &[
+    Case { name: "a remote operates no control that merely has the focus", run: ignores_the_focus },
     Case { name: "a remote alone walks a lesson, and all of it can be read", run: walks },
     Case { name: "the class votes, and the speaker window stays in sync", run: votes },
     Case { name: "the user's run is presented large, and leaving restores the page", run: shows_a_run },
@@ -260,4 +261,18 @@ fn shows_every_broker(page: &mut Page) -> Result<()> {
     page.run("kraftscope.load('brokers 9\\ntopic orders partitions 9 replicas 3\\n')", &[])?;
     page.press(&["f"])?;
     page.wait_until("document.querySelectorAll('.lecture .sc-target[data-node^=broker]').length === 9")
+}
+
+fn ignores_the_focus(page: &mut Page) -> Result<()> {
+    page.run("kraftscope.pause(); document.querySelector('[data-testid=scene-picker]').focus()", &[])?;
+    let scene = page.js_text("kraftscope.at().scene")?;
+    let time = page.js_number("kraftscope.at().time")?;
+    page.press(&["PageDown"])?;
+    page.wait_until(&format!("kraftscope.at().time > {time}"))?;
+    page.press(&["f"])?;
+    page.wait_until("document.querySelector('[data-testid=strip]')")?;
+    ensure!(page.js_text("kraftscope.at().scene")? == scene, "a key has chosen another scene");
+    page.click("present-back")?;
+    page.press(&[" "])?;
+    page.wait_until("kraftscope.playing()")
 }

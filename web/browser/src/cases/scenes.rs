@@ -50,10 +50,9 @@ fn laptop() -> View {
 fn greets(page: &mut Page) -> Result<()> {
     first_visit(page, laptop())?;
     page.wait_until(&format!("{SCENE} === 'partition orders-0' && kraftscope.at().beat"))?;
-    page.observe(
-        "document.querySelector('.sc-svg')?.textContent.includes('broker.session.timeout.ms')",
-        || page.click("welcome-act"),
-    )?;
+    page.observe("document.querySelector('.sc-svg')?.textContent.includes('silent for')", || {
+        page.click("welcome-act")
+    })?;
     page.wait_until("kraftscope.view().partitions[0].leader !== 1")?;
     page.click("welcome-course")?;
     page.wait_until("kraftscope.at().lesson === '01-partition'")?;
@@ -228,8 +227,7 @@ pub(super) fn loses_a_record(page: &mut Page) -> Result<()> {
 }
 
 fn stays_calm(page: &mut Page) -> Result<()> {
-    const IS_PENDING: &str =
-        "document.querySelector('.moment .sentence').textContent.includes('checks which replicas')";
+    const IS_PENDING: &str = "document.querySelector('.moment .sentence').textContent.trim().endsWith('…')";
     let body = "const k = kraftscope; k.load(arguments[0]); k.pause(); k.scene('partition orders-0');
         k.act('send producer-1 orders-0');
         for (let beats = 0; beats < 9 && k.beat().kind !== 'commit'; beats += 1);

@@ -42,11 +42,14 @@ fn acts(page: &mut Page) -> Result<()> {
 }
 
 fn sends_own_record(page: &mut Page) -> Result<()> {
+    page.reset()?;
     page.open("?newcomer#sandbox")?;
     page.click("send-menu")?;
     page.click("do-send-own")?;
     page.type_into("own-record-input", "<b>pizza")?;
     page.press(&["Enter"])?;
+    page.wait_until("!document.querySelector('[data-testid=own-record-input]')")?;
+    page.select("scene-picker", "partition orders-0")?;
     page.wait_until(
         "[...document.querySelectorAll('.sc-svg text')].some((it) => it.textContent === '<b>pizza')",
     )

@@ -5,6 +5,7 @@ use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, Popup};
 use crate::i18n::caption::ActionGroup;
 use crate::i18n::{actions, capital};
+use crate::run::roles::Roles;
 use crate::run::select::{Selection, WindowPoint};
 use crate::run::sending;
 use kraftscope_core::beats::Subject;
@@ -25,6 +26,10 @@ pub enum ActMsg {
     Do(Vec<Action>),
     /// Inject a fault, and then send the record that shows its effect on this partition.
     Demonstrate(Box<ActMsg>, TopicPartition),
+    /// Inject a fault whose nodes were chosen by these roles. Another mode repeats it on the nodes that have them there.
+    ByRole(Box<ActMsg>, Roles),
+    /// Send a record to this partition with `acks=1`, and crash its leader after the acknowledgement, before any copy.
+    LoseWrite(TopicPartition),
     /// Crash the active controller, and pause in the close-up of the election that follows.
     StartElection(NodeId),
     /// Crash this consumer when it has read its next record. A record is sent if none is due.
@@ -83,6 +88,15 @@ impl Model {
                     experiment::follow_with_record(self, partition);
                 }
             }
+            ActMsg::ByRole(fault, roles) => {
+                let past = self.session.past();
+                let cast = roles.cast(&self.session.view());
+                self.apply(*fault);
+                if self.session.past() != past {
+                    self.session.mark_by_role(roles, cast);
+                }
+            }
+            ActMsg::LoseWrite(partition) => drop(self.lose_write(partition)),
             ActMsg::CrashBeforeCommit(consumer) => self.crash_before_commit(consumer),
             ActMsg::Do(actions) => {
                 if let [Action::Call(producer, Command::SetAcks(_))] = actions[..] {
@@ -325,10 +339,15 @@ impl Model {
         self.overlay = Some(Overlay::Menu(target, at));
     }
 
-    /// Closes the context menu. Returns whether it was open.
+    /// Closes the context menu, or a dialog that it has opened. Returns whether it was open.
     pub fn close_menu(&mut self) -> bool {
         self.overlay
-            .take_if(|overlay| matches!(overlay, Overlay::Menu(..) | Overlay::Popup(Popup::Setting(_), _)))
+            .take_if(|overlay| {
+                matches!(
+                    overlay,
+                    Overlay::Menu(..) | Overlay::Popup(Popup::Setting(_), _) | Overlay::OwnRecord(_)
+                )
+            })
             .is_some()
     }
 }

@@ -4,12 +4,14 @@ use super::experiment::{self, Scope};
 use super::{Model, Notice};
 use crate::run::sending;
 use kraftscope_core::beats::{Position, Subject};
+use kraftscope_core::config::Acks;
 use kraftscope_core::history::Replay;
-use kraftscope_core::id::NodeId;
-use kraftscope_core::node::Loss;
+use kraftscope_core::id::{NodeId, TopicPartition};
+use kraftscope_core::net::Link;
+use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::action::Action;
-use kraftscope_core::time::Span;
+use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::wire::{Api, ErrorCode};
 
@@ -25,23 +27,33 @@ pub(super) enum TimedFault {
     LostAcknowledgement(NodeId),
     /// This consumer crashes after its next read.
     CrashAfterRead(NodeId),
+    /// This leader crashes after this time, once no write is open, and its links are restored.
+    CrashAfterWrite(NodeId, Time),
 }
 
 impl TimedFault {
-    /// Its action, if the latest event is the right moment.
-    fn action(self, future: &Replay) -> Option<Action> {
+    /// Its actions, if the latest event is the right moment.
+    fn actions(self, future: &Replay) -> Option<Vec<Action>> {
         match self {
             TimedFault::LostAcknowledgement(producer) => {
                 let flights = future.sim().view(0).flights;
                 let mut responses =
                     flights.iter().filter(|it| it.to == producer && it.api == Api::Produce.name());
                 let response = responses.find(|it| it.error == ErrorCode::None && !it.lost && !it.blocked)?;
-                Some(Action::Drop(response.id))
+                Some(vec![Action::Drop(response.id)])
             }
             TimedFault::CrashAfterRead(consumer) => {
                 let step = future.step();
                 let has_read = step.notes.iter().any(|note| matches!(note, Note::RecordsConsumed { .. }));
-                (has_read && step.node == Some(consumer)).then_some(Action::Crash(consumer, Loss::Nothing))
+                (has_read && step.node == Some(consumer))
+                    .then(|| vec![Action::Crash(consumer, Loss::Nothing)])
+            }
+            TimedFault::CrashAfterWrite(leader, earliest) => {
+                let view = (future.sim().now() >= earliest).then(|| future.sim().view(0))?;
+                let cut = view.links.iter().filter(|it| it.cut && (it.from == leader || it.to == leader));
+                let heals = cut.map(|it| Action::Heal(Link { from: it.from, to: it.to }));
+                let is_answered = sending::producer(&view)?.in_flight.is_empty();
+                is_answered.then(|| [Action::Crash(leader, Loss::Nothing)].into_iter().chain(heals).collect())
             }
         }
     }
@@ -83,6 +95,29 @@ impl Model {
         }
     }
 
+    /// Cuts the leader off from its followers, and sends a record with `acks=1`. The crash follows in playback.
+    pub(super) fn lose_write(&mut self, partition: TopicPartition) -> Option<()> {
+        let view = self.session.view();
+        let row = view.partitions.iter().find(|row| row.partition == partition)?;
+        let leader = row.leader?;
+        let producer = sending::producer(&view)?;
+        let mut actions = Vec::new();
+        for follower in row.replicas.without(leader).iter() {
+            actions.extend(
+                [Link { from: leader, to: follower }, Link { from: follower, to: leader }].map(Action::Cut),
+            );
+        }
+        if producer.acks != Acks::One {
+            actions.push(Action::Call(producer.id, Command::SetAcks(Acks::One)));
+        }
+        actions.push(sending::record(producer, row));
+        self.finish_open_write(producer.id);
+        self.act(&actions);
+        // By then, the copies that were on their way have been held up, and die with the leader.
+        let fault = TimedFault::CrashAfterWrite(leader, self.session.now() + MAX_WRITE_SPAN);
+        experiment::plan_fault(self, fault).then_some(())
+    }
+
     pub(super) fn crash_before_commit(&mut self, consumer: NodeId) {
         let view = self.session.view();
         let Some(own) = view.consumers.iter().find(|it| it.id == consumer) else { return };
@@ -103,10 +138,10 @@ impl Model {
     fn inject_when(&mut self, record: Option<Action>, fault: TimedFault) -> bool {
         self.close_menu();
         experiment::cancel_follow_up(self);
-        if let Some((at, action)) = self.rehearse(fault) {
+        if let Some((at, actions)) = self.rehearse(fault) {
             self.session.seek(at.event);
             self.follow();
-            self.act(&[action]);
+            self.act(&actions);
             return true;
         }
         let Some(record) = record else { return false };
@@ -114,12 +149,12 @@ impl Model {
         experiment::plan_fault(self, fault)
     }
 
-    /// The next moment for a fault, and its action.
-    pub(super) fn rehearse(&self, fault: TimedFault) -> Option<(Position, Action)> {
+    /// The next moment for a fault, and its actions.
+    pub(super) fn rehearse(&self, fault: TimedFault) -> Option<(Position, Vec<Action>)> {
         let mut future = Replay::new(self.session.history().sim().clone());
         for _ in 0..MAX_EVENTS_AHEAD {
-            if let Some(action) = fault.action(&future) {
-                return Some((Position { event: future.event(), time: future.sim().now() }, action));
+            if let Some(actions) = fault.actions(&future) {
+                return Some((Position { event: future.event(), time: future.sim().now() }, actions));
             }
             if !future.advance_or_simulate(self.session.history()) {
                 break;

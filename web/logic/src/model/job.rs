@@ -164,7 +164,7 @@ impl Model {
             }
             Some(Job::Follow(mut plan, then)) => {
                 if self.session.follow_plan(&mut plan, slice_events) {
-                    self.followed(plan.impossible, then);
+                    self.followed(&plan, then);
                 } else {
                     self.job = Some(Job::Follow(plan, then));
                 }

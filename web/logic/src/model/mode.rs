@@ -4,13 +4,16 @@
 //! mode, groups without a coordinator, spare controllers) is dropped. It is restored on switching to a mode that
 //! supports it, provided that the cluster was not otherwise changed in between.
 
+use super::experiment::{self, Scope};
 use super::job::{Job, PlanReport};
 use super::run::of_release;
 use super::{Model, Notice};
 use crate::i18n::words::Words;
 use crate::i18n::{actions, t, tr};
-use crate::run::session::Session;
+use crate::run::session::{Plan, Session};
 use kraftscope_core::compare::Inapplicable;
+use kraftscope_core::history::Intervention;
+use kraftscope_core::id::StepId;
 use kraftscope_core::mode::{MetadataPlane, Mode, ReplicationPlane};
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::action::Action;
@@ -63,7 +66,11 @@ impl Model {
             _ => current.clone(),
         };
         let genesis = genesis_in(&source, mode);
-        let plan = self.session.plan(&genesis);
+        let mut plan = self.session.plan(&genesis);
+        // A program expects the cursor to stay.
+        if experiment::scope(self) == Some(Scope::Free) {
+            plan.resume_time = self.session.latest_fault_time();
+        }
         match Session::new(genesis.clone()) {
             Ok(session) => {
                 let left = genesis.consumers != source.consumers;
@@ -80,19 +87,33 @@ impl Model {
         &mut self,
         mode: Mode,
         conversion: Rc<Conversion>,
-        without: &[(Action, Inapplicable)],
+        plan: &Plan,
         no_groups: bool,
     ) {
+        let without = &plan.impossible;
         let without: Vec<String> =
             self.words(|words| without.iter().map(|(action, why)| left_out(words, action, why)).collect());
         self.conversion = Some(conversion);
+        self.session.adopt_plan(plan);
+        let fault =
+            plan.resume_time.and_then(|time| self.session.interventions().iter().find(|it| it.time >= time));
+        if let Some(&Intervention { event, time, .. }) = fault {
+            experiment::adopt_moves(self);
+            self.session.seek(StepId(event.0 - 1));
+            self.session.wait(time);
+            self.follow();
+        }
         self.notify(self.news(mode, &without, no_groups));
-        self.playback.play();
+        // In a presentation, the next press shows the fault.
+        if plan.resume_time.is_none() || !self.presentation.is_on {
+            self.playback.play();
+        }
     }
 
     /// The notice that names the new mode and the actions that did not apply.
     fn news(&self, mode: Mode, without: &[String], no_groups: bool) -> Notice {
         let key = match (without.is_empty(), no_groups) {
+            (true, false) if self.session.has_faults_by_role() => "notice.mode.roles",
             (true, false) => "notice.mode",
             (true, true) => "notice.mode.groups",
             (false, _) => "notice.mode.without",

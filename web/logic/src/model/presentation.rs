@@ -66,6 +66,8 @@ pub struct Lecture {
     pub is_past_opening: bool,
     /// The card has moved past its answer to the outcome.
     pub is_past_answer: bool,
+    /// The last row of a summary's sequence that the class has seen. Any later index means all of them.
+    pub row: usize,
     /// The page's state before the presentation.
     before: Option<SavedPanels>,
 }
@@ -87,6 +89,7 @@ impl Lecture {
         self.is_past_opening = false;
         self.is_past_answer = false;
         self.vote = None;
+        self.row = 0;
     }
 }
 

@@ -83,14 +83,17 @@ impl Model {
     }
 
     /// The cluster with the partitions, `acks`, rates and topic settings that it has at the cursor.
-    fn current_genesis(&self) -> Genesis {
+    pub(super) fn current_genesis(&self) -> Genesis {
         let mut genesis = self.session.genesis().clone();
         genesis.set_old_cut_links(false);
         let view = self.session.view();
         for topic in &mut genesis.topics {
             let Some(last) = view.partitions.iter().rfind(|row| row.topic == topic.name) else { continue };
             topic.partitions = last.partition.partition + 1;
-            topic.min_insync_replicas = Some(last.min_isr);
+            // A Raft group has no ISR.
+            if last.min_isr > 0 {
+                topic.min_insync_replicas = Some(last.min_isr);
+            }
             if last.unclean_election || topic.unclean_leader_election_enable.is_some() {
                 topic.unclean_leader_election_enable = Some(last.unclean_election);
             }

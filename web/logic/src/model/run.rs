@@ -7,15 +7,13 @@ use super::restart::Restart;
 use super::{ActMsg, Effect, Model, Notice, Overlay, PageMsg};
 use crate::address::Place;
 use crate::model::experiment;
-use crate::run::session::Session;
+use crate::run::session::{Plan, Session};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::compare::Inapplicable;
 use kraftscope_core::config::{Racks, Settings};
 use kraftscope_core::history::Gap;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::{Release, StandIn};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView};
@@ -31,6 +29,8 @@ pub enum RunMsg {
     Foreign,
     /// Reset to a new visitor's cluster.
     Fresh,
+    /// Start a healthy cluster with the same set-up.
+    StartOver,
     /// Rerun the same cluster and plan on another release.
     Release(Release),
     /// Rerun the same cluster and plan in another mode.
@@ -79,7 +79,8 @@ impl Model {
             },
             RunMsg::Stop => return self.stop_job(),
             RunMsg::Refused(what) => return self.not_loaded(what),
-            RunMsg::Fresh => self.start_over(),
+            RunMsg::Fresh => self.start_over(sandbox_genesis()),
+            RunMsg::StartOver => self.start_over(self.current_genesis()),
             RunMsg::Release(release) => {
                 let settings = of_release(&self.session.genesis().settings, release);
                 self.again(Genesis { settings, ..self.session.genesis().clone() });
@@ -216,9 +217,9 @@ impl Model {
     }
 
     /// Starts a healthy cluster in the scene that is on the stage, if the new cluster has that scene.
-    fn start_over(&mut self) {
+    fn start_over(&mut self, genesis: Genesis) {
         let scene = self.subject();
-        self.begin(sandbox_genesis());
+        self.begin(genesis);
         if scene.exists(&self.session.view()) {
             self.show_scene(scene);
             self.zoomed = false;
@@ -286,12 +287,11 @@ impl Model {
     }
 
     /// Finishes up after a plan has been applied.
-    pub(crate) fn followed(&mut self, impossible: Vec<(Action, Inapplicable)>, then: PlanReport) {
+    pub(crate) fn followed(&mut self, plan: &Plan, then: PlanReport) {
+        let impossible = &plan.impossible;
         self.follow();
         match then {
-            PlanReport::Mode(mode, origin, no_groups) => {
-                self.changed_mode(mode, origin, &impossible, no_groups)
-            }
+            PlanReport::Mode(mode, origin, no_groups) => self.changed_mode(mode, origin, plan, no_groups),
             PlanReport::Count => {
                 let key =
                     if impossible.is_empty() { "notice.same-plan" } else { "notice.same-plan.impossible" };

@@ -2,6 +2,8 @@
 //!
 //! That is not always enough, because one voter may have a longer log or faster messages. So the actions are rehearsed
 //! on a copy of the cluster, a little later each time, until the vote really splits.
+//!
+//! Two candidates are the clearest tie, so further voters time out earlier and fail, which frees them to support either.
 
 use super::{ActMsg, Model, Notice};
 use crate::model::experiment;
@@ -24,6 +26,9 @@ const MAX_REHEARSAL_EVENTS: u64 = 300_000;
 const REHEARSAL_INTERVAL: Span = Span::millis(13);
 /// All votes have been counted this long after the timeout, even between continents.
 const ELECTION_SPAN: Span = Span::secs(1);
+
+/// How much earlier the controllers that only vote time out. Their pre-votes have been refused by then.
+const HEAD_START: Span = Span::millis(400);
 
 /// A member of the controller quorum or of a partition's Raft group.
 struct Voter {
@@ -76,18 +81,32 @@ impl Model {
 
 /// The actions that split the vote and the event that they follow, or the key of the reason why there are none.
 pub fn plan(history: &History, scene: Subject) -> Result<(StepId, Vec<Action>), &'static str> {
+    let running =
+        voters(&history.sim().view(0), scene).into_iter().filter(|it| it.is_up && !it.is_leader).count();
+    match plan_with(2, history, scene) {
+        Err(_) if running > 2 => plan_with(running, history, scene),
+        plan => plan,
+    }
+}
+
+/// The same with at most this many candidates.
+fn plan_with(
+    candidates: usize,
+    history: &History,
+    scene: Subject,
+) -> Result<(StepId, Vec<Action>), &'static str> {
     let mut replay = Replay::after(history, history.event());
     let mut events_left = MAX_REHEARSAL_EVENTS;
     for rehearsal in 0..MAX_REHEARSALS {
         let sim = replay.sim();
-        let (actions, timeout) = match actions(&sim.view(0), scene) {
+        let (actions, timeout) = match actions(&sim.view(0), scene, candidates) {
             Some(attempt) => attempt,
             None if rehearsal == 0 => return Err("touch.split.too-few"),
             // One of the rivals has won in the meantime.
             None => break,
         };
         if rehearse(sim.clone(), &actions, timeout + ELECTION_SPAN, &mut events_left)
-            .is_some_and(|notes| is_split(&notes, scene))
+            .is_some_and(|notes| is_split(&notes, scene, candidates))
         {
             return Ok((sim.event(), actions));
         }
@@ -111,7 +130,7 @@ pub fn is_likely(view: &ClusterView) -> bool {
     let longest = running().map(|it| it.log.end).max();
     let can_tie = running().any(|it| it.role == QuorumRole::Leader)
         || running().filter(|it| Some(it.log.end) == longest).count() >= 2;
-    can_tie && !is_handing_over && actions(view, Subject::Quorum).is_some()
+    can_tie && !is_handing_over && actions(view, Subject::Quorum, 2).is_some()
 }
 
 fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
@@ -136,7 +155,7 @@ fn voters(view: &ClusterView, scene: Subject) -> Vec<Voter> {
 }
 
 /// The actions to try now, and when the voters then time out. `None` if too few would be left for an election.
-fn actions(view: &ClusterView, scene: Subject) -> Option<(Vec<Action>, Time)> {
+fn actions(view: &ClusterView, scene: Subject, candidates: usize) -> Option<(Vec<Action>, Time)> {
     let voters = voters(view, scene);
     let (leaders, rivals): (Vec<&Voter>, Vec<&Voter>) =
         voters.iter().filter(|voter| voter.is_up).partition(|voter| voter.is_leader);
@@ -147,7 +166,7 @@ fn actions(view: &ClusterView, scene: Subject) -> Option<(Vec<Action>, Time)> {
         leaders.iter().map(|leader| Action::Crash(leader.id, Loss::Nothing)).collect();
     if let Some(partition) = scene.partition() {
         let campaign = Command::ElectLeader { partition, unclean: false };
-        actions.extend(rivals.iter().map(|rival| Action::Call(rival.id, campaign)));
+        actions.extend(rivals.iter().take(candidates).map(|rival| Action::Call(rival.id, campaign)));
         return Some((actions, view.now));
     }
     let timers = view.timers.iter().filter(|it| {
@@ -155,7 +174,12 @@ fn actions(view: &ClusterView, scene: Subject) -> Option<(Vec<Action>, Time)> {
             && rivals.iter().any(|rival| rival.id == it.node)
     });
     let due = timers.clone().map(|it| it.due).max()?;
-    actions.extend(timers.map(|it| Action::SetTimer(it.node, it.timer, due.since(view.now))));
+    let wait = due.since(view.now);
+    for timer in timers {
+        let is_candidate = rivals.iter().take(candidates).any(|rival| rival.id == timer.node);
+        let wait = if is_candidate { wait } else { Span(wait.0.saturating_sub(HEAD_START.0)) };
+        actions.push(Action::SetTimer(timer.node, timer.timer, wait));
+    }
     Some((actions, due))
 }
 
@@ -173,8 +197,8 @@ fn rehearse(mut sim: Sim, actions: &[Action], end: Time, events_left: &mut u64) 
     Some(notes)
 }
 
-/// Whether the first election has several candidates that reach other voters, and no winner.
-fn is_split(notes: &[Note], scene: Subject) -> bool {
+/// Whether the first election has from two to `candidates` candidates that reach other voters, and no winner.
+fn is_split(notes: &[Note], scene: Subject, candidates: usize) -> bool {
     let mut candidacies = Vec::new();
     let mut refusals = Vec::new();
     let mut victories = Vec::new();
@@ -198,5 +222,8 @@ fn is_split(notes: &[Note], scene: Subject) -> bool {
         }
     }
     let [first, second, ..] = candidacies[..] else { return false };
-    first == second && refusals.contains(&first) && !victories.contains(&first)
+    first == second
+        && candidacies.get(candidates) != Some(&first)
+        && refusals.contains(&first)
+        && !victories.contains(&first)
 }

@@ -11,6 +11,7 @@ pub mod playback;
 pub mod player;
 pub mod reel;
 pub mod report;
+pub mod roles;
 pub mod same;
 pub mod select;
 pub mod sending;

@@ -160,6 +160,9 @@ fn next_stop(model: &mut Model, stop: Stop, pressed: &TimeMsg) -> Vec<Effect> {
     let plays = !state.now().script.is_empty();
     let shows = !state.now().after.text.is_empty() || seeks;
     let is_last = planned_cards(model).is_some_and(|(_, last)| state.step >= last);
+    if maybe_turn_row(model, 1) {
+        return Vec::new();
+    }
     match stop {
         Stop::Opening if seeks && !plays => turn(model, true),
         Stop::Opening if plays => run_card(model, pressed),
@@ -194,6 +197,9 @@ fn next_stop(model: &mut Model, stop: Stop, pressed: &TimeMsg) -> Vec<Effect> {
 
 /// Goes to the previous stop, or to the previous card from a card's first stop.
 fn previous_stop(model: &mut Model, stop: Stop) -> Vec<Effect> {
+    if maybe_turn_row(model, -1) {
+        return Vec::new();
+    }
     let first = first_card(model);
     let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
     let ran = state.progress().ran;
@@ -214,6 +220,14 @@ fn previous_stop(model: &mut Model, stop: Stop) -> Vec<Effect> {
     }
 }
 
+/// Shows the next or the previous row of a summary's sequence. Returns whether there is one.
+fn maybe_turn_row(model: &mut Model, by: isize) -> bool {
+    let rows = model.sequence().map_or(0, |sequence| sequence.rows.len());
+    let row = model.summary_row().and_then(|row| row.checked_add_signed(by)).filter(|row| *row < rows);
+    model.presentation.lecture.row = row.unwrap_or(model.presentation.lecture.row);
+    row.is_some()
+}
+
 /// Whether the speaker is going through a sequence row by row, and has left its first row.
 fn walks_rows(model: &Model) -> bool {
     model.shows_sequence()
@@ -223,6 +237,7 @@ fn walks_rows(model: &Model) -> bool {
 
 fn show_sequence(model: &mut Model, is_shown: bool) -> Vec<Effect> {
     model.sequence_view.is_open = is_shown;
+    model.presentation.lecture.row = usize::MAX;
     Vec::new()
 }
 

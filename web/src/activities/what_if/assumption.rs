@@ -3,6 +3,7 @@
 use super::variation::Variation;
 use crate::i18n::words::Words;
 use crate::i18n::{actions, message};
+use crate::run::roles::targets;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::{Command, Loss};
@@ -161,22 +162,5 @@ pub(super) fn swapped<T: PartialEq>(value: T, first: T, second: T) -> T {
         first
     } else {
         value
-    }
-}
-
-/// The nodes of an action that may be controllers.
-fn targets(action: &mut Action) -> Vec<&mut NodeId> {
-    use Action::*;
-    use kraftscope_core::sim::action::Change::{Clock, LinkDelay, LinkLoss, Slow};
-    match action {
-        Fire(node, _) | SetTimer(node, ..) | Call(node, _) | Configure(Slow(node, _) | Clock(node, _)) => {
-            vec![node]
-        }
-        Crash(node, _) | Start(node) | ReplaceDisk(node) | Isolate(node) | Rejoin(node) => vec![node],
-        Pause(node) | PauseFor(node, _) | Resume(node) => vec![node],
-        Cut(link) | Heal(link) | Configure(LinkDelay(link, _) | LinkLoss(link, _)) => {
-            vec![&mut link.from, &mut link.to]
-        }
-        _ => Vec::new(),
     }
 }

@@ -3,14 +3,15 @@
 use super::{Item, active, clients, harm, item, page, rack, replica, site, split, store, task};
 use crate::activities::compare::CompareMsg;
 use crate::model::{ActMsg, Model, Msg, RunMsg};
+use crate::run::roles::{Roles, plain_brokers_first};
 use crate::run::select::Selection;
 use crate::run::sending;
+use kraftscope_core::config::EnableIdempotence;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
 use kraftscope_core::sim::action::Action;
-use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
 
 /// The menu's items.
@@ -25,6 +26,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
         items.extend(
             of_replicas(model, &view, &["slow-replica"]).map(|it| Item { name: "slow-follower", ..it }),
         );
+        items.extend(lose_write(model, &view));
         let of_client = |node| clients::items(node, model).into_iter().find(|item| item.harm);
         items.extend(view.producers.first().and_then(|it| of_client(it.id)));
         items.extend(view.consumers.iter().find_map(|it| of_client(it.id)));
@@ -43,6 +45,9 @@ pub fn faults(model: &Model) -> Vec<Item> {
         if let Some(partition) = demonstrated_partition(model) {
             items.iter_mut().filter(|item| item.harm).for_each(|item| add_record(item, partition));
         }
+        if is_own && let Some(row) = partition(model, &view) {
+            items.iter_mut().for_each(|item| add_roles(item, row.partition));
+        }
         items.extend(repairs(&view));
         items.extend(of_replicas(model, &view, &["elect", "elect-unclean"]));
         items.retain(|item| task::fits_challenge(item, model));
@@ -51,7 +56,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
     items.extend(
         (!session.is_fed() && !session.shown_interventions().is_empty()).then(|| page("undo", ActMsg::Undo)),
     );
-    items.extend(is_own.then(|| page("healthy", RunMsg::Fresh)));
+    items.extend(is_own.then(|| page("healthy", RunMsg::StartOver)));
     items
 }
 
@@ -71,6 +76,39 @@ fn add_record(item: &mut Item, partition: TopicPartition) {
     }
 }
 
+/// Lets another mode repeat a fault that names its nodes by role.
+fn add_roles(item: &mut Item, partition: TopicPartition) {
+    let roles = match item.name {
+        "crash-controller" => Roles::Controller,
+        "crash-leader" | "cut-follower" | "slow-follower" | "lose-write" | "split-network" => {
+            Roles::Replicas(partition)
+        }
+        "lose-quorum" | "lose-ensemble" => Roles::Replicas(partition),
+        _ => return,
+    };
+    if let Msg::Act(fault) = item.msg() {
+        item.msg = Some(ActMsg::ByRole(Box::new(fault), roles).into());
+    }
+}
+
+/// The loss of an acknowledged write. It needs a leader, a follower that can take over, and a producer that may use `acks=1`.
+fn lose_write(model: &Model, view: &ClusterView) -> Option<Item> {
+    let row = partition(model, view)?;
+    let is_up = |node| super::health(node, view) == Health::Up;
+    let leader = row.leader.filter(|leader| is_up(*leader))?;
+    let has_successor = row
+        .replicas
+        .without(leader)
+        .iter()
+        .any(|node| is_up(node) && (row.isr.is_empty() || row.isr.contains(node)));
+    sending::producer(view)?;
+    let allows_acks =
+        model.session.genesis().settings.enable_idempotence != EnableIdempotence::Explicit(true);
+    let is_possible =
+        model.is_private_run() && has_successor && allows_acks && view.links.iter().all(|link| !link.cut);
+    is_possible.then(|| Item { harm: true, ..page("lose-write", ActMsg::LoseWrite(row.partition)) })
+}
+
 /// The partition that is selected or shown, or else the first one.
 fn partition<'v>(model: &Model, view: &'v ClusterView) -> Option<&'v PartitionView> {
     let selected = model
@@ -84,14 +122,7 @@ fn partition<'v>(model: &Model, view: &'v ClusterView) -> Option<&'v PartitionVi
 fn of_replicas(model: &Model, view: &ClusterView, names: &[&str]) -> Option<Item> {
     let row = partition(model, view)?;
     let items = |broker| model.words(|words| replica::items(row.partition, broker, view, words));
-    plain_brokers_first(row, view).flat_map(items).find(|item| names.contains(&item.name))
-}
-
-/// A partition's brokers, with the one that is also the controller last. A fault of its link would block ISR changes too.
-fn plain_brokers_first(row: &PartitionView, view: &ClusterView) -> impl Iterator<Item = NodeId> {
-    let mut brokers = Vec::from_iter(row.replicas.iter());
-    brokers.order_by(|broker| Some(*broker) == active(view));
-    brokers.into_iter()
+    plain_brokers_first(row, view).into_iter().flat_map(items).find(|item| names.contains(&item.name))
 }
 
 /// Crashes as many voters as it takes to leave less than a majority, if that is more than one.
@@ -114,8 +145,9 @@ fn of_partition(model: &Model, view: &ClusterView) -> Vec<Item> {
         is_up(leader).then(|| (harm("crash-leader", vec![Action::Crash(leader, Loss::Nothing)]), leader));
     let is_linked = |from| !view.links.iter().any(|link| link.cut && (link.from, link.to) == (from, leader));
     // A Raft group has no ISR.
-    let mut followers =
-        plain_brokers_first(row, view).filter(|node| row.isr.is_empty() || row.isr.contains(*node));
+    let mut followers = plain_brokers_first(row, view)
+        .into_iter()
+        .filter(|node| row.isr.is_empty() || row.isr.contains(*node));
     let cut = followers
         .find(|node| *node != leader && is_up(*node) && is_linked(*node) && is_up(leader))
         .map(|follower| {

@@ -28,6 +28,7 @@ mod timeout;
 #[cfg(test)]
 mod touch_tests;
 
+pub use crate::run::roles::active_controller as active;
 pub use card::of_card;
 pub use faults::{demonstrated_partition, faults, split_vote};
 pub use message::of_message;
@@ -47,7 +48,7 @@ use kraftscope_core::node::{Command, Loss, Timer};
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{BrokerPhase, ClusterView, EnsembleView, Health, LogView, QuorumRole};
+use kraftscope_core::view::{BrokerPhase, ClusterView, Health, LogView, QuorumRole};
 use kraftscope_core::wire::OffsetSpec;
 use kraftscope_core::znode::Path;
 use kraftscope_scenes::is_shutting_down;
@@ -327,17 +328,6 @@ fn expire(client: NodeId, view: &ClusterView) -> Option<Item> {
 fn of_znode(path: Path, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     let owner = view.ensemble.as_ref().and_then(|kept| kept.znode(path)?.owner);
     owner.map(|owner| of_node(owner, view, words)).unwrap_or_default()
-}
-
-/// The active controller, if one is visible. With ZooKeeper this is the broker named in `/controller`, or any broker if
-/// that is empty, because admin requests are written to znodes.
-pub fn active(view: &ClusterView) -> Option<NodeId> {
-    if view.mode.metadata() == MetadataPlane::ZooKeeper {
-        let named = view.ensemble.as_ref().and_then(EnsembleView::controller);
-        let mut up = view.brokers.iter().filter(|broker| broker.health == Health::Up).map(|broker| broker.id);
-        return up.clone().find(|id| Some(*id) == named).or_else(|| up.next());
-    }
-    view.controllers.iter().find(|c| c.active && c.health == Health::Up).map(|controller| controller.id)
 }
 
 /// The item for following this record, if a producer wrote it.

@@ -55,6 +55,10 @@ pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
 
 /// The action that sends a typed value to the scene's first topic. `None` if a run's text could not hold that value.
 pub fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option<Action> {
+    // In a run's text, that sign starts a comment.
+    if typed.contains('#') {
+        return None;
+    }
     let value = Text::new(&Vec::from_iter(typed.split_whitespace()).join("-"))?;
     let topic = model.subject().partitions(&model.session.view()).next()?.partition.topic;
     let partition = model.subject().partition().map(|it| it.partition);

@@ -2,6 +2,7 @@
 
 mod pointing;
 mod story;
+mod survival;
 
 use crate::activities::States;
 use crate::activities::challenge::ChallengeMsg;

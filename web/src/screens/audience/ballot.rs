@@ -1,4 +1,4 @@
-//! The question that the audience votes on, from a card or a drill.
+//! The question that the audience votes on, from a card, a drill or the lecturer's plan.
 
 use super::open_question;
 use crate::activities::lesson::LessonState;
@@ -8,6 +8,7 @@ use crate::i18n::words::Words;
 use crate::model::Model;
 use crate::screens::Screens;
 use crate::screens::drill::OpenQuestion;
+use crate::screens::plan::{AskedQuestion, plain};
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::Choice;
 use kraftscope_tutorials::{Block, Run};
@@ -21,9 +22,9 @@ pub(super) struct Ballot {
     pub(super) question: Vec<Run>,
     /// Never empty.
     pub(super) options: Vec<Vec<Run>>,
-    /// The options of a drill; empty for a card.
+    /// The options of a drill; otherwise empty.
     pub(super) choices: Vec<Choice>,
-    /// The index of each option among the card's answers; empty for a drill.
+    /// The index of each option among the card's answers; otherwise empty.
     pub(super) answers: Vec<usize>,
     /// The vote can still change the class's answer.
     pub(super) is_open: bool,
@@ -35,6 +36,7 @@ impl Ballot {
     pub(super) fn on_screen(screens: &Screens, model: &Model) -> Option<Ballot> {
         match open_question(screens, model) {
             Some(open) => Some(Ballot::of_drill(&open, model)),
+            None if let Some(asked) = screens.plan.asked_question(model) => Ballot::of_own(asked),
             None if model.shows_slide() => None,
             None => Ballot::of_card(model),
         }
@@ -57,6 +59,20 @@ impl Ballot {
             key: choices.iter().position(|choice| *is_answered && *choice == question.key),
             choices,
         }
+    }
+
+    fn of_own(AskedQuestion { own, place, is_revealed, .. }: AskedQuestion) -> Option<Ballot> {
+        let (step, picture) = place;
+        (!own.choices.is_empty()).then(|| Ballot {
+            id: format!("{step} {} {}", picture.map_or(0, |index| index + 1), own.choices.len()),
+            premise: Vec::new(),
+            question: plain(&own.question),
+            options: own.choices.iter().map(|choice| plain(choice)).collect(),
+            choices: Vec::new(),
+            answers: Vec::new(),
+            is_open: !is_revealed,
+            key: if is_revealed { own.right } else { None },
+        })
     }
 
     fn of_card(model: &Model) -> Option<Ballot> {

@@ -58,8 +58,10 @@ fn adopt_winner(screens: &mut Screens, cx: &mut Context<'_>) {
     let Some((ballot, tally)) = screens.audience.counted().filter(|(ballot, _)| ballot.is_open) else {
         return;
     };
-    if ballot.choices.is_empty() {
+    if !ballot.answers.is_empty() {
         cx.model.presentation.lecture.vote = tally.winner().map(|option| ballot.answers[option]);
+    } else if ballot.choices.is_empty() {
+        screens.plan.maybe_set_own_vote(tally.winner(), cx.model);
     } else if cx.model.shows_slide() {
         screens.plan.set_vote(tally.winner().map(|option| ballot.choices[option]));
     }

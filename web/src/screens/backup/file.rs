@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 pub(super) const NAME: &str = "kraftscope-work.txt";
 const HEADER: &str = "kraftscope work ";
 /// It must be raised when the format of any piece changes.
-const FORMAT: u64 = 3;
+const FORMAT: u64 = 4;
 
 /// Why a file cannot be loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,9 +28,12 @@ pub fn is_backup(text: &str) -> bool {
 
 pub(super) fn write(work: &Work) -> String {
     let is_added = |name: &String| name == WHITEBOARD || matches!(name.split_once('.'), Some((PLAN, _)));
-    let has_own_plan = work.iter().any(|(name, text)| name.starts_with(PLAN) && text.starts_with("plan 5"));
-    let format = if has_own_plan {
+    let has_plan =
+        |header| work.iter().any(|(name, text)| name.starts_with(PLAN) && text.starts_with(header));
+    let format = if has_plan("plan 6") {
         FORMAT
+    } else if has_plan("plan 5") {
+        3
     } else if work.keys().any(is_added) {
         2
     } else {

@@ -282,7 +282,7 @@ fn a_wrong_damaged_or_newer_file_changes_nothing() {
         (&FORMAT_1[..60], FileError::Damaged),
         (&FORMAT_1.replace("0,1", "0,2"), FileError::Damaged),
         (&FORMAT_1.replace("work 1", "work one"), FileError::Damaged),
-        (&FORMAT_1.replace("work 1", "work 4"), FileError::Newer),
+        (&FORMAT_1.replace("work 1", "work 5"), FileError::Newer),
         (&file_with(&[("progress.a", "a 1"), ("quiz.a", "1")]), FileError::Newer),
     ] {
         drop_file(&mut page, text);

@@ -2,14 +2,14 @@
 
 use super::picker::Picked;
 use super::step::element_id;
-use super::{FIRST_PLAN, PickerMsg, PlanEditorMsg, Plans, Source, memory};
+use super::{PickerMsg, PlanEditorMsg, Plans, Source, memory};
 use crate::activities::compare::CompareMsg;
 use crate::address::Page;
 use crate::i18n::tr;
 use crate::model::PageMsg;
 use crate::screens::{Client, Context};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::plan::{Addition, PlanStep};
+use kraftscope_tutorials::plan::{Addition, FIRST_CLASS, PlanStep};
 
 /// The duration of a text step that the lecturer has just added.
 const TEXT_MINUTES: u32 = 2;
@@ -45,7 +45,7 @@ impl Plans {
     pub(super) fn latest_address(&self) -> String {
         match (&self.key, self.opened()) {
             (Some((address, _)), Some(_)) => address.clone(),
-            _ => memory::address(FIRST_PLAN),
+            _ => memory::address(FIRST_CLASS),
         }
     }
 

@@ -1,7 +1,8 @@
 //! One run through a plan: what the audience sees in order, and the clock.
 
+use super::own_question::OwnQuestion;
 use super::poll::{Poll, question_count};
-use super::{link_to, minutes_before, outline};
+use super::{link_to, minutes_before, outline, pictures};
 use crate::activities::compare;
 use crate::address::Place;
 use crate::i18n::Lang;
@@ -30,6 +31,10 @@ pub(super) enum Part {
     /// A break, or a link to open.
     Sign,
     Question(usize),
+    /// The lecturer's question with its choices, before or after the right one is marked.
+    Vote {
+        is_revealed: bool,
+    },
     /// A question of a drill, with or without its answer.
     Drill {
         number: u32,
@@ -91,6 +96,8 @@ pub(super) struct Class {
     pub(super) codes: Vec<Option<QrCode>>,
     /// The latest question of a drill.
     pub(super) poll: Option<Poll>,
+    /// The room's choice in each of the lecturer's questions, by the indexes of its step and its picture.
+    pub(super) votes: Vec<((usize, Option<usize>), usize)>,
 }
 
 pub(super) fn material<'a>(open: &'a OpenPlan, step: &PlanStep) -> Option<&'a Material> {
@@ -123,7 +130,13 @@ impl Class {
             };
             let drill = (0..question_count(step))
                 .flat_map(|number| [false, true].map(|is_revealed| Part::Drill { number, is_revealed }));
-            let all = shown.iter().copied().chain(drill).chain((0..step.questions.len()).map(Part::Question));
+            let mut questions = Vec::from_iter((0..step.questions.len()).map(Part::Question));
+            // The lecturer's question is the last one.
+            if let Some(own) = OwnQuestion::of(&open, step, None).filter(|own| !own.choices.is_empty()) {
+                questions.pop();
+                questions.extend(own.stages().iter().map(|&is_revealed| Part::Vote { is_revealed }));
+            }
+            let all = shown.iter().copied().chain(drill).chain(questions);
             parts.extend(all.map(|part| (index, part)));
         }
         let class = Class {
@@ -136,6 +149,7 @@ impl Class {
             pause: (usize::MAX, 0.0),
             codes: Vec::new(),
             poll: None,
+            votes: Vec::new(),
         };
         let first =
             start.map_or(0, |start| (class.first_cue(start.step) + start.offset).min(class.parts.len() - 1));
@@ -150,9 +164,10 @@ impl Class {
         let cue = |&(index, part): &(usize, Part)| {
             let step = &self.open.plan.steps[index];
             let text = material(&self.open, step).map(|material| material.text.clone()).unwrap_or_default();
-            let shown = material(&self.open, step).and_then(|material| material.demonstration.as_ref());
             match (&step.kind, part) {
-                (_, Part::Material) if let Some(shown) = shown => Cue::Demonstration(Rc::new(shown.clone())),
+                (_, Part::Material) if let Some(shown) = pictures::presented(&self.open, step) => {
+                    Cue::Demonstration(Rc::new(shown))
+                }
                 (StepKind::Lesson(name, cards), Part::Material) => {
                     let name = if self.open.plan.topic.is_some() { String::new() } else { name.clone() };
                     Cue::Lesson(name, text, cards.start().saturating_sub(1), cards.end().saturating_sub(1))

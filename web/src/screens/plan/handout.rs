@@ -4,7 +4,8 @@
 //! speaker's notes, and no answers to the questions for the room.
 
 use super::class::material;
-use super::{link_to, outline};
+use super::own_question::OwnQuestion;
+use super::{link_to, outline, pictures};
 use crate::activities::compare::{self, CompareMsg};
 use crate::activities::demonstration;
 use crate::address::{Address, Place};
@@ -26,6 +27,9 @@ use std::rc::Rc;
 const SIZE: (f64, f64) = (900.0, 380.0);
 /// A chart has larger text than a scene.
 const CHART_WIDTH: f64 = 1300.0;
+
+/// Nobody would type a longer link, so it is only a link, which works in a PDF.
+const MAX_PRINTED_URL_CHARS: usize = 300;
 
 pub(super) struct Figure {
     picture: Picture,
@@ -51,19 +55,32 @@ pub(super) fn write(open: &OpenPlan, lang: Lang) -> String {
         html += &section(open, step, lang);
         let link = match &step.kind {
             StepKind::Lesson(name, _) if name.is_empty() => {
-                Some((tr(lang, "plan.after.sandbox"), Place::Sandbox))
+                own_text(open, step).map(|text| (step.title.clone(), Place::Run(text)))
             }
-            StepKind::Lesson(name, _) => lesson_link(name, lang),
+            StepKind::Lesson(..) => {
+                outline::course_lesson(open, step).and_then(|name| lesson_link(name, lang))
+            }
             StepKind::Challenge(name) => Some((step.title.clone(), Place::Challenge(name.clone()))),
             StepKind::Incident(name) => Some((step.title.clone(), Place::Incident(name.clone(), None))),
             StepKind::Homework if !plan.homework.is_empty() => {
                 Some((step.title.clone(), Place::Task(plan.homework.clone())))
+            }
+            _ if let Some(text) = compare::text_of_step(&step.name) => {
+                Some((step.title.clone(), Place::Run(text)))
             }
             _ => step.drill().map(|drill| (step.title.clone(), Place::Drill(drill.to_string(), None))),
         };
         later.extend(link.filter(|link| !later.contains(link)));
     }
     html + &links("plan.after", later, lang) + "</div>"
+}
+
+/// The text of a lecturer's own lesson, or of the run that makes a demonstration's point.
+fn own_text(open: &OpenPlan, step: &PlanStep) -> Option<String> {
+    match pictures::kept(open, step) {
+        Some(shown) => shown.runs.get(shown.frames[shown.deciding_frame()].run).cloned(),
+        None => Some(material(open, step)?.text.clone()),
+    }
 }
 
 /// What students open before the class. Without a prerequisite, it is the first screen, which answers no vote.
@@ -85,7 +102,12 @@ fn links(key: &str, links: Vec<(String, Place)>, lang: Lang) -> String {
     let mut html = format!("<section><h2>{}</h2><ul>", html_text(&tr(lang, key)));
     for (title, place) in links {
         let url = html_text(&link_to(&place));
-        html += &format!("<li>{} <a href=\"{url}\">{url}</a></li>", html_text(&title));
+        let title = html_text(&title);
+        html += &if url.len() > MAX_PRINTED_URL_CHARS {
+            format!("<li><a href=\"{url}\">{title}</a></li>")
+        } else {
+            format!("<li>{title} <a href=\"{url}\">{url}</a></li>")
+        };
     }
     html + "</ul></section>"
 }
@@ -100,8 +122,12 @@ fn section(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     if let Some(Figure { picture, caption }) = figure(open, step, lang) {
         body += &format!("<figure>{}</figure><p class=\"captions\">{caption}</p>", svg::document(&picture));
     }
-    if let Some(question) = outline::own(open, step, Field::Question) {
-        body += &format!("<aside>{}</aside>", html_text(question));
+    let places = pictures::indexes(open, step).into_iter().map(Some).chain([None]);
+    for asked in places.filter_map(|picture| OwnQuestion::of(open, step, picture)) {
+        let choices = (1..)
+            .zip(&asked.choices)
+            .map(|(number, it): (u32, _)| format!("<br>{number}. {}", html_text(it)));
+        body += &format!("<aside>{}{}</aside>", html_text(&asked.question), String::from_iter(choices));
     }
     if body.is_empty() {
         body
@@ -112,8 +138,8 @@ fn section(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
 
 fn figure(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<Figure> {
     let material = material(open, step)?;
-    match (&material.demonstration, &step.kind) {
-        (Some(shown), _) => Some(of_demonstration(shown, lang)),
+    match (pictures::kept(open, step), &step.kind) {
+        (Some(shown), _) => Some(of_demonstration(&shown, lang)),
         (None, StepKind::Lesson(name, cards)) => {
             let read = if name.is_empty() { Lesson::read_custom } else { Lesson::read };
             of_lesson(&read(&material.text).ok()?, cards, lang)

@@ -9,6 +9,9 @@ use crate::widgets::{self, count, message, parent, tagged, text};
 use kraftscope_tutorials::plan::{BLANK, Plan};
 use yew::prelude::*;
 
+/// The earlier plan for a first class. Its links work, but it has a tile only if this tab has edited it.
+const REPLACED_PLAN: &str = "replication";
+
 /// A tile for each plan.
 pub fn list(plans: &Plans, lang: Lang, link: &Link) -> Html {
     match &plans.all {
@@ -48,6 +51,9 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
     }
     for plan in built_in {
         let address = memory::address(&plan.name);
+        if address == REPLACED_PLAN {
+            continue;
+        }
         let length = if address == plan.name {
             count(lang, "course.minutes", plan.minutes())
         } else {

@@ -10,8 +10,10 @@ mod handout;
 mod list;
 mod memory;
 mod outline;
+mod own_question;
 mod participation;
 mod picker;
+mod pictures;
 mod poll;
 mod rehearsing;
 mod saving;
@@ -24,6 +26,8 @@ mod tests;
 pub use editor::view;
 pub use list::list;
 pub(super) use memory::{edited_plans, import};
+pub(super) use outline::plain;
+pub use own_question::AskedQuestion;
 pub use picker::{PickerMsg, Source};
 pub use rehearsing::{rehearsal_bar, rehearsal_button};
 pub(super) use shelf::kept_title;
@@ -35,7 +39,7 @@ use crate::activities::present::place::{self, CuePlace};
 use crate::activities::present::plan::PlanMsg;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
-use crate::input::keys::{self, Press};
+use crate::input::keys::Press;
 use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use crate::platform::{self, files};
 use class::{Bookmark, Class, Part};
@@ -43,10 +47,8 @@ use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};
-use kraftscope_tutorials::plan::{Addition, Edits, Field, Plan, PlanStep, TOPIC, is_topic};
+use kraftscope_tutorials::plan::{Addition, Edits, FIRST_CLASS, Field, Plan, PlanStep, TOPIC, is_topic};
 
-/// The plan for a first class. It also gets a drawing if no plan has been opened.
-const FIRST_PLAN: &str = "replication";
 /// The pause in typing after which the text is saved, in milliseconds.
 const SAVE_DELAY_MS: u32 = 700;
 
@@ -77,6 +79,10 @@ pub enum PlanEditorMsg {
     Title(String),
     /// The text of a step's field so far.
     Write(usize, Field, String),
+    /// The same for the step's picture with this index.
+    WriteOnPicture(usize, usize, Field, String),
+    /// Delete the step's picture with this index, or restore it.
+    TogglePicture(usize, usize),
     /// Save what has been typed.
     Save,
     /// Leave out the summary, or include it again.
@@ -103,6 +109,12 @@ pub enum PlanEditorMsg {
     Reset,
     /// Start the class.
     Present(Entry),
+}
+
+impl PlanEditorMsg {
+    const fn is_keystroke(&self) -> bool {
+        matches!(self, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..) | PlanEditorMsg::WriteOnPicture(..))
+    }
 }
 
 /// Where a class starts.
@@ -180,15 +192,7 @@ impl Plans {
     }
 
     /// Lets F5 continue an interrupted class or presentation, because a remote's start button alternates it with Escape.
-    /// In a rehearsal the remote steps even while a field, such as the list of scenes, has the focus.
     pub fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
-        if self.is_rehearsing && matches!(press.key, "PageDown" | "PageUp") {
-            if model.page.is_some() || model.overlay.is_some() || model.is_guided() {
-                return None;
-            }
-            return keys::message(Press { typing: false, ..press }, model.presentation.is_on)
-                .map(AppMsg::from);
-        }
         if press.key != "F5" || press.control || press.alt {
             return None;
         }
@@ -319,7 +323,7 @@ impl Plans {
     }
 
     pub(super) fn update(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
-        if !matches!(msg, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..)) {
+        if !msg.is_keystroke() {
             self.save_typed_text(cx);
         }
         match msg {
@@ -327,7 +331,7 @@ impl Plans {
             PlanEditorMsg::AddShown => self.open_and_add(Source::Shown, cx),
             PlanEditorMsg::PresentFirst => {
                 self.deferred = Some(PlanEditorMsg::Present(Entry::Title(false)));
-                cx.send(PageMsg::Show(Page::Plan(memory::address(FIRST_PLAN))));
+                cx.send(PageMsg::Show(Page::Plan(memory::address(FIRST_CLASS))));
             }
             PlanEditorMsg::Save => Plans::update_url(cx),
             PlanEditorMsg::Rehearse => self.rehearse(cx),
@@ -350,7 +354,7 @@ impl Plans {
 
     fn edit(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
         let Some(Ok(open)) = &mut self.open else { return };
-        let is_keystroke = matches!(msg, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..));
+        let is_keystroke = msg.is_keystroke();
         let annotations = &mut open.annotations;
         annotations.adapts_homework |= matches!(msg, PlanEditorMsg::Toggle(_) | PlanEditorMsg::AddDrill(_));
         let steps = &mut open.plan.steps;
@@ -378,6 +382,14 @@ impl Plans {
             PlanEditorMsg::Title(title) => annotations.title = title,
             PlanEditorMsg::Write(index, field, text) if index < steps.len() => {
                 annotations.set(&steps[index].name, field, text)
+            }
+            PlanEditorMsg::WriteOnPicture(index, picture, field, text) if index < steps.len() => {
+                annotations.set_at(&steps[index].name, Some(picture), field, text)
+            }
+            PlanEditorMsg::TogglePicture(index, picture) if let Some(step) = steps.get(index) => {
+                let is_kept = annotations.get_at(&step.name, Some(picture), Field::Deleted).is_empty();
+                let mark = if is_kept { "yes" } else { "" };
+                annotations.set_at(&step.name, Some(picture), Field::Deleted, mark.to_owned());
             }
             PlanEditorMsg::ToggleSummary => annotations.omits_summary = !annotations.omits_summary,
             PlanEditorMsg::ToggleHomework => annotations.omits_homework = !annotations.omits_homework,

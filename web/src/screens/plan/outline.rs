@@ -1,13 +1,13 @@
 //! The class that a plan describes: with the lecturer's words, and with a summary and homework for the chosen steps.
 
 use super::class::material;
-use super::{is_added, shelf};
+use super::{is_added, pictures, shelf};
 use crate::i18n::{Lang, t, tr};
 use crate::run::report::paragraph;
 use kraftscope_messages::plan::OpenPlan;
-use kraftscope_tutorials::Run;
 use kraftscope_tutorials::plan::{BLANK, Field, Plan, PlanStep, StepKind};
 use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
+use kraftscope_tutorials::{Chapter, Run};
 
 /// The plan as it is taught, under the name that it is stored with. Its homework may be empty.
 pub(super) fn of(open: &OpenPlan, lang: Lang) -> Plan {
@@ -68,6 +68,14 @@ pub(super) fn point(open: &OpenPlan, step: &PlanStep) -> Option<Vec<Run>> {
     written.or_else(|| Some(material(open, step)?.takeaway.clone())).filter(|point| !point.is_empty())
 }
 
+/// The lesson of the course that a step presents, or else the first one that practises it.
+pub(super) fn course_lesson<'a>(open: &'a OpenPlan, step: &'a PlanStep) -> Option<&'a str> {
+    match &step.kind {
+        StepKind::Lesson(name, _) if Chapter::named(name).is_some() => Some(name),
+        _ => material(open, step)?.practice.iter().find_map(|item| item.strip_prefix("lesson ")),
+    }
+}
+
 /// `None` if it is left out, or if no chosen step has anything to practise.
 pub(super) fn homework(open: &OpenPlan) -> Option<Task> {
     let mut task = built_in_task(open);
@@ -115,7 +123,8 @@ fn heading(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
 }
 
 fn verdict(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<String> {
-    let results = material(open, step)?.demonstration.as_ref()?.results();
+    let shown = pictures::kept(open, step)?;
+    let results = shown.results();
     let (first, later) = results.split_first()?;
     let opening = format!("{} {}", first.what_if, first.verdict).trim().to_owned();
     let later = later.iter().map(|frame| t(lang, "result.then", &[("text", frame.verdict.clone())]));
@@ -123,6 +132,6 @@ fn verdict(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<String> {
 }
 
 /// A text as prose. A link or a figure is recognised only within one run, so the text is split at their brackets.
-fn plain(text: &str) -> Vec<Run> {
+pub(in crate::screens) fn plain(text: &str) -> Vec<Run> {
     text.split_inclusive([']', '{']).map(|piece| Run::Text(piece.to_owned())).collect()
 }

@@ -1,8 +1,8 @@
 //! What the audience can open and vote on at the current cue, and what becomes of its answer to a drill.
 
-use super::Plans;
 use super::class::Part;
 use super::slides::current;
+use super::{Plans, outline};
 use crate::activities::lesson::stops;
 use crate::activities::open::OpenMsg;
 use crate::address::round::RoundKind;
@@ -30,8 +30,14 @@ impl Plans {
     pub(in crate::screens) fn place_for_students(&self, model: &Model) -> Option<Place> {
         let (class, index, part) = current(self, model)?;
         let is_slide = part != Part::Material;
-        Some(match &class.open.plan.steps[index].kind {
-            StepKind::Lesson(name, _) if !name.is_empty() && is_slide => Place::Lesson(name.clone(), None),
+        let step = &class.open.plan.steps[index];
+        Some(match &step.kind {
+            StepKind::Lesson(name, _)
+                if let Some(course) = outline::course_lesson(&class.open, step)
+                    && (is_slide || course != name) =>
+            {
+                Place::Lesson(course.to_owned(), None)
+            }
             StepKind::Lesson(name, _) if !name.is_empty() && stops::planned_cards(model).is_some() => {
                 Place::Lesson(name.clone(), Some(model.profile().card?.1 + 1))
             }
@@ -54,10 +60,14 @@ impl Plans {
         }
     }
 
-    /// Selects the class's answer with a number key. Returns whether a drill's question is on the screen.
+    /// Selects the class's answer with a number key. Returns whether one of the plan's questions is on the screen.
     pub(in crate::screens) fn type_vote(&mut self, digit: u8, model: &Model) -> bool {
         if model.presentation.lecture.black {
             return false;
+        }
+        if let Some(asked) = self.asked_question(model) {
+            let choice = usize::from(digit).checked_sub(1).filter(|choice| asked.vote != Some(*choice));
+            return self.maybe_set_own_vote(choice, model);
         }
         let Some(open) = self.open_question(model) else { return false };
         if let Some(poll) = self.class.as_mut().and_then(|class| class.poll.as_mut())

@@ -13,9 +13,9 @@ use crate::screens::{Link, Screens};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{count, parent, qr_code, tagged, text};
 use kraftscope_messages::plan::OpenPlan;
-use kraftscope_tutorials::Run;
 use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
 use kraftscope_tutorials::task::Task;
+use kraftscope_tutorials::{Chapter, Run};
 use yew::prelude::*;
 
 pub(super) fn current<'a>(plans: &'a Plans, model: &Model) -> Option<(&'a Class, usize, Part)> {
@@ -66,6 +66,13 @@ pub fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
         (Part::Question(number), _) => {
             ("question", vec![text("p", "plan-above", &step.title), line("h1", &step.questions[number].0)])
         }
+        (Part::Vote { .. }, _) => {
+            let asked = plans.asked_question(model);
+            let parts = asked
+                .iter()
+                .flat_map(|asked| [text("h1", "", &asked.own.question), asked.choices(lang, link)]);
+            ("question", [text("p", "plan-above", &step.title)].into_iter().chain(parts).collect())
+        }
         (Part::Drill { is_revealed, .. }, _) => (
             "drill",
             class
@@ -103,10 +110,11 @@ pub fn step_title(plans: &Plans, model: &Model) -> Option<String> {
     Some(staged_step(plans, model)?.title.clone())
 }
 
-/// Whether the audience gets headlines instead of paragraphs. A lecturer's own lesson keeps its text.
+/// Whether the audience gets headlines instead of paragraphs. A lecturer's own lesson keeps its text, and so
+/// does a lesson that was written for the room.
 pub fn has_headlines(plans: &Plans, model: &Model) -> bool {
     staged_step(plans, model)
-        .is_some_and(|step| matches!(&step.kind, StepKind::Lesson(name, _) if !name.is_empty()))
+        .is_some_and(|step| matches!(&step.kind, StepKind::Lesson(name, _) if Chapter::named(name).is_some()))
 }
 
 /// What the presented challenge shows, once its solution has ended.
@@ -230,6 +238,7 @@ pub fn notes(plans: &Plans, model: &Model) -> Html {
     });
     let asked = match (&class.poll, part) {
         (Some(poll), Part::Drill { .. }) => poll.notes(lang),
+        _ if let Some(asked) = plans.asked_question(model) => asked.notes(),
         _ => questions(step, question, lang),
     };
     let parts = vec![

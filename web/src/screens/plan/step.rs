@@ -1,12 +1,12 @@
 //! One step in the editor: its place, its minutes, its notes, and the fields for the lecturer's own words.
 
-use super::class::material;
-use super::{Entry, PlanEditorMsg, Plans, is_added, minutes_before, poll, slides};
+use super::own_question::OwnQuestion;
+use super::{Entry, PlanEditorMsg, Plans, is_added, minutes_before, pictures, poll, slides};
 use crate::activities::compare;
 use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::widgets::prose::runs;
-use crate::widgets::{button, count, labelled, parent, row, sign_button, text};
+use crate::widgets::{button, count, labelled, parent, row, select, sign_button, text};
 use kraftscope_core::keyboard::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{Field, MAX_STEP_MINUTES, Plan, PlanStep, StepKind};
@@ -72,7 +72,7 @@ pub(super) fn view(
             { text("span", "note plan-time", if step.skipped { String::new() } else { format!("{}:{:02}", begins / 60, begins % 60) }) }
             <details data-testid={id("step")} open={is_new}>
                 { parent("summary", "", vec![text("b", "", title), " ".into(), text("span", "note", kind(open, step, lang))]) }
-                { parent("div", "plan-prose", vec![slides::introduction(open, step, lang), cards.collect(), slides::questions(step, None, lang), fields(open, index, lang, link), buttons]) }
+                { parent("div", "plan-prose", vec![slides::introduction(open, step, lang), cards.collect(), slides::questions(step, None, lang), fields(open, index, None, lang, link), pictures::view(open, index, lang, link), buttons]) }
             </details>
             <span class="plan-controls">
                 <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
@@ -87,9 +87,7 @@ pub(super) fn view(
 
 fn kind(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     match &step.kind {
-        _ if let Some(shown) = material(open, step).and_then(|it| it.demonstration.as_ref()) => {
-            count(lang, "plan.kind.frames", shown.frames.len())
-        }
+        _ if let left @ 1.. = pictures::indexes(open, step).len() => count(lang, "plan.kind.frames", left),
         _ if step.is_text() => tr(lang, "plan.kind.text"),
         StepKind::Lesson(_, cards) => t(
             lang,
@@ -110,24 +108,47 @@ fn kind(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     }
 }
 
-fn fields(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
+/// The fields of a step, or of one of its pictures, which has only a question.
+pub(super) fn fields(open: &OpenPlan, index: usize, picture: Option<usize>, lang: Lang, link: &Link) -> Html {
     let step = &open.plan.steps[index];
+    let asked = OwnQuestion::of(open, step, picture);
     let is_offered = |field: &Field| match field {
+        Field::Question => true,
+        Field::Choices | Field::Answer => asked.is_some(),
+        Field::Right => asked.as_ref().is_some_and(|asked| !asked.choices.is_empty()),
         Field::Lines => step.is_text(),
-        Field::Answer => !open.annotations.get(&step.name, Field::Question).is_empty(),
-        _ => true,
+        Field::Deleted => false,
+        _ => picture.is_none(),
     };
     let view = |&field: &Field| {
-        let id = element_id(field.keyword(), step);
-        let value = open.annotations.get(&step.name, field).to_owned();
-        let oninput = link.on_input(move |text| PlanEditorMsg::Write(index, field, text));
-        let input = if matches!(field, Field::Lines | Field::Note) {
-            html! { <textarea class="field" data-testid={id} rows="3" {value} {oninput} /> }
-        } else {
-            let placeholder = (field == Field::Heading).then(|| step.title.clone());
-            html! { <input class="field" id={id.clone()} data-testid={id} {placeholder} {value} {oninput} /> }
+        let suffix = picture.map(|picture| format!("-{}", picture + 1)).unwrap_or_default();
+        let id = element_id(&format!("{}{suffix}", field.keyword()), step);
+        let value = open.annotations.get_at(&step.name, picture, field).to_owned();
+        let write = move |text| match picture {
+            Some(picture) => PlanEditorMsg::WriteOnPicture(index, picture, field, text),
+            None => PlanEditorMsg::Write(index, field, text),
         };
-        labelled(tr(lang, &format!("plan.field.{}", field.keyword())), input)
+        let label = match field {
+            Field::Question if picture.is_some() => tr(lang, "plan.picture.question"),
+            _ => tr(lang, &format!("plan.field.{}", field.keyword())),
+        };
+        let input = match field {
+            Field::Lines | Field::Note | Field::Choices => {
+                html! { <textarea class="field" data-testid={id} rows="3" {value} oninput={link.on_input(write)} /> }
+            }
+            Field::Right => {
+                let choices = (1..).zip(asked.iter().flat_map(|asked| &asked.choices));
+                let mut options = vec![(String::new(), tr(lang, "plan.field.right.none"))];
+                options
+                    .extend(choices.map(|(number, choice): (usize, _)| (number.to_string(), choice.clone())));
+                select(&id, label.clone(), options, &value, link.on_change(write))
+            }
+            _ => {
+                let placeholder = (field == Field::Heading).then(|| step.title.clone());
+                html! { <input class="field" id={id.clone()} data-testid={id} {placeholder} {value} oninput={link.on_input(write)} /> }
+            }
+        };
+        labelled(label, input)
     };
     // An absent field keeps its place, so that the one being typed in keeps the focus.
     parent(

@@ -31,6 +31,8 @@ pub struct Options {
     pub hidden_from: Option<usize>,
     /// Whether hidden values are blanks to write in, instead of question marks.
     pub is_worksheet: bool,
+    /// Whether the rows below the current one are left empty, as on a projector.
+    pub is_growing: bool,
 }
 
 /// Something that can be clicked.
@@ -60,6 +62,11 @@ pub struct Diagram {
 impl Options {
     pub(super) fn hides(self, row: usize) -> bool {
         self.hidden_from.is_some_and(|first| row >= first)
+    }
+
+    /// How many of `count` rows are drawn.
+    fn drawn_rows(self, count: usize) -> usize {
+        if self.is_growing { self.current.map_or(0, |row| row + 1).min(count) } else { count }
     }
 
     pub(super) const fn blank(self) -> &'static str {
@@ -95,7 +102,7 @@ impl Sequence {
         painter.remarks();
         painter.heads();
         painter.headings();
-        for row in 0..self.rows.len() {
+        for row in 0..options.drawn_rows(self.rows.len()) {
             painter.gutter(row);
             painter.lines(row);
             painter.cells(row);
@@ -438,7 +445,7 @@ impl Painter<'_> {
         let mut shapes = Vec::new();
         let mut state = column.lifeline(&self.sequence.initial);
         let mut top = self.plan.header.bottom() + space::TIGHT;
-        for (number, row) in self.sequence.rows.iter().enumerate() {
+        for (number, row) in self.sequence.rows.iter().enumerate().take(self.options.drawn_rows(usize::MAX)) {
             let next = match column.lifeline(&row.values) {
                 // The bar would give the new leader away.
                 Lifeline::Leading if state != Lifeline::Leading && self.options.hides(number) => Lifeline::Up,

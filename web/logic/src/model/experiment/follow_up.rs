@@ -54,8 +54,8 @@ pub(in crate::model) fn end_steady_writes(model: &mut Model) {
 
 /// Lets playback reach a fault. Returns whether its moment will come.
 pub(in crate::model) fn plan_fault(model: &mut Model, fault: TimedFault) -> bool {
-    let Some((at, action)) = model.rehearse(fault) else { return false };
-    plan_follow_up(model, at, vec![action]);
+    let Some((at, actions)) = model.rehearse(fault) else { return false };
+    plan_follow_up(model, at, actions);
     if let Some(planned) = &mut model.experiment.follow_up {
         planned.fault = Some(fault);
     }
@@ -98,12 +98,12 @@ pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
     let Some(FollowUp { at, actions, .. }) = model.experiment.follow_up.take() else { return Next::End };
     model.session.seek(at.event);
     let mut before = None;
+    let sim = model.session.history().sim().clone();
     for action in actions {
-        let sim = model.session.history().sim().clone();
         if model.session.act(at.time, &[action]).is_ok() {
             model.session.join_last_actions();
             // The first screen goes straight on to the failover.
-            before = (!model.welcome).then_some(sim);
+            before = (!model.welcome).then_some(&sim);
             if let Some(last) = model.experiment.moves.last_mut() {
                 last.disturbs |= action.is_fault();
                 last.needs_result = true;
@@ -113,7 +113,7 @@ pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
     let Some(before) = before else { return Next::End };
     model.player.jump(model.session.now());
     let was_stepping = model.playback.is_stepping();
-    model.show_action(before);
+    model.show_action(before.clone());
     // Unlike an action of the user, it does not change whether the user is stepping.
     if !was_stepping {
         model.playback.end_step();

@@ -26,7 +26,7 @@ pub(super) use follow_up::{
 };
 pub(super) use forecast::time_to_goal;
 pub use forecast::{advances_by_waiting, goal_event};
-pub(super) use moves::{awaits_result, folds_workload, is_recovering, unreported_start};
+pub(super) use moves::{adopt_moves, awaits_result, folds_workload, is_recovering, unreported_start};
 pub use prompt::{Prompt, PromptButton, is_between_beats, prompt, prompt_buttons, prompt_caption};
 pub(super) use prompt::{records_at_stake, report};
 

@@ -32,6 +32,22 @@ pub(super) fn moves(model: &Model) -> impl DoubleEndedIterator<Item = &Move> {
     model.experiment.moves.iter().filter(move |it| events.contains(&it.event) && is_kept(it.event))
 }
 
+/// Makes the run's actions the user's moves, so that a run that repeats them has their stops and their result.
+pub(in crate::model) fn adopt_moves(model: &mut Model) {
+    let moments = model.session.interventions().chunk_by(|one, next| one.time == next.time);
+    let moves = moments.map(|done| {
+        let disturbs = done.iter().any(|it| starts_experiment(&it.action));
+        Move {
+            before: Position { event: StepId(done[0].event.0 - 1), time: done[0].time },
+            event: done[done.len() - 1].event,
+            disturbs,
+            was_paused: false,
+            needs_result: disturbs || done.iter().any(|it| is_repair(it.action)),
+        }
+    });
+    model.experiment.moves = moves.collect();
+}
+
 /// The start of the moves since the last result.
 pub(in crate::model) fn unreported_start(model: &Model) -> Option<Position> {
     let last = model.experiment.stops.iter().rfind(|stop| matches!(stop.prompt, Prompt::Result(_)));

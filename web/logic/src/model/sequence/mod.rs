@@ -82,12 +82,29 @@ impl Model {
         self.episodes().map(|episodes| episodes.earlier).unwrap_or_default()
     }
 
+    /// The row that a presented summary has reached. Its rows appear one by one, while the run stays at their end.
+    pub fn summary_row(&self) -> Option<usize> {
+        let is_summary = self.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].sums_up());
+        let is_presented = is_summary && self.presentation.is_on && self.shows_sequence();
+        // Hiding the values, or a click on a row, moves the cursor instead.
+        if !is_presented || self.sequence_view.hides_values || self.next_row().is_some() {
+            return None;
+        }
+        Some(self.presentation.lecture.row.min(self.sequence()?.rows.len().checked_sub(1)?))
+    }
+
+    fn current_row(&self) -> Option<usize> {
+        self.summary_row().or_else(|| self.sequence()?.row_at(self.session.event()))
+    }
+
     /// The current row, and the rows whose values are hidden.
     pub fn sequence_options(&self) -> Options {
-        let current = self.sequence().and_then(|sequence| sequence.row_at(self.session.event()));
+        let current = self.current_row();
         let is_hiding = self.sequence_view.hides_values && self.shows_sequence();
         let hidden_from = is_hiding.then(|| current.map_or(0, |row| row + 1));
-        Options { current, hidden_from, ..Options::default() }
+        // A class that predicts the values ahead needs their rows.
+        let is_growing = self.presentation.is_on && !is_hiding;
+        Options { current, hidden_from, is_growing, ..Options::default() }
     }
 
     /// The caption of the current row, while the sequence is shown.
@@ -96,7 +113,7 @@ impl Model {
             return None;
         }
         let sequence = self.sequence()?;
-        let mut caption = sequence.rows[sequence.row_at(self.session.event())?].caption.clone();
+        let mut caption = sequence.rows[self.current_row()?].caption.clone();
         if self.profile().syllabus.is_some_and(|syllabus| syllabus.untaught(&caption.why).is_some()) {
             caption.why.clear();
         }
@@ -177,6 +194,7 @@ impl Model {
                     self.unfold_episode();
                 }
                 self.go_to_row(row);
+                self.presentation.lecture.row = row;
                 None
             }
             Spot::Message { row, index } => {

@@ -16,8 +16,6 @@ const LEAD_INS_PER_AXIS: u64 = 10;
 /// The actions of two variants share their marks if they are at most one of this many steps of the axis apart.
 const STEPS_PER_AXIS: u64 = 100;
 const MIN_TAIL: Span = Span::secs(1);
-/// With more bars, the text of a chart is too small on a projector.
-const MAX_PROJECTED_BARS: usize = 5;
 
 /// A report as a chart.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -63,19 +61,20 @@ impl From<Chart> for Form {
 impl Form {
     /// The axis covers at least `min_length`.
     pub fn of(report: &Report, lang: Lang, min_length: Span) -> Form {
-        Form::without(None, report, lang, min_length)
+        Form::with_lanes(&|_| true, report, lang, min_length)
     }
 
-    /// The form for a projector. Variants that need too many bars for the back row are shown without their ISR.
+    /// The form for a projector, with only the lanes that the verdict needs.
     pub fn projected(report: &Report, lang: Lang) -> Form {
-        let form = Form::of(report, lang, Span::ZERO);
-        if report.runs.len() == 1 || form.chart.bars.len() <= MAX_PROJECTED_BARS {
-            return form;
-        }
-        Form::without(Some(LaneKind::Isr), report, lang, Span::ZERO)
+        Form::with_lanes(&|kind| report.needs_lane(kind), report, lang, Span::ZERO)
     }
 
-    fn without(omitted: Option<LaneKind>, report: &Report, lang: Lang, min_length: Span) -> Form {
+    fn with_lanes(
+        is_shown: &dyn Fn(LaneKind) -> bool,
+        report: &Report,
+        lang: Lang,
+        min_length: Span,
+    ) -> Form {
         let chart = Chart {
             title: report.verdict.clone(),
             reason: report.reason.clone(),
@@ -89,7 +88,7 @@ impl Form {
             Vec::from_iter(report.runs.iter().flat_map(|run| &run.sheet.lanes).map(|lane| lane.kind));
         kinds.order_by(|kind| *kind as u8);
         kinds.dedup();
-        kinds.retain(|kind| Some(*kind) != omitted);
+        kinds.retain(|kind| is_shown(*kind));
         for kind in kinds {
             form.add_lanes(lang, &report.runs, kind);
         }
@@ -115,9 +114,9 @@ impl Form {
 
     /// Adds the lane of this kind of each run. A role that passes the same way in all variants is left out.
     fn add_lanes(&mut self, lang: Lang, runs: &[ReportedRun], kind: LaneKind) {
-        let lanes = Vec::from_iter(runs.iter().enumerate().filter_map(|(index, run)| {
-            Some((index, run, run.sheet.lanes.iter().find(|lane| lane.kind == kind)?))
-        }));
+        let lanes = Vec::from_iter(
+            runs.iter().enumerate().filter_map(|(index, run)| Some((index, run, run.lane(kind)?))),
+        );
         let is_first = self.chart.bars.is_empty();
         let has_variants = runs.len() > 1;
         let labels = |lane: &LabelledLane| Vec::from_iter(lane.segments.iter().map(|it| it.labels.clone()));
@@ -230,7 +229,36 @@ impl Form {
     }
 }
 
+impl Report {
+    /// Whether a lane says what the others do not: reads that fare differently from writes, or the role that has changed.
+    fn needs_lane(&self, kind: LaneKind) -> bool {
+        let changes =
+            |kind| self.runs.iter().filter_map(|run| run.lane(kind)).any(|lane| lane.segments.len() > 1);
+        match kind {
+            LaneKind::Reads => self.runs.iter().any(|run| {
+                let [reads, writes] = [LaneKind::Reads, LaneKind::Writes].map(|kind| run.stopped_for(kind));
+                run.lane(LaneKind::Writes).is_none()
+                    || reads.0 > 0 && reads.0.abs_diff(writes.0) > reads.max(writes).0 / 5
+            }),
+            LaneKind::Leader => changes(LaneKind::Leader),
+            LaneKind::Isr => !changes(LaneKind::Leader) && !changes(LaneKind::Controller),
+            _ => true,
+        }
+    }
+}
+
 impl ReportedRun {
+    fn lane(&self, kind: LaneKind) -> Option<&LabelledLane> {
+        self.sheet.lanes.iter().find(|lane| lane.kind == kind)
+    }
+
+    /// For how long the service of this lane did not work.
+    fn stopped_for(&self, kind: LaneKind) -> Span {
+        let segments = self.lane(kind).into_iter().flat_map(|lane| &lane.segments);
+        let stops = segments.filter(|it| !matches!(it.tone, Tone::Works | Tone::Neutral));
+        Span(stops.map(|it| it.end.max(it.start.time).since(it.start.time).0).sum())
+    }
+
     /// The times of its actions, and of the changes in its lanes.
     fn changes(&self) -> impl Iterator<Item = Time> {
         let later = self.sheet.lanes.iter().flat_map(|lane| lane.segments.iter().skip(1));

@@ -62,6 +62,7 @@ pub struct Session {
     marks: Marks,
     /// For each user action, the event of its last intervention and its number of interventions.
     user_actions: Vec<(StepId, u32)>,
+    by_role: Vec<plan::FaultByRole>,
     /// Incremented whenever the past changes.
     past: u64,
     /// The event up to which the last change left the past intact.
@@ -144,6 +145,7 @@ impl Session {
             history,
             marks: Marks::default(),
             user_actions: Vec::new(),
+            by_role: Vec::new(),
             past: 0,
             same_until: StepId(0),
             feed: None,
@@ -377,6 +379,7 @@ impl Session {
                 Err(_) => {}
             }
         }
+        self.forget_roles_after(before);
         self.user_actions.push((self.event(), count));
         self.past += 1;
         self.same_until = before;

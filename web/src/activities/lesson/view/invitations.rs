@@ -40,7 +40,12 @@ pub(super) fn act(props: &LessonProps, act: &CardAct, renderer: &ProseRenderer<'
 }
 
 /// A button for each story that can be watched now.
-pub(crate) fn story_buttons(lang: Lang, state: &LessonState, is_homework: bool, send: &Dispatcher) -> Html {
+pub(crate) fn story_buttons(
+    lang: Lang,
+    state: &LessonState,
+    is_homework: bool,
+    send: &Dispatcher,
+) -> Vec<Html> {
     let button = |story @ OpenStory(card, option): OpenStory| {
         let answer =
             state.lesson.steps[card].predict.iter().flat_map(|predict| &predict.answers[option].text);

@@ -112,6 +112,8 @@ pub fn lesson(props: &LessonProps) -> Html {
     let renderer = ProseRenderer::new(&lesson_state.terms, figures).written_in(language);
     // A heading could give away the answer.
     let is_secret = step.predict.is_some() && (!progress.ran || *watching);
+    let mut stories =
+        if *watching { Vec::new() } else { story_buttons(lang, lesson_state, props.is_homework, send) };
     let words = match (&props.caption, &step.predict) {
         (Some(beat_caption), _) if *watching => html! {
             // A column has room to keep the premise.
@@ -124,7 +126,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         },
         (_, predict) if let Some(act) = lesson_state.open_act() => html! {
             <>
-                if predict.is_some() { { prediction(lang, lesson_state, true) } } else { { scene(lang, &step.before, &renderer, "before") } }
+                if predict.is_some() { { prediction(lang, lesson_state, true) } } else { { scene(lang, &step.before, &renderer, "before", &mut Vec::new()) } }
                 { invitations::act(props, &act, &renderer) }
             </>
         },
@@ -132,7 +134,7 @@ pub fn lesson(props: &LessonProps) -> Html {
         (_, None) if step.goal.is_some() && progress.reached && step.after.text.is_empty() => Html::default(),
         (_, predict) if !progress.ran || *watching => html! {
             <>
-                { scene(lang, &step.before, &renderer, "before") }
+                { scene(lang, &step.before, &renderer, "before", &mut Vec::new()) }
                 { for predict.as_ref().map(|predict| question(lang, step, predict, progress.answer, &renderer, send)) }
             </>
         },
@@ -145,7 +147,7 @@ pub fn lesson(props: &LessonProps) -> Html {
                 if props.has_why && props.controls.is_some() {
                     { crate::view::cards::why::button(lang, props.is_explaining, send) }
                 }
-                { scene(lang, if step.after.text.is_empty() && predict.is_none() { &step.before } else { &step.after }, &renderer, "after") }
+                { scene(lang, if step.after.text.is_empty() && predict.is_none() { &step.before } else { &step.after }, &renderer, "after", &mut stories) }
             </>
         },
     };
@@ -173,7 +175,7 @@ pub fn lesson(props: &LessonProps) -> Html {
                 <div class={classes!("narration-text", step.has_pins().then_some("has-pins"))}>
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
-                    if !*watching { { story_buttons(lang, lesson_state, props.is_homework, send) } }
+                    { for stories }
                     { ending(props, &renderer) }
                     { for optional_cards(props) }
                     if let Some(goal) = open_goal { { target(props, goal, &renderer) } }
@@ -269,13 +271,20 @@ fn optional_cards(LessonProps { lang, lesson_state, is_homework, send, .. }: &Le
     Some(html! { <button class="optional-cards" data-testid="lesson-optional" {onclick}>{ label }</button> })
 }
 
-/// The text of one moment, and the details behind *More*.
-fn scene(lang: Lang, scene: &Scene, renderer: &ProseRenderer<'_>, id: &'static str) -> Html {
+/// The text of one moment, and the details behind *More*. Those take in the `stories`, to keep the card's controls few.
+fn scene(
+    lang: Lang,
+    scene: &Scene,
+    renderer: &ProseRenderer<'_>,
+    id: &'static str,
+    stories: &mut Vec<Html>,
+) -> Html {
+    let label = tr(lang, if stories.is_empty() { "lesson.more" } else { "lesson.more.story" });
     html! {
         <>
             if !scene.text.is_empty() { <div class="prose" data-testid={id}>{ renderer.blocks(&scene.text) }</div> }
             if !scene.more.is_empty() {
-                <details class="prose-more"><summary>{ tr(lang, "lesson.more") }</summary><div class="prose">{ renderer.blocks(&scene.more) }</div></details>
+                <details class="prose-more"><summary>{ label }</summary>{ for stories.drain(..) }<div class="prose">{ renderer.blocks(&scene.more) }</div></details>
             }
         </>
     }

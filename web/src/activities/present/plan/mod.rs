@@ -69,6 +69,7 @@ fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
                     lesson::begin_lesson(model, state);
                     if at_end && let Some(summary) = stops::closing_sequence(model) {
                         lesson::LessonMsg::Card(summary).apply(model);
+                        model.presentation.lecture.row = usize::MAX;
                     } else if at_end {
                         stops::finish_card(model);
                     }

@@ -57,7 +57,7 @@ pub fn lecture(
         ));
     }
     if let (Some(state), Some(Stop::Answered | Stop::Seen | Stop::Summary)) = (model.activity.get(), stop) {
-        buttons.push(story_buttons(lang, state, false, send));
+        buttons.extend(story_buttons(lang, state, false, send));
     }
     // A result has its own button.
     if model.may_explain() && model.report().is_none() {
@@ -83,6 +83,7 @@ pub fn lecture(
         notice: model.page_notice(),
         busy: model.progress(),
         what_if: what_if::view::projected(model).or_else(|| answer_story::view::projected(model)),
+        own_question: screens.plan.asked_question(model).map(|asked| asked.below_picture(lang, send)),
         offers_what_ifs: model.offers_what_ifs(),
         values: crate::widgets::values(&model.lesson_values()),
         send: send.clone(),

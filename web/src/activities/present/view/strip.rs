@@ -51,6 +51,8 @@ pub(super) struct StripProps {
     pub(super) busy: Option<Progress>,
     /// The title and the text of a what-if.
     pub(super) what_if: Option<(String, Html)>,
+    /// The lecturer's question on a demonstration's picture.
+    pub(super) own_question: Option<Html>,
     pub(super) offers_what_ifs: bool,
     /// The values that decided what the card's key beat shows.
     pub(super) values: Html,
@@ -97,7 +99,7 @@ pub(super) fn strip(props: &StripProps) -> Html {
                 <p class="strip-why">{ for claim.shown().map(|shown| runs(&shown.look)) }</p>
             </>
         },
-        (None, None, None) => moment(&narration),
+        (None, None, None) => props.own_question.clone().unwrap_or_else(|| moment(&narration)),
     };
     let (title, words) = what_if.map_or((title, words), |(title, words)| (Some(title), words));
     html! {
@@ -138,9 +140,16 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     let card = lesson_state.now();
     let done = lesson_state.progress();
     let text = |scene: &Scene, figures| match stop {
-        _ if !props.shows_headline => ProseRenderer::presenting(figures).blocks(&scene.text),
-        // The title could give the answer away.
-        Stop::Asked => Html::default(),
+        Stop::Asked
+            if props.shows_headline
+                && let Some(given) = card.given() =>
+        {
+            tagged("p", "", "strip-given", ProseRenderer::presenting(figures).runs(&given))
+        }
+        // A question needs its premise, and the title could give the answer away.
+        _ if !props.shows_headline || stop == Stop::Asked => {
+            ProseRenderer::presenting(figures).blocks(&scene.text)
+        }
         _ => tagged("p", "strip-headline", "strip-headline", card.title.clone().into()),
     };
     let opening = text(&card.before, &lesson_state.figures);

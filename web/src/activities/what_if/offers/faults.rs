@@ -145,7 +145,9 @@ impl Situation<'_> {
             let all = self.alive(row.replicas.without(leader).iter());
             assumptions.extend(self.during_write("crash-followers", &[], crashes(&all)));
         }
-        assumptions.push(single(Action::PauseFor(leader, FREEZE)));
+        let freeze = Action::PauseFor(leader, FREEZE);
+        assumptions
+            .push(self.during_write("freeze-leader", &[], vec![freeze]).unwrap_or_else(|| single(freeze)));
         assumptions.push(single(Action::Call(leader, Command::ShutDown)));
         let brokers = self.alive(self.view.brokers.iter().map(|broker| broker.id));
         let outage = brokers.iter().map(|node| Action::Crash(*node, Loss::Unflushed));

@@ -119,6 +119,11 @@ fn happens(route: &Route, assumption: &Assumption) -> Option<bool> {
         "return" => starts(nodes[0]) || has(Note::Resumed { node: nodes[0] }),
         "empty-disk" => starts(nodes[0]) && end_of(nodes[0]).is_none_or(|end| end.0 == 0),
         "pause-for" => has(Note::Paused { node: nodes[0] }) && has(Note::Resumed { node: nodes[0] }),
+        "freeze-leader" => {
+            let sent =
+                history.interventions().last().is_some_and(|done| crate::run::sending::is_send(done.action));
+            sent && has(Note::Paused { node: leader? }) && has(Note::Resumed { node: leader? })
+        }
         "shutdown" => history.sim().world().health(nodes[0]) == Health::Down,
         "isolate" => peers(nodes[0]).iter().all(|peer| {
             history.genesis().other_role(nodes[0]) == Some(*peer)

@@ -1,4 +1,6 @@
+mod first_class;
 mod own_plans;
+mod own_questions;
 mod rehearsals;
 mod timing;
 mod versions;
@@ -84,12 +86,13 @@ fn every_press_of_a_class_is_found_again_after_the_sandbox_or_a_reload() {
     assert_eq!(memory::address("replication"), "replication");
 }
 
-/// The cue, the card, the stop and the end of the beat on the screen.
+/// The cue, the card, the stop and the end of the beat or the row on the screen.
 fn screen(model: &Model) -> (Option<usize>, Option<usize>, Option<Stop>, Option<u64>) {
     let stop = stops::stop(model);
     let card = stop.and(model.activity.lesson()).map(|lesson| lesson.step);
     let beat = if stop == Some(Stop::Watched) { model.reel.shot() } else { None };
-    (model.cue_index(), card, stop, beat.map(|shot| shot.beat.to.event.0))
+    let row = model.summary_row().map(|row| row as u64);
+    (model.cue_index(), card, stop, beat.map(|shot| shot.beat.to.event.0).or(row))
 }
 
 #[test]

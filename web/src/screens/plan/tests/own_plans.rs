@@ -51,7 +51,7 @@ fn printed(page: &mut TestPage) -> String {
 fn a_blank_plan_has_only_the_slides_that_its_steps_give_it() {
     assert_eq!(parts(&TestPage::open("plan=blank")), [Part::Title]);
     let mut page = with_text("a");
-    assert_eq!(parts(&page), [Part::Title, Part::Text, Part::Question(0), Part::Summary]);
+    assert_eq!(parts(&page), [Part::Title, Part::Text, Part::Vote { is_revealed: false }, Part::Summary]);
     page.send(PickerMsg::Add(Source::Lesson));
     assert_eq!(parts(&page)[3..], [Part::Material, Part::Summary, Part::Sign]);
     page.send(PlanEditorMsg::AddDrill("vote-1".parse().expect("a drill")));
@@ -124,7 +124,7 @@ fn a_handout_has_the_lecturers_words_as_text_and_nothing_of_the_speakers() {
         html.contains(&format!("{} &lt;img src=x&gt; **a** [b](#teach) {{passed}}", field.keyword()))
     };
     let fields = Vec::from_iter(Field::ALL.iter().filter(has).copied());
-    assert_eq!(fields, [Field::Heading, Field::Lines, Field::Question, Field::Point]);
+    assert_eq!(fields, [Field::Heading, Field::Lines, Field::Question, Field::Choices, Field::Point]);
     assert!(!html.contains("<img"));
 }
 

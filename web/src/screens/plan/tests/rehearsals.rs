@@ -50,7 +50,7 @@ fn look(page: &TestPage) -> Screen {
     Screen { caption, picture: format!("{picture}{:?}", model.causes()) }
 }
 
-fn rehearse(is_steady: bool, scene: &str) -> TestPage {
+pub(super) fn rehearse(is_steady: bool, scene: &str) -> TestPage {
     let mut page = TestPage::open("teach");
     page.model = if is_steady { Model::steady() } else { Model::for_newcomer(Lang::English, Theme::Auto) };
     page.go("plan=blank");
@@ -293,20 +293,6 @@ fn an_action_in_the_middle_of_the_first_beat_keeps_the_cluster_before_it() {
     let all = captions(&screens);
     assert!(all[0].starts_with("The cluster at"), "{all:#?}");
     assert_eq!(all[1..], [crash.caption.as_str()]);
-}
-
-#[test]
-fn a_remote_steps_through_a_rehearsal_while_the_list_of_scenes_has_the_focus() {
-    let mut page = TestPage::open("plan=blank");
-    page.send(PlanEditorMsg::Rehearse);
-    let pressed = |page: &TestPage, key| {
-        page.screens.plan.key_message(Press { key, typing: true, ..Press::default() }, &page.model)
-    };
-    assert!(matches!(pressed(&page, "PageDown"), Some(AppMsg::Model(Msg::Time(TimeMsg::Forward)))));
-    assert!(matches!(pressed(&page, "PageUp"), Some(AppMsg::Model(Msg::Time(TimeMsg::Back)))));
-    assert!(pressed(&page, "ArrowDown").is_none());
-    page.go("plan=blank");
-    assert!(pressed(&page, "PageDown").is_none());
 }
 
 #[test]

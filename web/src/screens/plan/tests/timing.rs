@@ -20,6 +20,8 @@ fn minutes(page: &TestPage, step: &PlanStep, part: Part) -> f64 {
         (Part::Question(_), _) => DISCUSSION_MINUTES,
         (_, Some(Stop::Asked)) => VOTE_MINUTES,
         (_, Some(Stop::Opening | Stop::Seen | Stop::Goal)) => PARAGRAPH_MINUTES,
+        // A sequence is one overview, however many presses it takes.
+        (_, Some(Stop::Sequence)) if page.model.summary_row() > Some(0) => 0.0,
         (_, Some(Stop::Watched | Stop::Answered)) => BEAT_MINUTES,
         (Part::Material, None)
             if !["# show result", "# show scale"].iter().any(|it| page.model.text().contains(it)) =>
