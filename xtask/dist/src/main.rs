@@ -15,9 +15,10 @@ use std::path::{Path, PathBuf};
 use xtask::articles::{self, Generator};
 use xtask::{Dist, Parts, Profile, shell};
 
-/// A tripwire for the total size of the module, its texts and the other files of a first visit, in bytes after brotli.
-/// It catches accidents, such as a large dependency in the page, and is no reason to choose a worse design.
-const MAX_FIRST_LOAD_BYTES: usize = 2_700_000;
+/// A tripwire for the total size of the module, its texts and the other files of a first visit, in bytes after gzip,
+/// which is what most hosts serve. It catches accidents, such as a large dependency in the page, and is no reason to
+/// choose a worse design.
+const MAX_FIRST_LOAD_BYTES: usize = 3_300_000;
 /// The folder of the articles.
 const ARTICLES: &str = "articles";
 
@@ -58,9 +59,9 @@ fn run() -> Result<()> {
         shell::write(&folder.join("kraftscope.html"), &single)?;
         weights
     })?;
-    let [gzip, first_load] = report(&weights);
+    let [first_load, brotli] = report(&weights);
     println!("{:<42}{:>10}", "kraftscope.html (all in one)", single.len());
-    println!("first load: {first_load} bytes with brotli (limit {MAX_FIRST_LOAD_BYTES}), {gzip} with gzip");
+    println!("first load: {first_load} bytes with gzip (limit {MAX_FIRST_LOAD_BYTES}), {brotli} with brotli");
     ensure!(
         first_load <= MAX_FIRST_LOAD_BYTES,
         "the first load is unexpectedly large: find the file in the last column that has grown, and check \
@@ -115,7 +116,7 @@ fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
 /// Prints the size of each file; returns the size of the first load with gzip and with brotli.
 fn report(weights: &[(&str, [usize; 3])]) -> [usize; 2] {
     println!("{:<42}{:>10}{:>10}{:>10}{:>12}", "dist/", "bytes", "gzip", "brotli", "first load");
-    let [first_gzip, first] = [1, 2].map(|column| {
+    let [first, first_brotli] = [1, 2].map(|column| {
         let packed: Vec<_> = weights.iter().map(|&(name, sizes)| (name, sizes[column])).collect();
         xtask::first_load(&packed)
     });
@@ -123,7 +124,7 @@ fn report(weights: &[(&str, [usize; 3])]) -> [usize; 2] {
         let first = if *first > 0 { first.to_string() } else { String::new() };
         println!("{name:<42}{bytes:>10}{gzip:>10}{brotli:>10}{first:>12}");
     }
-    [first_gzip, first].map(|sizes| sizes.iter().sum())
+    [first, first_brotli].map(|sizes| sizes.iter().sum())
 }
 
 /// Whether this file type is worth compressing.

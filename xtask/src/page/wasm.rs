@@ -56,7 +56,8 @@ pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Resu
     read(&out, name)
 }
 
-/// Runs wasm-bindgen unless `out` is already up to date. Returns whether it ran.
+/// Runs wasm-bindgen unless `out` is already up to date, and orders a release's functions for compression. Returns whether
+/// it ran.
 fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> Result<bool> {
     let bytes = shell::read_bytes(module)?;
     let key = format!("{:x}", Sha256::digest(&bytes));
@@ -77,6 +78,10 @@ fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> 
     .omit_default_module_path(true)
     .generate(out)
     .context("wasm-bindgen rejected the module")?;
+    if profile == Profile::Release {
+        let module = out.join(format!("{name}_bg.wasm"));
+        shell::write(&module, function_order::reordered(&shell::read_bytes(&module)?)?)?;
+    }
     shell::write(&stamp, key)?;
     Ok(true)
 }
