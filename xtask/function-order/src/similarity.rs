@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::{HashMap, VecDeque};
 
 /// The length of an n-gram, in bytes.
-const GRAM_BYTES: usize = 7;
+const GRAM_BYTES: usize = 6;
 /// An n-gram in more strings than this is nearby in any order.
 const MAX_HOLDERS: usize = 300;
 /// Added to a string's number of n-grams, so that a tiny string does not win with a single match.

@@ -10,14 +10,14 @@ use kraftscope_core::beats::Beat;
 use kraftscope_core::id::NodeId;
 use kraftscope_tutorials::{Goal, Lesson, Sign, Syllabus};
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt;
 use std::rc::Rc;
 
 /// The properties that an activity adds to `kraftscope.at()`.
 pub type Status = Vec<(&'static str, serde_json::Value)>;
 
 /// The state of something that the user does on the stage. The defaults describe the sandbox.
-pub trait Activity: Any + Debug {
+pub trait Activity: Any {
     /// What the user may do now.
     fn permissions(&self, model: &Model) -> Permissions<'_> {
         Permissions::usual(model)
@@ -56,6 +56,13 @@ pub trait Activity: Any + Debug {
     /// Rewords the caption of a beat.
     fn caption(&self, _: &Model, _: &Beat, usual: Caption) -> Caption {
         usual
+    }
+}
+
+/// `Debug` is not a supertrait, because the page would then link it for every type of the simulator.
+impl fmt::Debug for dyn Activity {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("Activity")
     }
 }
 

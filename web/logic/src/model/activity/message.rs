@@ -3,7 +3,7 @@
 use crate::address::Place;
 use crate::model::{Effect, Model, Msg};
 use std::any::Any;
-use std::fmt::Debug;
+use std::fmt::{self, Debug};
 use std::rc::Rc;
 
 /// A message that brings its own handler.
@@ -42,20 +42,32 @@ pub enum Intent<'a> {
 }
 
 /// Lets [`Msg`] apply and compare a message without knowing its type.
-pub trait ErasedMsg: Any + Debug {
+pub trait ErasedMsg: Any {
     /// Applies a copy of the message.
     fn dispatch(&self, model: &mut Model) -> Vec<Effect>;
     /// Whether `other` is the same message.
     fn equals(&self, other: &dyn Any) -> bool;
+    /// Prints the message for a native test. In a browser it prints nothing, which keeps `Debug` out of the module.
+    fn print(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 
-impl<M: ActivityMsg + Clone + PartialEq> ErasedMsg for M {
+impl<M: ActivityMsg + Clone + Debug + PartialEq> ErasedMsg for M {
     fn dispatch(&self, model: &mut Model) -> Vec<Effect> {
         self.clone().apply(model)
     }
 
     fn equals(&self, other: &dyn Any) -> bool {
         other.downcast_ref() == Some(self)
+    }
+
+    fn print(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if cfg!(target_arch = "wasm32") { Ok(()) } else { self.fmt(f) }
+    }
+}
+
+impl Debug for dyn ActivityMsg {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.print(f)
     }
 }
 
