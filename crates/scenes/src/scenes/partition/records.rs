@@ -228,10 +228,9 @@ fn lost_value(
     replica: Replica,
     offset: Offset,
 ) -> Option<String> {
-    if crowned(row) != Some(replica.broker)
-        || scene.belief.is_some()
-        || canvas.removed.contains(&(replica, offset))
-    {
+    // Beside a truncation, a second outline would look as if the leader had truncated too.
+    let is_truncated = canvas.removed.iter().any(|(of, at)| of.partition == row.partition && *at == offset);
+    if crowned(row) != Some(replica.broker) || scene.belief.is_some() || is_truncated {
         return None;
     }
     let mut losses = scene.machines.iter().flat_map(|machine| &machine.insight.losses);

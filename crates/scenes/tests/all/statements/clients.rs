@@ -2,6 +2,7 @@
 
 use super::{Moment, Truth, everyone};
 use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_core::process::Process;
 use kraftscope_core::transaction::TransactionState;
 use kraftscope_core::view::{GroupMemberView, GroupView, TransactionFate};
 use test_support::sentences::Sentence;
@@ -10,7 +11,13 @@ pub(super) fn writes(key: &str, sentence: &Sentence, Moment { before, after, .. 
     let at = || sentence.node("at");
     let waiting = |node| {
         let producer = after.producer(node);
-        u64::from(producer.queued + producer.in_flight.iter().map(|it| it.count).sum::<u32>())
+        let without_metadata: u32 = match after.sim.world().process(node) {
+            Some(Process::Producer(own)) => own.blocked.iter().map(|send| send.count).sum(),
+            _ => 0,
+        };
+        u64::from(
+            without_metadata + producer.queued + producer.in_flight.iter().map(|it| it.count).sum::<u32>(),
+        )
     };
     let has_failed =
         || u64::from(after.producer(at()).failed - before.producer(at()).failed) == sentence.number("count");

@@ -112,9 +112,10 @@ pub(super) fn steps(wording: Wording<'_>, recording: &Recording, table: &Table) 
     // A write that is still on its way has no arrow yet.
     if steps.is_empty()
         && let Some(event) = recording.events.get(recording.first)
-        && recording.scope.is_send(&event.action)
+        && let destination = selection.destination(recording.first)
+        && (destination.is_some() || recording.scope.is_send(&event.action))
     {
-        let mark = marks::send(wording, event, selection.destination(recording.first));
+        let mark = marks::send(wording, event, destination);
         steps.push(Step { index: recording.first, arrow: None, marks: vec![mark] });
     }
     steps
