@@ -60,9 +60,11 @@ pub(crate) fn matches(pattern: &str, line: &str) -> bool {
         && pattern.split_whitespace().all(|word| line.split_whitespace().any(|other| other == word))
 }
 
-/// The first node in a script line.
+/// The first node in a script line. A bare number is a count, although it would parse as a node.
 fn target(line: &str) -> Option<NodeId> {
-    line.split_whitespace().find_map(|word| NodeId::parse(word).ok())
+    line.split_whitespace()
+        .filter(|word| word.parse::<u32>().is_err())
+        .find_map(|word| NodeId::parse(word).ok())
 }
 
 /// How many moves a student needs for a script line. Records can be sent one by one.

@@ -24,8 +24,10 @@ impl Store {
         if matches!(msg, AppMsg::Alert(Alert::Offline(_))) {
             return Some(msg);
         }
-        let stays_on_first_screen =
-            matches!(msg, AppMsg::Model(Msg::Act(ActMsg::Do(_)) | Msg::Time(TimeMsg::Toggle)));
+        let stays_on_first_screen = matches!(
+            msg,
+            AppMsg::Model(Msg::Act(ActMsg::Do(_) | ActMsg::FollowSuggestion) | Msg::Time(TimeMsg::Toggle))
+        );
         match &mut *self.missing_words.borrow_mut() {
             Some(missing) if !(stays_on_first_screen && missing.waiting.is_empty()) => {
                 missing.waiting.push(msg)

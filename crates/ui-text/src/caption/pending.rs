@@ -4,6 +4,7 @@ use super::{Caption, distinct, from_key};
 use crate::words::Words;
 use crate::{has, message};
 use kraftscope_core::beats::{Beat, Kind, Part};
+use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
 
 /// A sentence that does not give the result away. Most name the message that is on its way.
@@ -15,8 +16,14 @@ pub fn pending(words: &Words<'_>, beat: &Beat) -> Caption {
     let kind = cause.unwrap_or(beat.kind);
     let mut parts = beat.parts.iter().filter(|part| part.kind == Some(kind));
     let actors = distinct(parts.clone().filter_map(|part| part.node));
+    let is_from_controller = parts
+        .clone()
+        .filter_map(|part| part.via.zip(part.node))
+        .any(|(sent, to)| sent.from.kind() == NodeKind::Controller && to.kind() == NodeKind::Broker);
     let name = match (kind, parts.next().and_then(Part::note)) {
         (Kind::Leader, Some(Note::BecameLeader { .. })) => "decision",
+        // A smaller ISR commits the records, and no scene draws the metadata that announces it.
+        (Kind::Commit, _) if is_from_controller => "decision",
         (Kind::Leaderless, _) => Kind::Leader.name(),
         (Kind::ZnodeRefusal, _) => Kind::ZnodeWrite.name(),
         _ => kind.name(),

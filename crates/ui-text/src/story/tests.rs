@@ -177,6 +177,14 @@ fn is_complete(told: &Told) -> Result<(), String> {
         let own = later.next().map(|own| if may_tell(&own.0) { own } else { later.next().unwrap_or(own) });
         // The last moment of a run can be too short for a beat.
         let Some((beat, telling)) = own else { continue };
+        // "Blocked" would be false of a stop that has just ended, so the next beat tells it with its duration.
+        if let Turn::Stop(stop) = &point.turn
+            && stop.latest().end <= beat.to.time
+            && let Some((_, next)) = later.next()
+            && next.stated.iter().any(|it| matches!(&it.turn, Turn::Resume(own) if own == stop))
+        {
+            continue;
+        }
         let is_same = |it: &TurningPoint| {
             (it.at, discriminant(&it.turn), it.turn.partition())
                 == (point.at, discriminant(&point.turn), point.turn.partition())
@@ -360,7 +368,8 @@ fn each_check_fails_on_a_planted_omission() {
 #[test]
 fn a_passage_knows_at_each_moment_what_one_that_ends_there_knows() {
     let history = History::from_text(LOSS).expect("a run");
-    let (from, to) = (Position::default(), Position::of(&history));
+    let from = Position::default();
+    let to = Position::of(&history);
     let whole = Story::default().passage(&history, from, to);
     let outline = |passage: &Passage| {
         let points = Vec::from_iter(passage.points.iter().map(|point| (point.at, discriminant(&point.turn))));

@@ -81,8 +81,12 @@ impl Model {
 
 /// The actions that split the vote and the event that they follow, or the key of the reason why there are none.
 pub fn plan(history: &History, scene: Subject) -> Result<(StepId, Vec<Action>), &'static str> {
-    let running =
-        voters(&history.sim().view(0), scene).into_iter().filter(|it| it.is_up && !it.is_leader).count();
+    let voters = voters(&history.sim().view(0), scene);
+    let running = voters.iter().filter(|it| it.is_up && !it.is_leader).count();
+    // Without a leader to trust, the others would grant the pre-vote of a controller that times out earlier.
+    if scene == Subject::Quorum && !voters.iter().any(|it| it.is_leader) {
+        return plan_with(running, history, scene);
+    }
     match plan_with(2, history, scene) {
         Err(_) if running > 2 => plan_with(running, history, scene),
         plan => plan,

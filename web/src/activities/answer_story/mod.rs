@@ -132,7 +132,8 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
     };
     let loss = loss_beat(&mut run);
     let beats = Vec::from_iter(run.steps.iter().map(|step| step.beat.clone()).chain(loss).map(Rc::new));
-    let (start, end) = (beats[0].from, run.history.event());
+    let start = beats[0].from;
+    let end = run.history.event();
     let state = StoryState {
         answer: predict.answers[option].text.clone(),
         is_chosen: lesson.steps[card].answer == Some(option),
@@ -163,7 +164,8 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
 
 /// The beat that marks the records that the story has lost. It gets one more event, so that the run ends with it.
 fn loss_beat(run: &mut StoryRun) -> Option<Beat> {
-    let (from, to) = (run.steps.first()?.beat.from, run.steps.last()?.beat.to);
+    let from = run.steps.first()?.beat.from;
+    let to = run.steps.last()?.beat.to;
     let passage = Story::default().passage(&run.history, from, to);
     let loss = story::loss_beat(run.history.genesis().mode, run.subject, to, &passage)?;
     run.history.step()?;

@@ -52,6 +52,9 @@ pub(super) fn check_goal(model: &mut Model) {
     if is_met && !progress.shown && has_unaware_leader(&model.session) {
         let now = model.session.now();
         if now < *state.met_since.get_or_insert(now) + PAYOFF {
+            state.progress_mut().attempt = attempt;
+            state.progress_mut().is_stalled = false;
+            state.pending_result = Some(history.event());
             return;
         }
     }

@@ -185,7 +185,8 @@ fn plays_task(model: &Model) -> bool {
 fn needs_action(model: &mut Model) -> bool {
     let is_routine =
         model.reel.shot().is_some_and(|next| next.beat.is_lapse() || next.beat.kind.is_traffic());
-    model.playback.end().is_none() && is_routine && !experiment::advances_by_waiting(model)
+    let is_met = model.activity.get::<LessonState>().is_some_and(|state| state.met_since.is_some());
+    model.playback.end().is_none() && is_routine && !is_met && !experiment::advances_by_waiting(model)
 }
 
 /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.

@@ -29,7 +29,8 @@ pub(super) fn OwnRecord(props: &OwnRecordProps) -> Html {
         Callback::from(move |event: InputEvent| *text.borrow_mut() = dom::typed(&event))
     };
     let onsubmit = {
-        let (is_refused, send) = (is_refused.clone(), send.clone());
+        let is_refused = is_refused.clone();
+        let send = send.clone();
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
             let action = own_record(producer, &text.borrow(), &send.store().model());

@@ -130,7 +130,7 @@ impl Search {
                     && log.node == part.node
                     && matches!(log.note, Note::RecordsAppended { .. })
             };
-            recent.find(|log| is_resumption(log) || is_shown(log)).is_some_and(|log| is_resumption(&log))
+            recent.find(|log| is_resumption(log) || is_shown(log)).is_some_and(is_resumption)
         };
         let is_stale = |part: &Part| background::stale_append(part, &self.classifier.view).is_some();
         parts.iter().any(|part| is_stale(part) && has_just_resumed(part))
