@@ -34,11 +34,13 @@ export function withTimeout(step) {
  * Downloads a file to its end.
  * @param {string} url
  * @param {boolean} isFresh whether to bypass the HTTP cache, which may hold a damaged copy
- * @param {{ onResponse?: (copy: Response) => void, onProgress?: (bytes: number) => void }} [listeners]
+ * @param {{ onResponse?: (copy: Response) => void, onProgress?: (bytes: number) => void, signal?: AbortSignal }} [options]
  * @returns {Promise<Uint8Array<ArrayBuffer>>}
  */
-export async function fetchBytes(url, isFresh, { onResponse, onProgress } = {}) {
+export async function fetchBytes(url, isFresh, { onResponse, onProgress, signal } = {}) {
   const request = new AbortController();
+  if (signal?.aborted) request.abort();
+  signal?.addEventListener('abort', () => request.abort());
   try {
     const response = await withTimeout(fetch(url, { cache: isFresh ? 'reload' : 'default', signal: request.signal }));
     const { ok, status } = response;

@@ -4,6 +4,7 @@
  * Invariant: the page is stored after the files that it starts with, so a cache that has the page can start.
  */
 import { fetchBytes } from '../download/attempt.js';
+import { whenIdle } from './priority.js';
 
 /**
  * What `xtask/src/page/hosted.rs` prepends to the service worker.
@@ -79,8 +80,12 @@ async function download(file, isFresh) {
   const onResponse = (/** @type {Response} */ copy) => {
     response = copy;
   };
-  await fetchBytes(file, isFresh, { onResponse });
-  return store(file, response);
+  return whenIdle(async (signal) => {
+    // A page may have fetched it in the meantime.
+    if (await stored(file)) return true;
+    await fetchBytes(file, isFresh, { onResponse, signal });
+    return store(file, response);
+  });
 }
 
 /** Stores the first intact copy: another version's, the HTTP cache's or the host's. @param {string} file */

@@ -1,5 +1,6 @@
 /** Chooses between the offline copy and the host for each request. A failure to cache never fails a request. */
 import { find, inherited, isKept, isPage, isWholePage, PAGE, PIN, store, stored, worker } from './copy.js';
+import { fetchForPage } from './priority.js';
 
 const { loader, fingerprints } = worker.KEPT;
 /** How long the host may take for a file that is also cached, in milliseconds. */
@@ -21,11 +22,11 @@ async function immutable(file, event) {
   if (!isKept(file)) {
     // Another version's file cannot be verified. If the page finds it damaged, it bypasses the caches.
     const isRetry = request.cache === 'reload' || request.url.includes('?');
-    return (isRetry ? undefined : await find(file)) ?? fetch(request);
+    return (isRetry ? undefined : await find(file)) ?? fetchForPage(request);
   }
   const cached = await stored(file);
   if (cached) return cached;
-  const response = (await inherited(file).catch(() => undefined)) ?? (await fetch(request));
+  const response = (await inherited(file).catch(() => undefined)) ?? (await fetchForPage(request));
   if (!response.ok) return response;
   event.waitUntil(store(file, response.clone()).catch(() => {}));
   // The page notices by itself if any other type of file is cut short.
@@ -43,10 +44,10 @@ async function immutable(file, event) {
 async function newest(file, request) {
   const key = file === 'kraftscope.html' && request.mode === 'navigate' ? PAGE : file;
   const cached = isKept(key) && (await stored(key));
-  if (!cached) return fetch(request);
+  if (!cached) return fetchForPage(request);
   const spare = cached.clone();
   const ask = async () => {
-    const response = await fetch(request, { cache: 'no-cache' });
+    const response = await fetchForPage(request, { cache: 'no-cache' });
     if (!response.ok || !isPage(file)) return response.status < 500 ? response : cached;
     return (await isUsable(await response.clone().text(), await spare.text())) ? response : cached;
   };

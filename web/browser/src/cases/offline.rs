@@ -10,6 +10,7 @@ pub(super) const CASES: &[Case] = &[
         name: "an open page keeps its worker in an update, and the new version works offline",
         run: updates,
     },
+    Case { name: "the offline copy pauses while the page waits for a file", run: gives_way },
     Case { name: "a visit is offered the newest version despite the HTTP cache", run: loads_fresh_page },
     Case { name: "a rollback does not delete the version that it restores", run: survives_rollback },
     Case { name: "redirects and missing addresses reach the visitor, server errors do not", run: passes_on },
@@ -313,4 +314,28 @@ fn passes_on(page: &mut Page) -> Result<()> {
     host.set_health(Health::Up);
     host.clear();
     expect_text(page, "", "/ not found")
+}
+
+fn gives_way(page: &mut Page) -> Result<()> {
+    let host = page.host(0)?;
+    host.withhold(&["/levels/"]);
+    host.stall(&["awaited"]);
+    host.add("awaited.txt", "A file that arrives slowly");
+    host.add("other.txt", "A file that arrives at once");
+    page.open_url(&host.url())?;
+    page.wait_long_until("navigator.serviceWorker.controller")?;
+    page.run("return fetch('awaited.txt').then((response) => { window.awaited = response })", &[])?;
+    host.withhold(&[]);
+    // These round trips would give the copy time to store a challenge.
+    let stored = page.run(
+        "return (async () => {
+           for (let trip = 0; trip < 30; trip++) await (await fetch('other.txt')).text();
+           const cache = await caches.open((await caches.keys())[0]);
+           return (await cache.keys()).filter((file) => file.url.includes('/levels/')).length;
+         })()",
+        &[],
+    )?;
+    ensure!(stored == 0, "the copy has downloaded {stored} challenges beside the page's file");
+    host.stall(&[]);
+    wait_until_cached(page)
 }
