@@ -23,6 +23,11 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together, these parts are a whole strict run.
+        part: ${{ fromJSON(inputs.strict && '["rust", "browser", "kafka", "dist"]' || '["all"]') }}
     steps:
       - uses: actions/checkout@v6
       - run: rustup toolchain install
@@ -34,13 +39,13 @@ jobs:
             ~/.cargo/registry
             target/debug
             target/wasm*
-          key: test-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
-      - run: bash .ci/run ${{ inputs.strict && '--strict' || '' }}
+          key: test-${{ matrix.part }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml') }}
+      - run: bash .ci/run ${{ inputs.strict && format('--strict --{0}', matrix.part) || '' }}
       # A crashed browser leaves evidence even when the run passes.
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
-          name: evidence
+          name: evidence-${{ matrix.part }}
           path: target/browser
           if-no-files-found: ignore
   # On `main`, the deploy workflow runs this.

@@ -33,7 +33,7 @@ const INTEROP: &str = "interop_";
 const NOT_FULL: &str = "Clippy, doc tests, dist, the core's unit tests, the tests of the command and \
     its tools, and all but a sample of the browser cases and of each long sweep: `cargo xtask test --full` runs them";
 /// The packages whose own tests a default run leaves out.
-const NOT_QUICK: [&str; 13] = [
+const NOT_QUICK: [&str; 14] = [
     // `kraftscope-core` has most of their tests. Their unit tests would compile them a second time, with optimisation.
     "kraftscope-cases",
     "kraftscope-protocol",
@@ -46,6 +46,7 @@ const NOT_QUICK: [&str; 13] = [
     "kraftscope-lockstep",
     "kraftscope-models",
     "kraftscope-oncall",
+    "kraftscope-prerender",
     "kraftscope-search",
     "kraftscope-tools",
     "kraftscope-twin",
@@ -295,7 +296,8 @@ impl<'a> Options<'a> {
             build.args(["--bin", "browser-tests"]);
         }
         if self.tests_page() && !self.excludes_packages() {
-            let programs = ["kraftscope", "kraftscope-articles", "kraftscope-catalog"];
+            let programs =
+                ["kraftscope", "kraftscope-articles", "kraftscope-catalog", "kraftscope-prerender"];
             let programs = programs.into_iter().chain(self.builds_dist().then_some("xtask-dist"));
             build.args(programs.flat_map(|name| ["--bin", name]));
         }
@@ -304,7 +306,7 @@ impl<'a> Options<'a> {
 
     /// CI and a full run test the release build, which is the one that users get.
     fn build_page(&self) -> Option<Job> {
-        let is_release = self.suite != Suite::Browser && !self.is_quick();
+        let is_release = self.strict || self.suite != Suite::Browser && !self.is_quick();
         let profile = if is_release { "wasm-release" } else { "wasm-dev" };
         self.tests_page().then(|| Job::new(PAGE, 960, cargo::build_page(&launch::PAGE_PACKAGES, profile)))
     }
@@ -328,6 +330,7 @@ impl<'a> Options<'a> {
             Suite::All if self.ci && self.filter.is_empty() => (900, &["test", "--release", "--ci"]),
             Suite::All if self.ci => (1800, &["test", "--release", self.filter]),
             Suite::All if self.filter.is_empty() => (240, &["test", "--quick"]),
+            _ if self.strict => (1800, &["test", "--release", self.filter]),
             _ => (1800, &["test", self.filter]),
         };
         jobs.push(self.browser("browser tests", budget, args).after(BUILD).after(PAGE));
@@ -395,6 +398,15 @@ mod tests {
         {
             assert!(titles_with("dist", line, ci).is_empty(), "{line}");
         }
+    }
+
+    /// The nightly workflow runs these parts.
+    #[test]
+    fn four_parts_make_a_whole_strict_run() {
+        let parts = ["rust", "browser", "kafka", "dist"].map(|part| format!("test --strict --{part}"));
+        let in_parts: Vec<_> = parts.iter().flat_map(|line| titles(line, false)).collect();
+        assert!(titles("test --strict", false).iter().all(|title| in_parts.contains(title)));
+        assert_eq!(titles_with("--release", "test --strict --browser", false), ["browser tests"]);
     }
 
     #[test]
