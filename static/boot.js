@@ -5,6 +5,7 @@
 import { fetchText, withTimeout } from './download/attempt.js';
 import { discard, script, singleFile, style, text, wasm } from './download/files.js';
 import { retrying } from './download/retry.js';
+import { announce, handOver, show } from './prerendered.js';
 
 /** What the page and the modules in `later` download with, so that they share one notice. */
 export const downloads = { discard, fetchText, retrying, singleFile, text, wasm, withTimeout };
@@ -17,6 +18,7 @@ export const downloads = { discard, fetchText, retrying, singleFile, text, wasm,
  * @property {number} size the module's length in bytes, before compression
  * @property {string} sheet the style sheet
  * @property {string | null} keyframes the folder of the first screen's keyframes
+ * @property {string | null} prerendered the folder of the prerendered links
  * @property {boolean} isHosted whether it has a service worker
  */
 
@@ -111,19 +113,20 @@ export function initializer() {
 
   /** The last click on the placeholder: a control, or a point in the picture. @type {Element | number[] | null} */
   let clicked = null;
-  document.querySelector('.still')?.addEventListener('click', (event) => {
-    const { target, clientX, clientY } = /** @type {MouseEvent & { target: HTMLElement }} */ (event);
+  document.getElementById('boot')?.addEventListener('click', (event) => {
+    const { clientX, clientY } = event;
+    const target = /** @type {HTMLElement} */ (event.target);
     // A link changes the URL, which the page reads when it starts.
     const control = target.closest('a, button');
     if (!control && !target.closest('.stage')) return;
     document.querySelector('.is-pressed')?.classList.remove('is-pressed');
     control?.classList.add('is-pressed');
-    clicked = control ?? (root.dataset.boot ? [clientX, clientY] : null);
+    clicked = control ?? (root.dataset.boot || target.closest('.prerendered') ? [clientX, clientY] : null);
   });
 
   /** The control of the placeholder that last had the focus. @type {Element | null} */
   let focused = null;
-  document.querySelector('.still')?.addEventListener('focusin', ({ target }) => {
+  document.getElementById('boot')?.addEventListener('focusin', ({ target }) => {
     focused = /** @type {Element} */ (target);
   });
 
@@ -134,12 +137,16 @@ export function initializer() {
   /** Repeats that click once the page has replaced the placeholder, and keeps the keyboard focus. */
   const repeatClick = async () => {
     while (document.getElementById('boot')) await new Promise(requestAnimationFrame);
-    successor(focused)?.focus();
-    // The scene is drawn once the stage has been measured.
-    for (let frame = 0; frame < 3; frame++) await new Promise(requestAnimationFrame);
+    successor(focused)?.focus({ preventScroll: true });
+    // The scene is drawn once the stage has been measured, and a screen scrolls to its top after its first render.
+    for (let frame = 0; frame < 3; frame++) {
+      handOver();
+      await new Promise(requestAnimationFrame);
+    }
+    handOver();
     if (clicked instanceof Element) {
       // The keyframes release a button whose click they have carried out.
-      if (clicked.matches('.is-pressed')) successor(clicked)?.click();
+      if (clicked.matches('button.is-pressed')) successor(clicked)?.click();
     } else if (clicked) {
       const [clientX, clientY] = clicked;
       const click = new MouseEvent('click', { bubbles: true, clientX, clientY });
@@ -151,7 +158,7 @@ export function initializer() {
   const label = (json) => {
     const words = JSON.parse(json);
     for (const part of document.querySelectorAll('.still [data-text]')) {
-      part.textContent ||= words[part.getAttribute('data-text') ?? ''];
+      part.textContent ||= words[part.getAttribute('data-text') ?? ''] ?? '';
     }
     return json;
   };
@@ -166,6 +173,18 @@ export function initializer() {
     const player = new Welcome(root.lang);
     globalThis.kraftscopeWelcome = player;
     player.words = await words;
+  };
+
+  /** Shows what this link opens, and any that the reader follows while waiting. @param {string} folder */
+  const preview = (folder) => {
+    const update = () => {
+      if (!document.getElementById('boot')) return;
+      announce();
+      fetchText(`${folder}/words.json`, false).then(label, () => {});
+      show(folder, kept('progress') ?? '');
+    };
+    addEventListener('hashchange', update);
+    if (location.hash) update();
   };
 
   /**
@@ -184,9 +203,9 @@ export function initializer() {
   return {
     /**
      * Chooses the language and theme before any text is shown, and fetches the translations while the module loads.
-     * @param {string | null} [keyframes] the folder of the first screen's keyframes, if this build has them
+     * @param {Partial<Build>} [build]
      */
-    onStart(keyframes) {
+    onStart({ keyframes, prerendered } = {}) {
       // An embedding page can set the appearance, and a link can set the language.
       const asked = new URLSearchParams(location.search);
       if (asked.has('embed') || 'embed' in root.dataset) root.dataset.embed = asked.get('controls') ?? 'transport';
@@ -203,6 +222,7 @@ export function initializer() {
       const isWelcome = root.dataset.boot && kept('depth') !== 'full' && !asked.has('live');
       if (keyframes && isWelcome) welcome(keyframes).catch(() => {});
       else if (typeof texts === 'string') text(`${texts}/i18n/${lang}.json`).then(label);
+      if (prerendered && !root.dataset.embed) preview(`${prerendered}/${lang}`);
       globalThis.kraftscopeFailed = fail;
     },
     onSuccess() {
@@ -217,7 +237,7 @@ export function initializer() {
     },
     /** Downloads and starts the page. @param {Build} build */
     async load(build) {
-      this.onStart(build.keyframes);
+      this.onStart(build);
       try {
         if (lacksWebAssembly) throw new Error('WebAssembly is not available');
         const [bindings, module] = await Promise.all([

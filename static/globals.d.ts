@@ -15,6 +15,8 @@ declare global {
   var kraftscopeIsDeferred: boolean | undefined;
   /** The first screen's keyframes: `web/src/platform/welcome.rs` asks for their position. */
   var kraftscopeWelcome: import('./welcome.js').Welcome | undefined;
+  /** The stage's size in the prerendered page: `web/src/platform/prerender.rs` asks for it. */
+  var kraftscopeShownStage: number[] | undefined;
   /** Loads a module from `later` and calls one of its functions. */
   var kraftscopeLater: (work: string, ...given: unknown[]) => Promise<unknown>;
   /** How these modules reach the page: `web/src/bridge/host.rs`. */

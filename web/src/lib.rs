@@ -40,7 +40,7 @@ pub mod bridge;
 mod model_tests;
 
 use i18n::Lang;
-use platform::{dom, files, keyboard, storage, texts, welcome};
+use platform::{dom, files, keyboard, prerender, storage, texts, welcome};
 use std::rc::Rc;
 use store::Store;
 
@@ -64,14 +64,14 @@ fn open(lang: Lang, words: Option<String>) {
     let store = Rc::new(Store::open(lang, words, bridge::export));
     bridge::install(&store);
     store.run(mount);
-    // On a busy machine, Yew would let the browser paint an empty stage between the keyframes and the scene.
-    if welcome::playback().is_some() {
-        keyboard::catch_up();
-    }
     store.fetch_words(false);
 }
 
 /// Mounts the page on the document's body.
 fn mount(store: Rc<Store>) {
     yew::Renderer::<view::app::App>::with_props(view::app::AppProps { store }).render();
+    // On a busy machine, Yew would let the browser paint an empty stage between the loader's picture and the scene.
+    if welcome::playback().is_some() || prerender::shown_stage().is_some() {
+        keyboard::catch_up();
+    }
 }

@@ -10,6 +10,7 @@ use std::process::Command;
 
 const GENERATOR: &str = "kraftscope-articles";
 const CATALOG_GENERATOR: &str = "kraftscope-catalog";
+const PRERENDERER: &str = "kraftscope-prerender";
 /// The page's style sheets that the articles share.
 const STYLES: [&str; 5] = ["font", "tokens", "base", "header", "scene"];
 
@@ -51,6 +52,11 @@ impl Generator {
 /// The lists of the built-in material, by their path among the page's texts.
 pub(crate) fn catalogs() -> Result<BTreeMap<String, String>> {
     printed_files(&mut Command::new(compile(CATALOG_GENERATOR)?))
+}
+
+/// The markup of the links to lessons and to the course, by its path in the folder of prerendered pages.
+pub(crate) fn prerendered_pages() -> Result<BTreeMap<String, String>> {
+    printed_files(&mut Command::new(compile(PRERENDERER)?))
 }
 
 /// Compiles a generator, and returns its path.

@@ -2,7 +2,7 @@
 //!
 //! Any file not listed here counts towards the first load. A browser test compares this with the page's actual
 //! requests.
-use crate::page::welcome;
+use crate::page::{prerendered, welcome};
 
 /// Name prefixes of files that load later: the worker on the first search, the larger icons for a home screen, the
 /// files for embedding, the articles and the licences.
@@ -55,22 +55,27 @@ pub fn is_keyframes(name: &str) -> bool {
     is_welcome_data(name) && !name.contains(welcome::WORDS)
 }
 
+/// Whether this is what one link shows, or the placeholder's texts, in one language.
+pub fn is_prerendered(name: &str) -> bool {
+    name.starts_with(prerendered::FOLDER)
+}
+
 /// Given files and their sizes, returns how much each adds to the largest possible first load.
 ///
-/// A link starts with a whole language file. The first screen starts with its keyframes and its own texts instead, and
-/// loads the language file in the background. The offline files always load later.
+/// A link starts with its prerendered page and a whole language file. The first screen starts with its keyframes and its
+/// own texts instead, and loads the language file in the background. The offline files always load later.
 pub fn first_load(files: &[(&str, usize)]) -> Vec<usize> {
     let heaviest = |is_choice: &dyn Fn(&str) -> bool| {
         files.iter().filter(|(name, _)| is_choice(name)).max_by_key(|(_, weight)| *weight).copied()
     };
-    let with_link = [heaviest(&|name| name.contains(WORDS)), None];
+    let with_link = [heaviest(&|name| name.contains(WORDS)), heaviest(&is_prerendered)];
     let with_welcome =
         [heaviest(&is_keyframes), heaviest(&|name| is_welcome_data(name) && !is_keyframes(name))];
     let total =
         |start: &[Option<(&str, usize)>; 2]| start.iter().flatten().map(|(_, weight)| weight).sum::<usize>();
     let start = std::cmp::max_by_key(with_link, with_welcome, total);
     let counts = |file: &(&str, usize)| {
-        let is_choice = file.0.contains(WORDS) || is_welcome_data(file.0);
+        let is_choice = file.0.contains(WORDS) || is_welcome_data(file.0) || is_prerendered(file.0);
         if is_choice { start.contains(&Some(*file)) } else { is_first(file.0) }
     };
     files.iter().map(|file| if counts(file) { file.1 } else { 0 }).collect()
@@ -97,6 +102,16 @@ mod tests {
             ("texts-00ff/search/vocabulary.txt", 2048),
         ];
         assert_eq!(first_load(&files), [1, 2, 0, 0, 0, 32, 0, 0, 0, 512, 0, 0]);
+    }
+
+    #[test]
+    fn a_link_counts_with_the_heaviest_prerendered_page() {
+        let files = [
+            ("texts-00ff/i18n/en.json", 1),
+            ("prerendered-00ff/en/learn.json", 2),
+            ("prerendered-00ff/zh/lesson/04-isr.json", 4),
+        ];
+        assert_eq!(first_load(&files), [1, 0, 4]);
     }
 
     #[test]

@@ -18,7 +18,7 @@ mod page;
 pub mod shell;
 
 pub use dist::Dist;
-pub use first::{first_load, is_first, is_keyframes};
+pub use first::{first_load, is_first, is_keyframes, is_prerendered};
 pub use page::hosted::fingerprint;
 
 use anyhow::Result;
@@ -65,13 +65,14 @@ impl Parts {
         Ok(())
     }
 
-    /// Adds the files that spare a visitor of [`Parts::hosted_folder`] a wait: the keyframes of the first screen, and the
-    /// catalogues.
+    /// Adds the files that spare a visitor of [`Parts::hosted_folder`] a wait: the keyframes of the first screen, the
+    /// prerendered links, and the catalogues.
     ///
     /// # Errors
     /// Fails if they cannot be generated.
     pub fn prepare(&mut self, generator: &articles::Generator) -> Result<()> {
         self.0.add_welcome(generator)?;
+        self.0.add_prerendered()?;
         self.add_catalogs()
     }
 

@@ -48,7 +48,7 @@ pub(crate) struct Options {
     /// Prints JSON
     #[arg(long)]
     json: bool,
-    /// Prints Markdown tables, as in docs/comparing-modes.md
+    /// Prints Markdown tables
     #[arg(long)]
     markdown: bool,
 }

@@ -52,7 +52,7 @@ struct State {
     files: BTreeMap<String, File>,
     health: Health,
     max_age_seconds: u32,
-    /// If set, files are served with brotli, over this link.
+    /// If set, files are served with gzip, over this link.
     link: Option<Arc<Link>>,
     /// A request for a file whose name contains one of these gets no response yet.
     withheld: &'static [&'static str],
@@ -139,7 +139,7 @@ impl Host {
         Ok(())
     }
 
-    /// Serves the site unchanged over a slow link, with the brotli version of each file that has one.
+    /// Serves the site unchanged over a slow link, with the gzip version of each file that has one.
     pub(crate) fn behind(self, link: Link) -> Self {
         let files = self.site.iter().map(|(name, file)| (name.to_owned(), file.clone())).collect();
         let mut state = lock(&self.state);
@@ -221,8 +221,8 @@ fn respond(mut stream: &TcpStream, state: &Mutex<State>) -> std::io::Result<()> 
         (Health::Up, Some(file)) => {
             let kind = content_type(&name);
             let age = state.max_age_seconds;
-            let packed = if state.link.is_some() { state.files.get(&format!("{name}.br")) } else { None };
-            let encoding = if packed.is_some() { "Content-Encoding: br\r\n" } else { "" };
+            let packed = if state.link.is_some() { state.files.get(&format!("{name}.gz")) } else { None };
+            let encoding = if packed.is_some() { "Content-Encoding: gzip\r\n" } else { "" };
             let headers = format!("Content-Type: {kind}\r\nCache-Control: max-age={age}\r\n{encoding}");
             (200, headers, packed.unwrap_or(file).bytes.clone())
         }

@@ -32,6 +32,8 @@ const VISITOR: &str = "window.reached = {};
       const caption = find('.is-welcome .caption')?.textContent;
       reach('moves', caption);
       reach('crashes', caption?.includes('crashes'));
+      reach('shows', find('.lesson .prose') && find('.is-lesson .sc-svg text') || find('.tile.is-lesson svg'));
+      reach('announces', find('#boot-opening')?.textContent);
       reach('runs', window.kraftscope?.ready);
       reach('lists', find('a[href^=\"#plan=\"]'));
       reach('animates', find('figure.is-moving'));
@@ -50,7 +52,7 @@ const VISITOR: &str = "window.reached = {};
     // The tests' browser asks for the full view, but this visitor is new.
     if (location.search.startsWith('?newcomer')) localStorage.removeItem('kraftscope.depth')";
 
-/// Milliseconds from the request for a page of `dist/`, served with brotli.
+/// Milliseconds from the request for a page of `dist/`, served with gzip.
 pub(crate) fn measure(page: &mut Page) -> Result<Value> {
     page.run_in_every_document(VISITOR)?;
     let host = slow_host(page)?;
@@ -65,7 +67,18 @@ pub(crate) fn measure(page: &mut Page) -> Result<Value> {
     let host = slow_host(page)?;
     let crash = visit(page, &host, "?newcomer&crash", "crashes")?;
     let host = slow_host(page)?;
-    let teach = visit(page, &host, "#teach", "lists")?;
+    let card = json!({
+        "shows": visit(page, &host, "?newcomer#lesson=03-leader-dies&card=successor", "shows")?,
+        "runs": milestone(page, "runs")?,
+        "layout_shift": page.run(LAYOUT_SHIFT, &[])?,
+    });
+    let host = slow_host(page)?;
+    let course = visit(page, &host, "?newcomer#learn", "shows")?;
+    let host = slow_host(page)?;
+    let teach = json!({
+        "lists": visit(page, &host, "#teach", "lists")?,
+        "announces": page.js("reached.announces ?? null")?,
+    });
     let host = slow_host(page)?;
     let essay = json!({
         "animates": visit(page, &host, "articles/en/how-kafka-keeps-your-data.html", "animates")?,
@@ -75,6 +88,8 @@ pub(crate) fn measure(page: &mut Page) -> Result<Value> {
         "first_visit": first_visit,
         "crash_the_leader": crash,
         "second_visit": second_visit,
+        "link_to_a_card": card,
+        "course": course,
         "teaching_plans": teach,
         "essay": essay,
     }))

@@ -1,7 +1,7 @@
 //! The subscribers that draw each animation frame outside the virtual DOM, and the durations of recent frames for the
 //! JavaScript API.
 
-use super::frame_loop;
+use super::{frame_loop, prerender};
 use crate::run::reel::Shot;
 use kraftscope_core::beats::Countdown;
 use kraftscope_core::time::Time;
@@ -54,6 +54,8 @@ pub struct Frames(Rc<Subscribers>);
 struct Subscribers {
     next: Cell<u32>,
     list: RefCell<Vec<(u32, Subscriber)>>,
+    /// Kept only for a prerendered page, whose components never subscribe.
+    last_tick: RefCell<Option<Tick>>,
 }
 
 impl std::fmt::Debug for Frames {
@@ -97,6 +99,14 @@ impl Frames {
         for draw in list {
             draw(tick);
         }
+        if prerender::assumed_stage().is_some() {
+            self.0.last_tick.replace(Some(tick.clone()));
+        }
+    }
+
+    /// The frame that a prerendered page shows.
+    pub fn last_tick(&self) -> Option<Tick> {
+        self.0.last_tick.borrow().clone()
     }
 }
 

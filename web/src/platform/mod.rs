@@ -18,6 +18,7 @@ pub mod later;
 pub mod live;
 pub mod panic;
 pub mod paper;
+pub mod prerender;
 pub mod retention;
 pub mod scroll;
 pub mod size;

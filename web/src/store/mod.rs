@@ -380,7 +380,8 @@ impl Store {
             || (self.has_unsaved_changes.get() && self.keeps_run())
     }
 
-    fn frame(self: &Rc<Self>, wall: f64) {
+    /// Advances the page to `wall` milliseconds since navigation, and draws it.
+    pub fn frame(self: &Rc<Self>, wall: f64) {
         if self.should_reopen_draft.get()
             && self.first_render_time.get() > 0.0
             && self.model.borrow().job.is_none()

@@ -103,8 +103,9 @@ fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
     if !is_text(path) {
         return Ok([bytes.len(); 3]);
     }
-    // The highest quality would take minutes for the articles and the keyframes.
-    let quality = if name.starts_with(ARTICLES) || xtask::is_keyframes(name) { 9 } else { 11 };
+    // The highest quality would take minutes for the articles, the keyframes and the prerendered links.
+    let is_bulk = name.starts_with(ARTICLES) || xtask::is_keyframes(name) || xtask::is_prerendered(name);
+    let quality = if is_bulk { 9 } else { 11 };
     let gzip = xtask::gzip(bytes);
     let brotli = brotli(bytes, quality);
     let beside = |ending: &str| PathBuf::from(format!("{}.{ending}", path.display()));
@@ -113,7 +114,7 @@ fn write(dist: &Path, name: &str, bytes: &[u8]) -> Result<[usize; 3]> {
     Ok([bytes.len(), gzip.len(), brotli.len()])
 }
 
-/// Prints the size of each file; returns the size of the first load with gzip and with brotli.
+/// Prints the size of each file, with one for all prerendered links; returns the size of the first load with gzip and with brotli.
 fn report(weights: &[(&str, [usize; 3])]) -> [usize; 2] {
     println!("{:<42}{:>10}{:>10}{:>10}{:>12}", "dist/", "bytes", "gzip", "brotli", "first load");
     let [first, first_brotli] = [1, 2].map(|column| {
@@ -121,6 +122,9 @@ fn report(weights: &[(&str, [usize; 3])]) -> [usize; 2] {
         xtask::first_load(&packed)
     });
     for ((name, [bytes, gzip, brotli]), first) in weights.iter().zip(&first) {
+        if *first == 0 && xtask::is_prerendered(name) {
+            continue;
+        }
         let first = if *first > 0 { first.to_string() } else { String::new() };
         println!("{name:<42}{bytes:>10}{gzip:>10}{brotli:>10}{first:>12}");
     }

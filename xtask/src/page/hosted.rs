@@ -1,7 +1,7 @@
 //! Extras for a hosted page: a slim version for embedding, and a service worker for offline use.
 use super::Site;
 use super::linker::link;
-use crate::first::{is_icon, is_welcome_data};
+use crate::first::{is_icon, is_prerendered, is_welcome_data};
 use crate::is_first;
 use anyhow::{Result, bail};
 use serde_json::json;
@@ -32,6 +32,8 @@ pub fn fingerprint(bytes: &[u8]) -> String {
 
 /// Adds the service worker, prefixed with a list of the site's current files. `loader` is the name of the boot script.
 pub(crate) fn add_worker(site: &mut Site, loader: &str) -> Result<()> {
+    // A cached page starts before its placeholder could show these.
+    let is_for_placeholder = |name: &str| is_welcome_data(name) || is_prerendered(name);
     let mut hash = Sha256::new();
     let mut fingerprints = BTreeMap::new();
     for (name, file) in site.iter() {
@@ -39,12 +41,11 @@ pub(crate) fn add_worker(site: &mut Site, loader: &str) -> Result<()> {
         hash.update(name);
         hash.update(&fingerprint);
         // Some hosts optimise pictures.
-        if file.hashed && !is_icon(name) && !is_welcome_data(name) {
+        if file.hashed && !is_icon(name) && !is_for_placeholder(name) {
             fingerprints.insert(name, fingerprint);
         }
     }
-    // A cached page starts before its keyframes could.
-    let names = site.iter().map(|(name, _)| name).filter(|name| !is_welcome_data(name));
+    let names = site.iter().map(|(name, _)| name).filter(|name| !is_for_placeholder(name));
     let (icons, names): (Vec<&str>, Vec<&str>) = names.partition(|name| is_icon(name));
     let (first, rest): (Vec<&str>, Vec<&str>) = names.into_iter().partition(|name| is_first(name));
     let first: Vec<&str> =

@@ -7,6 +7,7 @@ pub(crate) mod deferred;
 pub(crate) mod hosted;
 mod index;
 pub(crate) mod linker;
+pub(crate) mod prerendered;
 mod rules;
 mod single;
 mod site;
@@ -58,6 +59,8 @@ pub(crate) struct Parts {
     pub(crate) published: Option<String>,
     /// The files of the [`welcome`] folder, which only a site for a static host has.
     welcome: Option<BTreeMap<String, String>>,
+    /// The same for the [`prerendered`] folder.
+    prerendered: Option<BTreeMap<String, String>>,
     /// The lists of the built-in material, by their path among the texts. Without them, the page asks its worker.
     pub(crate) catalogs: BTreeMap<String, String>,
 }
@@ -65,6 +68,11 @@ pub(crate) struct Parts {
 impl Parts {
     pub(crate) fn add_welcome(&mut self, generator: &Generator) -> Result<()> {
         self.welcome = Some(welcome::files(generator, &self.texts)?);
+        Ok(())
+    }
+
+    pub(crate) fn add_prerendered(&mut self) -> Result<()> {
+        self.prerendered = Some(prerendered::files(&self.texts)?);
         Ok(())
     }
 
@@ -126,6 +134,7 @@ fn read_parts(index: Index, profile: Profile) -> Result<Parts> {
         profile,
         published: None,
         welcome: None,
+        prerendered: None,
         catalogs: BTreeMap::new(),
     })
 }
@@ -168,6 +177,8 @@ struct Names {
     worker: Option<String>,
     /// Set if the site has the keyframes of the first screen.
     welcome: Option<String>,
+    /// Set if the site has prerendered links.
+    prerendered: Option<String>,
 }
 
 /// Bundles the page as a directory.
@@ -190,9 +201,11 @@ pub(crate) fn assemble(parts: &Parts, folder: Folder) -> Result<Site> {
     };
     let welcome = if folder == Folder::Hosted { parts.welcome.as_ref() } else { None };
     let welcome = welcome.map(|files| site.add_hashed_folder(welcome::FOLDER, files));
+    let prerendered = if folder == Folder::Hosted { parts.prerendered.as_ref() } else { None };
+    let prerendered = prerendered.map(|files| site.add_hashed_folder(prerendered::FOLDER, files));
     let css = site.add_hashed("style", "css", parts.css.clone() + STYLE_END);
     let mut style = Some(format!(r#"<link rel="stylesheet" href="{css}">"#));
-    let names = Names { bindings, css, wasm, texts, worker, welcome };
+    let names = Names { bindings, css, wasm, texts, worker, welcome, prerendered };
     let boot = site.add_hashed("boot", "js", boot_script(parts, &names, folder));
     let rescue = linker::link("download/rescue.js")?.compact().script;
     let html = parts.index.replace(|link| {
@@ -246,7 +259,7 @@ fn add_web_worker(site: &mut Site, worker: &wasm::Bindings, texts: &str) -> Stri
 
 /// The loader, with the names of this build's files. Its own hashed name therefore identifies the build.
 fn boot_script(parts: &Parts, names: &Names, folder: Folder) -> String {
-    let Names { bindings, css, wasm, texts, worker, welcome } = names;
+    let Names { bindings, css, wasm, texts, worker, welcome, prerendered } = names;
     let has_catalogs = folder == Folder::Hosted && !parts.catalogs.is_empty();
     let worker = match worker {
         Some(name) => format!("globalThis.kraftscopeWorker = () => './{name}';"),
@@ -258,6 +271,7 @@ fn boot_script(parts: &Parts, names: &Names, folder: Folder) -> String {
         "size": parts.bindings.wasm.len(),
         "sheet": css,
         "keyframes": welcome,
+        "prerendered": prerendered,
         "isHosted": folder == Folder::Hosted,
     });
     format!(

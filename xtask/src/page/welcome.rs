@@ -44,15 +44,15 @@ pub(super) fn files(
     files.insert(SCRIPT.into(), link(SCRIPT)?.compact().module());
     for (name, language) in texts.iter().filter_map(|(path, text)| Some((path.strip_prefix("i18n/")?, text)))
     {
-        files.insert(format!("{WORDS}{name}"), first_words(language)?);
+        files.insert(format!("{WORDS}{name}"), sections_of(language, &SECTIONS)?);
     }
     Ok(files)
 }
 
-/// The part of a language file that the first screen shows.
-fn first_words(language: &str) -> Result<String> {
+/// The part of a language file whose keys start with one of these words.
+pub(super) fn sections_of(language: &str, sections: &[&str]) -> Result<String> {
     let mut words: BTreeMap<String, String> = serde_json::from_str(language)?;
-    words.retain(|key, _| key.split('.').next().is_some_and(|section| SECTIONS.contains(&section)));
+    words.retain(|key, _| key.split('.').next().is_some_and(|section| sections.contains(&section)));
     Ok(serde_json::to_string(&words)?)
 }
 
@@ -69,7 +69,7 @@ mod tests {
     #[test]
     fn the_first_words_are_whole_sections() {
         let language = r#"{"beat.crash": "a", "beats.all": "b", "why.Crashed": "c"}"#;
-        assert_eq!(first_words(language).unwrap(), r#"{"beat.crash":"a"}"#);
+        assert_eq!(sections_of(language, &SECTIONS).unwrap(), r#"{"beat.crash":"a"}"#);
     }
 
     #[test]

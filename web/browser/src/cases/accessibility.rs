@@ -140,7 +140,7 @@ fn on_pages(page: &mut Page) -> Result<()> {
             "practice",
             "await click('nav-practice'); await click('practice-challenges'); await find('challenges')",
         ),
-        ("teach", "await click('nav-teach'); await find('plan-replication')"),
+        ("teach", "await click('nav-teach'); await find('plan-first-class')"),
     ];
     look_at(page, "", &screens, View::default())
 }

@@ -67,14 +67,14 @@ fn crash_and_go_to_teach(page: &mut Page) -> Result<()> {
     page.open("#sandbox")?;
     page.run("kraftscope.act('crash broker-1')", &[])?;
     page.click("nav-teach")?;
-    appears(page, "plan-replication")
+    appears(page, "plan-first-class")
 }
 
 fn assembles(page: &mut Page) -> Result<()> {
     let has_steps =
         |count: usize| format!("document.querySelectorAll('.plan-steps > li').length === {count}");
     crash_and_go_to_teach(page)?;
-    page.click("plan-replication")?;
+    page.run("location.hash = 'plan=replication'", &[])?;
     appears(page, "plan-lesson")?;
     page.select("plan-lesson", "15-acks")?;
     page.type_into("plan-new-cards", "2-3")?;

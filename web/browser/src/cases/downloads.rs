@@ -116,7 +116,7 @@ fn opens_links(page: &mut Page) -> Result<()> {
         ("kraftscope-worker.wasm", Fault::Dropped),
     ];
     let links: [(&str, &str, &[_]); 3] = [
-        ("#teach", "plan-replication", &[("catalog/plans-en.txt", Fault::Status(503))]),
+        ("#teach", "plan-first-class", &[("catalog/plans-en.txt", Fault::Status(503))]),
         ("#lab=high-watermark", "lab-rule", &worker),
         // The worker reads this lesson.
         ("#plan=replication", "plan-present", &[("02-election/en.md", Fault::SignIn)]),

@@ -16,7 +16,7 @@ fn create(page: &Page, versions: &str) -> Result<()> {
 
 fn prints(page: &mut Page) -> Result<()> {
     page.click("nav-teach")?;
-    appears(page, "plan-replication")?;
+    appears(page, "plan-first-class")?;
     page.click("teach-exam")?;
     create(page, "9")?;
     page.wait_until("document.querySelector('[data-testid=exam-error]').innerText.includes('from 1 to 8')")?;

@@ -63,6 +63,7 @@ mod oncall;
 mod overrides;
 mod picture;
 mod plans;
+mod prerendered;
 mod present;
 mod readability;
 mod required;
@@ -128,6 +129,7 @@ const AREAS: &[(&str, &[Case])] = &[
     ("texts", texts::CASES),
     ("picture", picture::CASES),
     ("welcome", welcome::CASES),
+    ("prerendered", prerendered::CASES),
     ("serve", serve::CASES),
     ("script_api", script_api::CASES),
     ("links", links::CASES),

@@ -10,7 +10,9 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "an added drill is put to the room, and only the speaker has its answer", run: drills },
     Case { name: "a typed answer to a drill is judged, and played with every broker in view", run: types },
     Case { name: "a lecturer's own plan is written, rehearsed, kept, presented and printed", run: builds },
-    Case { name: "the first class shows headlines, and T its text", run: shows_headlines },
+    Case { name: "a lesson in a plan shows headlines, and T its text", run: shows_headlines },
+    Case { name: "the first class opens with one click", run: opens_first_class },
+    Case { name: "a lecturer's own question is put to the vote, and then answered", run: holds_a_vote },
     Case { name: "a wrong plan or topic name is reported", run: rejects },
     Case { name: "axe finds nothing in a plan and its slides", run: is_accessible },
 ];
@@ -50,8 +52,8 @@ fn notes_have(page: &Page, text: &str) -> Result<()> {
 
 fn teaches(page: &mut Page) -> Result<()> {
     page.click("nav-teach")?;
-    appears(page, "plan-replication")?;
-    page.click("plan-replication")?;
+    appears(page, "plan-first-class")?;
+    page.click("plan-first-class")?;
     appears(page, "plan-present-notes")?;
     page.click("plan-present-notes")?;
     shows(page, "title")?;
@@ -66,12 +68,9 @@ fn teaches(page: &mut Page) -> Result<()> {
     }
     seen.retain(|shown| !shown.is_empty() && shown != "title");
     seen.dedup();
-    // The first two lessons end with the sequence of their summary.
-    let cards = |name: &str, last: u8| {
-        (1..=last).chain([9]).map(|card| format!("{name}:{card} ")).collect::<String>()
-    };
-    let lessons = [cards("01-partition", 7), cards("03-leader-dies", 5)].join("question ");
-    let planned = format!("question {lessons}02-election:1 02-election:2 question summary homework");
+    let cards = |first: u8, last: u8| (first..=last).map(|card| format!("own:{card} ")).collect::<String>();
+    let steps = [cards(1, 2), cards(3, 14), cards(15, 15)].join("question ");
+    let planned = format!("question {steps}question summary homework");
     let seen = seen.join(" ");
     ensure!(seen == planned, "the class saw: {seen}");
     page.wait_long_until("document.querySelector('[data-testid=plan-code] canvas')")?;
@@ -253,8 +252,9 @@ fn builds(page: &mut Page) -> Result<()> {
 
 fn shows_headlines(page: &mut Page) -> Result<()> {
     const HAS_PREMISE: &str = "document.querySelector('.strip-words').innerText.includes('checkout')";
-    page.click("nav-teach")?;
-    page.click("teach-first")?;
+    page.open("#plan=replication")?;
+    appears(page, "plan-present")?;
+    page.click("plan-present")?;
     page.wait_long_until(SLIDE)?;
     page.press(&["n", "PageDown", "PageDown"])?;
     notes_have(page, "checkout")?;
@@ -267,6 +267,33 @@ fn shows_headlines(page: &mut Page) -> Result<()> {
     page.press(&["?"])?;
     let help = "document.querySelector('[data-testid=help]')";
     page.wait_until(&format!("{help} && {help}.scrollWidth <= {help}.clientWidth"))
+}
+
+fn opens_first_class(page: &mut Page) -> Result<()> {
+    page.click("nav-teach")?;
+    page.click("teach-first")?;
+    page.wait_long_until(SLIDE)?;
+    page.press(&["PageDown", "PageDown"])?;
+    shows(page, "own:1")
+}
+
+fn holds_a_vote(page: &mut Page) -> Result<()> {
+    open_plan(page, "blank")?;
+    page.click("plan-add-text")?;
+    page.type_into("plan-question-text-1", "Who leads?")?;
+    appears(page, "plan-choice-text-1")?;
+    page.type_into("plan-choice-text-1", "Broker 1\nBroker 2")?;
+    appears(page, "plan-right-text-1")?;
+    page.select("plan-right-text-1", "2")?;
+    page.click("plan-present")?;
+    page.wait_long_until(SLIDE)?;
+    page.press(&["PageDown"])?;
+    page.wait_until(&format!("{SLIDE}.querySelectorAll('.strip-answer').length === 2"))?;
+    ensure!(page.count(".strip-answer[data-verdict=right]")? == 0, "the room sees the answer");
+    page.press(&["PageDown"])?;
+    page.wait_until(
+        "document.querySelector('.strip-answer[data-verdict=right]')?.innerText.includes('Broker 2')",
+    )
 }
 
 fn rejects(page: &mut Page) -> Result<()> {
@@ -291,7 +318,7 @@ fn rejects(page: &mut Page) -> Result<()> {
 
 fn is_accessible(page: &mut Page) -> Result<()> {
     let screens = [
-        ("the editor", "await click('plan-replication'); await find('plan-present')"),
+        ("the editor", "await click('plan-first-class'); await find('plan-present')"),
         ("the notes", "(await find('plan-step-homework')).firstElementChild.click()"),
         ("the summary", "await click('plan-from-homework'); await find('plan-slide')"),
         ("the homework", "await click('present-onward'); await find('plan-code')"),

@@ -21,10 +21,10 @@ fn open_early(page: &mut Page) -> Result<Server> {
 
 fn waits(page: &mut Page) -> Result<()> {
     let server = open_early(page)?;
-    ensure!(!page.sees("plan-replication")?, "the plans are listed without the worker");
+    ensure!(!page.sees("plan-first-class")?, "the plans are listed without the worker");
     page.run("kraftscopeLater('scorm/package.page').then((html) => { window.hasSingleFile = !!html })", &[])?;
     page.parts()?.complete(&server)?;
-    appears(page, "plan-replication")?;
+    appears(page, "plan-first-class")?;
     // A reload would have lost the promise.
     page.wait_long_until("window.hasSingleFile && !document.querySelector('[data-testid=building]')")
 }

@@ -64,7 +64,7 @@ fn lists_from_files(page: &mut Page) -> Result<()> {
     let host = page.host(0)?;
     host.withhold(&["kraftscope-worker"]);
     page.open_url(&format!("{}#teach", host.url()))?;
-    page.wait_until("document.querySelector('[data-testid=plan-replication]')")?;
+    page.wait_until("document.querySelector('[data-testid=plan-first-class]')")?;
     page.click("palette")?;
     page.type_into("palette-input", "marker file")?;
     page.wait_until("document.querySelector('[data-testid=palette-item]')")

@@ -24,12 +24,12 @@ const PARTS: &str =
     .map(([name, area]) => [name, area.x + area.width / 2, area.y + area.height / 2])";
 
 /// Those of the parts before and after that have no match within a pixel and a half.
-const DIFFERENCES: &str = "const missing = (some, others) => some.filter(([name, x, y]) =>
+pub(super) const DIFFERENCES: &str = "const missing = (some, others) => some.filter(([name, x, y]) =>
       !others.some((other) => other[0] === name && Math.hypot(other[1] - x, other[2] - y) < 1.5));
     return [...missing(arguments[0], arguments[1]), ...missing(arguments[1], arguments[0])]";
 
 /// Counts the frames that begin without a picture. The frame that draws the page's first picture is one of them.
-const COUNT_EMPTY_FRAMES: &str = "window.emptyFrames = 0;
+pub(super) const COUNT_EMPTY_FRAMES: &str = "window.emptyFrames = 0;
     const frame = () => {
       requestAnimationFrame(frame);
       if (!document.querySelector('.sc-svg text')) emptyFrames++;

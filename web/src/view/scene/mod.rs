@@ -20,7 +20,7 @@ use crate::widgets::memo::memo;
 use kraftscope_core::beats::Subject;
 use kraftscope_scenes::Hit;
 use kraftscope_tutorials::Query;
-use projector::{Projector, Tip, use_projector};
+use projector::{Projector, Tip, prerendered, use_projector};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -150,7 +150,11 @@ pub fn Scene(props: &SceneProps) -> Html {
             onpointerleave={move |event: PointerEvent| leave(&event, None, false)}
             onfocusin={move |event: FocusEvent| focus_in(&event, None, focus::is_visible(&event))}
             onfocusout={move |event: FocusEvent| focus_out(&event, None, false)}>
-            <svg class="sc-svg" ref={picture} data-messages={props.opens_messages.then_some("")} role="group" aria-label={tr(props.lang, "stage.picture")} />
+            if let Some(still) = prerendered(props) {
+                { still }
+            } else {
+                <svg class="sc-svg" ref={picture} data-messages={props.opens_messages.then_some("")} role="group" aria-label={tr(props.lang, "stage.picture")} />
+            }
             if let Some(Tip { text, style }) = shown_tip {
                 <div key={text.clone()} class="sc-tip" role="tooltip" data-testid="scene-tip" {style}>{ &text }</div>
             }

@@ -2,9 +2,11 @@
 
 mod describing;
 mod pointing;
+mod prerendering;
 mod scrolling;
 
 pub(super) use pointing::Tip;
+pub(super) use prerendering::prerendered;
 
 use super::SceneProps;
 use super::backdrop::KeptBackdrop;
@@ -21,6 +23,7 @@ use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
 use kraftscope_scenes::{Animation, AnnotatedStage, Hit, Landmarks, Picture, Snapshot, Stage, Viewer};
+use prerendering::KeptLayout;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -67,6 +70,7 @@ impl Inputs {
 pub(super) struct Projector {
     screen: Option<Screen>,
     size: StageSize,
+    kept_layout: Option<KeptLayout>,
     shown: Option<Inputs>,
     picture: Picture,
     controls: Vec<Control>,
@@ -115,7 +119,8 @@ impl Projector {
         {
             return;
         }
-        let Viewport { size, factor } = props.fit.with_cards(props.subject, self.size);
+        self.kept_layout.take_if(|kept| kept.viewport(props, self.size).is_none());
+        let Viewport { size, factor } = self.viewport(props);
         let selected = props.selected.map(Selection::hit);
         let stage = props.stage(size, &inputs);
         if self.subject.replace(props.subject).is_some_and(|before| before != props.subject) {
@@ -158,6 +163,11 @@ impl Projector {
         self.scroll(inputs.shot.as_ref(), &stage, &props.question, element);
         self.describe(props, &stage, &inputs, tick.wall);
         self.shown = Some(inputs);
+    }
+
+    fn viewport(&self, props: &SceneProps) -> Viewport {
+        let kept = self.kept_layout.and_then(|kept| kept.viewport(props, self.size));
+        kept.unwrap_or_else(|| props.fit.with_cards(props.subject, self.size))
     }
 
     fn compose(
@@ -203,7 +213,7 @@ impl Projector {
         match &self.animation {
             Some((_, animation)) if shot.is_some_and(|shot| shot.ends.is_some()) => animation.landmarks(),
             _ => self.landmarks.get_or_init(|| {
-                let stage = props.stage(props.fit.with_cards(props.subject, self.size).size, inputs);
+                let stage = props.stage(self.viewport(props).size, inputs);
                 stage.landmarks(shot.map(|shot| &*shot.beat), &props.visible(&inputs.now), inputs.time)
             }),
         }
@@ -246,7 +256,11 @@ pub(super) fn use_projector(
     picture: &NodeRef,
     on_description: Callback<Vec<Section>>,
 ) -> Rc<RefCell<Projector>> {
-    let projector = use_mut_ref(|| Projector { on_description, ..Projector::default() });
+    let projector = use_mut_ref(|| Projector {
+        on_description,
+        kept_layout: KeptLayout::of(props),
+        ..Projector::default()
+    });
     use_effect_with((), {
         let frame = frame.clone();
         let picture = picture.clone();
@@ -256,6 +270,8 @@ pub(super) fn use_projector(
             let measured = frame.clone();
             let watch = SizeWatch::of(&frame, move |width, height| {
                 let mut projector = projector.borrow_mut();
+                let known = (projector.size.width, projector.size.height);
+                projector.kept_layout.take_if(|_| known.0 > 0.0 && known != (width, height));
                 projector.size.resize((width, height), taken_by_cards(&measured).unwrap_or_default());
                 projector.scrolled_for = None;
                 projector.forget();
