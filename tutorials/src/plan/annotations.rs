@@ -133,6 +133,21 @@ impl Annotations {
         }
     }
 
+    /// Like [`Annotations::set_at`], for a lecturer's edit. The right choice stays right if it moves, and is forgotten
+    /// if it is deleted.
+    #[doc(hidden)]
+    pub fn edit_at(&mut self, step: &str, picture: Option<usize>, field: Field, text: String) {
+        if field == Field::Choices
+            && let Ok(number) = self.get_at(step, picture, Field::Right).parse::<usize>()
+        {
+            let old = self.get_at(step, picture, Field::Choices);
+            let new = number.checked_sub(1).and_then(|index| follow_choice(index, old, &text));
+            let right = new.map(|index| (index + 1).to_string()).unwrap_or_default();
+            self.set_at(step, picture, Field::Right, right);
+        }
+        self.set_at(step, picture, field, text);
+    }
+
     /// Forgets the texts of a step.
     pub fn remove(&mut self, step: &str) {
         self.texts.retain(|it| it.step != step);
@@ -225,4 +240,15 @@ fn lines(keyword: &str, text: &str) -> String {
         .filter(|line| !line.is_empty())
         .flat_map(|line| [keyword, " ", line, "\n"])
         .collect()
+}
+
+/// The index of a choice after its list has changed. A choice that is being reworded keeps its place.
+fn follow_choice(index: usize, old: &str, new: &str) -> Option<usize> {
+    let [old, new] =
+        [old, new].map(|list| Vec::from_iter(list.lines().map(str::trim).filter(|line| !line.is_empty())));
+    let choice = old.get(index)?;
+    if new.get(index) == Some(choice) {
+        return Some(index);
+    }
+    new.iter().position(|other| other == choice).or((old.len() == new.len()).then_some(index))
 }

@@ -287,3 +287,19 @@ fn the_first_class_is_one_run_with_one_rewind_and_passes_the_review() {
         assert_eq!(lesson.review(None, &crate::glossary(language).unwrap()), [""; 0]);
     }
 }
+
+#[test]
+fn the_right_choice_follows_an_edit_of_the_choices() {
+    use annotations::{Annotations, Field};
+    let right_after = |choices: &str| {
+        let mut annotations = Annotations::default();
+        annotations.set("text-1", Field::Choices, "Committed\nRejected".into());
+        annotations.set("text-1", Field::Right, "2".into());
+        annotations.edit_at("text-1", None, Field::Choices, choices.into());
+        annotations.get("text-1", Field::Right).to_owned()
+    };
+    assert_eq!(right_after("Lost\nCommitted\nRejected"), "3");
+    assert_eq!(right_after("Committed\nRejected at once"), "2");
+    assert_eq!(right_after("Rejected"), "1");
+    assert_eq!(right_after("Committed"), "");
+}

@@ -63,11 +63,7 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
         ending(open, model, link),
         plans.picker.view(&plans.rehearsal, lang, link),
         sharing(screens, open, plan, lang, link),
-        if files::is_local(&link_to(&Place::Home)) {
-            text("p", "warning", tr(lang, "plan.nowhere"))
-        } else {
-            Html::default()
-        },
+        address_warning(lang),
         actions(plans, plan, lang, link),
     ];
     parent("div", "stack", parts)
@@ -180,4 +176,13 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
         message("status", look, "plan-status", status),
     ];
     parent("div", "row page-actions", buttons)
+}
+
+/// The warning that students could not open the homework, if the page has only a local address.
+pub(in crate::screens) fn address_warning(lang: Lang) -> Html {
+    if files::is_local(&link_to(&Place::Home)) {
+        text("p", "warning", tr(lang, "plan.nowhere"))
+    } else {
+        Html::default()
+    }
 }

@@ -23,6 +23,7 @@ mod step;
 #[cfg(test)]
 mod tests;
 
+pub(super) use editor::address_warning;
 pub use editor::view;
 pub use list::list;
 pub(super) use memory::{edited_plans, import};
@@ -381,10 +382,10 @@ impl Plans {
             }
             PlanEditorMsg::Title(title) => annotations.title = title,
             PlanEditorMsg::Write(index, field, text) if index < steps.len() => {
-                annotations.set(&steps[index].name, field, text)
+                annotations.edit_at(&steps[index].name, None, field, text)
             }
             PlanEditorMsg::WriteOnPicture(index, picture, field, text) if index < steps.len() => {
-                annotations.set_at(&steps[index].name, Some(picture), field, text)
+                annotations.edit_at(&steps[index].name, Some(picture), field, text)
             }
             PlanEditorMsg::TogglePicture(index, picture) if let Some(step) = steps.get(index) => {
                 let is_kept = annotations.get_at(&step.name, Some(picture), Field::Deleted).is_empty();

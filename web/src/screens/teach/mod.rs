@@ -71,6 +71,7 @@ fn invitation(lang: Lang, link: &Link) -> Html {
             link.on_click(plan::PlanEditorMsg::PresentFirst),
         ),
         text("p", "note", tr(lang, "teach.first.what")),
+        plan::address_warning(lang),
     ];
     let slide =
         vec![markup("", &learn::sketch::first_class()), text("p", "", tr(lang, "teach.first.question"))];
