@@ -2,7 +2,7 @@
 use super::plans::{NOTES, open_plan, present_from, shows};
 use super::stages::SMALLEST_TEXT;
 use super::{Case, Page, View};
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a remote operates no control that merely has the focus", run: ignores_the_focus },
@@ -78,10 +78,7 @@ fn walks_on(page: &mut Page, size: (u32, u32)) -> Result<()> {
     )?;
     for press in 0..MAX_PRESSES {
         if page.js_text(STOP)? == "sequence" {
-            let rows = "document.querySelector('.seq-diagram')?.parentElement";
-            page.wait_until(&format!("{rows}.scrollHeight <= {rows}.clientHeight"))?;
-            page.press(&["PageDown"])?;
-            page.wait_until(&format!("{STOP} === 'learned'"))?;
+            walks_the_sequence(page)?;
         }
         ensure!(page.js(frame)? == first_frame, "the strip or its buttons have moved");
         let stop = page.js_text(STOP)?;
@@ -100,6 +97,23 @@ fn walks_on(page: &mut Page, size: (u32, u32)) -> Result<()> {
     ensure!(all.ends_with("learned"), "the remote came no further than this: {all}");
     ensure!(all.contains("asked watched answered"), "the remote did not stop everywhere: {all}");
     Ok(())
+}
+
+/// Each press reveals a row without scrolling, and the press after the last row shows the lesson's points.
+fn walks_the_sequence(page: &mut Page) -> Result<()> {
+    let rows = "document.querySelector('.seq-diagram')?.parentElement";
+    let drawn = "document.querySelector('.seq-diagram')?.innerHTML";
+    for presses in 0..MAX_PRESSES {
+        if page.js_text(STOP)? == "learned" {
+            ensure!(presses > 2, "the sequence took only {presses} presses");
+            return Ok(());
+        }
+        page.wait_until(&format!("{rows}.scrollHeight <= {rows}.clientHeight"))?;
+        page.run(&format!("window.rowsBefore = {drawn}"), &[])?;
+        page.press(&["PageDown"])?;
+        page.wait_until(&format!("{drawn} !== window.rowsBefore"))?;
+    }
+    bail!("the sequence does not end")
 }
 
 fn votes(page: &mut Page) -> Result<()> {

@@ -175,8 +175,7 @@ pub fn lesson(props: &LessonProps) -> Html {
                 <div class={classes!("narration-text", step.has_pins().then_some("has-pins"))}>
                     if lesson_state.is_finished() && !is_passage { { finish(props) } }
                     { words }
-                    { for stories }
-                    { ending(props, &renderer) }
+                    { ending(props, stories, &renderer) }
                     { for optional_cards(props) }
                     if let Some(goal) = open_goal { { target(props, goal, &renderer) } }
                     if let Some(card) = skipped_goal {
@@ -245,18 +244,22 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
     }
 }
 
-/// Below a summary's points: the way to its sequence, and the question of the next lesson.
-fn ending(props: &LessonProps, renderer: &ProseRenderer<'_>) -> Html {
+/// Below a card's text: the buttons of its stories and of a summary's sequence, and the question of the next lesson.
+fn ending(props: &LessonProps, stories: Vec<Html>, renderer: &ProseRenderer<'_>) -> Html {
     let question = if props.is_homework { None } else { props.lesson_state.now().next_question() };
+    if stories.is_empty() && props.shows_recap.is_none() && question.is_none() {
+        return Html::default();
+    }
     html! {
-        <>
+        <div class="card-ending">
+            { for stories }
             if let Some(is_shown) = props.shows_recap {
                 <button class="optional-cards" data-testid="lesson-recap" onclick={props.send.on_click(SequenceMsg::Show(!is_shown))}>
                     { tr(props.lang, if is_shown { "lesson.recap.picture" } else { "lesson.recap" }) }
                 </button>
             }
             if let Some(question) = question { <p class="question" data-testid="next-question">{ renderer.without_terms().runs(&question) }</p> }
-        </>
+        </div>
     }
 }
 
