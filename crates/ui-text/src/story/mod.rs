@@ -108,18 +108,9 @@ pub fn tell_all(
     Telling { caption, stated }
 }
 
-/// Whether a later point says all that matters about this one.
+/// Whether a partition that has lost its leader gets one in the same beat, which is then the only news.
 fn is_overtaken(point: &TurningPoint, passage: &Passage) -> bool {
+    let Turn::Leaderless { partition: own } = point.turn else { return false };
     let mut later = passage.points.iter().filter(|other| other.at.event > point.at.event);
-    match &point.turn {
-        // The partition gets a leader in the same beat.
-        Turn::Leaderless { partition: own } => {
-            later.any(|other| matches!(other.turn, Turn::Leader { partition, .. } if partition == *own))
-        }
-        // It has just ended, and the next beat says how long it lasted.
-        Turn::Stop(own) => {
-            own.has_resumed() && !later.any(|other| matches!(&other.turn, Turn::Resume(stop) if stop == own))
-        }
-        _ => false,
-    }
+    later.any(|other| matches!(other.turn, Turn::Leader { partition, .. } if partition == own))
 }

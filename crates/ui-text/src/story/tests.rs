@@ -177,14 +177,6 @@ fn is_complete(told: &Told) -> Result<(), String> {
         let own = later.next().map(|own| if may_tell(&own.0) { own } else { later.next().unwrap_or(own) });
         // The last moment of a run can be too short for a beat.
         let Some((beat, telling)) = own else { continue };
-        // "Blocked" would be false of a stop that has just ended, so the next beat tells it with its duration.
-        if let Turn::Stop(stop) = &point.turn
-            && stop.latest().end <= beat.to.time
-            && let Some((_, next)) = later.next()
-            && next.stated.iter().any(|it| matches!(&it.turn, Turn::Resume(own) if own == stop))
-        {
-            continue;
-        }
         let is_same = |it: &TurningPoint| {
             (it.at, discriminant(&it.turn), it.turn.partition())
                 == (point.at, discriminant(&point.turn), point.turn.partition())
@@ -334,6 +326,17 @@ fn every_ordinary_run_tells_its_turning_points() {
 #[test]
 fn runs_with_groups_refusals_and_broken_disks_tell_their_turning_points() {
     check_all(&test_support::sample(runs::varied(), 17));
+}
+
+#[test]
+fn a_stop_that_ends_just_before_a_short_beat_is_told() {
+    let mut scripts = runs::ordinary();
+    scripts.retain(|script| script.name == "kraft followers crash repair=4s acks=all group");
+    let told = Told::of(&scripts[0].text).expect("a run");
+    assert_eq!(is_complete(&told), Ok(()));
+    let captions = Vec::from_iter(told.beats.iter().map(|(_, telling)| telling.caption.sentence()));
+    assert!(captions.iter().any(|it| it.ends_with("Writes were blocked.")), "{captions:#?}");
+    assert_eq!(captions.iter().filter(|it| it.contains("1.7 s")).count(), 1, "{captions:#?}");
 }
 
 /// The classic loss with `acks=1`, after which the new leader fails too.
