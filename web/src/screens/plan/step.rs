@@ -89,6 +89,9 @@ fn kind(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     match &step.kind {
         _ if let left @ 1.. = pictures::indexes(open, step).len() => count(lang, "plan.kind.frames", left),
         _ if step.is_text() => tr(lang, "plan.kind.text"),
+        StepKind::Lesson(_, cards) if cards.start() == cards.end() => {
+            t(lang, "plan.kind.lesson.single", &[("card", cards.start().to_string())])
+        }
         StepKind::Lesson(_, cards) => t(
             lang,
             "plan.kind.lesson",
@@ -159,4 +162,23 @@ pub(super) fn fields(open: &OpenPlan, index: usize, picture: Option<usize>, lang
             .map(|field| if is_offered(field) { view(field) } else { Html::default() })
             .collect(),
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::screens::test_page::TestPage;
+
+    #[test]
+    fn a_step_of_one_card_names_no_range() {
+        let page = TestPage::open("plan=replication");
+        let open = page.screens.plan.opened().expect("an open plan");
+        let lesson = open.plan.steps.iter().find(|step| matches!(step.kind, StepKind::Lesson(..)));
+        let mut step = lesson.expect("a lesson's step").clone();
+        for (range, label) in [(2..=2, "Lesson, card 2"), (2..=3, "Lesson, cards 2–3")] {
+            let StepKind::Lesson(_, cards) = &mut step.kind else { panic!("{step:?} is not a lesson") };
+            *cards = range;
+            assert_eq!(kind(open, &step, Lang::English), label);
+        }
+    }
 }
