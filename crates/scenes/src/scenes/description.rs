@@ -2,7 +2,7 @@
 //!
 //! The words come from a layout of the scene: the names of its buttons, the meanings of its marks, and its remaining
 //! texts. So they omit whatever a lesson or a point of view hides. The code that draws a text says what it is
-//! [about](crate::parts::meaning); its position does not matter.
+//! about (see `parts::meaning`); its position does not matter.
 
 use crate::motion::lapse;
 use crate::parts::canvas::{Canvas, Cues};

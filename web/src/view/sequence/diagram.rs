@@ -15,11 +15,15 @@ use yew::prelude::*;
 pub(super) fn diagram(
     sequence: &Sequence,
     options: Options,
+    is_projected: bool,
     size: (f64, f64),
     scale: f64,
     send: &Dispatcher,
 ) -> Html {
-    let diagram = fit::draw(sequence, size, scale, options);
+    // A projector shows the rows one by one, unless the class predicts the values in those ahead.
+    let is_growing = is_projected && options.hidden_from.is_none();
+    let rows = if is_growing { options.current.map_or(0, |row| row + 1) } else { sequence.rows.len() };
+    let diagram = fit::draw(sequence, rows, size, scale, options);
     let mut body = diagram.picture;
     let items = body.items.extract_if(.., |item| item.key.starts_with("header")).collect();
     let header =

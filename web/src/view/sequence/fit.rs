@@ -60,8 +60,14 @@ fn unscaled((width, height): (f64, f64), scale: f64) -> (f64, f64) {
 }
 
 /// The diagram for a room of this size.
-pub(super) fn draw(sequence: &Sequence, size: (f64, f64), scale: f64, options: Options) -> Diagram {
-    let mut diagram = sequence.draw(unscaled(size, scale), options);
+pub(super) fn draw(
+    sequence: &Sequence,
+    rows: usize,
+    size: (f64, f64),
+    scale: f64,
+    options: Options,
+) -> Diagram {
+    let mut diagram = sequence.draw_first(rows, unscaled(size, scale), options);
     diagram.picture.scale = scale;
     diagram
 }
@@ -93,7 +99,9 @@ mod tests {
                 let sequence = model.sequence().expect(chapter.name);
                 for room in ROOMS {
                     let fit = Fit::choose(&sequence, room);
-                    let height = |scale| draw(&sequence, room.size, scale, Options::default()).picture.height;
+                    let height = |scale| {
+                        draw(&sequence, usize::MAX, room.size, scale, Options::default()).picture.height
+                    };
                     let fits = |scale: f64| scale > MIN_SCALE && height(scale) * scale <= room.size.1;
                     if !matches!(fit, Fit::Diagram { scale } if fits(scale)) {
                         problems.push(format!("{} in {}: {fit:?} in {room:?}", chapter.name, lang.tag()));

@@ -117,7 +117,7 @@ fn Rows(props: &RowsProps) -> Html {
         Fit::List => text::list(&sequence, options, &send),
         Fit::Diagram { scale } => html! {
             <>
-                { diagram::diagram(&sequence, options, size, scale, &send) }
+                { diagram::diagram(&sequence, options, is_projected, size, scale, &send) }
                 <Table sequence={sequence.clone()} {options} />
             </>
         },

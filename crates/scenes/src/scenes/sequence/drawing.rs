@@ -31,8 +31,6 @@ pub struct Options {
     pub hidden_from: Option<usize>,
     /// Whether hidden values are blanks to write in, instead of question marks.
     pub is_worksheet: bool,
-    /// Whether the rows below the current one are left empty, as on a projector.
-    pub is_growing: bool,
 }
 
 /// Something that can be clicked.
@@ -64,11 +62,6 @@ impl Options {
         self.hidden_from.is_some_and(|first| row >= first)
     }
 
-    /// How many of `count` rows are drawn.
-    fn drawn_rows(self, count: usize) -> usize {
-        if self.is_growing { self.current.map_or(0, |row| row + 1).min(count) } else { count }
-    }
-
     pub(super) const fn blank(self) -> &'static str {
         if self.is_worksheet { "" } else { "?" }
     }
@@ -95,14 +88,20 @@ impl Sequence {
 
     /// The picture for a stage of this width and height.
     pub fn draw(&self, room: (f64, f64), options: Options) -> Diagram {
+        self.draw_first(self.rows.len(), room, options)
+    }
+
+    /// Like [`Sequence::draw`], but leaves all rows after the first `rows` empty.
+    pub fn draw_first(&self, rows: usize, room: (f64, f64), options: Options) -> Diagram {
+        let rows = rows.min(self.rows.len());
         let plan = &Plan::new(self, room);
         let picture = Picture { width: plan.width, height: plan.height, scale: 1.0, ..Picture::default() };
         let mut painter =
-            Painter { sequence: self, plan, options, picture, spots: Vec::new(), labels: Vec::new() };
+            Painter { sequence: self, plan, options, rows, picture, spots: Vec::new(), labels: Vec::new() };
         painter.remarks();
         painter.heads();
         painter.headings();
-        for row in 0..options.drawn_rows(self.rows.len()) {
+        for row in 0..rows {
             painter.gutter(row);
             painter.lines(row);
             painter.cells(row);
@@ -122,6 +121,8 @@ struct Painter<'a> {
     sequence: &'a Sequence,
     plan: &'a Plan,
     options: Options,
+    /// How many rows are drawn.
+    rows: usize,
     picture: Picture,
     spots: Vec<(Spot, Rect)>,
     /// From top to bottom.
@@ -445,7 +446,7 @@ impl Painter<'_> {
         let mut shapes = Vec::new();
         let mut state = column.lifeline(&self.sequence.initial);
         let mut top = self.plan.header.bottom() + space::TIGHT;
-        for (number, row) in self.sequence.rows.iter().enumerate().take(self.options.drawn_rows(usize::MAX)) {
+        for (number, row) in self.sequence.rows.iter().enumerate().take(self.rows) {
             let next = match column.lifeline(&row.values) {
                 // The bar would give the new leader away.
                 Lifeline::Leading if state != Lifeline::Leading && self.options.hides(number) => Lifeline::Up,

@@ -2,12 +2,12 @@
 //!
 //! A stop is between two beats. It changes neither the run nor its beats, so links and scripts do not know of it.
 //!
-//! The model calls this module at three moments: [`on_move`] when the user has acted, [`maybe_stop`] when the next beat
-//! has been found, and [`on_report`] for each of playback's reports. Like an activity's hooks, these take the whole
+//! The model calls this module at three moments: `on_move` when the user has acted, `maybe_stop` when the next beat
+//! has been found, and `on_report` for each of playback's reports. Like an activity's hooks, these take the whole
 //! model, but only this module can see the fields of [`Experiment`].
 //!
 //! To add a kind of stop, add a variant of [`Prompt`] with its caption and its buttons in `prompt`, and its condition
-//! to `conditions::due_prompt`. Playback then stops before the beat. [`conclude_step`] and [`prompt_for_move`] show a
+//! to `conditions::due_prompt`. Playback then stops before the beat. `conclude_step` and [`prompt_for_move`] show a
 //! prompt too, but only in a run that has already paused, so they do not stop playback.
 //!
 //! `moves` has the user's actions, `stops` the stops so far, and `forecast` finds out whether a goal needs another

@@ -102,9 +102,7 @@ impl Model {
         let current = self.current_row();
         let is_hiding = self.sequence_view.hides_values && self.shows_sequence();
         let hidden_from = is_hiding.then(|| current.map_or(0, |row| row + 1));
-        // A class that predicts the values ahead needs their rows.
-        let is_growing = self.presentation.is_on && !is_hiding;
-        Options { current, hidden_from, is_growing, ..Options::default() }
+        Options { current, hidden_from, ..Options::default() }
     }
 
     /// The caption of the current row, while the sequence is shown.
