@@ -55,12 +55,8 @@ fn check_run(findings: &mut Findings, history: &History, subject: Subject) {
             findings.check("changes have a visible cause", place, has_causes(&sequence, row));
         }
         let room = [LAPTOP, (926.0, 560.0)][findings.frames % 2];
-        let options = Options {
-            current: Some(1),
-            hidden_from: Some(findings.frames % 20),
-            is_worksheet: false,
-            ..Options::default()
-        };
+        let options =
+            Options { current: Some(1), hidden_from: Some(findings.frames % 20), is_worksheet: false };
         let picture = sequence.draw(room, options).picture;
         let key = texts(&picture).into_iter().find(|(text, _)| text.contains("sequence."));
         findings.check("texts exist", place, require(key.is_none(), || format!("{key:?}")));
