@@ -102,16 +102,17 @@ fn walks_on(page: &mut Page, size: (u32, u32)) -> Result<()> {
 /// Each press reveals a row without scrolling, and the press after the last row shows the lesson's points.
 fn walks_the_sequence(page: &mut Page) -> Result<()> {
     let rows = "document.querySelector('.seq-diagram')?.parentElement";
-    let drawn = "document.querySelector('.seq-diagram')?.innerHTML";
+    // Moving the highlight adds no text.
+    let texts = "document.querySelector('.seq-diagram')?.querySelectorAll('text').length";
     for presses in 0..MAX_PRESSES {
         if page.js_text(STOP)? == "learned" {
             ensure!(presses > 2, "the sequence took only {presses} presses");
             return Ok(());
         }
         page.wait_until(&format!("{rows}.scrollHeight <= {rows}.clientHeight"))?;
-        page.run(&format!("window.rowsBefore = {drawn}"), &[])?;
+        let before = page.js_number(texts)?;
         page.press(&["PageDown"])?;
-        page.wait_until(&format!("{drawn} !== window.rowsBefore"))?;
+        page.wait_until(&format!("{texts} > {before} || {STOP} === 'learned'"))?;
     }
     bail!("the sequence does not end")
 }
