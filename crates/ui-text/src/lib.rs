@@ -34,7 +34,6 @@ pub mod what_if;
 pub mod words;
 
 mod deprecated;
-mod retired;
 
 #[allow(deprecated)]
 pub use deprecated::doings;
@@ -116,7 +115,7 @@ pub fn is_known(lang: Lang) -> bool {
 
 /// Whether there is a text under this key.
 pub fn has(lang: Lang, key: &str) -> bool {
-    released_template(lang, key).is_some()
+    template(lang, key).is_some()
 }
 
 fn texts(lang: Lang) -> Option<&'static Texts> {
@@ -136,31 +135,16 @@ fn template(lang: Lang, key: &str) -> Option<&'static str> {
     texts(lang)?.get(key).map(String::as_str)
 }
 
-/// Like [`template`], but also for the keys of earlier releases.
-fn released_template(lang: Lang, key: &str) -> Option<&'static str> {
-    template(lang, key)
-        .or_else(|| if is_known(lang) { retired::template(lang, key) } else { None })
-        .or_else(|| template(lang, &retired::current_key(key)?))
-}
-
 /// The text under `key` with its placeholders filled in, or the key itself if it is missing.
 ///
 /// # Panics
 ///
 /// In this workspace's debug builds, if a placeholder has no argument. Any other build leaves the placeholder empty.
 pub fn t(lang: Lang, key: &str, args: &[(&str, String)]) -> String {
-    let Some(current) = released_template(lang, key) else { return key.to_owned() };
-    let text = match retired::template(lang, key) {
-        Some(earlier) if lacks_argument(current, args) => fill(earlier, args),
-        _ => fill(current, args),
-    };
+    let Some(template) = template(lang, key) else { return key.to_owned() };
+    let text = fill(template, args);
     transcript::add(key, args, &text);
     text
-}
-
-fn lacks_argument(text: &str, args: &[(&str, String)]) -> bool {
-    let mut names = text.split('{').skip(1).filter_map(|hole| hole.split(['|', '}']).next());
-    names.any(|name| args.iter().all(|(given, _)| *given != name))
 }
 
 /// The text under `key`, which has no placeholders.
