@@ -26,29 +26,6 @@ jobs:
       - name: Run the README's test command as a user does
         run: CI=false cargo xtask test
         shell: bash
-  semver:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        # Releases 0.1.2, 0.1.1 and 0.1.0, and two previews; see CHANGELOG.md. A crate that a baseline lacks would be an error.
-        include:
-          - release: 'f5e49b9b'
-          - release: 'e814b947'
-          - release: '7928ee89'
-          - release: '51a97000'
-            options: --exclude kraftscope-whiteboard
-          - release: '165ecdd9'
-            options: --exclude kraftscope-whiteboard
-    steps:
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0
-      - run: rustup toolchain install
-      - run: cargo install --locked cargo-semver-checks@0.51.0
-      - name: Check that programs written for the released libraries still compile
-        run: cargo semver-checks --workspace ${{ matrix.options }} --baseline-rev ${{ matrix.release }} --release-type minor
   mutants:
     runs-on: ubuntu-24.04
     timeout-minutes: 360

@@ -7,7 +7,7 @@ on:
   workflow_dispatch:
     inputs:
       tag:
-        description: The release's new tag, such as v0.1.3
+        description: The release's new tag, such as v0.2.0
         required: true
 
 permissions:
