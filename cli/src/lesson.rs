@@ -5,8 +5,8 @@ use crate::progress;
 use kraftscope_oncall::Incident;
 use kraftscope_tutorials::storyboard::BeatName;
 use kraftscope_tutorials::{
-    CHAPTERS, CardRun, Chapter, Format, Language, Lesson, LessonError, Level, Step, Syllabus, drawing,
-    glossary,
+    CHAPTERS, CardRun, Chapter, FileFormat, Format, Language, Lesson, LessonError, Level, Step, Syllabus,
+    drawing, glossary,
 };
 use kraftscope_words::caption::{on_card, review_captions};
 use std::io::{IsTerminal, stdout};
@@ -73,15 +73,21 @@ fn parse(text: &str) -> Result<Lesson, LessonError> {
     Lesson::read_custom(&drawing::with_histories(text)?)
 }
 
-fn warn_about_timing(file: &Path, reason: Option<&str>) {
-    if let Some(reason) = reason {
+/// Warns about a file in the format of kraftscope 0.1. `remedy` says how to upgrade it.
+fn warn_about_format(file: &Path, format: FileFormat, remedy: &str) {
+    if format != FileFormat::Current {
         errln!(
-            "{}: warning: this file works only with the clock of kraftscope 0.1.0 or the cut links of 0.1.1, so it \
-                plays that way; to get the current rules, declare its timing (see docs/authoring.md) and fix this: \
-                {reason}",
+            "{}: warning: this file plays by the rules of kraftscope 0.1; for the current ones, {remedy}",
             file.display()
         );
     }
+}
+
+/// The problem of a file that works only with an old timing, which may well hide a mistake.
+fn timing_problem(reason: &str) -> String {
+    format!(
+        "this file works only with the clock of kraftscope 0.1.0 or the cut links of 0.1.1; fix this: {reason}"
+    )
 }
 
 fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
@@ -99,15 +105,28 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         return Ok((1..=options.seeds).flat_map(of_seed).collect());
     }
     if Level::is_level(&text) {
-        let level =
-            Level::read(&text).inspect(|level| warn_about_timing(file, level.old_timing_reason().as_deref()));
-        return Ok(level.map_or_else(|error| vec![error.to_string()], |level| level.review()));
+        let level = match Level::read(&text) {
+            Ok(level) => level,
+            Err(error) => return Ok(vec![error.to_string()]),
+        };
+        warn_about_format(file, level.format, "start it with 'level 2'");
+        return Ok(level
+            .old_timing_reason()
+            .as_deref()
+            .map(timing_problem)
+            .into_iter()
+            .chain(level.review())
+            .collect());
     }
     let lesson = match parse(&text) {
         Ok(lesson) => lesson,
         Err(error) => return Ok(vec![error.to_string()]),
     };
-    warn_about_timing(file, lesson.old_timing_reason());
+    warn_about_format(
+        file,
+        Lesson::format_of(&text),
+        "put a 'format' block with the line '2' above its first card",
+    );
     for warning in lesson.premise_warnings() {
         errln!("{}: warning: {warning}", file.display());
     }
@@ -116,7 +135,8 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         None => (chapter(file), language(file)),
     };
     let terms = glossary(language).map_err(|error| error.to_string())?;
-    let mut found = lesson.review(chapter, &terms);
+    let mut found = Vec::from_iter(lesson.old_timing_reason().map(timing_problem));
+    found.extend(lesson.review(chapter, &terms));
     found.extend(review_captions(&lesson, chapter, &terms, language));
     found.extend(lesson.review_other_actions(chapter));
     let count = lesson.steps.len();

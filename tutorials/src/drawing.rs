@@ -6,9 +6,12 @@
 
 use crate::markdown::{self, Element, Fence};
 use crate::parse::{self, LessonError};
+use crate::timing::with_semantics;
 use crate::{pack, unpack};
 use kraftscope_core::beats::Position;
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
+use kraftscope_core::scenario::FORMAT;
 use kraftscope_core::sim::action::Action;
 use kraftscope_whiteboard::{Drawing, Solution, Verdict};
 
@@ -19,7 +22,9 @@ pub const SCENE: &str = "partition orders-0";
 /// The kind of a block as its author writes it.
 const KIND: &str = "drawing";
 /// The kind of a block that has a history, up to the packed scenario.
-const WITH_HISTORY: &str = "drawing history-1 ";
+const WITH_HISTORY: &str = "drawing history-2 ";
+/// The same for a history that kraftscope 0.1 found.
+const WITH_OLD_HISTORY: &str = "drawing history-1 ";
 /// The most drawings in one lesson. Each takes a search.
 const MAX_DRAWINGS: usize = 20;
 
@@ -90,8 +95,10 @@ pub(crate) fn is_drawing(fence: &Fence<'_>) -> bool {
 
 /// The scenario that leads to a block's drawing.
 pub(crate) fn scenario(fence: &Fence<'_>) -> Result<String, LessonError> {
-    let message = match fence.kind().strip_prefix(WITH_HISTORY).map(unpack) {
-        Some(Ok(scenario)) => return Ok(scenario),
+    let history = |kind| fence.kind().strip_prefix(kind).and_then(|packed| unpack(packed).ok());
+    let message = match (history(WITH_HISTORY), history(WITH_OLD_HISTORY)) {
+        (Some(scenario), _) => return Ok(format!("format {FORMAT}\n{scenario}")),
+        (_, Some(scenario)) => return Ok(with_semantics(&scenario, Semantics::V0_1)),
         _ if fence.kind() == KIND => {
             "only a custom lesson can have a drawing: put the output of 'kraftscope draw' in a 'genesis' block"
         }

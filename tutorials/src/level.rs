@@ -4,8 +4,7 @@
 //! ordinary scenario that sets up the cluster:
 //!
 //! ```text
-//! level 1
-//! timing exact
+//! level 2
 //! goal leader orders-0 = broker-3
 //! without crash pause
 //! par 1
@@ -19,7 +18,7 @@
 //! `levels/{en,zh}.md`. A bare `solution` line starts an alternative solution.
 
 use crate::parse::LessonError;
-use crate::timing;
+use crate::timing::{self, CURRENT_FORMAT, FileFormat};
 use kraftscope_core::history::{History, ScriptTiming, seal};
 use kraftscope_core::keyboard::{fold, split_once};
 use kraftscope_core::scenario::words::fold_line;
@@ -44,10 +43,12 @@ pub struct Level {
     pub solutions: Vec<Vec<String>>,
     /// The scenario that sets up the initial state.
     pub scenario: String,
+    /// The format, which decides the semantics of the scenario.
+    pub format: FileFormat,
 }
 
-/// The current version of the format.
-const FORMAT_VERSION: &str = "1";
+/// The format of kraftscope 0.1.
+const FIRST_FORMAT: &str = "1";
 /// Script verbs that do not count as actions, because they only advance time or inspect the run.
 const WAITING: [&str; 5] = ["run", "until", "step", "expect", "seek"];
 
@@ -63,6 +64,7 @@ impl Level {
         let mut rest = text;
         let mut number = 0;
         let mut declares_timing = false;
+        let mut is_current = false;
         while !rest.is_empty() {
             let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
             number += 1;
@@ -70,10 +72,11 @@ impl Level {
             let (key, value) = split_once(line, " ").unwrap_or((line, ""));
             let wrong = |message: String| LessonError { line: number, message };
             match &*fold(key) {
-                "level" if fold(value) == FORMAT_VERSION => {}
+                "level" if fold(value) == FIRST_FORMAT => {}
+                "level" if fold(value) == CURRENT_FORMAT => is_current = true,
                 "level" => {
                     return Err(wrong(format!(
-                        "level format '{value}' needs a newer kraftscope: this version supports format {FORMAT_VERSION}"
+                        "level format '{value}' needs a newer kraftscope: this version supports format {CURRENT_FORMAT}"
                     )));
                 }
                 timing::KEYWORD => {
@@ -107,7 +110,12 @@ impl Level {
         }
         let before = text.len() - rest.len();
         let lines = text[..before].lines().count() as u32;
-        let scenario = Scenario::parse(rest)
+        level.format = match (is_current, declares_timing) {
+            (true, _) => FileFormat::Current,
+            (false, true) => FileFormat::ExactTiming,
+            (false, false) => FileFormat::Undeclared,
+        };
+        let scenario = Scenario::parse_as(rest, level.format.semantics())
             .map_err(|error| LessonError { line: lines + error.line, message: error.message })?;
         let names = kraftscope_core::scenario::words::Names(
             scenario.genesis.topics.iter().map(|topic| topic.name).collect(),
@@ -122,19 +130,19 @@ impl Level {
             Condition::parse(goal, &names).map_err(|message| LessonError { line: 1, message })?;
         }
         level.scenario = rest.to_owned();
-        level.set_declares_timing(declares_timing);
         Ok(level)
     }
 
     /// Serializes the challenge in the format that [`Level::read`] parses.
     pub fn text(&self) -> String {
-        let mut text = format!("level {FORMAT_VERSION}\n");
+        let version = if self.format == FileFormat::Current { CURRENT_FORMAT } else { FIRST_FORMAT };
+        let mut text = format!("level {version}\n");
         let mut line = |key: &str, value: &str| {
             if !value.is_empty() {
                 text += &format!("{key} {}\n", value.replace('\n', " "));
             }
         };
-        if self.declares_timing() {
+        if self.format == FileFormat::ExactTiming {
             line(timing::KEYWORD, timing::EXACT);
         }
         line("title", &self.title);
@@ -150,13 +158,13 @@ impl Level {
             solution.iter().for_each(|step| text += &format!("solution {step}\n"));
         }
         // A recorded run ends with a checksum; replace it with one that covers the whole text.
-        match self.setup().trim_end().rsplit_once("\nend ") {
+        match self.scenario.trim_end().rsplit_once("\nend ") {
             Some((run, _)) => seal(format!("{text}{run}\n")),
-            None => text + self.setup(),
+            None => text + &self.scenario,
         }
     }
 
-    /// The run at the start of the challenge. Without `timing exact`, it has the timing of an older release if exact
+    /// The run at the start of the challenge. In format 1 without `timing exact`, it has the timing of an older release if exact
     /// times make the setup fail or reach the goals. The error includes the line number.
     pub fn history(&self) -> Result<History, String> {
         self.history_preferring(ScriptTiming::Exact)
@@ -166,17 +174,18 @@ impl Level {
     pub(crate) fn history_preferring(&self, timing: ScriptTiming) -> Result<History, String> {
         let is_open = |start: &History| self.reached(start).contains(&false);
         let exact = self.history_with(timing);
-        if self.declares_timing() || exact.as_ref().is_ok_and(is_open) {
+        if self.format != FileFormat::Undeclared || exact.as_ref().is_ok_and(is_open) {
             return exact;
         }
-        let mut older = timing::older(self.setup()).iter().filter_map(|&old| self.history_with(old).ok());
+        let mut older = timing::older(&self.scenario).iter().filter_map(|&old| self.history_with(old).ok());
         older.find(is_open).map_or(exact, Ok)
     }
 
     /// The run at the start of the challenge, with this timing.
     #[doc(hidden)]
     pub fn history_with(&self, timing: ScriptTiming) -> Result<History, String> {
-        History::from_text_with(self.setup(), timing).map_err(|error| error.to_string())
+        History::from_text_with(&self.scenario, timing.at_most(self.format.semantics()))
+            .map_err(|error| error.to_string())
     }
 
     /// Whether each goal is reached at the cursor.

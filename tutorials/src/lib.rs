@@ -117,6 +117,7 @@ pub use review::count_words;
 #[doc(hidden)]
 pub use spot::Spot;
 pub use syllabus::{Syllabus, action_kind};
+pub use timing::FileFormat;
 pub use track::{TRACKS, Track, TrackKind, course};
 
 #[allow(deprecated)]

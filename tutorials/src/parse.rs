@@ -1,6 +1,6 @@
 //! Parses a chapter.
 //!
-//! A chapter has a `# Title`, a summary, and fenced `timing` and `genesis` blocks, followed by cards. A card has a
+//! A chapter has a `# Title`, a summary, and fenced `format` and `genesis` blocks, followed by cards. A card has a
 //! `## Heading`, which may end with its [names](crate::card_names), prose, and these fenced blocks:
 //!
 //! - `genesis`: starts the card on a new cluster, for example to repeat a run with another release or setting
@@ -28,6 +28,7 @@ use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scen
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::{self, ASK};
 use crate::storyboard::{Direction, is_direction};
+use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending, optional, prose, script, spot, takeaway, timing};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
@@ -142,7 +143,12 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                     return Err(error(1, "'<details>' must be inside a card: move it below a '## ' heading"));
                 }
                 (Piece::Fence(fence), None) if fence.kind() == "genesis" => lesson.genesis = text(fence),
-                (Piece::Fence(fence), None) if fence.kind() == timing::KEYWORD => check_timing(fence)?,
+                (Piece::Fence(fence), None) if fence.kind() == timing::KEYWORD => {
+                    check_value(fence, timing::check)?
+                }
+                (Piece::Fence(fence), None) if fence.kind() == timing::FORMAT_KEYWORD => {
+                    check_value(fence, timing::check_format)?;
+                }
                 (Piece::Fence(fence), None) if drawing::is_drawing(fence) => {
                     lesson.genesis = drawing::scenario(fence)?;
                     opening_scene = Some(drawing::SCENE.to_owned());
@@ -150,7 +156,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                 (Piece::Fence(fence), None) => {
                     return Err(error(
                         fence.line,
-                        "only a 'timing', 'genesis' or 'drawing' block is allowed before the first card",
+                        "only a 'format', 'genesis' or 'drawing' block is allowed before the first card",
                     ));
                 }
                 (Piece::Fence(fence), Some(step)) => read_fence(fence, step)?,
@@ -177,19 +183,32 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
     if lesson.steps.is_empty() {
         return Err(error(1, "a lesson needs at least one card: start one with a '## ' heading"));
     }
-    script::check(&sections)?;
+    let semantics = format_of(&sections).semantics();
+    script::check(&sections, semantics)?;
+    let own_clusters = lesson.steps.iter_mut().map(|step| &mut step.genesis).filter(|text| !text.is_empty());
+    for cluster in own_clusters.chain([&mut lesson.genesis]) {
+        *cluster = timing::with_semantics(cluster, semantics);
+    }
     Ok(lesson)
 }
 
-/// Whether a lesson has a `timing` block.
-pub(crate) fn declares_timing(source: &str) -> bool {
-    sections(source).is_ok_and(|sections| block_lines(&sections[0], timing::KEYWORD).next().is_some())
+/// The format that the blocks before a lesson's first card declare.
+pub(crate) fn format_of(sections: &[Section<'_>]) -> FileFormat {
+    let has = |kind| sections.first().is_some_and(|section| blocks(section, kind).next().is_some());
+    if has(timing::FORMAT_KEYWORD) {
+        FileFormat::Current
+    } else if has(timing::KEYWORD) {
+        FileFormat::ExactTiming
+    } else {
+        FileFormat::Undeclared
+    }
 }
 
-fn check_timing(fence: &Fence<'_>) -> Result<(), LessonError> {
+/// Checks a block that holds one value.
+fn check_value(fence: &Fence<'_>, check: fn(&str) -> Result<(), String>) -> Result<(), LessonError> {
     let values: Vec<&str> = fence.entries().map(|line| line.text).collect();
     let line = fence.entries().last().map_or(fence.line, |line| line.number);
-    timing::check(&values.join(" ")).map_err(|message| LessonError { line, message })
+    check(&values.join(" ")).map_err(|message| LessonError { line, message })
 }
 
 /// The lines of a section's blocks of one kind.
@@ -271,9 +290,10 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         "goal" => step.goal = Some(goal(fence)?),
         // These are read when the card is complete.
         optional::KEYWORD | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
-        timing::KEYWORD => {
-            let message = "the timing applies to the whole lesson: move this block above the first card";
-            return Err(LessonError { line: fence.line, message: message.into() });
+        kind @ (timing::KEYWORD | timing::FORMAT_KEYWORD) => {
+            let message =
+                format!("the {kind} applies to the whole lesson: move this block above the first card");
+            return Err(LessonError { line: fence.line, message });
         }
         _ if drawing::is_drawing(fence) => {
             step.genesis = drawing::scenario(fence)?;

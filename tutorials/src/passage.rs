@@ -75,7 +75,7 @@ pub fn lesson_text(lesson: &Lesson, card: usize) -> Option<String> {
     let introduction = if card == 0 { &lesson.summary[..] } else { &[] };
     let played = played_card(lesson, card);
     let setup = [lesson.scenario_before(played).as_slice(), lesson.steps[played].premise()].concat();
-    let mut text = format!("# {}\n\n{}\n\n", lesson.title, Lesson::TIMING_BLOCK);
+    let mut text = format!("# {}\n\n{}\n\n", lesson.title, Lesson::FORMAT_BLOCK);
     text += &format!("{}## {title}\n\n", fence("genesis", &setup));
     text += &fence("scene", lesson.staging(played));
     let played = &lesson.steps[played];

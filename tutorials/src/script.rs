@@ -10,8 +10,10 @@ use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
 use crate::spot::{self, Spot};
+use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
 use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Condition, Scenario, ScenarioError, words::Names};
@@ -229,9 +231,9 @@ fn pins<'a>(summary: &'a Section<'a>) -> impl Iterator<Item = (u32, String)> {
 }
 
 /// Checks the syntax of everything executable: genesis blocks, script lines and conditions.
-pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
+pub(crate) fn check(sections: &[Section<'_>], semantics: Semantics) -> Result<(), LessonError> {
     for script in scripts(sections)? {
-        let scenario = script.read(Scenario::parse)?;
+        let scenario = script.read(|text| Scenario::parse_as(text, semantics))?;
         let names = Names(scenario.genesis.topics.iter().map(|topic| topic.name).collect());
         for (line, condition) in script.goals {
             Condition::parse(&condition, &names).map_err(|message| LessonError { line, message })?;
@@ -243,10 +245,10 @@ pub(crate) fn check(sections: &[Section<'_>]) -> Result<(), LessonError> {
 impl Lesson {
     /// Runs a whole lesson file once, to check that a custom lesson neither hangs nor makes false claims. The run is
     /// limited to `limit` events, or fewer on a large cluster. The error includes the line number. A lesson without
-    /// a `timing` block also passes if it needs the timing of an older release.
+    /// a `format` or `timing` block also passes if it needs the timing of an older release.
     pub fn rehearse(source: &str, limit: u64) -> Result<(), LessonError> {
         let exact = Lesson::rehearse_with(source, limit, ScriptTiming::Exact);
-        if exact.is_ok() || parse::declares_timing(source) {
+        if exact.is_ok() || Lesson::format_of(source) != FileFormat::Undeclared {
             return exact;
         }
         let mut older =
@@ -257,6 +259,7 @@ impl Lesson {
     pub(crate) fn rehearse_with(source: &str, limit: u64, timing: ScriptTiming) -> Result<(), LessonError> {
         let mut budget = Budget { limit, left: limit };
         let sections = parse::sections(source)?;
+        let timing = timing.at_most(parse::format_of(&sections).semantics());
         for script in scripts(&sections)? {
             let begun = script.read(|text| ScriptRunner::begin_with(text, timing))?;
             let history = budget.run(begun, &|error| script.locate(error))?;

@@ -1,22 +1,27 @@
-//! Chooses the timing of a lesson, a challenge or stored work.
+//! Chooses the semantics and the timing of a lesson, a challenge or stored work.
+//!
+//! A file in format 2 always plays by the current rules. One in format 1 keeps the [`Semantics`] of kraftscope 0.1.
 //!
 //! In kraftscope 0.1.0, `run` and `seek` stopped at their last event, so every later action happened a little earlier.
-//! Up to 0.1.1, a cut link kept only its latest messages. A file that declares exact timing always plays by the current
-//! rules. Any other file may be from those releases, and gets an old timing if that repairs it. A recorded attempt is
-//! matched with the start that it continues, because it may be older than the declaration.
+//! Up to 0.1.1, a cut link kept only its latest messages. A file in format 1 that does not declare exact timing may be
+//! from those releases, and gets an old timing if that repairs it. A recorded attempt is matched with the start that it
+//! continues, because it may be older than the file.
 
 use crate::level::Level;
 use crate::{Lesson, LessonError, parse};
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_core::scenario::words::fold_line;
+use kraftscope_core::scenario::{FORMAT, semantics_line};
 
 /// The kind of a lesson's block, and the first word of a challenge's line, that declares the timing.
 pub(crate) const KEYWORD: &str = "timing";
 /// The only timing that a file can declare.
 pub(crate) const EXACT: &str = "exact";
-/// The comment that starts [`Level::scenario`] if the challenge declares its timing. A file's own comment cannot be
-/// mistaken for it, because [`Level::read`] drops the comments before the scenario.
-const DECLARED: &str = "# timing exact\n";
+/// The kind of the block that gives a lesson's format.
+pub(crate) const FORMAT_KEYWORD: &str = "format";
+/// The format of new lessons and challenges.
+pub(crate) const CURRENT_FORMAT: &str = "2";
 /// The timings of earlier releases, in the order in which they are tried.
 const OLDER: [ScriptTiming; 3] =
     [ScriptTiming::LastEvent, ScriptTiming::ExactWithOldCuts, ScriptTiming::LastEventWithOldCuts];
@@ -26,7 +31,48 @@ const MAX_TRIAL_EVENTS: u64 = 100_000;
 /// The problems of a lesson or a challenge, or the error that stops it from opening.
 type Problems = Result<Vec<String>, String>;
 
-/// Checks the value of a declaration.
+/// What a lesson or a challenge says about the kraftscope that it was written for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum FileFormat {
+    /// Format 1 without a timing, as in kraftscope 0.1.0 and 0.1.1.
+    Undeclared,
+    /// Format 1 with `timing exact`, as in kraftscope 0.1.2 and 0.1.3.
+    ExactTiming,
+    /// Format 2.
+    #[default]
+    Current,
+}
+
+impl FileFormat {
+    /// The newest semantics that the file's runs can have.
+    pub const fn semantics(self) -> Semantics {
+        match self {
+            FileFormat::Undeclared | FileFormat::ExactTiming => Semantics::V0_1,
+            FileFormat::Current => Semantics::Current,
+        }
+    }
+}
+
+/// Checks the value of a lesson's `format` block.
+pub(crate) fn check_format(value: &str) -> Result<(), String> {
+    match fold_line(value.trim()).trim() {
+        CURRENT_FORMAT => Ok(()),
+        "" => Err(format!("the format is missing: write '{CURRENT_FORMAT}'")),
+        other => Err(format!(
+            "unknown lesson format '{other}': write '{CURRENT_FORMAT}', or use a newer kraftscope"
+        )),
+    }
+}
+
+/// The text of a cluster from a file with these semantics, so that it keeps them wherever it is used.
+pub(crate) fn with_semantics(cluster: &str, semantics: Semantics) -> String {
+    match semantics_line(semantics) {
+        Some(line) if !cluster.starts_with(&format!("format {FORMAT}\n")) => format!("{line}\n{cluster}"),
+        _ => cluster.to_owned(),
+    }
+}
+
+/// Checks the value of a `timing` block or line.
 pub(crate) fn check(value: &str) -> Result<(), String> {
     match fold_line(value.trim()).trim() {
         EXACT => Ok(()),
@@ -36,16 +82,33 @@ pub(crate) fn check(value: &str) -> Result<(), String> {
 }
 
 impl Lesson {
-    /// The block with which a generated lesson declares its timing, before its first card.
+    /// The block with which a lesson gives its format, before its first card.
     #[doc(hidden)]
-    pub const TIMING_BLOCK: &str = "```timing\nexact\n```";
+    pub const FORMAT_BLOCK: &str = "```format\n2\n```";
+
+    /// The format of a lesson's text.
+    #[doc(hidden)]
+    pub fn format_of(source: &str) -> FileFormat {
+        parse::sections(source).map_or(FileFormat::Undeclared, |sections| parse::format_of(&sections))
+    }
+
+    /// The text of a new lesson, with a `format` block before its first block or card if it says nothing about its age.
+    #[doc(hidden)]
+    pub fn with_format(source: &str) -> String {
+        let mut text = source.to_owned();
+        let first = ["\n```", "\n## "].into_iter().filter_map(|start| source.find(start)).min();
+        if let Some(first) = first.filter(|_| Lesson::format_of(source) == FileFormat::Undeclared) {
+            text.insert_str(first, &format!("\n{}\n", Lesson::FORMAT_BLOCK));
+        }
+        text
+    }
 
     /// Like [`Lesson::read`], for a file that may have been written for an earlier release. This runs the lesson,
     /// unless it declares its timing.
     #[doc(hidden)]
     pub fn read_custom(source: &str) -> Result<Lesson, LessonError> {
         let exact = Lesson::read(source)?;
-        if parse::declares_timing(source) {
+        if Lesson::format_of(source) != FileFormat::Undeclared {
             return Ok(exact);
         }
         let old = |timing, reason: &str| Lesson {
@@ -102,21 +165,6 @@ impl Lesson {
 }
 
 impl Level {
-    /// Adds or removes the line `timing exact`.
-    #[doc(hidden)]
-    pub fn set_declares_timing(&mut self, declares: bool) {
-        self.scenario = [if declares { DECLARED } else { "" }, self.setup()].concat();
-    }
-
-    pub(crate) fn declares_timing(&self) -> bool {
-        self.scenario.starts_with(DECLARED)
-    }
-
-    /// The scenario as it is in the file.
-    pub(crate) fn setup(&self) -> &str {
-        self.scenario.strip_prefix(DECLARED).unwrap_or(&self.scenario)
-    }
-
     /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
@@ -130,7 +178,7 @@ impl Level {
     }
 
     fn old_timing(&self) -> Option<(ScriptTiming, String)> {
-        if self.declares_timing() {
+        if self.format != FileFormat::Undeclared {
             return None;
         }
         let problems = |timing| self.history_with(timing).map(|start| self.problems(&start));
@@ -178,10 +226,11 @@ fn start_of(
         let own = run.interventions().strip_prefix(start.interventions());
         own.is_some_and(|own| own.first().is_none_or(|first| first.event > start.event()))
     };
-    let has_old_cuts = run.genesis().has_old_cut_links();
-    if usual.genesis().has_old_cut_links() == has_old_cuts && leads_to_run(&usual) {
+    let semantics = run.genesis().settings.semantics;
+    if usual.genesis().settings.semantics == semantics && leads_to_run(&usual) {
         return usual;
     }
-    let mut starts = ScriptTiming::with_cuts(has_old_cuts).into_iter().filter_map(|timing| play(timing).ok());
+    let (exact, last_event) = ScriptTiming::with_semantics(semantics);
+    let mut starts = [exact].into_iter().chain(last_event).filter_map(|timing| play(timing).ok());
     starts.find(leads_to_run).unwrap_or(usual)
 }

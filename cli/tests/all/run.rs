@@ -30,14 +30,18 @@ fn a_failed_expectation_keeps_the_output_of_earlier_show_lines() {
 
 /// Source: KIP-354.
 #[test]
-fn a_setting_that_the_release_lacks_is_a_warning() {
+fn a_setting_that_the_release_lacks_is_an_error_unless_the_run_was_recorded() {
     let cluster = "release 2.0\ntopic orders max.compaction.lag.ms 5000\n----\nuntil ready\n";
     for (verb, rest) in [("run", ""), ("run", "show time\n"), ("describe", ""), ("commands", "")] {
-        let (_, warning, good) = call(&format!("{verb} {}", file("old.txt", &format!("{cluster}{rest}"))));
-        assert!(
-            good && warning.contains("warning: Kafka 2.0 has no setting max.compaction.lag.ms"),
-            "{warning}"
-        );
+        for (header, opens, label) in [("", false, "line 2"), ("format 4\n", true, "warning")] {
+            let (_, message, good) =
+                call(&format!("{verb} {}", file("old.txt", &format!("{header}{cluster}{rest}"))));
+            assert_eq!(good, opens, "{message}");
+            assert!(
+                message.contains(&format!("{label}: Kafka 2.0 has no setting max.compaction.lag.ms")),
+                "{message}"
+            );
+        }
     }
 }
 

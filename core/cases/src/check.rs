@@ -10,6 +10,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use kraftscope_protocol::config::Semantics;
 use kraftscope_simulator::scenario::case::{CLUSTER, Case};
 use kraftscope_simulator::scenario::words::fold_line;
 use kraftscope_simulator::scenario::{ScenarioError, genesis_of, to_current_format};
@@ -120,7 +121,7 @@ fn excerpt_lines<'a>(lines: impl Iterator<Item = &'a str>) -> usize {
 
 fn open(case: &Case<'_>, text: &str) -> Result<Box<dyn Part>, ScenarioError> {
     if case.component == CLUSTER {
-        return Ok(Box::new(Cluster::new(genesis_of(case, text)?)?));
+        return Ok(Box::new(Cluster::new(genesis_of(case, text, Semantics::Current)?)?));
     }
     let component = find(case.component).ok_or_else(|| {
         let known: Vec<&str> = COMPONENTS.iter().map(|component| component.name).collect();

@@ -137,7 +137,7 @@ fn every_setting_has_its_current_kafka_default() {
         Coordinator max.poll.interval.ms = 300000 (ConsumerConfig)
         Coordinator enable.auto.commit = true (ConsumerConfig)
         Coordinator auto.commit.interval.ms = 5000 (ConsumerConfig)
-        Coordinator kraftscope.commit.leader.epoch = false (kraftscope)
+        Coordinator kraftscope.commit.leader.epoch = true (kraftscope)
         Coordinator offsets.topic.num.partitions = 3 (GroupCoordinatorConfig)
         Coordinator offsets.topic.replication.factor = 3 (GroupCoordinatorConfig)
         Coordinator offsets.commit.timeout.ms = 5000 (GroupCoordinatorConfig)
@@ -195,8 +195,10 @@ fn every_default_round_trips_through_text() {
         copy.changed().into_iter().map(|(key, _)| key).collect::<Vec<_>>(),
         [
             "default.replication.factor",
+            "acks",
             "enable.idempotence",
             "request.timeout.ms",
+            "auto.offset.reset",
             "offsets.topic.replication.factor",
             "transaction.state.log.replication.factor",
             "transaction.state.log.min.isr",
@@ -376,7 +378,8 @@ fn a_boolean_is_true_or_false_in_any_case() {
 /// Source: `ProducerConfig`, `ValidString.in("all", "-1", "0", "1")`.
 #[test]
 fn acks_is_all_minus_one_zero_or_one() {
-    assert_eq!(with(&[("acks", "-1")]), Settings::default());
+    assert_eq!(with(&[("acks", "-1")]), with(&[("acks", "all")]));
+    assert_eq!(with(&[("acks", "-1")]).acks, Settings::default().acks);
     assert_eq!(with(&[("acks", "0")]).get("acks").expect("a key").to_string(), "0");
     refused(
         "acks",

@@ -3,11 +3,13 @@
 use crate::incident::{Incident, fill};
 use crate::logs::clock;
 use crate::shift::Shift;
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{self, Line, genesis};
 use kraftscope_core::world::limits::{CLIENT_ID, parse_setting};
 use kraftscope_tutorials::LessonError;
+use kraftscope_tutorials::task::INCIDENT_SEEDS;
 
 /// The number of events that an `until` line may take.
 const MAX_WAIT_EVENTS: u32 = 300_000;
@@ -19,6 +21,9 @@ pub(crate) fn cluster(incident: &Incident) -> Result<History, LessonError> {
     let mut genesis =
         genesis::parse(&lines).map_err(|error| LessonError { line: error.line, message: error.message })?;
     genesis.seed = incident.seed;
+    if incident.seed < INCIDENT_SEEDS.start.into() {
+        genesis.settings.set_semantics(Semantics::V0_1);
+    }
     // The instances of an application share its name as their client id, and so its quotas.
     let clients: Vec<NodeId> = genesis.producer_ids().chain(genesis.consumer_ids()).collect();
     for app in &incident.apps {

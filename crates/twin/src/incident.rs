@@ -4,6 +4,7 @@
 //! without those limits, and with one record for each of its producers' bursts.
 
 use anyhow::{Context, Result, ensure};
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::words::show_span;
 use kraftscope_core::scenario::{Condition, actions, print_genesis};
@@ -31,9 +32,11 @@ pub(crate) fn solution(name: &str) -> Result<String> {
     }
     shift.enter(RECOVERY);
     let history = shift.history();
-    let mut ready = History::new(history.genesis().clone())?;
+    let mut genesis = history.genesis().clone();
+    genesis.settings.set_semantics(Semantics::Current);
+    let mut ready = History::new(genesis)?;
     crate::compare::act(&mut ready, "until ready").map_err(anyhow::Error::msg)?;
-    let mut text = format!("{}----\nuntil ready\n", print_genesis(history.genesis()));
+    let mut text = format!("{}----\nuntil ready\n", print_genesis(ready.genesis()));
     let mut now = ready.now();
     let mut wait_until = |text: &mut String, time: Time| {
         while time.since(now) >= Span::millis(1) {

@@ -3,8 +3,6 @@
 //! A difference is known only if the script contains its cause, the step shows its symptom, and it explains every
 //! observation that differs in that step.
 //!
-//! - If the step pauses the active KRaft controller and another one takes over, Kafka may have fenced more brokers, or
-//!   a partition may have a higher partition epoch there, with any leader and ISR among the same replicas.
 //! - If a broker returns after `replace-disk`, Kafka may elect it for a partition that it led last, which stays
 //!   offline in the simulator. That partition's state and offsets, its consumers' positions, lag, the state of
 //!   transactions, and the counts of acknowledged, consumed and lost records may then differ.
@@ -23,8 +21,6 @@ use std::fmt;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum KnownDifference {
-    /// Kafka fences brokers that are slow to find the successor of a silent controller.
-    SilentController,
     /// Kafka elects a last known leader that reports its new directory before it is unfenced.
     EarlyDirectoryReport,
 }
@@ -32,7 +28,6 @@ pub enum KnownDifference {
 impl fmt::Display for KnownDifference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::SilentController => "Kafka fenced a broker after the active controller went silent",
             Self::EarlyDirectoryReport => {
                 "Kafka elected a last known leader that returned with an empty disk"
             }
@@ -43,14 +38,9 @@ impl fmt::Display for KnownDifference {
 impl KnownDifference {
     /// The difference that explains all `mismatches`, which belong to the last of `stages`.
     pub(crate) fn explaining(stages: &[Stage], mismatches: &[Mismatch]) -> Option<Self> {
-        let [.., before, stage] = stages else { return None };
+        let [.., before, _] = stages else { return None };
         if mismatches.is_empty() {
             return None;
-        }
-        if replaces_paused_controller(before, stage)
-            && mismatches.iter().all(|mismatch| shows_fencing(before, mismatch))
-        {
-            return Some(Self::SilentController);
         }
         let elections = mismatches.iter().filter(|mismatch| elects_empty_broker(stages, before, mismatch));
         let partitions: Vec<&str> = elections.map(|mismatch| partition_of(&mismatch.real)).collect();
@@ -58,26 +48,6 @@ impl KnownDifference {
             |mismatch| partitions.iter().any(|partition| depends_on_leader(mismatch, partition));
         mismatches.iter().all(is_explained).then_some(Self::EarlyDirectoryReport)
     }
-}
-
-/// Whether the stage pauses the active KRaft controller, and another one takes over.
-fn replaces_paused_controller(before: &Stage, stage: &Stage) -> bool {
-    let active =
-        |stage| conditions(stage).find_map(|condition| condition.strip_prefix("controller = controller-"));
-    let Some((old, new)) = active(before).zip(active(stage)) else { return false };
-    old != new && performs(stage, &format!("pause controller-{old}"))
-}
-
-/// Whether a broker has been fenced only on Kafka, or a partition has changed more often there on the same replicas.
-fn shows_fencing(before: &Stage, Mismatch { fact, real, simulated }: &Mismatch) -> bool {
-    if let Some(broker) = real.strip_prefix("fenced ") {
-        return holds(before, &format!("unfenced {broker}"));
-    }
-    let epochs = |key| number(real, key).zip(number(simulated, key));
-    matches!(fact, Fact::Partitions(_))
-        && field(real, "replicas") == field(simulated, "replicas")
-        && epochs("partition-epoch").is_some_and(|(real, simulated)| real > simulated)
-        && epochs("leader-epoch").is_some_and(|(real, simulated)| real >= simulated)
 }
 
 /// Whether a partition is offline in the simulator, but on Kafka has its last known leader back, on a replaced disk.
@@ -188,10 +158,6 @@ until ready
         (history, recording)
     }
 
-    fn silent_controller() -> (History, Recording) {
-        record(3, &["heal all", "pause controller"], "fence broker-1")
-    }
-
     fn empty_disk() -> (History, Recording) {
         record(1, &["crash broker-2", "replace-disk broker-1", "start broker-1"], "elect orders-0")
     }
@@ -207,15 +173,11 @@ until ready
     }
 
     #[test]
-    fn a_comparison_names_each_known_difference() {
-        for ((history, recording), expected) in [
-            (silent_controller(), KnownDifference::SilentController),
-            (empty_disk(), KnownDifference::EarlyDirectoryReport),
-        ] {
-            let (comparison, known) = diagnose(history.genesis(), &recording, "known").unwrap();
-            assert_eq!(known, Some(expected), "{comparison}");
-            assert!(!comparison.agrees());
-        }
+    fn a_comparison_names_a_known_difference() {
+        let (history, recording) = empty_disk();
+        let (comparison, known) = diagnose(history.genesis(), &recording, "known").unwrap();
+        assert_eq!(known, Some(KnownDifference::EarlyDirectoryReport), "{comparison}");
+        assert!(!comparison.agrees());
     }
 
     #[test]
@@ -226,24 +188,9 @@ until ready
     }
 
     #[test]
-    fn a_silent_controller_explains_only_fencing() {
-        let stages = silent_controller().1.stages;
-        let is_known = |mismatches: &[Mismatch]| KnownDifference::explaining(&stages, mismatches).is_some();
-        let epochs = |epoch| format!("leader-epoch=0 partition-epoch={epoch}");
-        assert!(is_known(&[condition("fenced broker-1"), partition("orders-0", &epochs(1), &epochs(0))]));
-        assert!(!is_known(&[condition("fenced broker-1"), condition("lost = 2")]));
-        assert!(!is_known(&[condition("unfenced broker-1")]));
-        assert!(!is_known(&[partition("orders-0", &epochs(0), &epochs(1))]));
-        assert!(!is_known(&[]));
-    }
-
-    #[test]
-    fn fencing_is_not_known_after_a_crash_or_in_a_later_step() {
-        for actions in [&["heal all", "crash controller"][..], &["heal all", "pause controller", "heal all"]]
-        {
-            let stages = record(3, actions, "fence broker-1").1.stages;
-            assert_eq!(KnownDifference::explaining(&stages, &[condition("fenced broker-1")]), None);
-        }
+    fn fencing_after_a_controller_has_frozen_is_not_excused() {
+        let stages = record(3, &["heal all", "pause controller"], "fence broker-1").1.stages;
+        assert_eq!(KnownDifference::explaining(&stages, &[condition("fenced broker-1")]), None);
     }
 
     #[test]

@@ -31,7 +31,7 @@
 //! simulator. To put the active controller in a given site, choose a `seed` with which the simulator does so.
 //!
 //! `in-one-site` is counted from the records in each broker's log. After `crash … unflushed`, the count can be higher
-//! than in the simulator, which flushes every 5 s. While a broker is down, it is therefore compared only if the script
+//! than in the simulator, which flushes after 30 s. While a broker is down, it is therefore compared only if the script
 //! states it.
 
 use crate::kafka::config::{check_key, join};

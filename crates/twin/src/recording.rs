@@ -124,7 +124,7 @@ pub(crate) fn facts(state: &State, Detail { has_offsets, has_commits, has_tiers 
         );
     }
     numbers.extend(["acked", "failed", "consumed"].map(String::from));
-    // A power failure costs a real broker more records than a simulated one, which flushes every 5 s.
+    // A power failure costs a real broker more records than a simulated one, which flushes after 30 s.
     let is_down = |node: &NodeId| node.kind() == NodeKind::Broker && !state.running.contains_key(node);
     let has_sites = has_offsets && !state.sites.is_empty() && !state.stopped.keys().any(is_down);
     numbers.extend(has_sites.then(|| "in-one-site".to_owned()));

@@ -3,10 +3,11 @@
 //! A step returns `None` if the run has gone another way than planned. The caller then tries another seed.
 
 use super::{Drill, Rule};
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{self, History};
 use kraftscope_core::id::StepId;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Condition, OLD_CUT_LINKS, Scenario};
+use kraftscope_core::scenario::{Condition, Scenario};
 use kraftscope_core::time::Span;
 use std::ops::RangeInclusive;
 
@@ -35,17 +36,23 @@ pub(super) struct Run {
 }
 
 impl Run {
-    pub(super) fn new(mut rng: Rng, cluster: &str) -> Option<Run> {
-        let seed = rng.below(1_000_000);
-        let text = format!("seed {seed}\n{cluster}\nset metadata.max.idle.interval.ms 0\n----\n");
-        let history = History::new(Scenario::parse(&text).ok()?.genesis).ok()?;
-        Some(Run { history, rng, first_asked: StepId(1) })
+    /// The run has the semantics of kraftscope 0.1, because a stored seed must keep its questions. They decide which
+    /// situation arises, and not what Kafka does in it.
+    pub(super) fn new(rng: Rng, cluster: &str) -> Option<Run> {
+        Run::with_semantics(rng, cluster, Semantics::V0_1)
     }
 
-    /// Like [`Run::new`], with the old cut links. They decide who wins an election, and a stored seed must keep its
-    /// questions. Kafka loses the same messages if a connection breaks.
+    /// Like [`Run::new`], with the old cut links, which decide who wins an election. Kafka loses the same messages if a
+    /// connection breaks.
     pub(super) fn of_quorum(rng: Rng, cluster: &str) -> Option<Run> {
-        Run::new(rng, &format!("{cluster}\n{OLD_CUT_LINKS}"))
+        Run::with_semantics(rng, cluster, Semantics::OldCutLinks)
+    }
+
+    fn with_semantics(mut rng: Rng, cluster: &str, semantics: Semantics) -> Option<Run> {
+        let seed = rng.below(1_000_000);
+        let text = format!("seed {seed}\n{cluster}\nset metadata.max.idle.interval.ms 0\n----\n");
+        let history = History::new(Scenario::parse_as(&text, semantics).ok()?.genesis).ok()?;
+        Some(Run { history, rng, first_asked: StepId(1) })
     }
 
     pub(super) fn pick(&mut self, range: RangeInclusive<u32>) -> u32 {

@@ -50,23 +50,38 @@
 //! In `answer 4`, a line such as `item drill vote-2` is followed by `seed NUMBER`, and by `decided CHOICE SITUATION`
 //! for each question; `cli/tests/tasks/answer-4.txt` is an example.
 //!
-//! A run that cuts a link starts with the line `format 4`, which makes the answer format 6. Without that line, it is
-//! replayed with the cut links of kraftscope 0.1.1. The line belongs to the run because homework can span releases.
+//! A run starts with the line `format 5`, which makes the answer format 7. Without that line, it is replayed with the
+//! semantics of kraftscope 0.1. If such a run cuts a link, it starts with `format 4`, as in answer format 6, or else has
+//! the cut links of 0.1.1. The line belongs to the run because homework can span releases.
 
 use super::item::{read_shift, shift_lines};
 use super::{FORMATS, Item, ItemKind, Task, Work, abridge, format_version, one_line, starts_with_word};
 use crate::beginning::Beginning;
 use crate::card_names::is_number;
 use crate::parse::LessonError;
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, seal};
 use kraftscope_core::scenario::cuts_links;
 
 /// The format of an answer that names the cards of its lessons.
 const NAMED_FORMAT: &str = "5";
-/// The format of an answer that has a [`RUN_FORMAT_LINE`].
-const LATEST_FORMAT: &str = "6";
-/// The first line of a run that depends on the rules of run format 4.
-pub(super) const RUN_FORMAT_LINE: &str = "format 4";
+/// The format of an answer that has an [`OLD_RUN_LINE`].
+const OLD_RUN_FORMAT: &str = "6";
+/// The format of an answer that has a [`CURRENT_RUN_LINE`].
+const LATEST_FORMAT: &str = "7";
+/// The first line of a run that cuts a link, and has the semantics of kraftscope 0.1.3.
+const OLD_RUN_LINE: &str = "format 4";
+/// The first line of a run with the current semantics.
+const CURRENT_RUN_LINE: &str = "format 5";
+
+/// The semantics that a recorded run declares, and its other lines.
+pub(super) fn split_semantics(script: &[String]) -> (Option<Semantics>, &[String]) {
+    match script.split_first() {
+        Some((first, rest)) if first == CURRENT_RUN_LINE => (Some(Semantics::Current), rest),
+        Some((first, rest)) if first == OLD_RUN_LINE => (Some(Semantics::V0_1), rest),
+        _ => (None, script),
+    }
+}
 
 /// An answer to a task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -113,14 +128,12 @@ impl Answer {
         let done = played.interventions().iter().filter(|done| done.event <= played.event()).count();
         let actions = text.lines().filter(|line| line.starts_with('@')).take(done).skip(done - own);
         let cursor = text.lines().filter(|line| line.starts_with("seek "));
-        let needs_format = cuts_links(&text) && !played.genesis().has_old_cut_links();
-        needs_format
-            .then_some(RUN_FORMAT_LINE)
-            .into_iter()
-            .chain(actions)
-            .chain(cursor)
-            .map(str::to_owned)
-            .collect()
+        let format = match played.genesis().settings.semantics {
+            Semantics::Current => Some(CURRENT_RUN_LINE),
+            Semantics::V0_1 => cuts_links(&text).then_some(OLD_RUN_LINE),
+            Semantics::OldCutLinks => None,
+        };
+        format.into_iter().chain(actions).chain(cursor).map(str::to_owned).collect()
     }
 
     /// Builds the answer to a task that sets an incident, from the seed and the commands of the student's shift.
@@ -166,7 +179,9 @@ impl Answer {
         }
         match key {
             "item" => self.work.push(Work::new(Item::read(value)?)),
-            "answer" if FORMATS.contains(&value) || [NAMED_FORMAT, LATEST_FORMAT].contains(&value) => {}
+            "answer"
+                if FORMATS.contains(&value)
+                    || [NAMED_FORMAT, OLD_RUN_FORMAT, LATEST_FORMAT].contains(&value) => {}
             "answer" => {
                 return Err(format!(
                     "answer format '{value}' needs a newer kraftscope: this version supports format {LATEST_FORMAT}"
@@ -205,7 +220,7 @@ impl Answer {
     pub(super) fn predates_names(&self, text: &str) -> bool {
         match text.split_whitespace().nth(1) {
             Some(NAMED_FORMAT) => false,
-            Some(LATEST_FORMAT) => !self.names_cards(),
+            Some(OLD_RUN_FORMAT | LATEST_FORMAT) => !self.names_cards(),
             _ => true,
         }
     }
@@ -221,9 +236,12 @@ impl Answer {
 
     /// The oldest format that can hold this answer.
     fn format(&self) -> &'static str {
-        let mut lines = self.script.iter().chain(self.work.iter().flat_map(|work| &work.lines));
-        if lines.any(|line| line == RUN_FORMAT_LINE) {
+        let lines = || self.script.iter().chain(self.work.iter().flat_map(|work| &work.lines));
+        if lines().any(|line| line == CURRENT_RUN_LINE) {
             return LATEST_FORMAT;
+        }
+        if lines().any(|line| line == OLD_RUN_LINE) {
+            return OLD_RUN_FORMAT;
         }
         if self.names_cards() {
             return NAMED_FORMAT;
@@ -288,7 +306,7 @@ mod tests {
     #[test]
     fn errors_name_the_line() {
         for (text, line) in [
-            ("answer 7\n", 1),
+            ("answer 99\n", 1),
             ("answer 1\ntask 5f2c91ab\nchose 0 1\n", 3),
             ("answer 1\nchose 1 99999999999999999999\n", 2),
             ("answer 1\n\nsolved yes\n", 3),

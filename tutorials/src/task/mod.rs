@@ -69,6 +69,7 @@ pub use item::{Category, Item, ItemKind, Work};
 #[doc(hidden)]
 pub use lesson_rubric::LessonRubric;
 pub use missed::{missed, missed_with_answers};
+pub use replay::INCIDENT_SEEDS;
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
 pub use sheet::{Say, cell, csv, csv_with_maximum, max_points, table};
@@ -339,7 +340,7 @@ impl Task {
         }
         self.incident().into_iter().for_each(&mut part);
         self.level.goals.iter().chain(&self.level.without).for_each(|text| part(text));
-        unsealed(self.level.setup()).lines().for_each(part);
+        unsealed(&self.level.scenario).lines().for_each(part);
         // Answers name their items, so the order does not matter.
         let items = self.items.iter().fold(0, |sum, item| {
             let mut digest = Digest::default();

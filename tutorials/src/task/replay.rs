@@ -2,7 +2,7 @@
 //!
 //! An answer may come from anyone, so every replay is bounded and terminates.
 
-use super::answer::RUN_FORMAT_LINE;
+use super::answer::split_semantics;
 use super::item::read_shift;
 use super::quiz::Quiz;
 use super::rubric::{Rubric, Score};
@@ -12,14 +12,19 @@ use crate::drill::Drill;
 use crate::level::Level;
 use crate::{Chapter, Lesson, files};
 use kraftscope_core::beats::Position;
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming};
 use kraftscope_core::rule::Point;
 use kraftscope_core::scenario::moment::{Moment, ScriptPosition};
 use kraftscope_core::scenario::{Condition, Line, cuts_links};
 use kraftscope_core::time::{Span, Time};
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+/// The seeds that new attempts at an incident draw. Lower ones have the semantics of kraftscope 0.1, which drew them, so
+/// that stored attempts, answers and links keep their results.
+pub const INCIDENT_SEEDS: Range<u32> = 1_000_000..2_000_000;
 /// The maximum number of lines in the work on one item.
 const MAX_WORK_LINES: usize = 2000;
 /// Each student gets one of a million seeds. Sharing one is less likely than sharing this many [`ItemMark::moments`].
@@ -45,7 +50,9 @@ pub(super) struct Challenge {
     /// The lesson and the card that lead to the start, if the level's own scenario does not.
     card: Option<(Arc<Lesson>, usize)>,
     current: Start,
-    /// The start with the cut links of kraftscope 0.1.1. It is computed when an answer first needs it.
+    /// The start with the semantics of kraftscope 0.1. It is computed when an answer first needs it.
+    with_old_semantics: OnceLock<Result<Start, String>>,
+    /// The same with the cut links of kraftscope 0.1.1.
     with_old_cuts: OnceLock<Result<Start, String>>,
 }
 
@@ -196,33 +203,43 @@ impl Labs {
 
 impl Challenge {
     pub(super) fn new(level: Level, card: Option<(Arc<Lesson>, usize)>) -> Result<Challenge, String> {
-        let current = Start::of(&level, card.as_ref(), false)?;
-        Ok(Challenge { level, card, current, with_old_cuts: OnceLock::new() })
+        let current = Start::of(&level, card.as_ref(), Semantics::Current)?;
+        Ok(Challenge {
+            level,
+            card,
+            current,
+            with_old_semantics: OnceLock::new(),
+            with_old_cuts: OnceLock::new(),
+        })
     }
 
     /// Grades a recording by the rules of its format.
     pub(super) fn grade(&self, script: &[String]) -> ItemMark {
-        if script.first().is_some_and(|line| line == RUN_FORMAT_LINE) {
-            return self.current.grade(&script[1..]);
-        }
-        if !script.iter().any(|line| cuts_links(line)) && !cuts_links(&self.current.start.to_text()) {
-            return self.current.grade(script);
-        }
-        let old = self.with_old_cuts.get_or_init(|| Start::of(&self.level, self.card.as_ref(), true));
+        let (declared, script) = split_semantics(script);
+        let cuts = || script.iter().any(|line| cuts_links(line)) || cuts_links(&self.current.start.to_text());
+        let semantics =
+            declared.unwrap_or_else(|| if cuts() { Semantics::OldCutLinks } else { Semantics::V0_1 });
+        let old = match semantics {
+            Semantics::Current => return self.current.grade(script),
+            Semantics::V0_1 => &self.with_old_semantics,
+            Semantics::OldCutLinks => &self.with_old_cuts,
+        };
+        let old = old.get_or_init(|| Start::of(&self.level, self.card.as_ref(), semantics));
         old.as_ref().unwrap_or(&self.current).grade(script)
     }
 }
 
 impl Start {
-    fn of(level: &Level, card: Option<&(Arc<Lesson>, usize)>, has_old_cuts: bool) -> Result<Start, String> {
-        let [exact, last_event] = ScriptTiming::with_cuts(has_old_cuts);
+    fn of(level: &Level, card: Option<&(Arc<Lesson>, usize)>, semantics: Semantics) -> Result<Start, String> {
+        let (exact, last_event) = ScriptTiming::with_semantics(semantics);
         let (start, old_start) = match card {
-            Some((lesson, card)) => {
-                (lesson.goal_start_with(*card, exact)?, lesson.goal_start_with(*card, last_event))
-            }
-            None => (level.history_preferring(exact)?, level.history_with(last_event)),
+            Some((lesson, card)) => (
+                lesson.goal_start_with(*card, exact)?,
+                last_event.map(|old| lesson.goal_start_with(*card, old)),
+            ),
+            None => (level.history_preferring(exact)?, last_event.map(|old| level.history_with(old))),
         };
-        Ok(Start::new(level.clone(), start, old_start.ok()))
+        Ok(Start::new(level.clone(), start, old_start.and_then(Result::ok)))
     }
 
     fn new(level: Level, mut start: History, old_start: Option<History>) -> Start {

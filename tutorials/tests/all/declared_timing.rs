@@ -16,7 +16,7 @@ fn challenge(declaration: &str, goal: &str, setup: &str) -> String {
 
 #[test]
 fn a_false_statement_is_an_error_at_its_line() {
-    let text = lesson(Lesson::TIMING_BLOCK, "```holds\ntime <= 5122ms\n```");
+    let text = lesson(Lesson::FORMAT_BLOCK, "```holds\ntime <= 5122ms\n```");
     assert_eq!(Lesson::rehearse(&text, 10_000).map_err(|error| error.line), Err(13));
     assert_eq!(Lesson::rehearse(&text.replace("<= 5122ms", "= 5123ms"), 10_000), Ok(()));
 }
@@ -27,7 +27,7 @@ fn a_mistake_switches_the_timing_only_of_an_undeclared_lesson() {
     for card in ["```holds\ntime <= 5122ms\n```", goal] {
         let read = |declaration| Lesson::read_custom(&lesson(declaration, card)).expect("a lesson");
         assert_eq!(read("").timing(), ScriptTiming::LastEvent, "{card}");
-        let declared = read(Lesson::TIMING_BLOCK);
+        let declared = read(Lesson::FORMAT_BLOCK);
         assert_eq!(declared.timing(), ScriptTiming::Exact, "{card}");
         assert_ne!(declared.check_run(), read("").check_run(), "{card}");
     }
@@ -67,7 +67,7 @@ fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
     assert_eq!(error("```timing\nfast\n```", ""), "line 3: unknown timing 'fast': write 'exact'");
     assert_eq!(error("```timing\n```", ""), "line 2: the timing is missing: write 'exact'");
     assert_eq!(
-        error("", Lesson::TIMING_BLOCK),
+        error("", Lesson::FORMAT_BLOCK),
         "line 10: the timing applies to the whole lesson: move this block above the first card"
     );
     let error = Level::read(&challenge("timing fast\n", "down broker-1", "")).expect_err("invalid");
@@ -79,7 +79,7 @@ fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
 fn every_built_in_lesson_declares_its_timing() {
     for chapter in CHAPTERS {
         for language in Language::WRITTEN {
-            assert!(chapter.source(language).contains(Lesson::TIMING_BLOCK), "{}", chapter.file(language));
+            assert!(chapter.source(language).contains(Lesson::FORMAT_BLOCK), "{}", chapter.file(language));
         }
     }
 }

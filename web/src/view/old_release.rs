@@ -22,9 +22,9 @@ pub(super) fn framed(stage: Html, model: &Model) -> Html {
     }
 }
 
-/// The warning about old cut links. It depends only on the run that is shown, so no way of opening that run can skip it.
+/// The warning about old semantics. It depends only on the run that is shown, so no way of opening that run can skip it.
 fn old_rule(model: &Model) -> Option<String> {
-    model.session.genesis().has_old_cut_links().then(|| tr(model.lang, "gap.old-cut-links"))
+    model.session.history().depends_on_old_semantics().then(|| tr(model.lang, "gap.old-semantics"))
 }
 
 /// The label of a card that runs on an old release or in kafkaraft mode. A comparison has it only if it applies to both
@@ -55,7 +55,7 @@ mod tests {
         model.send(RunMsg::Swap);
         assert!(old_rule(&model).is_some());
         assert!(old_rule(&Model::reading(stored, model.lang, model.theme).expect("a stored run")).is_some());
-        model.send(OpenMsg::Text(old.replace("format 3", "format 4")));
+        model.send(OpenMsg::Text(old.replace("format 3", "format 5")));
         assert_eq!(old_rule(&model), None);
     }
 

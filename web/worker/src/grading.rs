@@ -34,7 +34,6 @@ fn oldest_format(mut task: Task) -> Result<Task, String> {
         (ItemKind::Challenge, Some(text)) => {
             task.level =
                 Level { solutions: Vec::new(), ..Level::read(text).map_err(|error| error.to_string())? };
-            task.level.set_declares_timing(false);
         }
         (ItemKind::Incident, _) => {}
         _ => return Ok(task),

@@ -1,4 +1,4 @@
-//! A consumer. Its application seeks to the beginning at startup and reads every partition of its topics.
+//! A consumer. Without a group, it reads every partition of its topics.
 //!
 //! A consumer in a group reads only its assigned partitions ([`super::membership`]). Positions are reset and validated
 //! in [`super::offsets`]. Invariants: at most one fetch is in flight per broker; a position moves only past records
@@ -143,7 +143,7 @@ impl Consumer {
         }
     }
 
-    /// Returns this consumer as it is after a crash and restart. It starts from the earliest offset again.
+    /// Returns this consumer as it is after a crash and restart. It has forgotten its positions.
     #[must_use]
     pub fn restarted(&self) -> Consumer {
         self.restarted_with(Arc::clone(&self.settings))
@@ -219,7 +219,7 @@ impl Consumer {
         let failed = self.network.maybe_begin_anew(now, out);
         self.fail_requests(&failed, ErrorCode::NetworkException, now, out);
         self.fail_group_requests(&failed, now, out);
-        self.assign();
+        self.assign(out);
         self.poll_group(settings, now, out);
         self.follow_leaders();
         let offset_retry = self.update_positions(settings, now, out);
@@ -237,14 +237,16 @@ impl Consumer {
     }
 
     /// Assigns every known partition of the subscribed topics, unless the consumer belongs to a group.
-    fn assign(&mut self) {
+    fn assign(&mut self, out: &mut Out) {
         if self.membership.is_some() || self.metadata_seen == self.network.metadata.version {
             return;
         }
         let metadata = &self.network.metadata;
         for topic in self.spec.topics.iter().filter_map(|&name| metadata.topic_named(name)) {
             for (partition, _) in metadata.partitions_of(topic) {
-                self.positions.entry(partition).or_default();
+                let first =
+                    || Consumer::first_position(partition, self.settings.first_offset_reset(false), out);
+                self.positions.entry(partition).or_insert_with(first);
             }
         }
         if metadata.knows_deleted() {

@@ -4,8 +4,8 @@
 //! if the position has moved since the request; discarding a position always emits a note.
 //! Sources: `OffsetFetcher`, `OffsetFetcherUtils`, `OffsetsForLeaderEpochUtils`, KIP-320.
 //!
-//! Left out: `by_duration`. With `auto.offset.reset` = `none`, the application seeks to the beginning at startup and
-//! pauses any partition that throws an exception.
+//! Left out: `by_duration`. With `auto.offset.reset` = `none`, the application pauses any partition that throws an
+//! exception.
 
 use super::consumer::Consumer;
 use super::subscription::{FetchPosition, Position, Validated};
@@ -217,6 +217,18 @@ impl Consumer {
             (OffsetReset::None, Some(at)) => Consumer::raise(partition, position, at, out),
             (policy, _) => position.reset(policy),
         }
+    }
+
+    /// The position in a partition that has no committed offset (`SubscriptionState.resetInitializingPositions`).
+    pub(super) fn first_position(partition: TopicPartition, policy: OffsetReset, out: &mut Out) -> Position {
+        let mut position = Position::default();
+        if policy == OffsetReset::None {
+            position.paused = true;
+            out.note(Note::NoOffsetRaised { partition });
+        } else {
+            position.reset(policy);
+        }
+        position
     }
 
     /// `poll()` throws, and the application pauses the partition.

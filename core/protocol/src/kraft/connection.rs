@@ -10,8 +10,9 @@
 //!
 //! Source: `RequestManager`; `KafkaRaftManager.buildNetworkClient` and `ClusterConnectionStates` for the second kind.
 //!
-//! Left out: separate bootstrap servers; the voters serve as such, on the same connections. Kafka retries immediately
-//! after a response with no new information, thousands of times a second while there is no leader.
+//! Left out: separate connections to the bootstrap servers; only [`ConnectionState::AwaitingBootstrap`] tells them
+//! apart. Kafka retries immediately after a response with no new information, thousands of times a second while there
+//! is no leader.
 
 use crate::id::{Correlation, NodeId};
 use crate::node::{Out, Timer};
@@ -41,6 +42,18 @@ pub enum ConnectionState {
     BackingOff,
     /// The node was unreachable; the `QuorumBackoff` timer is running and survives role changes.
     Disconnected,
+    /// A request is in flight to the leader in its role as a bootstrap server, which Kafka takes for another node.
+    AwaitingBootstrap(Correlation),
+}
+
+impl ConnectionState {
+    /// The correlation id of the request in flight, if any.
+    const fn in_flight(self) -> Option<Correlation> {
+        match self {
+            Self::AwaitingResponse(correlation) | Self::AwaitingBootstrap(correlation) => Some(correlation),
+            Self::Ready | Self::BackingOff | Self::Disconnected => None,
+        }
+    }
 }
 
 /// The connections of one replica.
@@ -76,17 +89,17 @@ impl Connections {
 
     /// Whether a request to `node` is in flight.
     pub fn awaits(&self, node: NodeId) -> bool {
-        matches!(self.state(node), ConnectionState::AwaitingResponse(_))
+        self.state(node).in_flight().is_some()
     }
 
     /// Whether a response with this correlation id is expected from `node`.
     pub fn expects(&self, node: NodeId, correlation: Correlation) -> bool {
-        self.state(node) == ConnectionState::AwaitingResponse(correlation)
+        self.state(node).in_flight() == Some(correlation)
     }
 
     /// Whether any request is in flight.
     pub fn has_request_in_flight(&self) -> bool {
-        self.connections.iter().any(|c| matches!(c.state, ConnectionState::AwaitingResponse(_)))
+        self.connections.iter().any(|c| c.state.in_flight().is_some())
     }
 
     /// Whether `node` has just responded with no new information. It is reachable, although not ready.
@@ -120,6 +133,13 @@ impl Connections {
         self.of(to).state = ConnectionState::AwaitingResponse(correlation);
         out.send(to, correlation, message);
         out.arm(Timer::QuorumRequest(to), timeout);
+    }
+
+    /// Records that the request in flight to `node`, if any, was sent to it as a bootstrap server.
+    pub(super) fn mark_as_bootstrap(&mut self, node: NodeId) {
+        if let Some(correlation) = self.state(node).in_flight() {
+            self.of(node).state = ConnectionState::AwaitingBootstrap(correlation);
+        }
     }
 
     /// Records a response from `node`. The request timer keeps running; see [`Connections::settle`].
@@ -173,7 +193,9 @@ impl Connections {
         for connection in &mut self.connections {
             match connection.state {
                 ConnectionState::Ready | ConnectionState::Disconnected => continue,
-                ConnectionState::AwaitingResponse(_) => out.disarm(Timer::QuorumRequest(connection.node)),
+                ConnectionState::AwaitingResponse(_) | ConnectionState::AwaitingBootstrap(_) => {
+                    out.disarm(Timer::QuorumRequest(connection.node));
+                }
                 ConnectionState::BackingOff => out.disarm(Timer::QuorumBackoff(connection.node)),
             }
             connection.state = ConnectionState::Ready;

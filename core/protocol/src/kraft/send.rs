@@ -9,10 +9,12 @@
 //! Left out: a replica querying itself for the leader.
 
 use super::Quorum;
+use super::connection::ConnectionState;
 use super::role::Role;
 use crate::id::NodeId;
 use crate::node::Out;
 use crate::quorum::Tally;
+use crate::release::Fix;
 use crate::time::Span;
 use crate::wire::{EndQuorumEpochRequest, Message, MetadataFetchRequest, VoteRequest};
 
@@ -127,12 +129,27 @@ impl Quorum {
         }
     }
 
-    /// Handles a request timeout. A follower whose leader did not respond queries one other node.
+    /// Handles a request timeout. A follower whose leader did not respond queries one bootstrap server, which
+    /// may be that same leader.
     pub(super) fn on_request_timeout(&mut self, node: NodeId, out: &mut Out) {
+        let was_bootstrap = matches!(self.connections.state(node), ConnectionState::AwaitingBootstrap(_));
         self.connections.make_ready(node);
-        if matches!(self.role, Role::Follower { leader, .. } if leader == node) {
+        if !was_bootstrap && matches!(self.role, Role::Follower { leader, .. } if leader == node) {
             self.discover_leader(out);
+            if self.returns_to_silent_leader() {
+                self.connections.mark_as_bootstrap(node);
+            }
         }
         self.send_due_requests(out);
+    }
+
+    /// Whether a bootstrap server's timeout is followed by another fetch from the leader, even if they are one process.
+    /// The nodes of `controller.quorum.bootstrap.servers` have negative ids, so Kafka cannot tell. Those of a static
+    /// quorum have their real ids.
+    fn returns_to_silent_leader(&self) -> bool {
+        !self.settings.semantics.is_old()
+            && self.settings.release.has(Fix::ObserverReturnsToLeader)
+            && self.kraft_version() > 0
+            && self.is_observer()
     }
 }

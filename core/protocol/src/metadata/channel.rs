@@ -84,6 +84,16 @@ impl ControllerChannel {
         self.request.is_some()
     }
 
+    /// Whether a request has been sent and awaits its response.
+    pub(super) const fn is_in_flight(&self) -> bool {
+        matches!(self.request, Some(Request { state: RequestState::InFlight { .. }, .. }))
+    }
+
+    /// Caches `known` as the destination of the next request, however much later that is sent.
+    pub(super) const fn cache_controller(&mut self, known: Option<NodeId>) {
+        self.controller = known;
+    }
+
     /// The controller that this channel currently sends to.
     pub const fn controller(&self) -> Option<NodeId> {
         self.controller

@@ -249,10 +249,17 @@ impl Lifecycle {
         }
     }
 
+    /// Kafka looks up the controller as soon as a request has timed out (`NodeToControllerRequestThread.doWork`). The
+    /// next request goes there, even if the broker has learned of a successor by then.
     fn on_request_timer(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
-        if self.channel.on_timer(now, controller, out) {
-            self.schedule_after_failure(out);
+        let was_in_flight = self.channel.is_in_flight();
+        if !self.channel.on_timer(now, controller, out) {
+            return;
         }
+        if was_in_flight && !self.settings.semantics.is_old() {
+            self.channel.cache_controller(controller);
+        }
+        self.schedule_after_failure(out);
     }
 
     fn communicate(&mut self, now: Time, controller: Option<NodeId>, applied: Option<Offset>, out: &mut Out) {

@@ -1,14 +1,14 @@
 //! The replica state that survives when a broker process dies.
 //!
 //! Kafka does not `fsync` on append (`log.flush.interval.messages` is unlimited). A produced record stays in the page
-//! cache until the operating system writes it back, so durability comes from replication, not from the disk. The
-//! simulator models write-back as a flush at each high watermark checkpoint (every 5 s, which matches Linux's
-//! `dirty_writeback_centisecs`) and on a clean shutdown. A power loss can therefore drop acknowledged records from a
-//! replica, or from all replicas if they lose power together.
+//! cache until the operating system [writes it back](super::page_cache), a segment rolls or the broker shuts down
+//! cleanly, so durability comes from replication, not from the disk. A power loss can therefore drop acknowledged
+//! records from a replica, or from all replicas if they lose power together.
 //!
 //! Invariant: once a log is loaded, its leader epoch cache never refers to offsets past the log end.
 //! Source: `LogManager`, `LogLoader`, `UnifiedLog`, `LeaderEpochFileCache`.
 
+use super::page_cache::PageCache;
 use super::producer_state::ProducerStateManager;
 use super::rafts::RaftVote;
 use super::tiered::Tiering;
@@ -57,6 +57,9 @@ pub struct LogDir {
 pub struct ReplicaLog {
     /// The records on this broker's disk.
     pub log: Log<Record>,
+    /// The ages of the records, which decide when they reach the disk.
+    #[serde(default)]
+    pub page_cache: PageCache,
     /// `leader-epoch-checkpoint`.
     pub epochs: LeaderEpochCache,
     /// The state of idempotent producers.
@@ -92,6 +95,14 @@ pub enum DiskFault {
 }
 
 impl ReplicaDisk {
+    /// Flushes the records that the operating system has written back by `now`.
+    pub fn write_back(&mut self, now: Time) {
+        for replica in self.replicas.values_mut() {
+            replica.page_cache.advance(now, replica.log.end());
+            replica.log.flush_to(replica.page_cache.written());
+        }
+    }
+
     /// Drops the unflushed log tails according to `loss`. Returns the total number of records lost.
     pub fn crash(&mut self, loss: Loss) -> u64 {
         self.replicas.values_mut().map(|replica| replica.crash(loss)).sum()
@@ -162,6 +173,7 @@ impl ReplicaLog {
     /// Appends a record or a series, and updates the epoch cache, producer state and segments.
     pub fn append(&mut self, mut entry: Entry<Record>, now: Time) -> Offset {
         let offset = self.log.end();
+        self.page_cache.advance(now, offset);
         self.epochs.assign(entry.epoch, offset);
         self.producers.append(&entry.body, offset, now);
         if entry.body.marks.has(RecordAttributes::REMOVED) {
@@ -184,6 +196,7 @@ impl ReplicaLog {
             return true;
         }
         self.epochs.truncate_from_end(to);
+        self.page_cache.truncate_to(to);
         let cut = self.log.truncate_to(to);
         if cut {
             if let Some(segments) = self.segments.as_mut() {
@@ -225,6 +238,7 @@ impl ReplicaLog {
         self.producers.clear();
         self.segments = Rare(None);
         self.tiering = None;
+        self.page_cache.truncate_to(start);
         self.log.reset_to(start);
     }
 

@@ -7,7 +7,7 @@
 //! `ReplicaManager.handleLogDirFailure`, KIP-858.
 //!
 //! Left out: moving a replica between directories (KIP-113). With ZooKeeper (KIP-112) and in kafkaraft mode, the loss
-//! of any directory stops the broker.
+//! of any directory stops the broker, so scenarios cannot give it several.
 
 use super::disk::{DiskFault, LogDir, ReplicaDisk, ReplicaLog};
 use super::manager::{Ctx, ReplicaManager};

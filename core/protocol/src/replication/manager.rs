@@ -303,7 +303,7 @@ impl ReplicaManager {
         self.update_throttle(now, image);
         match timer {
             Timer::IsrCheck => self.on_isr_check(now, image, ctx, out),
-            Timer::HwCheckpoint => self.on_hw_checkpoint(image, out),
+            Timer::HwCheckpoint => self.on_hw_checkpoint(now, image, out),
             Timer::LogRetention => self.on_log_retention(now, image, out),
             Timer::LogCleaner => self.on_log_cleaner(now, image, out),
             Timer::ProducerIdExpiration => self.on_producer_id_expiration(now, out),
@@ -358,14 +358,20 @@ impl ReplicaManager {
         out.arm(Timer::ProducerIdExpiration, self.settings.producer_id_expiration_check_interval);
     }
 
-    /// Writes the high-watermark checkpoint, and flushes the logs with it (see [`super::disk`]).
-    fn on_hw_checkpoint(&mut self, image: &Image, out: &mut Out) {
+    /// Writes the high-watermark checkpoint. It also brings the logs' flushed offsets up to date, for those who watch.
+    fn on_hw_checkpoint(&mut self, now: Time, image: &Image, out: &mut Out) {
         self.start_log_tasks(Some(image), out);
         self.disk.check_dirs(out);
+        let flushes_all = self.settings.semantics.is_old();
         for (partition, state) in self.partitions.all() {
-            if let Some(replica) = self.disk.replicas.get_mut(partition) {
-                replica.checkpoint(state.hw);
+            match self.disk.replicas.get_mut(partition) {
+                Some(replica) if flushes_all => replica.checkpoint(state.hw),
+                Some(replica) => replica.checkpointed_hw = state.hw,
+                None => {}
             }
+        }
+        if !flushes_all {
+            self.disk.write_back(now);
         }
         out.arm(Timer::HwCheckpoint, self.settings.replica_high_watermark_checkpoint_interval);
     }

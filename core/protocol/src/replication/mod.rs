@@ -37,6 +37,7 @@ mod membership;
 mod metadata;
 mod offset_for_epoch;
 mod offsets;
+pub mod page_cache;
 pub mod partition;
 pub mod produce;
 pub mod producer_state;

@@ -2,5 +2,6 @@
 
 pub mod config;
 pub mod release;
+mod semantics;
 pub mod switches;
 mod version;

@@ -1,6 +1,6 @@
 //! The simulated Kafka release: a named set of [`Features`](crate::switches::Features) and defaults.
 //!
-//! With `mode zookeeper`, a release up to 3.9 runs with its own ZooKeeper-based controller. In KRaft mode, a release
+//! With `mode zookeeper`, the default before 2.8, a release up to 3.9 runs with its own controller. In KRaft mode, a release
 //! before 3.9 runs its own replication, ISR rules and defaults on top of the KRaft control plane, so its
 //! leader-follower bugs reproduce unchanged.
 //!
@@ -106,6 +106,8 @@ pub enum Fix {
     FixedHeartbeatRetry,
     /// A fetch reads all its remote partitions instead of the first (`ReplicaManager.processRemoteFetches`).
     ParallelRemoteReads,
+    /// An observer keeps fetching from its leader after the fetch timeout (`KafkaRaftClient.pollFollowerAsObserver`).
+    ObserverReturnsToLeader,
     /// A lookup by time waits at most 30 s for the object store (KIP-1075).
     RemoteLookupTimeout,
     /// A returning static leader is told to skip the assignment, instead of taking itself for a follower (KIP-814, 3.2).
@@ -163,6 +165,11 @@ impl Release {
         }
     }
 
+    /// The mode of a cluster that does not choose one. KRaft first shipped in 2.8.
+    pub const fn default_mode(self) -> Mode {
+        if self.is_before(Release::V2_8) { Mode::ZooKeeper } else { Mode::KRaft }
+    }
+
     /// `0.10.2`, … `4.2`.
     pub const fn name(self) -> &'static str {
         ROWS[self as usize].0
@@ -188,7 +195,7 @@ impl Release {
             | Fix::UnlistedVotersAccepted => Release::V3_9,
             Fix::RemoteLookupTimeout => Release::V4_0,
             Fix::FixedHeartbeatRetry => Release::V4_1,
-            Fix::ParallelRemoteReads => Release::V4_2,
+            Fix::ObserverReturnsToLeader | Fix::ParallelRemoteReads => Release::V4_2,
         })
     }
 

@@ -299,7 +299,7 @@ switches! {
     // Groups.
     /// A coordinator that has just loaded its log serves all of it, including records above the high watermark (every
     /// release). If the next election truncates them, two members may hold the same partitions in one member epoch
-    /// (invariant G2). Off: such responses wait until the loaded records are committed.
+    /// (invariant G2). A transaction may also end before its decision is committed (invariant T2). Off: such responses wait until the loaded records are committed.
     coordinator_tells_uncommitted: always, "CoordinatorLoaderImpl";
 
     // Clients.

@@ -133,7 +133,8 @@ impl Variant {
         let release = self.release_of(base);
         if release != base.settings.release {
             let changed: Vec<(&'static str, String)> = base.settings.changed();
-            genesis.settings = Settings { rule: base.settings.rule, ..Settings::of(release) };
+            genesis.settings =
+                Settings { rule: base.settings.rule, ..Settings::defaults(release, base.settings.semantics) };
             for (key, value) in changed {
                 genesis.settings.set(key, &value).map_err(|error| error.to_string())?;
             }

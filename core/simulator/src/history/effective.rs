@@ -8,6 +8,7 @@ use crate::world::action::{Action, Change};
 use crate::world::genesis::Genesis;
 use alloc::format;
 use alloc::string::String;
+use kraftscope_protocol::client::producer::MAX_RECORDS_PER_SEND;
 use kraftscope_protocol::id::{NodeId, NodeKind};
 use kraftscope_protocol::mode::MetadataPlane;
 use kraftscope_protocol::node::Command;
@@ -29,6 +30,11 @@ pub(super) fn check(actions: &[Action], genesis: &Genesis) -> Result<(), String>
 
 fn why_ineffective(action: &Action, genesis: &Genesis) -> Option<String> {
     match *action {
+        Action::Call(_, Command::Send { count, .. } | Command::SendWith { count, .. })
+            if count > MAX_RECORDS_PER_SEND && !genesis.settings.semantics.is_old() =>
+        {
+            Some(format!("one line can send at most {MAX_RECORDS_PER_SEND} records; use several lines"))
+        }
         Action::Call(node, command) => match receiver(node.kind(), &command, genesis.mode.metadata()) {
             (false, receiver) => Some(format!("{node} cannot do this; only {receiver} can")),
             (true, _) => missing_setting(node, &command, genesis).map(|why| format!("{node} {why}")),

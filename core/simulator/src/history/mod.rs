@@ -26,8 +26,8 @@ mod replay;
 mod retention;
 mod snapshots;
 
+pub use crate::world::gaps::Gap;
 pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
-pub use caveats::Gap;
 pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming, play_line, print, read};
 pub use position::Position;
 pub use recheck::Recheck;

@@ -10,6 +10,7 @@ use crate::world::words::{fold_line, short};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeId, StepId};
 use kraftscope_protocol::mode::MetadataPlane;
 use kraftscope_protocol::note::Note;
@@ -19,29 +20,46 @@ use kraftscope_protocol::time::{Span, Time};
 /// The maximum number of events that one line may simulate, so that a faulty or malicious script cannot hang the page.
 pub const MAX_EVENTS_PER_LINE: u64 = 300_000;
 
-/// Where the script lines `run` and `seek` leave the clock, and when messages arrive after a cut.
+/// Where the script lines `run` and `seek` leave the clock, and the newest semantics that a script can have.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ScriptTiming {
     /// At the time that the line asks for.
     Exact,
+    /// Like `Exact`, with the semantics of kraftscope 0.1.
+    ExactWithOldSemantics,
     /// At the last event up to that time, as in kraftscope 0.1.0. Lessons, challenges and answers from that release can
     /// depend on it.
     LastEvent,
-    /// Like `Exact`, with [the cut links](crate::world::genesis::Genesis::has_old_cut_links) of kraftscope 0.1.1.
+    /// Like `Exact`, with the cut links of kraftscope 0.1.1.
     ExactWithOldCuts,
     /// Like `LastEvent`, with the cut links of kraftscope 0.1.1.
     LastEventWithOldCuts,
 }
 
 impl ScriptTiming {
-    /// The timings with the old or the current cut links. The one with exact times is first.
-    pub const fn with_cuts(are_old: bool) -> [ScriptTiming; 2] {
-        if are_old {
-            [ScriptTiming::ExactWithOldCuts, ScriptTiming::LastEventWithOldCuts]
-        } else {
-            [ScriptTiming::Exact, ScriptTiming::LastEvent]
+    /// The timing with exact times and these semantics, and the one that stops at the last event, if there was one.
+    pub const fn with_semantics(semantics: Semantics) -> (ScriptTiming, Option<ScriptTiming>) {
+        match semantics {
+            Semantics::OldCutLinks => {
+                (ScriptTiming::ExactWithOldCuts, Some(ScriptTiming::LastEventWithOldCuts))
+            }
+            Semantics::V0_1 => (ScriptTiming::ExactWithOldSemantics, Some(ScriptTiming::LastEvent)),
+            Semantics::Current => (ScriptTiming::Exact, None),
+        }
+    }
+
+    /// This timing, for a file that was written for these semantics.
+    #[must_use]
+    pub fn at_most(self, semantics: Semantics) -> ScriptTiming {
+        if semantics < self.semantics() { ScriptTiming::with_semantics(semantics).0 } else { self }
+    }
+
+    const fn semantics(self) -> Semantics {
+        match self {
+            ScriptTiming::Exact => Semantics::Current,
+            ScriptTiming::ExactWithOldSemantics | ScriptTiming::LastEvent => Semantics::V0_1,
+            ScriptTiming::ExactWithOldCuts | ScriptTiming::LastEventWithOldCuts => Semantics::OldCutLinks,
         }
     }
 }
@@ -120,10 +138,7 @@ impl ScriptRunner {
     /// Like [`ScriptRunner::begin`], with this timing.
     #[doc(hidden)]
     pub fn begin_with(text: &str, timing: ScriptTiming) -> Result<(History, ScriptRunner), ScenarioError> {
-        let mut scenario = Scenario::parse(text)?;
-        if ScriptTiming::with_cuts(true).contains(&timing) {
-            scenario.genesis.set_old_cut_links(true);
-        }
+        let scenario = Scenario::parse_as(text, timing.semantics())?;
         let release = scenario.genesis.settings.release;
         let mut history =
             History::new(scenario.genesis).map_err(|error| ScenarioError { line: 0, message: error.0 })?;
@@ -182,6 +197,10 @@ impl ScriptRunner {
             let began = *self.began.get_or_insert(here);
             let done = match line {
                 Line::At(place, text) => {
+                    // A single line is typed into a run, where an earlier time starts a branch.
+                    if *number > 0 && history.script_timing == ScriptTiming::Exact {
+                        check_order(history, *place).map_err(error)?;
+                    }
                     let there = self.drift.reach_action(history, *place, &mut budget).map_err(error)?;
                     if there && let Err(message) = self.drift.act(history, *place, text) {
                         if *number > 0
@@ -207,6 +226,18 @@ impl ScriptRunner {
             self.began = None;
         }
         Ok(true)
+    }
+}
+
+/// Rejects a timed action that would rewind the run past an earlier line's action, and so discard it.
+fn check_order(history: &History, place: ScriptPosition) -> Result<(), String> {
+    let latest = history.interventions().iter().rfind(|done| done.event <= history.event());
+    match (place, latest) {
+        (ScriptPosition::Moment(moment), Some(done)) if moment.time < done.time => Err(format!(
+            "@{moment} is before the earlier action '{}'; put the lines in the order of their times",
+            recording::one(done, &history.names())
+        )),
+        _ => Ok(()),
     }
 }
 
@@ -309,7 +340,9 @@ impl EventDrift {
 /// Ends a `run` or a `seek` whose events have happened.
 fn end_line_at(history: &mut History, time: Time) {
     match history.script_timing {
-        ScriptTiming::Exact | ScriptTiming::ExactWithOldCuts => history.wait(time),
+        ScriptTiming::Exact | ScriptTiming::ExactWithOldSemantics | ScriptTiming::ExactWithOldCuts => {
+            history.wait(time)
+        }
         ScriptTiming::LastEvent | ScriptTiming::LastEventWithOldCuts => {}
     }
 }
@@ -450,7 +483,7 @@ fn act(history: &mut History, text: &str) -> Result<(), String> {
 /// Whether more events have to happen before this action. With an older timing, a shutdown does not wait.
 fn must_wait(history: &History, action: Action) -> bool {
     match history.script_timing {
-        ScriptTiming::Exact => history.sim().must_wait(action),
+        ScriptTiming::Exact | ScriptTiming::ExactWithOldSemantics => history.sim().must_wait(action),
         ScriptTiming::LastEvent | ScriptTiming::ExactWithOldCuts | ScriptTiming::LastEventWithOldCuts => {
             history.sim().must_wait_for_client(action)
         }
@@ -483,6 +516,9 @@ pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
     }
     if !text.starts_with("call ") {
         effective::check(&actions, &world.genesis).map_err(|why| format!("'{text}': {why}"))?;
+    }
+    if let Some(gap) = actions.iter().find_map(|&action| history.refusal(action)) {
+        return Err(format!("'{text}': {gap}"));
     }
     for what_if in actions.iter().filter_map(Action::what_if) {
         world.check_what_if(what_if).map_err(|why| format!("'{text}': {why}"))?;

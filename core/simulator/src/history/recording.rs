@@ -1,7 +1,7 @@
 //! The text format of a recorded run, used in links, saved sessions and files.
 //!
 //! ```text
-//! format 4
+//! format 5
 //! (genesis lines)
 //! ----
 //! @6180ms crash broker-1
@@ -145,7 +145,7 @@ mod tests {
     fn the_checksum_detects_an_edit_and_is_optional() {
         let text =
             write(&Genesis::default(), &Names::default(), [], Moment { time: Time(2_500_000), nth: 3 });
-        assert!(text.starts_with("format 4\n") && text.contains("\nseek 2500ms+3\nend "), "{text}");
+        assert!(text.starts_with("format 5\n") && text.contains("\nseek 2500ms+3\nend "), "{text}");
         assert_eq!(is_whole(&text), Some(true));
         assert_eq!(is_whole(&text.replace("brokers 3", "brokers 4")), Some(false));
         assert_eq!(is_whole("brokers 3\n----\nseek 12\n"), None);

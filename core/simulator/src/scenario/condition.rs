@@ -408,7 +408,8 @@ impl Clause {
             }
             Clause::Fenced(node, fenced) => truth(sim)
                 .is_some_and(|image| image.brokers.get(node).is_none_or(|broker| broker.fenced) == *fenced),
-            Clause::Up(node, up) => sim.world().process(*node).is_some() == *up,
+            Clause::Up(node, true) => sim.world().process(*node).is_some(),
+            Clause::Up(node, false) => has_ended(sim, *node),
             Clause::Counted(count, compare, n) => count.of(sim).is_some_and(|found| compare.holds(&found, n)),
             Clause::Noted(name) => notes.any(|note| note.row().key == name),
             Clause::Ready => {
@@ -453,6 +454,13 @@ impl Clause {
 
 fn destroyed(sim: &Sim) -> Option<u64> {
     Some(sim.checker()?.destroyed_count(sim.world()))
+}
+
+/// Whether a node's process has ended. That of a combined node ends with its second role.
+fn has_ended(sim: &Sim, node: NodeId) -> bool {
+    let genesis = &sim.world().genesis;
+    let other = genesis.other_role(node).filter(|_| !genesis.settings.semantics.is_old());
+    other.into_iter().chain([node]).all(|role| sim.world().process(role).is_none())
 }
 
 /// Whether any producer sends records on its own and expects acknowledgements.

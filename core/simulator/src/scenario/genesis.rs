@@ -1,7 +1,8 @@
 //! Parses and prints genesis lines: the cluster's topology, settings and clients. Printed lines parse back to the same
 //! genesis.
 
-use super::{FORMAT, OLD_CUT_LINKS, ScenarioError, actions, consumer, producer, words};
+use super::migrate::{semantics_line, semantics_of_line};
+use super::{FORMAT, ScenarioError, actions, consumer, producer, words};
 use crate::world::genesis::{Genesis, MAX_BROKERS, MAX_CONTROLLERS, TopicSpec};
 use crate::world::limits::{Limit, NodeConfigs, parse_setting};
 use crate::world::net::Latency;
@@ -11,7 +12,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 use kraftscope_protocol::client::TransactionalSpec;
-use kraftscope_protocol::config::{RECORD_BYTES, Settings, Value, unit_factor};
+use kraftscope_protocol::config::{RECORD_BYTES, Semantics, Settings, Value, unit_factor};
 use kraftscope_protocol::id::{NodeId, NodeList, Text};
 use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
@@ -30,12 +31,13 @@ const FAST_FAILOVER: &str = "fast-failover";
 /// Parses the lines before `----`. The release is applied first wherever it appears, because it determines the
 /// defaults.
 pub fn parse(lines: &[(u32, &str)]) -> Result<Genesis, ScenarioError> {
-    parse_with(lines, |_| {})
+    parse_with(lines, Semantics::Current, |_| {})
 }
 
-/// Like [`parse`], but `adjust` may change the genesis before it is validated.
+/// Like [`parse`], with at most the `newest` semantics. `adjust` may change the genesis before it is validated.
 pub(super) fn parse_with(
     lines: &[(u32, &str)],
+    newest: Semantics,
     adjust: impl FnOnce(&mut Genesis),
 ) -> Result<Genesis, ScenarioError> {
     let folded: Vec<_> = lines.iter().map(|&(number, line)| (number, words::fold_line(line))).collect();
@@ -70,6 +72,11 @@ pub(super) fn parse_with(
             Release::of_version(name).map_err(|message| ScenarioError { line: *number, message })?;
         genesis.settings = Settings::of(release);
     }
+    let semantics = lines.iter().filter_map(|(_, line)| semantics_of_line(line)).fold(newest, Ord::min);
+    genesis.settings.set_semantics(semantics);
+    if !semantics.is_old() && !lines.iter().any(|(_, line)| is_mode(line)) {
+        genesis = in_default_mode(genesis, &lines)?;
+    }
     for (number, line) in lines.iter().filter(|(_, line)| is_mode(line)) {
         let mode = mode(line["mode ".len()..].trim());
         genesis = genesis.in_mode(mode.map_err(|message| ScenarioError { line: *number, message })?);
@@ -97,6 +104,24 @@ pub(super) fn parse_with(
     let fits = genesis.validate_size().and_then(|()| genesis.validate());
     fits.map_err(|error| ScenarioError { line: 0, message: error.0 })?;
     Ok(genesis)
+}
+
+/// The cluster in the mode of its release, for lines that name no mode.
+fn in_default_mode(genesis: Genesis, lines: &[(u32, &str)]) -> Result<Genesis, ScenarioError> {
+    let release = genesis.settings.release;
+    if release.default_mode() == genesis.mode {
+        return Ok(genesis);
+    }
+    match lines.iter().find(|(_, line)| line.starts_with("controllers ") || line.starts_with("voters ")) {
+        Some(&(line, _)) => Err(ScenarioError {
+            line,
+            message: format!(
+                "Kafka {release} runs with ZooKeeper, and has no KRaft controllers; remove this line, or add \
+                 'mode kraft' to run that release's replication rules on top of KRaft"
+            ),
+        }),
+        None => Ok(genesis.in_mode(release.default_mode())),
+    }
 }
 
 /// Whether the line sets limits or a setting for single nodes, which a script can also do.
@@ -129,7 +154,8 @@ pub(super) fn misplaced(line: &str) -> Option<String> {
         "distance" => "; to slow a link in a script, use 'link-delay site:east site:west 50ms'",
         "format" | "site" | "release" | "mode" | "seed" | "controllers" | "voters" | "start-time"
         | "zookeepers" | "brokers" | "checks" | "switch" | "rule" | "producer" | "consumer" | PRODUCTION
-        | FAST_FAILOVER | OLD_CUT_LINKS => "",
+        | FAST_FAILOVER => "",
+        _ if semantics_of_line(line).is_some() => "",
         _ => return None,
     };
     Some(format!("'{line}' configures the cluster: move it above the first '----' line{instead}"))
@@ -144,7 +170,7 @@ fn read(genesis: &mut Genesis, line: &str) -> Result<(), String> {
             ));
         }
         ["format", _] | [PRODUCTION | FAST_FAILOVER] => {}
-        [OLD_CUT_LINKS] => genesis.set_old_cut_links(true),
+        _ if semantics_of_line(line).is_some() => {}
         ["seed", n] => genesis.seed = words::number(n)?,
         ["controllers", n] => genesis.controllers = words::number(n)?,
         ["controllers", n, "spare", spare] => {
@@ -344,7 +370,8 @@ pub fn print_genesis(genesis: &Genesis) -> String {
         MetadataPlane::KRaft => format!("controllers {}{spare}", genesis.controllers),
     };
     let brokers = show_brokers(genesis);
-    let mode = if genesis.mode == Mode::KRaft { String::new() } else { format!("mode {}\n", genesis.mode) };
+    let is_implied = genesis.mode == Mode::KRaft && genesis.settings.release.default_mode() == Mode::KRaft;
+    let mode = if is_implied { String::new() } else { format!("mode {}\n", genesis.mode) };
     let mut text = format!(
         "release {}\n{mode}seed {}\n{plane}\nbrokers {brokers}\nlatency {}\n",
         genesis.settings.release,
@@ -370,8 +397,8 @@ pub fn print_genesis(genesis: &Genesis) -> String {
     for (rate, parts) in &genesis.rates {
         text.push_str(&format!("rate {} {parts}\n", rate.name()));
     }
-    if genesis.has_old_cut_links() {
-        text.extend([OLD_CUT_LINKS, "\n"]);
+    if let Some(line) = semantics_line(genesis.settings.semantics) {
+        text.extend([line, "\n"]);
     }
     if !genesis.checks {
         text.push_str("checks off\n");

@@ -5,15 +5,33 @@
 //!
 //! Runs in formats 1 and 2 also assume that placement ignores racks and that colliding topic names are allowed.
 //!
-//! Up to format 3, a cut link kept only the latest message of each API. A run that cuts a link keeps that rule.
+//! Up to format 4, a run has the [`Semantics`] of kraftscope 0.1. Up to format 3, one that cuts a link also keeps the
+//! old cut links. When it is saved again, a line says so.
 
 use super::case::Case;
 use super::file::BOM;
-use super::{ScenarioError, genesis, uncomment};
+use super::{IMPORT_COMMENT, ScenarioError, genesis, uncomment};
 use crate::world::genesis::Genesis;
 use alloc::borrow::Cow;
+use alloc::string::ToString;
 use alloc::vec::Vec;
-use kraftscope_protocol::config::Racks;
+use kraftscope_protocol::config::{Racks, Semantics};
+
+/// The cluster lines that select old semantics.
+const SEMANTICS_LINES: [(Semantics, &str); 2] =
+    [(Semantics::OldCutLinks, "cut-links-keep-latest"), (Semantics::V0_1, "semantics 0.1")];
+
+/// The cluster line that selects these semantics, unless they are the current ones.
+#[doc(hidden)]
+pub fn semantics_line(semantics: Semantics) -> Option<&'static str> {
+    SEMANTICS_LINES.iter().find(|(known, _)| *known == semantics).map(|(_, line)| *line)
+}
+
+/// The semantics that this cluster line selects.
+pub(super) fn semantics_of_line(line: &str) -> Option<Semantics> {
+    let is_same = |known: &str| known.split(' ').eq(line.split_whitespace());
+    SEMANTICS_LINES.iter().find(|(_, known)| is_same(known)).map(|(semantics, _)| *semantics)
+}
 
 /// The same run in the current format. Line numbers do not change.
 #[doc(hidden)]
@@ -33,23 +51,40 @@ pub fn to_current_format(text: &str) -> Cow<'_, str> {
     Cow::Owned(text.lines().map(rewrite).collect())
 }
 
-/// The cluster of a `case` that was parsed from `text`, with the rules of that text's format.
+/// The cluster of a `case` that was parsed from `text`, with the rules of that text's format. Unless that is the current
+/// one, it has at most the `newest` semantics.
+///
+/// # Errors
+/// Fails if a line is invalid, or if a handwritten cluster has something that is [not simulated](Genesis::refusal).
 #[doc(hidden)]
-pub fn genesis_of(case: &Case<'_>, text: &str) -> Result<Genesis, ScenarioError> {
-    genesis::parse_with(&case.genesis, |genesis| keep_old_rules(text, genesis))
+pub fn genesis_of(case: &Case<'_>, text: &str, newest: Semantics) -> Result<Genesis, ScenarioError> {
+    let format = format_of(text).or_else(|| is_format_1_without_header(text).then_some(1));
+    let semantics = match format {
+        Some(..4) if cuts_links(text) => Semantics::OldCutLinks,
+        Some(..5) => Semantics::V0_1.min(newest),
+        Some(_) => Semantics::Current,
+        None => newest,
+    };
+    let genesis = genesis::parse_with(&case.genesis, semantics, |genesis| {
+        if format.is_some_and(|format| format < 3) {
+            keep_old_topics(text, genesis);
+        }
+    })?;
+    let is_handwritten = format.is_none() && !text.contains(IMPORT_COMMENT);
+    match genesis.refusal().filter(|_| is_handwritten) {
+        Some(gap) => Err(ScenarioError { line: line_of(case, gap.key()), message: gap.to_string() }),
+        None => Ok(genesis),
+    }
 }
 
-/// Disables the newer rules that would give an old recording other topics, replicas or messages.
-fn keep_old_rules(text: &str, genesis: &mut Genesis) {
-    let Some(format) = format_of(text).or_else(|| is_format_1_without_header(text).then_some(1)) else {
-        return;
-    };
-    if format < 4 && cuts_links(text) {
-        genesis.set_old_cut_links(true);
-    }
-    if format >= 3 {
-        return;
-    }
+/// The number of the last cluster line that has this word, or 0.
+fn line_of(case: &Case<'_>, word: &str) -> u32 {
+    let found = case.genesis.iter().rfind(|(_, line)| line.split_whitespace().any(|other| other == word));
+    found.map_or(0, |(number, _)| *number)
+}
+
+/// Disables the newer rules that would give a recording in format 1 or 2 other topics or replicas.
+fn keep_old_topics(text: &str, genesis: &mut Genesis) {
     if genesis.colliding_topics().is_some() {
         genesis.settings.features.colliding_topics_refused = false;
     }

@@ -27,13 +27,14 @@ pub use count::Count;
 pub use file::decode;
 pub use genesis::{print_genesis, setting_line};
 pub use import_comments::IMPORT_COMMENT;
-pub use migrate::{cuts_links, genesis_of, to_current_format};
+pub use migrate::{cuts_links, genesis_of, semantics_line, to_current_format};
 
 use crate::world::genesis::Genesis;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
+use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeId, StepId, Text};
 use kraftscope_protocol::keyboard::fold;
 use kraftscope_protocol::release::StandIn;
@@ -113,11 +114,7 @@ pub struct Scenario {
 }
 
 /// The format version of newly recorded runs. Higher versions are rejected.
-pub const FORMAT: u32 = 4;
-
-/// The line that selects [the old rule](Genesis::has_old_cut_links) for cut links.
-#[doc(hidden)]
-pub const OLD_CUT_LINKS: &str = "cut-links-keep-latest";
+pub const FORMAT: u32 = 5;
 
 /// The maximum size of a scenario in bytes.
 pub const MAX_TEXT_BYTES: u32 = 8_000_000;
@@ -125,6 +122,12 @@ pub const MAX_TEXT_BYTES: u32 = 8_000_000;
 impl Scenario {
     /// Parses a complete scenario.
     pub fn parse(text: &str) -> Result<Scenario, ScenarioError> {
+        Scenario::parse_as(text, Semantics::Current)
+    }
+
+    /// Parses a scenario from a file that was written for these semantics. The text itself can ask for older ones.
+    #[doc(hidden)]
+    pub fn parse_as(text: &str, semantics: Semantics) -> Result<Scenario, ScenarioError> {
         let text = to_current_format(text);
         let case = case::Case::parse_scenario(&text)?;
         if case.component != case::CLUSTER {
@@ -134,7 +137,7 @@ impl Scenario {
             );
             return Err(ScenarioError { line: case.component_line, message });
         }
-        let genesis = genesis_of(&case, &text)?;
+        let genesis = genesis_of(&case, &text, semantics)?;
         let genesis = genesis.with_import_comments(&text);
         let mut names = Names(genesis.all_topics().iter().map(|topic| topic.name).collect());
         let mut lines = Vec::new();

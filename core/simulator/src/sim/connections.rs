@@ -1,15 +1,15 @@
-//! What happens to a connection apart from its messages: a broker closes or throttles it, or a request on it times out.
+//! What happens to a connection apart from its messages: a broker closes or throttles it, or two timeouts race.
 //!
 //! Source: `KafkaApis.handleProduceRequest`, `NetworkClient.maybeThrottle`, `handleTimedOutRequests`; KIP-219.
 //!
 //! Left out: requests that are still travelling when a broker closes the connection are not lost with it.
 
 use super::Sim;
-use crate::world::queue::{InFlight, Parcel};
+use crate::world::queue::Parcel;
 use crate::world::step::Step;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::NodeId;
-use kraftscope_protocol::node::{Subsystem, Timer};
+use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::time::Span;
@@ -36,36 +36,7 @@ pub(super) fn is_one_way_write(parcel: &Parcel) -> bool {
     request.acks == Acks::Zero && !*request.from_many
 }
 
-/// Whether this packet is a request to another server, and `timer` is its sender's timeout for it.
-fn times_out(packet: &InFlight, timer: Timer) -> bool {
-    let Parcel::Message(_, message) = &packet.parcel else { return false };
-    let timeout = match message {
-        _ if !message.is_request() => return false,
-        Message::BrokerRegistrationRequest(_) | Message::BrokerHeartbeatRequest(_) => Timer::HeartbeatRequest,
-        Message::AssignReplicasToDirsRequest(_) => Timer::DirectoryAssignmentRequest,
-        Message::AlterPartitionRequest(_) => Timer::AlterPartitionRequest,
-        Message::AllocateProducerIdsRequest(_) => Timer::ProducerIdsRequest,
-        Message::FetchRequest(_)
-        | Message::ListOffsetsRequest(_)
-        | Message::OffsetForLeaderEpochRequest(_) => Timer::ReplicaFetchRequest(packet.to),
-        Message::Control(_) => Timer::ControlRequest(packet.to),
-        _ if message.part() == Subsystem::Quorum => Timer::QuorumRequest(packet.to),
-        _ => return false,
-    };
-    timeout == timer
-}
-
 impl Sim {
-    /// Discards the held request that `timer` times out, because its sender closes the connection.
-    ///
-    /// A client's request stays. It was written to an open connection, which TCP keeps retransmitting on after it is
-    /// closed; such late writes are what KIP-890 guards against. A server's request is usually a retry that never
-    /// got a connection.
-    #[cold]
-    pub(super) fn discard_timed_out(&mut self, node: NodeId, timer: Timer) {
-        self.held.retain(|held| held.packet.from != node || !times_out(&held.packet, timer));
-    }
-
     /// Closes the producer's connection if the broker has refused its write in this step. With `acks=0`, nothing else
     /// tells the producer to refresh its metadata.
     pub(super) fn close_if_refused(&mut self, broker: NodeId, client: NodeId, step: &Step) {

@@ -1,21 +1,21 @@
 //! What a cut link does with its messages.
 //!
 //! Invariant: a connection delivers everything in order, or it breaks. A cut link holds its messages until it heals,
-//! and they arrive before any later ones. A connection breaks if one of its ends dies, if a server's request or a Raft
-//! peer times out, or if the link is full.
+//! and they arrive before any later ones. A connection is [closed](super::closed_connections) if one of its ends dies,
+//! if a request or a Raft peer times out, or if the link is full.
 //!
 //! Source: RFC 9293, sections 3.8.1 (retransmission) and 3.5.2 (reset).
 //!
-//! Left out: the retransmission timer, so held messages arrive as soon as the link heals; flow control, so a sender
-//! gives up a full connection at once, where Kafka would first block for `request.timeout.ms`; acknowledgements, so a
-//! cut in one direction does not stall the other; `tcp_orphan_retries`, so what a closed connection still delivers
-//! depends on why it was closed, and not on how long ago. Recorded answers in run format 4 rely on these rules.
+//! Left out, because a cut holds messages like a proxy: the retransmission timer, so held messages arrive as soon as the
+//! link heals; flow control, so a sender gives up a full connection at once, where Kafka would first block for
+//! `request.timeout.ms`; acknowledgements, so a cut in one direction does not stall the other.
 
 use super::{Held, Sim};
 use crate::world::net::Link;
 use crate::world::queue::{InFlight, Parcel};
 use crate::world::step::Step;
 use alloc::vec::Vec;
+use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeId, NodeKind, PacketId};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
@@ -43,8 +43,12 @@ impl Sim {
 
     fn is_full(&self, link: Link) -> bool {
         self.held.len() >= MAX_HELD_MESSAGES
-            && !self.world.genesis.has_old_cut_links()
+            && !self.has_old_cut_links()
             && self.held_at(link).count() >= MAX_HELD_MESSAGES
+    }
+
+    fn has_old_cut_links(&self) -> bool {
+        self.world.genesis.settings.semantics == Semantics::OldCutLinks
     }
 
     fn held_at(&self, link: Link) -> impl Iterator<Item = &InFlight> {
@@ -54,7 +58,7 @@ impl Sim {
     /// Holds a packet that has reached a cut link, or loses it if the link is full.
     pub(super) fn hold(&mut self, held: Held, step: &mut Step) {
         let link @ Link { from, to } = held.packet.link();
-        if self.world.genesis.has_old_cut_links() || is_disconnect(&held.packet) {
+        if self.has_old_cut_links() || is_disconnect(&held.packet) {
             step.notes.push(Note::MessageBlocked { from, to });
             return self.hold_latest(held);
         }
@@ -64,6 +68,7 @@ impl Sim {
         } else {
             step.notes.push(Note::MessageBlocked { from, to });
             self.held.push(held);
+            self.close_if_abandoned();
         }
         if self.is_full(link) {
             self.disconnect(to, from, step.event);
@@ -88,23 +93,31 @@ impl Sim {
     /// Replaces the connection between two Raft peers if it is full or has been stuck for too long. Their messages have
     /// no timeouts of their own, and Raft resends whatever is lost.
     fn maybe_reconnect_peer(&mut self, link: Link) {
-        let Some(oldest) = self.held_at(link).find(|packet| is_between_peers(packet)) else { return };
+        let is_of_peers = |packet: &InFlight| packet.link() == link && is_between_peers(packet);
+        let Some(oldest) = self.held.iter().find(|held| held.is_open() && is_of_peers(&held.packet)) else {
+            return;
+        };
         let timeout = if link.from.kind() == NodeKind::ZooKeeper {
             SYNC_LIMIT
         } else {
             self.world.genesis.settings.controller_quorum_request_timeout
         };
-        if self.world.now >= oldest.sent_at + timeout || self.is_full(link) {
-            self.held.retain(|held| held.packet.link() != link || !is_between_peers(&held.packet));
+        if self.is_full(link) {
+            self.held.retain(|held| !is_of_peers(&held.packet));
+        } else if self.world.now >= oldest.packet.sent_at + timeout {
+            self.close_connections(is_of_peers);
         }
     }
 
     /// Releases the messages held at links that have healed.
     pub(super) fn release(&mut self) {
-        let is_old = self.world.genesis.has_old_cut_links();
+        let is_old = self.has_old_cut_links();
         if !is_old {
             self.discard_requests_of_closed_connections();
         }
+        self.give_up_expired();
+        let net = &self.net;
+        self.closed.retain(|connection| net.is_cut(connection.link));
         let mut last_arrivals: Vec<(Link, Time)> = Vec::new();
         let mut released = Vec::new();
         for held in core::mem::take(&mut self.held) {
@@ -155,9 +168,9 @@ impl Sim {
         self.queue.packets().filter(|(.., packet)| packet.link() == link).map(|(_, id, _)| id).collect()
     }
 
-    /// Discards the held messages of a node that has died, and those that follow them: nobody will fill the gap.
+    /// Discards the held messages of a machine without power, and those that follow them: nobody will fill the gap.
     pub(super) fn stop_retransmitting(&mut self, node: NodeId) {
-        if self.world.genesis.has_old_cut_links() {
+        if self.has_old_cut_links() {
             return;
         }
         while let Some(first) = self.held.iter().find(|held| held.packet.from == node) {
@@ -170,7 +183,7 @@ impl Sim {
     }
 }
 
-const fn is_disconnect(packet: &InFlight) -> bool {
+pub(super) const fn is_disconnect(packet: &InFlight) -> bool {
     matches!(packet.parcel, Parcel::Disconnect)
 }
 

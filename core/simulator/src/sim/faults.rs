@@ -68,9 +68,14 @@ impl Sim {
             step.notes.push(Note::Crashed { node, lost: 0 });
             return Ok(());
         }
+        let now = self.world.time_at(node);
+        let is_old = self.world.genesis.settings.semantics.is_old();
         let slot = self.world.slot_mut(node).ok_or(NotEnabled::NoSuchNode)?;
         let process = slot.process.take().ok_or(NotEnabled::NotRunning)?;
         slot.disk = process.into_disk(false);
+        if !is_old {
+            slot.disk.replicas.write_back(now);
+        }
         let lost = slot.disk.crash(loss);
         slot.health = Health::Down;
         slot.powered = loss == Loss::Nothing;
@@ -78,7 +83,7 @@ impl Sim {
         step.node = Some(node);
         step.notes.push(Note::Crashed { node, lost });
         self.queue.disarm_all(node);
-        self.stop_retransmitting(node);
+        self.close_with_process(node, powered);
         if powered {
             self.break_connections(node, step.event);
         }
@@ -93,7 +98,7 @@ impl Sim {
         slot.health = Health::Down;
         slot.powered = true;
         self.queue.disarm_all(node);
-        self.stop_retransmitting(node);
+        self.close_with_process(node, true);
         self.break_connections(node, step.event);
         // The roles of a combined node share one process, so the other role exits next.
         if let Some(other) = self.world.genesis.other_role(node)
@@ -110,7 +115,7 @@ impl Sim {
 
     /// Closes all connections of a dead process, as the operating system would.
     fn break_connections(&mut self, node: NodeId, cause: StepId) {
-        self.held.retain(|held| held.packet.from != node && held.packet.to != node);
+        self.held.retain(|held| held.packet.to != node && (held.packet.from != node || !held.is_open()));
         let peers: Vec<NodeId> =
             self.world.slots.iter().map(|slot| slot.id).filter(|&id| id != node).collect();
         for to in peers.into_iter().filter(|&to| talks(node, to)) {

@@ -80,7 +80,7 @@ impl Sim {
         if packet.lost {
             step.notes.push(Note::MessageDropped { from, to });
         } else if self.is_blocked(&packet) {
-            self.hold(Held { id, due, packet }, step);
+            self.hold(Held { id, due, packet, expires: None }, step);
         } else {
             self.refuse_connection(packet, step);
         }
@@ -102,7 +102,7 @@ impl Sim {
         step.cause = Some(armed.cause);
         step.node = Some(node);
         if !self.held.is_empty() {
-            self.discard_timed_out(node, timer);
+            self.close_timed_out(node, timer);
         }
         self.handle(node, Input::Fire(timer), step);
         Ok(())
@@ -148,6 +148,9 @@ impl Sim {
             self.handled += 1;
         }
         self.streams.choices = self.out.dice;
+        if !self.held.is_empty() && node.is_client() {
+            self.close_with_client(node);
+        }
         self.carry_out(node, step);
     }
 }

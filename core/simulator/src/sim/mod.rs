@@ -11,6 +11,7 @@
 pub mod acked_records;
 mod administrator;
 mod clocks;
+mod closed_connections;
 mod connections;
 mod cut_links;
 mod decisions;
@@ -58,6 +59,8 @@ pub struct Held {
     pub due: Time,
     /// The packet.
     pub packet: InFlight,
+    /// When its sender's kernel gives it up, once the connection is closed.
+    pub expires: Option<Time>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -91,6 +94,8 @@ pub struct Sim {
     last_arrival: Vec<Vec<Time>>,
     /// Messages held at a cut link until it heals.
     held: Vec<Held>,
+    /// The connections that were closed behind links that are still cut, and so cannot have been opened again.
+    closed: Vec<closed_connections::Connection>,
     /// The overrides whose cases have not come up yet, at most one per node.
     what_ifs: Vec<WhatIf>,
     next_call: CallId,
@@ -136,6 +141,7 @@ impl Sim {
             admin_requests: Vec::new(),
             last_arrival: Vec::new(),
             held: Vec::new(),
+            closed: Vec::new(),
             what_ifs: Vec::new(),
             next_call: CallId(1),
             event: StepId(0),
@@ -502,6 +508,7 @@ impl Sim {
         self.streams.hash(&mut hasher);
         self.pending.hash(&mut hasher);
         self.held.hash(&mut hasher);
+        self.closed.hash(&mut hasher);
         self.next_roll.hash(&mut hasher);
         if !self.pauses.is_empty() {
             self.pauses.hash(&mut hasher);

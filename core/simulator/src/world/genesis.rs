@@ -199,19 +199,6 @@ impl Genesis {
         self
     }
 
-    /// Whether a cut link keeps only the latest message of each API, as it did up to format 3. TCP does not behave
-    /// like that, but runs that were recorded then depend on it.
-    #[doc(hidden)]
-    pub const fn has_old_cut_links(&self) -> bool {
-        self.nodes.has_old_cut_links
-    }
-
-    /// Chooses between the current and [the old rule](Genesis::has_old_cut_links) for cut links.
-    #[doc(hidden)]
-    pub const fn set_old_cut_links(&mut self, is_old: bool) {
-        self.nodes.has_old_cut_links = is_old;
-    }
-
     /// Ids of the controllers that are initial voters.
     pub fn controller_ids(&self) -> impl Iterator<Item = NodeId> + '_ {
         (1..=u16::from(self.controllers)).map(NodeId::controller)

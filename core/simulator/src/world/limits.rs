@@ -147,9 +147,6 @@ impl Limit {
 pub struct NodeConfigs {
     limits: ShortMap<NodeId, [u64; LIMITS.len()]>,
     settings: Vec<(NodeId, Text, Text)>,
-    /// See `Genesis::has_old_cut_links`. A new field of `Genesis` itself would break its users' literals.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
-    pub(super) has_old_cut_links: bool,
     /// What an import guessed about the replicas on the nodes. It is here because `Genesis` is exhaustive.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) import_comments: Option<Arc<str>>,

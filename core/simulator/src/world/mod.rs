@@ -5,6 +5,7 @@ pub mod adapt;
 pub mod clock;
 pub mod ensemble;
 mod fast_failover;
+pub(crate) mod gaps;
 pub mod genesis;
 mod keyboard;
 pub mod lag;

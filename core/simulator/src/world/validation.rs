@@ -9,7 +9,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::client::producer::MAX_RECORDS_PER_SEND;
 use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
-use kraftscope_protocol::config::{Acks, GroupProtocol};
+use kraftscope_protocol::config::{Acks, GroupProtocol, Settings};
 use kraftscope_protocol::group::record::has_room;
 use kraftscope_protocol::id::{LONGEST_NAME, NodeKind, Text};
 use kraftscope_protocol::metadata::topic_name;
@@ -36,7 +36,10 @@ impl Genesis {
             if !self.broker_ids().chain(self.producer_ids()).chain(self.consumer_ids()).any(|id| id == node) {
                 return Err(GenesisError(format!("there is no {node}; remove its 'limit' and 'set' lines")));
             }
-            let valid = self.nodes.applied(node, self.settings).validate();
+            let mut settings = self.nodes.applied(node, self.settings);
+            let producer = self.producer_ids().zip(&self.producers).find(|(id, _)| *id == node);
+            settings.acks = producer.map_or(Acks::All, |(_, producer)| producer.acks_with(&settings));
+            let valid = settings.validate();
             valid.map_err(|error| GenesisError(format!("{node}: {error}")))?;
         }
         Ok(())
@@ -122,7 +125,9 @@ impl Genesis {
                 rate.name()
             ));
         }
-        self.settings.validate().map_err(|error| GenesisError(format!("{error}")))
+        // `validate_clients` has checked the `acks` that each producer really has.
+        let acks = if self.producers.is_empty() { self.settings.acks } else { Acks::All };
+        Settings { acks, ..self.settings }.validate().map_err(|error| GenesisError(format!("{error}")))
     }
 
     fn validate_clients(&self) -> Result<(), GenesisError> {

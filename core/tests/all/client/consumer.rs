@@ -5,7 +5,7 @@ use expect_test::expect;
 use kraftscope_core::client::{Consumer, ConsumerSpec};
 use kraftscope_core::config::{OffsetReset, Settings};
 use kraftscope_core::id::{NodeId, NodeList, Offset};
-use kraftscope_core::node::Command;
+use kraftscope_core::node::{Command, Input, Timer};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::{ErrorCode, MetadataResponse};
 use std::sync::Arc;
@@ -34,6 +34,13 @@ pub(crate) fn reading_with(auto_offset_reset: OffsetReset) -> Harness<Consumer> 
 /// Like `reading`, with these settings.
 pub(crate) fn reading_of(settings: Settings) -> Harness<Consumer> {
     let mut harness = booted(settings, cluster(&[(1, 0)]));
+    if settings.auto_offset_reset == OffsetReset::None {
+        // The application answers `NoOffsetForPartitionException` with `seekToBeginning`.
+        for position in harness.client.positions.values_mut() {
+            position.paused = false;
+        }
+        harness.input(Input::Fire(Timer::ConsumerPoll));
+    }
     harness.looked_up(ErrorCode::None, 0);
     harness.fetched(ErrorCode::None, None, &[entry(0, 0), entry(0, 1)]).wait_ms(1000).quiet();
     harness

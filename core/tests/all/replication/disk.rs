@@ -86,12 +86,12 @@ fn a_clean_stop_keeps_every_record_and_the_high_watermark() {
     assert_eq!((harness.leo(B1), harness.disk(B1).checkpointed_hw), (4, Offset(4)));
 }
 
-/// Source: LogManager: the checkpoint also models the operating system's write-back.
+/// Source: Linux's `vm.dirty_expire_centisecs`.
 #[test]
-fn records_before_the_last_checkpoint_survive_a_power_loss() {
+fn records_that_were_written_back_survive_a_power_loss() {
     let mut harness = Harness::new(&[1], &[1]);
     harness.produce(B1, Acks::All, 4);
-    harness.advance(Span::secs(5));
+    harness.advance(Span::secs(35));
     harness.produce(B1, Acks::All, 4);
     assert_eq!(harness.crash(B1, Loss::Unflushed), 4);
     assert_eq!(harness.leo(B1), 4);

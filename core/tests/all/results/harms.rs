@@ -139,10 +139,10 @@ fn a_loss_names_the_way_in_which_the_next_leader_came_to_lack_the_record() {
     let producer = "; producer topics orders interval 1s";
     check(
         producer,
-        "run 7s; crash b1 unflushed; crash b2 unflushed; crash b3 unflushed",
+        "run 37s; crash b1 unflushed; crash b2 unflushed; crash b3 unflushed",
         expect![[r#"
-        sent 8, stored 3, removed 0
-        5 Lost: PowerFailure { broker: NodeId(3) }"#]],
+        sent 38, stored 3, removed 0
+        35 Lost: PowerFailure { broker: NodeId(3) }"#]],
     );
     check(
         producer,
@@ -232,10 +232,10 @@ fn records_are_read_twice_when_a_member_crashes_or_freezes() {
         &format!(
             "partitions 3; producer topics orders interval 1s; {GROUP}; {GROUP}; {GROUP}; set group.protocol consumer"
         ),
-        "run 10s; pause consumer-1 60s; run 10s; shutdown consumer-2; run 70s",
+        "run 11s; pause consumer-1 60s; run 10s; shutdown consumer-2; run 70s",
         expect![[r#"
-            sent 91, stored 91, removed 0
-            23 ReadTwice: StaleOwner { consumer: NodeId(201), owner: NodeId(203) }"#]],
+            sent 92, stored 92, removed 0
+            24 ReadTwice: StaleOwner { consumer: NodeId(201), owner: NodeId(203) }"#]],
     );
 }
 

@@ -1,15 +1,16 @@
 //! A connection delivers everything in order, or it breaks. Source: RFC 9293, section 3.8.1.
 
+use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{Gap, History};
 use kraftscope_core::id::{NodeId, PacketId};
 use kraftscope_core::net::Link;
 use kraftscope_core::note::Note;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::OLD_CUT_LINKS;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::sim::{MAX_HELD_MESSAGES, Sim, talks};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::wire::Message;
 use std::collections::BTreeMap;
 
 const TOPIC: &str = "topic orders replicas 3 min.insync.replicas 2 first-broker 1\n";
@@ -121,7 +122,7 @@ fn under_random_cuts_every_message_arrives_in_order_unless_its_connection_times_
 
 #[test]
 fn the_old_rule_fails_under_random_cuts() {
-    assert!((0..3).all(|seed| cut_at_random(seed, OLD_CUT_LINKS).is_err()));
+    assert!((0..3).all(|seed| cut_at_random(seed, "cut-links-keep-latest").is_err()));
 }
 
 #[test]
@@ -139,7 +140,8 @@ fn raft_peers_give_up_a_connection_that_is_stuck() {
     for (mode, node, timeout) in [("kafkaraft", "broker-2", 2), ("zookeeper", "zookeeper-2", 15)] {
         let history =
             run(&format!("mode {mode}"), &format!("until ready\nrun 3s\nisolate {node}\nrun 60s\n"));
-        let packets = || history.sim().held().iter().map(|held| &held.packet);
+        let open = || history.sim().held().iter().filter(|held| held.expires.is_none());
+        let packets = || open().map(|held| &held.packet);
         let oldest = packets().find(|it| it.from.kind() == it.to.kind()).expect("a held message");
         let newest = packets().rfind(|it| it.link() == oldest.link()).expect("a held message");
         assert!(newest.sent_at.since(oldest.sent_at) < Span::secs(timeout), "{mode}");
@@ -155,6 +157,53 @@ fn a_machine_without_power_does_not_retransmit() {
     assert_eq!(run("format 3\nproducer topics orders", script).sim().held().len(), 1);
 }
 
+/// Source: plain sockets on Linux 6.18, where such bytes arrived after a cut of 45 s, and not after one of 60 s.
+#[test]
+fn a_closed_connection_delivers_for_54_seconds_unless_its_machine_loses_power() {
+    let producer = "producer topics orders\nset delivery.timeout.ms 31000";
+    for (fault, cut, arrives) in [
+        ("run 1ms", "45s", true),
+        ("run 1ms", "60s", false),
+        ("crash producer-1", "45s", true),
+        ("crash producer-1", "60s", false),
+        ("crash producer-1 unflushed", "1s", false),
+    ] {
+        let script = format!(
+            "until ready\nrun 3s\nsend producer-1 orders k\nrun 1s\nisolate producer-1\nsend producer-1 orders k\n\
+             run 100ms\n{fault}\nrun {cut}\nheal all\nrun 5s\n"
+        );
+        assert_eq!(stored(run(producer, &script).sim()).len(), 1 + usize::from(arrives), "{fault}, {cut}");
+    }
+}
+
+#[test]
+fn a_killed_leader_loses_its_record_only_if_the_cut_outlasts_the_failover() {
+    let crash = "until ready\nrun 3s\ncut broker-1 broker-2\ncut broker-1 broker-3\nsend producer-1 orders k\n\
+                 run 300ms\ncrash broker-1\n";
+    let producer = "producer topics orders acks 1";
+    run(producer, &format!("{crash}heal all\nrun 15s\nexpect acked = 1 and lost = 0\n"));
+    run(producer, &format!("{crash}run 15s\nheal all\nrun 1s\nexpect lost = 1\n"));
+    run(&format!("format 4\n{producer}"), &format!("{crash}heal all\nrun 15s\nexpect lost = 1\n"));
+}
+
+/// Source: `NetworkClient.handleTimedOutRequests` closes the connection, and the retries need a new one.
+#[test]
+fn only_the_first_request_that_a_server_times_out_stays_behind_a_cut() {
+    let heartbeats = |seconds: u32| {
+        let history = run(
+            "controllers 1",
+            &format!("until ready\nrun 3s\ncut broker-2 controller-1\nrun {seconds}s\n"),
+        );
+        let closed = history.sim().held().iter().filter(|held| held.expires.is_some());
+        closed
+            .filter(|held| {
+                matches!(held.packet.parcel, Parcel::Message(_, Message::BrokerHeartbeatRequest(_)))
+            })
+            .count()
+    };
+    assert_eq!([30, 70, 100].map(heartbeats), [1, 0, 0]);
+}
+
 #[test]
 fn a_write_to_a_connection_that_the_broker_has_lost_never_arrives() {
     let script = "until ready\nrun 3s\nsend producer-1 solo k\nrun 1s\ncut producer-1 broker-1\ncrash broker-1\n\
@@ -168,7 +217,7 @@ fn an_old_recording_keeps_its_result_when_it_is_opened_and_saved() {
     for format in 1..=3 {
         let history = run(&format!("format {format}\nproducer topics orders acks 0"), SHORT_CUT);
         assert_eq!(stored(history.sim()), [0, 3]);
-        assert_eq!(history.gaps(), [Gap::OldCutLinks]);
+        assert_eq!(history.gaps(), [Gap::OldSemantics]);
         assert_eq!(History::from_text(&history.to_text()).expect("a run").digest(), history.digest());
     }
 }
@@ -183,6 +232,7 @@ fn only_an_old_recording_that_cuts_a_link_gets_the_old_rule() {
         ("", "@5s isolate broker-1\n", false),
         ("format 4", "@5s isolate broker-1\n", false),
     ] {
-        assert_eq!(run(cluster, script).genesis().has_old_cut_links(), is_old, "{cluster}: {script}");
+        let semantics = run(cluster, script).genesis().settings.semantics;
+        assert_eq!(semantics == Semantics::OldCutLinks, is_old, "{cluster}: {script}");
     }
 }

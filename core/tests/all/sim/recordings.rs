@@ -2,7 +2,7 @@
 
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::{OLD_CUT_LINKS, Scenario, print_genesis};
+use kraftscope_core::scenario::{Scenario, print_genesis};
 
 const CLUSTER: &str = "release 4.2\nseed 1\ncontrollers 3\nbrokers 3\ntopic orders partitions 1 replicas 3\n\
                        producer topics orders interval 400ms\n----\n";
@@ -24,7 +24,7 @@ fn of_format_1(history: &History, shift: u64) -> String {
 #[test]
 fn a_recording_replays_the_same_run_after_event_numbers_change() {
     let script = "until ready\nrun 5s\ncrash broker-1\nrun 12s\nisolate broker-2\nrun 1s\nheal all\nrun 3s\n";
-    let history = History::from_text(&format!("{OLD_CUT_LINKS}\n{CLUSTER}{script}")).expect("a run");
+    let history = History::from_text(&format!("cut-links-keep-latest\n{CLUSTER}{script}")).expect("a run");
     for shift in [0, 7, 300] {
         let old = History::from_text(&of_format_1(&history, shift)).expect("a text of format 1");
         assert_eq!((old.unplayed(), actions(&old)), (&[][..], actions(&history)), "shift {shift}");
@@ -84,8 +84,8 @@ fn the_production_line_is_printed_in_expanded_form() {
 
 #[test]
 fn a_newer_format_is_rejected_with_advice() {
-    let error = History::from_text("format 5\nbrokers 3\n----\n").expect_err("the format is too new");
-    assert!(error.message.contains("reads formats up to 4"), "{error}");
+    let error = History::from_text("format 6\nbrokers 3\n----\n").expect_err("the format is too new");
+    assert!(error.message.contains("reads formats up to 5"), "{error}");
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn an_old_recording_with_unlimited_retention_keeps_its_records() {
         let text = format!("{header}{run}expect hw orders-0 = 3 and start orders-0 = {start}\n");
         let history = History::from_text(&text).unwrap_or_else(|error| panic!("{header}: {error}"));
         let again = history.to_text();
-        assert!(again.starts_with("format 4\n") && again.contains(saved), "{again}");
+        assert!(again.starts_with("format 5\n") && again.contains(saved), "{again}");
         assert_eq!(History::from_text(&again).expect("a run").digest(), history.digest());
     }
 }

@@ -98,7 +98,8 @@ fn a_leader_whose_own_removal_was_not_replicated_blocks_the_quorum_as_in_kafka()
     let other = NodeId::controller(3 - leader);
     let leader = NodeId::controller(leader);
     let unheard = [format!("cut {leader} {other}"), format!("remove-voter {leader}"), "run 1s".into()];
-    let back = [format!("crash {leader}"), format!("heal {leader} {other}"), format!("start {leader}")];
+    let back =
+        [format!("crash {leader} unflushed"), format!("heal {leader} {other}"), format!("start {leader}")];
     unheard.iter().chain(&back).for_each(|line| play(&mut history, &[line]));
     play(&mut history, &["run 60s"]);
     let quorum = |node| quorum(history.sim(), node).expect("the node is running");
@@ -112,17 +113,20 @@ fn a_leader_whose_own_removal_was_not_replicated_blocks_the_quorum_as_in_kafka()
 fn cluster(seed: u64) -> Watched {
     let release = ["3.9", "4.0", "4.1", "4.2"][(seed % 4) as usize];
     let (voters, spare) = [(3, 2), (1, 2), (5, 2), (2, 3), (4, 1)][(seed % 5) as usize];
-    let join = ["false", "true"][(seed / 2 % 2) as usize];
     let latency = ["datacenter", "zones", "regions"][(seed % 3) as usize];
     let records = ["20", "2000000000"][(seed / 4 % 2) as usize];
     let rates = ["", "rate loss 20000\nrate duplicate 10000\n", "rate cut 10000\nrate delay 20000\n"]
         [(seed / 3 % 3) as usize];
-    Watched::new(genesis(&format!(
+    let mut genesis = genesis(&format!(
         "release {release}\nseed {seed}\ncontrollers {voters} spare {spare}\nbrokers 1\nlatency {latency}\n\
-         set controller.quorum.auto.join.enable {join}\n\
          set metadata.log.max.record.bytes.between.snapshots {records}\n\
          {rates}rate pause 10000\nrate lossy-crash 10000\nrate recover 300000"
-    )))
+    ));
+    // A scenario cannot ask for this before 4.2.
+    if seed / 2 % 2 == 1 {
+        genesis.settings.set("controller.quorum.auto.join.enable", "true").expect("a setting");
+    }
+    Watched::new(genesis)
 }
 
 fn controllers(sim: &Sim) -> Vec<NodeId> {

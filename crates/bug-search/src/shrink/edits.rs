@@ -152,7 +152,8 @@ fn genesis_edits(genesis: &Genesis) -> Vec<Genesis> {
     add(&|g| {
         let release = g.settings.release;
         let features = g.settings.features;
-        g.settings = Settings { features, rule: g.settings.rule, ..Settings::of(release) };
+        g.settings =
+            Settings { features, rule: g.settings.rule, ..Settings::defaults(release, g.settings.semantics) };
     });
     for (key, _) in genesis.settings.changed() {
         let default = kraftscope_core::config::find(key).map(|s| genesis.settings.default_of(s));

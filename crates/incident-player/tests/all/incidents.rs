@@ -14,7 +14,9 @@ macro_rules! incidents {
         /// Doing nothing fails, the mistake does harm, and the solution works.
         #[test]
         fn $test() {
-            for seed in test_support::sample(1..=SEEDS, 1) {
+            let current = u64::from(kraftscope_tutorials::task::INCIDENT_SEEDS.start);
+            let seeds = [1, current].map(|first| test_support::sample(first..first + SEEDS, 1));
+            for seed in seeds.into_iter().flatten() {
                 assert_eq!(review(source($number, Language::English), seed), Vec::<String>::new(), "seed {seed}");
             }
         }

@@ -8,13 +8,15 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, mpsc};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 
 /// The port of every server. ZooKeeper servers also use the next two, for their quorum and their elections.
 pub(crate) const PORT: u16 = 19092;
+
+/// For how long Linux retransmits the bytes of a closed connection.
+const ORPHAN_LIFETIME: Duration = Duration::from_secs(54);
 
 /// The faults of the network. A link is a sender and a receiver.
 #[derive(Debug, Default)]
@@ -157,11 +159,12 @@ fn accept(listener: &TcpListener, target: SocketAddr, from: NodeId, to: NodeId, 
 }
 
 /// Copies one direction of a connection. Like the bytes, its end arrives only while the link is whole. As in the
-/// simulator, the bytes that a cut link holds are lost if their sender closes the connection.
+/// simulator, the bytes of a connection that is closed behind a cut survive for [`ORPHAN_LIFETIME`], unless their
+/// machine has lost power.
 fn forward(mut source: &TcpStream, mut sink: &TcpStream, link: (NodeId, NodeId), shared: &Shared) {
     let _ = sink.set_nodelay(true);
     let (queue, queued) = mpsc::channel::<(Instant, Vec<u8>)>();
-    let is_reset = &AtomicBool::new(false);
+    let lifetime = &OnceLock::new();
     thread::scope(|scope| {
         scope.spawn(move || {
             let mut buffer = [0; 16_384];
@@ -170,12 +173,19 @@ fn forward(mut source: &TcpStream, mut sink: &TcpStream, link: (NodeId, NodeId),
                     break;
                 }
             }
-            is_reset.store(shared.lock().holds(link), Ordering::SeqCst);
+            let faults = shared.lock();
+            if faults.holds(link) {
+                lifetime.get_or_init(|| {
+                    if faults.unpowered.contains(&link.0) { Duration::ZERO } else { ORPHAN_LIFETIME }
+                });
+            }
         });
         for (due, bytes) in queued {
             thread::sleep(due.saturating_duration_since(Instant::now()));
             shared.wait_until_healed(link);
-            if is_reset.load(Ordering::SeqCst) || sink.write_all(&bytes).is_err() {
+            if lifetime.get().is_some_and(|lifetime| due.elapsed() >= *lifetime)
+                || sink.write_all(&bytes).is_err()
+            {
                 break;
             }
         }
@@ -207,6 +217,26 @@ mod tests {
         server.set_read_timeout(None).expect("no timeout");
         server.read_exact(&mut byte).expect("the held byte");
         assert_eq!(&byte, b"a");
+    }
+
+    #[test]
+    fn the_bytes_of_a_closed_connection_arrive_when_the_link_heals() {
+        let a = NodeId::broker(1);
+        let b = NodeId::broker(2);
+        let links = Links::open(vec![a, b]).expect("links");
+        let listener = TcpListener::bind((links.address(None, b), PORT)).expect("a server");
+        let mut client = TcpStream::connect((links.address(Some(a), b), PORT)).expect("a proxy");
+        let (mut server, _) = listener.accept().expect("a connection");
+        links.change(|faults| faults.cut.extend([(a, b)]));
+        client.write_all(b"a").expect("sent");
+        drop(client);
+        server.set_read_timeout(Some(Duration::from_millis(100))).expect("a timeout");
+        assert!(server.read(&mut [0]).is_err());
+        links.change(|faults| faults.cut.clear());
+        server.set_read_timeout(None).expect("no timeout");
+        let mut bytes = Vec::new();
+        server.read_to_end(&mut bytes).expect("the held bytes");
+        assert_eq!(bytes, b"a");
     }
 
     #[test]

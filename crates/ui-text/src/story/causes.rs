@@ -12,6 +12,7 @@ use kraftscope_core::wire::ErrorCode;
 pub(crate) fn of(words: &Words<'_>, command: Option<Command>, error: ErrorCode) -> Option<String> {
     let name = match (command, error) {
         (Some(Command::ResetOffsets { .. }), ErrorCode::UnknownMemberId) => "active-group",
+        (Some(Command::ElectLeader { unclean: true, .. }), ErrorCode::ElectionNotNeeded) => "has-leader",
         _ => error.name(),
     };
     let key = format!("cause.{name}");

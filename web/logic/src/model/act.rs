@@ -66,7 +66,7 @@ pub enum ActMsg {
     Cut,
 }
 
-type NoticeArgs = Vec<(&'static str, String)>;
+pub(super) type NoticeArgs = Vec<(&'static str, String)>;
 
 impl Model {
     pub fn on_act(&mut self, msg: ActMsg) -> Vec<Effect> {
@@ -173,6 +173,9 @@ impl Model {
     /// The same with another notice, which gets the branch that keeps the old future, and its arguments.
     pub fn perform(&mut self, actions: &[Action], notice: fn(Option<u32>, NoticeArgs) -> Notice) {
         self.close_menu();
+        if self.refuses(actions.iter().find_map(|&action| self.session.history().refusal(action))) {
+            return;
+        }
         self.player.notice();
         let line = self.words(|words| {
             let joint = self.session.joint_sentence(words, self.player.time(), actions);

@@ -14,9 +14,12 @@ use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::wire::{Api, ErrorCode};
+use kraftscope_core::world::Health;
 
 /// How many events ahead that moment is searched for: several seconds of a small cluster.
 const MAX_EVENTS_AHEAD: u32 = 1500;
+/// The same for a moment that follows a failover.
+const MAX_FAILOVER_EVENTS: u32 = 20_000;
 /// A healthy cluster answers a write within this time.
 const MAX_WRITE_SPAN: Span = Span::millis(100);
 
@@ -27,8 +30,11 @@ pub(super) enum TimedFault {
     LostAcknowledgement(NodeId),
     /// This consumer crashes after its next read.
     CrashAfterRead(NodeId),
-    /// This leader crashes after this time, once no write is open, and its links are restored.
-    CrashAfterWrite(NodeId, Time),
+    /// This leader of a partition crashes after this time, once no write is open.
+    CrashAfterWrite(NodeId, TopicPartition, Time),
+    /// The links of this former leader are restored once its successor leads every running replica. Any earlier, they
+    /// would deliver the copies that they hold.
+    HealAfterFailover(NodeId, TopicPartition),
 }
 
 impl TimedFault {
@@ -48,13 +54,30 @@ impl TimedFault {
                 (has_read && step.node == Some(consumer))
                     .then(|| vec![Action::Crash(consumer, Loss::Nothing)])
             }
-            TimedFault::CrashAfterWrite(leader, earliest) => {
+            TimedFault::CrashAfterWrite(leader, _, earliest) => {
                 let view = (future.sim().now() >= earliest).then(|| future.sim().view(0))?;
-                let cut = view.links.iter().filter(|it| it.cut && (it.from == leader || it.to == leader));
-                let heals = cut.map(|it| Action::Heal(Link { from: it.from, to: it.to }));
                 let is_answered = sending::producer(&view)?.in_flight.is_empty();
-                is_answered.then(|| [Action::Crash(leader, Loss::Nothing)].into_iter().chain(heals).collect())
+                is_answered.then(|| vec![Action::Crash(leader, Loss::Nothing)])
             }
+            TimedFault::HealAfterFailover(former, partition) => {
+                let view = (!future.step().notes.is_empty()).then(|| future.sim().view(0))?;
+                let row = view.partitions.iter().find(|row| row.partition == partition)?;
+                let successor = row.leader.filter(|&leader| leader != former)?;
+                let mut running = row.copies.iter().filter(|copy| copy.health == Health::Up);
+                let cut = view.links.iter().filter(|it| it.cut && (it.from == former || it.to == former));
+                let heals = cut.map(|it| Action::Heal(Link { from: it.from, to: it.to }));
+                running.all(|copy| copy.leader == Some(successor)).then(|| heals.collect())
+            }
+        }
+    }
+
+    /// The fault that is planned once this one has happened.
+    pub(super) const fn sequel(self) -> Option<TimedFault> {
+        match self {
+            TimedFault::CrashAfterWrite(leader, partition, _) => {
+                Some(TimedFault::HealAfterFailover(leader, partition))
+            }
+            _ => None,
         }
     }
 }
@@ -113,8 +136,8 @@ impl Model {
         actions.push(sending::record(producer, row));
         self.finish_open_write(producer.id);
         self.act(&actions);
-        // By then, the copies that were on their way have been held up, and die with the leader.
-        let fault = TimedFault::CrashAfterWrite(leader, self.session.now() + MAX_WRITE_SPAN);
+        // By then, the copies that were on their way have been held up.
+        let fault = TimedFault::CrashAfterWrite(leader, partition, self.session.now() + MAX_WRITE_SPAN);
         experiment::plan_fault(self, fault).then_some(())
     }
 
@@ -152,7 +175,8 @@ impl Model {
     /// The next moment for a fault, and its actions.
     pub(super) fn rehearse(&self, fault: TimedFault) -> Option<(Position, Vec<Action>)> {
         let mut future = Replay::new(self.session.history().sim().clone());
-        for _ in 0..MAX_EVENTS_AHEAD {
+        let follows_failover = matches!(fault, TimedFault::HealAfterFailover(..));
+        for _ in 0..if follows_failover { MAX_FAILOVER_EVENTS } else { MAX_EVENTS_AHEAD } {
             if let Some(actions) = fault.actions(&future) {
                 return Some((Position { event: future.event(), time: future.sim().now() }, actions));
             }

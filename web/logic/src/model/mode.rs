@@ -6,7 +6,6 @@
 
 use super::experiment::{self, Scope};
 use super::job::{Job, PlanReport};
-use super::run::of_release;
 use super::{Model, Notice};
 use crate::i18n::words::Words;
 use crate::i18n::{actions, t, tr};
@@ -43,7 +42,7 @@ pub fn genesis_in(source: &Genesis, mode: Mode) -> Genesis {
     let known = releases(mode);
     let release = genesis.settings.release;
     if let (Some(first), Some(last), false) = (known.first(), known.last(), known.contains(&release)) {
-        genesis.settings = of_release(&genesis.settings, release.clamp(*first, *last));
+        genesis.settings = genesis.settings.in_release(release.clamp(*first, *last));
     }
     if mode.replication() == ReplicationPlane::Raft {
         genesis.consumers.iter_mut().for_each(|consumer| consumer.group = None);
@@ -66,6 +65,9 @@ impl Model {
             _ => current.clone(),
         };
         let genesis = genesis_in(&source, mode);
+        if self.refuses(genesis.refusal()) {
+            return;
+        }
         let mut plan = self.session.plan(&genesis);
         // A program expects the cursor to stay.
         if experiment::scope(self) == Some(Scope::Free) {

@@ -8,7 +8,7 @@ use crate::run::session::{COMMIT_SPAN, Session};
 use kraftscope_core::account::notes_after;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::ConsumerSpec;
-use kraftscope_core::config::{EnableIdempotence, OffsetReset, Settings};
+use kraftscope_core::config::{EnableIdempotence, OffsetReset, Semantics, Settings};
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{NodeId, StepId, Text};
 use kraftscope_core::node::Command;
@@ -85,7 +85,7 @@ impl Model {
     /// The cluster with the partitions, `acks`, rates and topic settings that it has at the cursor.
     pub(super) fn current_genesis(&self) -> Genesis {
         let mut genesis = self.session.genesis().clone();
-        genesis.set_old_cut_links(false);
+        genesis.settings.set_semantics(Semantics::Current);
         let view = self.session.view();
         for topic in &mut genesis.topics {
             let Some(last) = view.partitions.iter().rfind(|row| row.topic == topic.name) else { continue };

@@ -1,5 +1,6 @@
 //! Loads and replaces the run: the default cluster, a link or a file, or a different configuration, release or seed.
 
+use super::act::NoticeArgs;
 use super::job::{Job, PlanReport};
 use super::mode::genesis_in;
 use super::navigation::sandbox_genesis;
@@ -9,7 +10,7 @@ use crate::address::Place;
 use crate::model::experiment;
 use crate::run::session::{Plan, Session};
 use kraftscope_core::beats::Subject;
-use kraftscope_core::config::{Racks, Settings};
+use kraftscope_core::config::{Racks, Semantics};
 use kraftscope_core::history::Gap;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
@@ -82,8 +83,12 @@ impl Model {
             RunMsg::Fresh => self.start_over(sandbox_genesis()),
             RunMsg::StartOver => self.start_over(self.current_genesis()),
             RunMsg::Release(release) => {
-                let settings = of_release(&self.session.genesis().settings, release);
-                self.again(Genesis { settings, ..self.session.genesis().clone() });
+                let mut genesis = self.session.genesis().clone();
+                genesis.settings = genesis.settings.in_release(release);
+                if release.default_mode() == Mode::ZooKeeper {
+                    genesis = genesis_in(&genesis, Mode::ZooKeeper);
+                }
+                self.again(genesis);
             }
             RunMsg::Mode(mode) => self.change_mode(mode),
             RunMsg::Reseed => {
@@ -133,27 +138,21 @@ impl Model {
     /// Warns if the run has come to depend on something that a real cluster would treat differently, beyond the first
     /// `known` such gaps.
     pub fn report_gap(&mut self, known: usize) {
-        let (key, args) = match self.session.history().gaps().into_iter().nth(known) {
-            Some(Gap::Setting(key, release, first)) => (
-                "gap.setting",
-                vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
-            ),
-            Some(Gap::Release(stand_in)) => {
-                self.report_gap(known + 1);
-                return self.report_stand_in(Some(&stand_in));
-            }
-            Some(Gap::Throttle(key)) => ("gap.throttle", vec![("key", key)]),
-            // The stage has a label for it.
-            Some(Gap::OldCutLinks) => return self.report_gap(known + 1),
-            Some(Gap::LogDirs) => ("gap.log-dirs", Vec::new()),
-            Some(Gap::TieredLogDirs) => ("gap.tiered-log-dirs", Vec::new()),
-            Some(Gap::LocalRetention) => ("gap.local-retention", Vec::new()),
-            Some(Gap::PartialRacks) => ("gap.partial-racks", Vec::new()),
-            Some(Gap::SlowHeartbeat) => ("warning-heartbeat-not-below-session", Vec::new()),
-            _ => return,
-        };
+        let Some(gap) = self.session.history().gaps().into_iter().nth(known) else { return };
+        if let Gap::Release(stand_in) = &gap {
+            self.report_gap(known + 1);
+            return self.report_stand_in(Some(stand_in));
+        }
+        let Some((key, args)) = text_of_gap(gap) else { return self.report_gap(known + 1) };
         let back = self.notice.take().and_then(|notice| notice.back);
         self.notify(Notice { back, ..Notice::good(key, args) });
+    }
+
+    /// Says why something is not simulated, if there is such a gap. Returns whether there is.
+    pub(super) fn refuses(&mut self, gap: Option<Gap>) -> bool {
+        let Some((key, args)) = gap.and_then(text_of_gap) else { return false };
+        self.notify(Notice::bad(key, args));
+        true
     }
 
     /// Adds to the current notice that a neighbouring release is simulated. An error is left as it is.
@@ -261,7 +260,10 @@ impl Model {
 
     /// Starts a run from this genesis and advances it until the cluster is up and running.
     pub(crate) fn begin(&mut self, mut genesis: Genesis) {
-        genesis.set_old_cut_links(false);
+        genesis.settings.set_semantics(Semantics::Current);
+        if self.refuses(genesis.refusal()) {
+            return;
+        }
         match Session::opening(genesis) {
             Ok(session) => {
                 self.show(session, "notice.new-run");
@@ -275,7 +277,10 @@ impl Model {
 
     /// Reruns the same plan on another genesis.
     fn again(&mut self, mut genesis: Genesis) {
-        genesis.set_old_cut_links(false);
+        genesis.settings.set_semantics(Semantics::Current);
+        if self.refuses(genesis.refusal()) {
+            return;
+        }
         let plan = self.session.plan(&genesis);
         match Session::new(genesis) {
             Ok(session) => {
@@ -357,15 +362,20 @@ impl Model {
     }
 }
 
-/// Converts settings to another release. Overrides are kept, and everything else takes the new defaults.
-pub(super) fn of_release(settings: &Settings, release: Release) -> Settings {
-    let mut next = Settings { rule: settings.rule, ..Settings::of(release) };
-    for (key, value) in settings.changed() {
-        // A value that is valid in one release is valid in all, because they share one table of bounds.
-        let _ = next.set(key, &value);
-    }
-    for (name, value) in settings.features.changed_from(settings.release) {
-        let _ = next.features.set(name, &value);
-    }
-    next
+/// The key and the arguments of a gap's notice. `None` if the stage has a label for it.
+fn text_of_gap(gap: Gap) -> Option<(&'static str, NoticeArgs)> {
+    Some(match gap {
+        Gap::Setting(key, release, first) => (
+            "gap.setting",
+            vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
+        ),
+        Gap::Throttle(key) => ("gap.throttle", vec![("key", key)]),
+        Gap::LogDirs => ("gap.log-dirs", Vec::new()),
+        Gap::TieredLogDirs => ("gap.tiered-log-dirs", Vec::new()),
+        Gap::LocalRetention => ("gap.local-retention", Vec::new()),
+        Gap::PartialRacks => ("gap.partial-racks", Vec::new()),
+        Gap::SlowHeartbeat => ("warning-heartbeat-not-below-session", Vec::new()),
+        Gap::ConsumerHeartbeat { .. } => ("warning-consumer-heartbeat-not-below-session", Vec::new()),
+        _ => return None,
+    })
 }

@@ -108,7 +108,6 @@ pub(super) fn definition(session: &Session, draft: Draft) -> Result<Level, Strin
         scenario: before.to_text(),
         ..Level::default()
     };
-    definition.set_declares_timing(true);
     definition.solutions = vec![solution];
     // A solution that depends on exact timing is too fragile to offer.
     if !definition.review().is_empty() {

@@ -76,7 +76,7 @@ pub(crate) fn resume_lesson(model: &mut Model, name: &str, state: &str, again: M
 fn continues(run: &History, start: &History) -> bool {
     let actions = |history: &History| Vec::from_iter(history.interventions().iter().map(|done| done.action));
     let mut cluster = run.genesis().clone();
-    cluster.set_old_cut_links(start.genesis().has_old_cut_links());
+    cluster.settings.set_semantics(start.genesis().settings.semantics);
     cluster == *start.genesis() && actions(run).starts_with(&actions(start))
 }
 

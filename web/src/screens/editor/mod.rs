@@ -11,9 +11,9 @@ use crate::i18n::{Lang, tr};
 use crate::model::RunMsg;
 use crate::platform::storage;
 use crate::widgets::{self, button, message, row};
-use kraftscope_tutorials::CHAPTERS;
 use kraftscope_tutorials::drawing::without_histories;
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, topics};
+use kraftscope_tutorials::{CHAPTERS, FileFormat, Lesson};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -52,6 +52,8 @@ pub struct Editor {
     /// `None` while the editor is closed.
     text: Option<String>,
     is_opening: bool,
+    /// Whether the text began as a lesson of an earlier release, which keeps its format.
+    is_old_lesson: bool,
     /// The draft that the worker is writing.
     pending: Option<draft::Pending>,
     /// The lesson whose drawings the worker is solving.
@@ -80,6 +82,7 @@ impl Editor {
             && let Some(text) = self.text.clone().or_else(|| Some(source(cx)?.to_string()))
         {
             self.is_opening = false;
+            self.is_old_lesson = Lesson::format_of(&text) != FileFormat::Current;
             self.update(EditorMsg::Type(text), cx);
             cx.model.taken(Ok(String::new()));
             if cx.model.page.is_some() {
@@ -91,9 +94,16 @@ impl Editor {
     }
 
     pub(super) fn update(&mut self, msg: EditorMsg, cx: &mut Context<'_>) {
+        if matches!(msg, EditorMsg::Play | EditorMsg::Save | EditorMsg::Link) {
+            self.add_format(cx);
+        }
         let text = self.text.clone().unwrap_or_default();
         match msg {
-            EditorMsg::Restore => self.text = storage::load(DRAFT),
+            EditorMsg::Restore => {
+                self.text = storage::load(DRAFT);
+                self.is_old_lesson =
+                    self.text.as_deref().is_some_and(|text| Lesson::format_of(text) != FileFormat::Current);
+            }
             EditorMsg::Type(text) => storage::save(DRAFT, self.text.insert(text)),
             EditorMsg::Drawing(drawing) => self.draft_drawing(drawing, cx),
             EditorMsg::Play => self.play(&text, cx),
@@ -110,6 +120,13 @@ impl Editor {
             EditorMsg::Topic(topic) => self.topic = topic,
             EditorMsg::Name(name) => self.name = name,
             EditorMsg::Rename => self.renamed = Some(self.rename(&text, cx)),
+        }
+    }
+
+    /// Gives a new lesson its `format` block, without which it would play by the rules of kraftscope 0.1.
+    fn add_format(&mut self, cx: &mut Context<'_>) {
+        if let Some(text) = self.text.as_deref().filter(|_| !self.is_old_lesson) {
+            self.update(EditorMsg::Type(Lesson::with_format(text)), cx);
         }
     }
 

@@ -5,13 +5,12 @@ use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::homework::{Form, read_form, write_form};
 use crate::screens::json::{self, object};
 use kraftscope_messages::incident::{Damage, Debrief, IncidentResult};
+use kraftscope_tutorials::task::INCIDENT_SEEDS;
 use serde_json::Value;
 
 const FORMAT: u64 = 1;
 /// The results, best first. `replayed` means solved in a branch, after the debrief had shown the cause.
 const RESULTS: [&str; 4] = ["solved", "replayed", "costly", "time-up"];
-/// Random seeds are below this number.
-const SEEDS: u32 = 1_000_000;
 
 /// The current attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +28,8 @@ pub struct Progress {
 impl Progress {
     /// An attempt without commands.
     pub(super) fn new(seed: Option<u32>) -> Progress {
-        Progress { seed: seed.unwrap_or_else(|| platform::random(SEEDS)), ..Progress::default() }
+        let random = || INCIDENT_SEEDS.start + platform::random(INCIDENT_SEEDS.end - INCIDENT_SEEDS.start);
+        Progress { seed: seed.unwrap_or_else(random), ..Progress::default() }
     }
 }
 

@@ -16,7 +16,7 @@ pub(crate) fn lesson(text: &str, title: &str, lang: Lang) -> Result<String, Stri
     let rows = Drawing::parse(text).map_err(|error| error.to_string())?.to_string();
     let block = fence("drawing", rows.trim_end());
     let mut parts = vec![format!("# {title}"), tr(lang, "drawn.lesson.summary")];
-    parts.extend([Lesson::TIMING_BLOCK.to_owned(), block.clone()]);
+    parts.extend([Lesson::FORMAT_BLOCK.to_owned(), block.clone()]);
     parts.push(format!("## {}", tr(lang, "drawn.lesson.wait")));
     parts.push(tr(lang, "drawn.lesson.wait.question"));
     parts.extend(ending(&answers.continuation, lang));
@@ -70,7 +70,7 @@ mod tests {
         let drawings = examples.chain(["partition\n```text\n1 1 leader\n1 out down\n```"]);
         for (drawing, lang) in drawings.zip(Lang::WRITTEN.into_iter().cycle()) {
             let text = lesson(drawing, "", lang).and_then(|text| with_histories(&text)).expect("a draft");
-            assert!(text.contains(Lesson::TIMING_BLOCK), "{text}");
+            assert!(text.contains(Lesson::FORMAT_BLOCK), "{text}");
             let rows = Drawing::parse(drawing).expect("a drawing").to_string();
             assert!(notes(&text).iter().flat_map(Block::runs).map(Run::text).eq(rows.lines()));
             assert_eq!(

@@ -50,7 +50,7 @@ pub(crate) fn lesson(run: &str, lang: Lang) -> Result<String, String> {
     let mut parts = vec![
         format!("# {}", words.tell("draft.title", &[])),
         words.tell("draft.summary", &[("time", time)]),
-        Lesson::TIMING_BLOCK.to_owned(),
+        Lesson::FORMAT_BLOCK.to_owned(),
         recording.genesis(cards.first().map_or(end, |card| card.start)),
     ];
     for (index, card) in cards.iter().enumerate() {

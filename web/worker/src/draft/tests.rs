@@ -39,7 +39,7 @@ fn outcome(words: &Words<'_>, decision: &Decision) -> String {
 fn check(run: &str) -> usize {
     let text = lesson(run, Lang::English).unwrap_or_else(|why| panic!("{why}\n{run}"));
     assert!(!text.contains("draft.") && !text.contains('{'), "{text}");
-    assert!(text.contains(Lesson::TIMING_BLOCK), "{text}");
+    assert!(text.contains(Lesson::FORMAT_BLOCK), "{text}");
     let draft = Lesson::read(&text).expect("a lesson");
     let mut original = History::from_text(run).expect("a run");
     let played = draft.for_each_card_run(|index, played| {

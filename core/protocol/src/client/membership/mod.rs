@@ -381,6 +381,11 @@ impl Consumer {
             | ErrorCode::InconsistentGroupProtocol => {
                 self.fail(membership, error, out);
             }
+            ErrorCode::InvalidSessionTimeout | ErrorCode::GroupMaxSizeReached
+                if !settings.semantics.is_old() =>
+            {
+                self.fail(membership, error, out);
+            }
             ErrorCode::RebalanceInProgress => membership.phase = Phase::Unjoined,
             ErrorCode::UnknownMemberId
             | ErrorCode::IllegalGeneration

@@ -5,7 +5,7 @@
 
 use super::{Consumer, GroupRequest, Membership};
 use crate::client::subscription::Position;
-use crate::config::{GroupProtocol, OffsetReset, Settings};
+use crate::config::{GroupProtocol, Settings};
 use crate::id::{Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
@@ -160,8 +160,7 @@ impl Consumer {
                 }
                 None => {
                     membership.committed.remove(&partition);
-                    let policy = settings.auto_offset_reset;
-                    position.reset(if policy == OffsetReset::None { OffsetReset::Earliest } else { policy });
+                    position = Consumer::first_position(partition, settings.first_offset_reset(true), out);
                 }
             }
             self.positions.insert(partition, position);

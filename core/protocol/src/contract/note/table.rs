@@ -454,6 +454,10 @@ notes! {
     /// paused the partition.
     OutOfRangeRaised { partition: TopicPartition, position: Offset }
         Clients notable "KIP-320, LogTruncationException, OffsetOutOfRangeException";
+    /// The partition has no committed offset and there is no reset policy. The application caught an exception and
+    /// paused the partition.
+    NoOffsetRaised { partition: TopicPartition }
+        Clients notable "SubscriptionState.resetInitializingPositions, NoOffsetForPartitionException";
     /// The leader redirected the consumer to a replica in the consumer's rack.
     ReadReplicaChosen { partition: TopicPartition, replica: NodeId }
         Clients routine "KIP-392, RackAwareReplicaSelector";

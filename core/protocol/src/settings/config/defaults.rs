@@ -1,21 +1,26 @@
-//! Defaults that depend on more than the release: on the kind of client, or on the size of the cluster.
+//! Defaults that depend on more than the release: on the kind of client, the size of the cluster or the run's age.
 //!
 //! For these settings it matters whether the default value was set by name, which [`ExplicitDefaults`] records.
 //! Source: `ConsumerConfig` of 1.1 (KIP-266), `KafkaProducer.configureAcks` and `configureRetries` of 2.0,
 //! `config/server.properties`.
 
-use super::{Acks, Settings, find};
+use super::{Acks, EnableIdempotence, OffsetReset, Semantics, Settings, find};
+use crate::rare::Rare;
 use crate::release::Release;
 use crate::time::Span;
 use alloc::sync::Arc;
 use serde::{Deserialize, Serialize};
 
+const ACKS: &str = "acks";
+const AUTO_OFFSET_RESET: &str = "auto.offset.reset";
 const DEFAULT_REPLICATION_FACTOR: &str = "default.replication.factor";
 const REQUEST_TIMEOUT: &str = "request.timeout.ms";
 const TRANSACTION_LOG_MIN_ISR: &str = "transaction.state.log.min.isr";
 
 /// The settings whose default applies only while they are unset.
-const KEYS: [&str; 5] = [
+const KEYS: [&str; 7] = [
+    ACKS,
+    AUTO_OFFSET_RESET,
     DEFAULT_REPLICATION_FACTOR,
     REQUEST_TIMEOUT,
     TRANSACTION_LOG_MIN_ISR,
@@ -47,6 +52,24 @@ impl ExplicitDefaults {
 }
 
 impl Settings {
+    /// The defaults of a release in a run with these semantics.
+    pub const fn defaults(release: Release, semantics: Semantics) -> Settings {
+        let mut settings = Settings { semantics, ..Settings::of(release) };
+        if semantics.is_old() {
+            settings.commit_leader_epoch = Rare(false);
+        }
+        settings
+    }
+
+    /// Changes the semantics, and with them the settings that are at their default.
+    pub fn set_semantics(&mut self, semantics: Semantics) {
+        let default = |semantics| Settings::defaults(self.release, semantics).commit_leader_epoch;
+        if self.commit_leader_epoch == default(self.semantics) {
+            self.commit_leader_epoch = default(semantics);
+        }
+        self.semantics = semantics;
+    }
+
     /// Whether this setting differs from its default, or is one of [`ExplicitDefaults`].
     pub fn is_set(&self, key: &str) -> bool {
         self.explicit_defaults.contains(key)
@@ -74,9 +97,22 @@ impl Settings {
         if self.is_set(DEFAULT_REPLICATION_FACTOR) { factor } else { factor.min(brokers) }
     }
 
-    /// The `acks` of a producer that does not set its own. A transactional id changes the default to `all`.
+    /// The `acks` of a producer that does not set its own. A transactional id or `enable.idempotence=true` changes the
+    /// default to `all`.
     pub fn default_acks(&self, transactional: bool) -> Acks {
-        if transactional && !self.is_set("acks") { Acks::All } else { self.acks }
+        let needs_all = transactional || self.enable_idempotence == EnableIdempotence::Explicit(true);
+        if needs_all && !self.is_set(ACKS) { Acks::All } else { self.acks }
+    }
+
+    /// Where a consumer starts in a partition that has no committed offset. Without a group, its application seeks to
+    /// the beginning unless `auto.offset.reset` is set, because it could otherwise miss the first records of a run.
+    pub fn first_offset_reset(&self, has_group: bool) -> OffsetReset {
+        let seeks = if self.semantics.is_old() {
+            !has_group || self.auto_offset_reset == OffsetReset::None
+        } else {
+            !has_group && !self.is_set(AUTO_OFFSET_RESET)
+        };
+        if seeks { OffsetReset::Earliest } else { self.auto_offset_reset }
     }
 
     /// The settings of a producer with a transactional id, which retries without limit by default in every release.

@@ -26,6 +26,7 @@ mod sizes;
 mod table;
 mod value;
 
+pub use super::semantics::Semantics;
 pub use choices::{
     Acks, CleanupPolicy, EnableIdempotence, GroupProtocol, IsolationLevel, LogNumber, OffsetReset, ReadMode,
     ReplicaSelector, Strategy, ThrottledRate, TimestampType,
@@ -84,10 +85,13 @@ impl Settings {
     /// release's defaults.
     #[must_use]
     pub fn up_to(&self, last: Release) -> Settings {
-        if !last.is_before(self.release) {
-            return *self;
-        }
-        let mut settings = Settings { rule: self.rule, ..Settings::of(last) };
+        if last.is_before(self.release) { self.in_release(last) } else { *self }
+    }
+
+    /// These settings and switches in another release. Unset values take that release's defaults.
+    #[must_use]
+    pub fn in_release(&self, release: Release) -> Settings {
+        let mut settings = Settings { rule: self.rule, ..Settings::defaults(release, self.semantics) };
         for (key, value) in self.changed() {
             // A value that was legal stays legal: bounds do not depend on the release.
             let _ = settings.set(key, &value);

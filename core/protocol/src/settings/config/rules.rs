@@ -161,7 +161,8 @@ impl Settings {
                 !*self.partitioner_rack_aware || self.client_rack != Racks::NONE,
             ),
         ];
-        match rules.iter().chain(&self.idempotence_rules(self.acks)).find(|(_, holds)| !holds) {
+        match rules.iter().chain(&self.idempotence_rules(self.default_acks(false))).find(|(_, holds)| !holds)
+        {
             Some(&(rule, _)) => Err(ConfigError::Rule(rule)),
             None => Ok(()),
         }

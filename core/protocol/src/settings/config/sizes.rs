@@ -32,7 +32,8 @@ impl Settings {
 
     /// The default of `setting` for this release and this kind of records.
     pub fn default_of(&self, setting: &Setting) -> Value {
-        self.real_default(setting).unwrap_or_else(|| setting.default_of(self.release))
+        let usual = || (setting.read)(&Settings::defaults(self.release, self.semantics));
+        self.real_default(setting).unwrap_or_else(usual)
     }
 
     /// Kafka's default of `setting`, if it applies and differs from the one for one-byte records.

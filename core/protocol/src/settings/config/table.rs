@@ -9,7 +9,8 @@ use super::setting::{Bound, Group, Kind, Scope, Setting, Type};
 use super::value::Field;
 use super::{
     Acks, CleanupPolicy, EnableIdempotence, ExplicitDefaults, GroupProtocol, IsolationLevel, LogNumber,
-    MAX_LONG, OffsetReset, Racks, ReadMode, ReplicaSelector, Strategy, ThrottledRate, TimestampType,
+    MAX_LONG, OffsetReset, Racks, ReadMode, ReplicaSelector, Semantics, Strategy, ThrottledRate,
+    TimestampType,
 };
 use crate::mode::ReplicationPlane;
 use crate::rare::Rare;
@@ -45,6 +46,8 @@ macro_rules! settings {
             pub release: Release,
             /// The switches of that release.
             pub features: Features,
+            /// Which kraftscope's behaviour the run has. This has no key; see [`Settings::set_semantics`].
+            pub semantics: Semantics,
             /// How partitions are replicated. This has no key; it follows from the cluster's mode.
             pub replication: ReplicationPlane,
             /// Which settings were set to their default by name, where that differs from leaving them unset.
@@ -64,6 +67,7 @@ macro_rules! settings {
                 Settings {
                     release,
                     features: release.features(),
+                    semantics: Semantics::Current,
                     replication: ReplicationPlane::Isr,
                     explicit_defaults: ExplicitDefaults::NONE,
                     rule: None,
@@ -385,7 +389,7 @@ settings! {
     /// Whether a consumer commits the leader epoch along with the offset, as Kafka's Java consumer does from 2.1 on
     /// (KIP-320). A consumer that resumes there first checks for log truncation. Many other clients do not commit the
     /// epoch.
-    commit_leader_epoch: Rare<bool> = Rare(false);
+    commit_leader_epoch: Rare<bool> = Rare(true), before V2_3 Rare(false);
         "kraftscope.commit.leader.epoch" Coordinator Boolean Bool 0.. Simulator Client "kraftscope";
     /// The partition count of `__consumer_offsets`. The default is 3 to keep the display readable; Kafka's is 50.
     offsets_topic_num_partitions: u32 = 3;

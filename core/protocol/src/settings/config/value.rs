@@ -194,7 +194,7 @@ impl Settings {
     /// The key and printed value of every setting that differs from the release's default, or was explicitly set to it
     /// where that matters. The record size comes first, because other defaults depend on it.
     pub fn changed(&self) -> Vec<(&'static str, String)> {
-        let usual = Settings::of(self.release);
+        let usual = Settings::defaults(self.release, self.semantics);
         let others = settings().iter().filter(|setting| setting.key != RECORD_BYTES);
         find(RECORD_BYTES)
             .into_iter()

@@ -182,7 +182,7 @@ pub enum HarmCause {
     ProducerCrashed { producer: NodeId },
     /// Stored twice or reordered: the producer sent them again without idempotence.
     RetryWithoutIdempotence { producer: NodeId },
-    /// Skipped or read twice: the group had no committed offset, so the consumer followed `auto.offset.reset`.
+    /// Skipped or read twice: there was no committed offset, so the consumer followed `auto.offset.reset`.
     NoCommittedOffset { consumer: NodeId },
     /// Skipped: retention or an administrator deleted them before they were read.
     DeletedUnread,

@@ -8,6 +8,7 @@ use crate::history::Position;
 use crate::sim::Sim;
 use alloc::vec::Vec;
 use kraftscope_protocol::client::Consumer;
+use kraftscope_protocol::config::OffsetReset;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset, Text, TopicId, TopicPartition};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::process::Process;
@@ -141,6 +142,9 @@ impl Readers {
                 cursor.source = Some(match reader {
                     _ if position.reset_from.is_some() => HarmCause::OutOfRange { consumer },
                     Reader::Group(_) => HarmCause::NoCommittedOffset { consumer },
+                    _ if position.reset_to == Some(OffsetReset::Latest) => {
+                        HarmCause::NoCommittedOffset { consumer }
+                    }
                     Reader::Consumer(_) => HarmCause::ConsumerRestarted { consumer },
                 });
                 continue;

@@ -51,6 +51,7 @@ pub(in crate::explore) fn connections(quorum: &Quorum, ids: &[NodeId], names: &N
     let state = |id| match quorum.connections().state(id) {
         ConnectionState::Ready => 0,
         ConnectionState::AwaitingResponse(_) => 1,
+        ConnectionState::AwaitingBootstrap(_) => 5,
         ConnectionState::BackingOff if quorum.connections().is_paused(id) => 4,
         ConnectionState::BackingOff => 2,
         ConnectionState::Disconnected => 3,

@@ -11,6 +11,7 @@ use crate::run::reel::Next;
 use crate::run::sending;
 use kraftscope_core::beats::Position;
 use kraftscope_core::id::TopicPartition;
+use kraftscope_core::sim::Sim;
 use kraftscope_core::sim::action::Action;
 use kraftscope_scenes::welcome;
 
@@ -95,7 +96,9 @@ pub(in crate::model) fn follow_up_position(model: &Model) -> Option<Position> {
 
 /// Performs the follow-up. Returns [`Next::End`] if the scene has no beat for it.
 pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
-    let Some(FollowUp { at, actions, .. }) = model.experiment.follow_up.take() else { return Next::End };
+    let Some(FollowUp { at, actions, fault, .. }) = model.experiment.follow_up.take() else {
+        return Next::End;
+    };
     model.session.seek(at.event);
     let mut before = None;
     let sim = model.session.history().sim().clone();
@@ -110,7 +113,15 @@ pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
             }
         }
     }
-    let Some(before) = before else { return Next::End };
+    let next = before.map_or(Next::End, |before| show(model, before));
+    if let Some(sequel) = fault.and_then(TimedFault::sequel) {
+        plan_fault(model, sequel);
+    }
+    next
+}
+
+/// Shows the follow-up that has led from `before` to the cursor.
+fn show(model: &mut Model, before: &Sim) -> Next {
     model.player.jump(model.session.now());
     let was_stepping = model.playback.is_stepping();
     model.show_action(before.clone());
