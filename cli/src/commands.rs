@@ -7,8 +7,9 @@ use std::path::PathBuf;
 /// Prints the actions of a run as a shell script that calls Kafka's own tools
 ///
 /// The script covers reassignments, elections, topics, settings and groups, using the flags of the simulated release.
-/// It expects your cluster's address in KAFKA and, for old releases, the ZooKeeper address in ZOOKEEPER. Actions that
-/// have no safe command, such as faults, are listed as comments. Review the script before you run it.
+/// It expects your cluster's address in KAFKA and, for old releases, the ZooKeeper address in ZOOKEEPER. It waits for
+/// each reassignment, and stops at each manual step, such as stopping a broker, until you type `done`. Faults are listed
+/// as comments. Review the script before you run it.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// A scenario file, such as one exported from the page

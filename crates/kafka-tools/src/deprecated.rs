@@ -22,12 +22,6 @@ pub(crate) mod advice {
     pub type Loses = crate::advice::Impact;
 }
 
-pub(crate) mod commands {
-    /// The former name of [`PlainStep`](crate::commands::PlainStep).
-    #[deprecated(note = "renamed to PlainStep")]
-    pub type Deed = crate::commands::PlainStep;
-}
-
 pub(crate) mod known {
     /// The former name of [`ClusterDescription`](crate::known::ClusterDescription).
     #[deprecated(note = "renamed to ClusterDescription")]

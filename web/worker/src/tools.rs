@@ -5,7 +5,7 @@
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_messages::files::{Tool, ToolCommand, ToolOutput};
-use kraftscope_tools::commands::{Step, steps};
+use kraftscope_tools::commands::{Step, script, steps};
 use kraftscope_tools::print::{self, Filter, Query};
 
 /// The last run, keyed by its text without the cursor.
@@ -25,7 +25,7 @@ impl LastRun {
     }
 }
 
-fn command(Step { command, runnable, caveat, output }: Step) -> ToolCommand {
+fn command(Step { command, runnable, caveat, output, .. }: Step) -> ToolCommand {
     let name = |caveat| serde_json::to_value(caveat).ok()?.as_str().map(str::to_owned);
     ToolCommand { command, runnable, caveat: caveat.and_then(name), output }
 }
@@ -42,8 +42,10 @@ fn output(history: &History, tool: Tool) -> Result<ToolOutput, String> {
         Tool::Replication => Query::Replication,
         Tool::Groups => Query::Groups(None),
         Tool::Done => {
+            let steps = steps(history);
             return Ok(ToolOutput {
-                done: steps(history).into_iter().map(command).collect(),
+                printed: script(history, &steps),
+                done: steps.into_iter().map(command).collect(),
                 ..ToolOutput::default()
             });
         }

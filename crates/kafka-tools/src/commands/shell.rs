@@ -8,7 +8,7 @@ pub(super) fn option(name: &str, value: &str) -> String {
 }
 
 /// Quotes a word so that the shell passes it on unchanged.
-fn quote(word: &str) -> String {
+pub(super) fn quote(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-:,=".contains(c);
     // zsh expands a leading `=`.
     if !word.is_empty() && word.chars().all(is_plain) && !word.starts_with('=') {
@@ -17,10 +17,13 @@ fn quote(word: &str) -> String {
     format!("'{}'", word.replace('\'', r"'\''"))
 }
 
-/// A command that writes a JSON file. The quoted delimiter turns off expansion, and compact JSON is a single line that
-/// cannot equal the delimiter.
-pub(super) fn write_json(file: &'static str, json: impl std::fmt::Display) -> String {
-    format!("cat > {file} <<'END'\n{json}\nEND")
+/// The file of the last [`write_json`], as an argument.
+pub(super) const JSON_FILE: &str = r#""$json""#;
+
+/// Commands that write a new temporary file. The quoted delimiter turns off expansion, and compact JSON is a single line
+/// that cannot equal the delimiter.
+pub(super) fn write_json(json: impl std::fmt::Display) -> String {
+    format!("json=$(mktemp)\ncat > {JSON_FILE} <<'END'\n{json}\nEND")
 }
 
 /// Comments out every line, and escapes characters that could disguise the text in a terminal or an editor.

@@ -8,7 +8,7 @@
 //! `ConsumerGroupCommand`, `DeleteRecordsCommand`, `ClusterTool`, `MetadataQuorumCommand`, from 0.10.2 to 4.2.
 
 use super::moves::Move;
-use super::shell::{self, option};
+use super::shell::{self, JSON_FILE, option};
 use super::{Caveat, Step};
 use crate::print::LazyReplay;
 use kraftscope_core::config::{SAME_AS_TOTAL, UNLIMITED};
@@ -165,13 +165,13 @@ impl<'a, 'h> Cluster<'a, 'h> {
             NodeKind::Producer | NodeKind::Consumer => return Err(Caveat::SimulationOnly),
         };
         let file = if verb == "start" { format!(" {file}.properties") } else { String::new() };
-        Ok(Step::comment(&format!("on {role} {}: {script}-server-{verb}.sh{file}", node.number()), None))
+        Ok(Step::manual(&format!("on {role} {}: {script}-server-{verb}.sh{file}", node.number()), None))
     }
 
     fn quorum(&self, voter: NodeId, arguments: &str, caveat: Caveat) -> Result<Step, Caveat> {
         self.since(Release::V3_9)?;
         let command = format!("{voter}: kafka-metadata-quorum.sh {BOOTSTRAP} {arguments}");
-        Ok(Step::comment(&command, Some(caveat)))
+        Ok(Step::manual(&command, Some(caveat)))
     }
 
     fn reassign(&mut self, partition: TopicPartition, target: Option<NodeList>) -> Result<Move, Caveat> {
@@ -180,13 +180,17 @@ impl<'a, 'h> Cluster<'a, 'h> {
         }
         let topic = self.topic(partition.topic)?;
         let image = self.image();
-        let current = image.and_then(|image| image.partitions.get(&partition)).map(|found| found.replicas);
+        let current = image.and_then(|image| image.partitions.get(&partition));
+        let original: Option<NodeList> = current
+            .map(|found| found.replicas.iter().filter(|broker| !found.adding.contains(*broker)).collect());
         let mut partitions = image.iter().flat_map(|image| image.partitions.values());
         Ok(Move {
             topic,
             partition: partition.partition,
-            replicas: target.or(current).iter().flat_map(NodeList::iter).map(NodeId::number).collect(),
+            replicas: target.or(original).iter().flat_map(NodeList::iter).map(NodeId::number).collect(),
             cancel: target.is_none(),
+            interrupts: current.is_some_and(|found| found.adding.len() + found.removing.len() > 0),
+            is_cancelled_later: false,
             additional: partitions.any(|found| found.adding.len() + found.removing.len() > 0),
         })
     }
@@ -196,9 +200,9 @@ impl<'a, 'h> Cluster<'a, 'h> {
         let number = partition.partition;
         if !unclean && self.release.is_before(Release::V2_4) {
             let json = json!({ "partitions": [{ "topic": topic, "partition": number }] });
-            let file = shell::write_json("election.json", json);
+            let file = shell::write_json(json);
             return Ok(Step::run(format!(
-                "{file}\nkafka-preferred-replica-election.sh {ZOOKEEPER} --path-to-json-file election.json"
+                "{file}\nkafka-preferred-replica-election.sh {ZOOKEEPER} --path-to-json-file {JSON_FILE}"
             )));
         }
         self.since(Release::V2_4)?;
@@ -227,7 +231,7 @@ impl<'a, 'h> Cluster<'a, 'h> {
             Err(caveat) => {
                 let unit = if caveat == Caveat::RecordCount { " records" } else { "" };
                 let simulated = format!("(simulated: {}{unit})", key.show(value));
-                Step::comment(&format!("{}  # {simulated}", set("VALUE")), Some(caveat))
+                Step::manual(&format!("{}  # {simulated}", set("VALUE")), Some(caveat))
             }
         })
     }
@@ -270,11 +274,8 @@ impl<'a, 'h> Cluster<'a, 'h> {
         let number = partition.partition;
         let command = |offset: &str| {
             let entry = format!(r#"{{"topic":{},"partition":{number},"offset":{offset}}}"#, json!(topic));
-            let file = shell::write_json(
-                "delete-records.json",
-                format!(r#"{{"version":1,"partitions":[{entry}]}}"#),
-            );
-            format!("{file}\nkafka-delete-records.sh {BOOTSTRAP} --offset-json-file delete-records.json")
+            let file = shell::write_json(format!(r#"{{"version":1,"partitions":[{entry}]}}"#));
+            format!("{file}\nkafka-delete-records.sh {BOOTSTRAP} --offset-json-file {JSON_FILE}")
         };
         Ok(match offset {
             None => Step::run(command("-1")),
@@ -396,7 +397,7 @@ fn kafka_value(key: TopicConfig, value: u32, has_sizes: bool) -> Result<String, 
 }
 
 fn with_offset(template: &str, offset: Offset) -> Step {
-    Step::comment(&format!("{template}  # (simulated: offset {offset})"), Some(Caveat::Offset))
+    Step::manual(&format!("{template}  # (simulated: offset {offset})"), Some(Caveat::Offset))
 }
 
 /// `--replica-assignment 1:2,2:3`.

@@ -7,7 +7,7 @@ use kraftscope_core::node::Command;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
-use kraftscope_tools::commands::{Caveat, commands, deeds, steps};
+use kraftscope_tools::commands::{Caveat, commands, steps};
 use kraftscope_tools::print::outcome;
 use serde_json::json;
 use std::os::unix::fs::PermissionsExt;
@@ -19,16 +19,28 @@ use std::{fs, process};
 const TOOLS: &str = "topics configs leader-election preferred-replica-election reassign-partitions consumer-groups \
     delete-records cluster";
 
-/// Prints its name and arguments, each terminated by NUL, with a JSON file's contents in place of its name.
+/// Logs its name and arguments, each terminated by NUL, with a JSON file's contents in place of its name. It reports a
+/// reassignment as `OUTCOME`, or as complete, after `PENDING` polls. Source: `ReassignPartitionsCommand`.
 const STAND_IN: &str = r#"#!/bin/sh
-printf '%s\0' "${0##*/}"
+printf '%s\0' "${0##*/}" >> calls
 file=
 for argument; do
-    if [ -n "$file" ]; then argument=$(cat "$argument"); fi
-    printf '%s\0' "$argument"
+    if [ -n "$file" ]; then argument=$(cat "$argument"); plan=$argument; fi
+    printf '%s\0' "$argument" >> calls
     case $argument in --*-json-file) file=1 ;; *) file= ;; esac
 done
-printf '\1'
+printf '\1' >> calls
+state=${OUTCOME:-is completed.}
+isr=2,3
+case " $* " in *" --verify "* | *" --describe "*)
+    echo >> polls
+    if [ "$(wc -l < polls)" -le "${PENDING:-0}" ]; then state='is still in progress.'; isr=2; fi
+esac
+case " $* " in
+    *" --execute "*) echo "${STARTED:-Successfully started reassignment of partitions.}" ;;
+    *" --describe "*) printf '\tTopic: carts\tPartition: 0\tLeader: 2\tReplicas: 2,3\tIsr: %s\n' "$isr" ;;
+    *" --verify "*) echo "$plan" | grep -o '"topic"' | sed "s/.*/Reassignment of partition carts-0 $state/" ;;
+esac
 [ "${0##*/}" != "$FAILING" ]
 "#;
 
@@ -39,16 +51,18 @@ fn tools() -> &'static Path {
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("stand-in-tools");
         let _ = fs::remove_dir_all(&folder);
         fs::create_dir_all(&folder).expect("a folder");
-        for tool in TOOLS.split_whitespace() {
-            let path = folder.join(format!("kafka-{tool}.sh"));
-            fs::write(&path, STAND_IN).expect("a file");
+        let kafka = TOOLS.split_whitespace().map(|tool| (format!("kafka-{tool}.sh"), STAND_IN));
+        for (name, text) in kafka.chain([("sleep".to_owned(), "#!/bin/sh\n")]) {
+            let path = folder.join(name);
+            fs::write(&path, text).expect("a file");
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).expect("an executable");
         }
         folder
     })
 }
 
-/// Runs the script in an empty directory, and returns the tool invocations and whether it succeeded.
+/// Runs the script in an empty directory, and returns the tool invocations and whether it succeeded. The variable
+/// `ANSWER` is what the user types at each manual step.
 fn execute(shell: &str, script: &str, variables: &[(&str, &str)]) -> (Vec<Vec<String>>, bool) {
     static RUNS: AtomicU32 = AtomicU32::new(0);
     let folder = tools().join(RUNS.fetch_add(1, Ordering::Relaxed).to_string());
@@ -57,23 +71,27 @@ fn execute(shell: &str, script: &str, variables: &[(&str, &str)]) -> (Vec<Vec<St
     let path = format!("{}:{}", tools().display(), std::env::var("PATH").expect("PATH"));
     let mut process = process::Command::new(shell);
     process.arg("script").current_dir(&folder).env_clear().env("PATH", path).envs(variables.iter().copied());
+    let answer = variables.iter().find(|(name, _)| *name == "ANSWER");
+    let answers = answer.map(|(_, answer)| format!("{answer}\n").repeat(20)).unwrap_or_default();
+    fs::write(folder.join("answers"), answers).expect("a file");
+    process.stdin(fs::File::open(folder.join("answers")).expect("a file")).env("TMPDIR", tools());
     let output = process.output().expect("the shell starts");
     for file in fs::read_dir(&folder).expect("a folder") {
         let name = file.expect("a file").file_name().into_string().expect("a name");
-        let known = ["script", "reassign.json", "election.json", "delete-records.json"];
+        let known = ["script", "answers", "calls", "polls"];
         assert!(known.contains(&name.as_str()), "the script created {name}:\n{script}");
     }
-    let printed = String::from_utf8(output.stdout).expect("text");
+    let printed = fs::read_to_string(folder.join("calls")).unwrap_or_default();
     let calls = printed.split_terminator('\u{1}');
     let calls = calls.map(|call| call.split_terminator('\0').map(str::to_owned).collect()).collect();
-    (calls, output.status.success() && output.stderr.is_empty())
+    (calls, output.status.success() && (output.stderr.is_empty() || script.contains("manual_step")))
 }
 
 /// The calls that the script of this run makes, which must be the same in `sh` and `bash`.
 fn arguments(history: &History) -> Vec<Vec<String>> {
     let script = commands(history);
-    let [sh, bash] =
-        ["sh", "bash"].map(|shell| execute(shell, &script, &[("KAFKA", "K"), ("ZOOKEEPER", "Z")]));
+    let [sh, bash] = ["sh", "bash"]
+        .map(|shell| execute(shell, &script, &[("KAFKA", "K"), ("ZOOKEEPER", "Z"), ("ANSWER", "done")]));
     assert!(sh.1 && sh == bash, "{sh:?}\n{bash:?}\n{script}");
     sh.0
 }
@@ -298,10 +316,13 @@ fn flags_match_the_release() {
         let actions = "create-topic mails 1 1 / min-isr carts 2 / elect carts-0 / reassign carts-0 2,3";
         let calls = arguments(&run(&format!("release {release}\nmode zookeeper"), actions));
         let elects = if on_zookeeper.contains(&topics) { "preferred-replica-election" } else { election };
-        let expected = [topics, configs, elects, reassign, reassign].map(|tool| {
+        let [topics, configs, elects, reassign] = [topics, configs, elects, reassign].map(|tool| {
             let address = if on_zookeeper.contains(&tool) { "--zookeeper Z" } else { "--bootstrap-server K" };
             format!("kafka-{tool}.sh {address}")
         });
+        // Before 2.6, `--verify` would remove the cluster's replication throttles.
+        let polls = if release == "2.6" { &reassign } else { "kafka-topics.sh --zookeeper Z" };
+        let expected = [&topics, &configs, &elects, &reassign, polls];
         assert_eq!(calls.iter().map(|call| call[..3].join(" ")).collect::<Vec<_>>(), expected, "{release}");
         assert_eq!(calls[4].contains(&"--preserve-throttles".into()), release == "2.6");
     }
@@ -321,11 +342,43 @@ fn flags_match_the_release() {
 }
 
 #[test]
-fn the_script_stops_at_a_failure_and_without_a_zookeeper_address() {
+fn the_script_stops_at_a_failure_and_without_an_address() {
     let script = commands(&run("release 2.4", "create-topic mails 1 1 / min-isr carts 2"));
-    assert_eq!(execute("sh", &script, &[]), (vec![], false));
-    let (calls, success) = execute("sh", &script, &[("ZOOKEEPER", "Z"), ("FAILING", "kafka-topics.sh")]);
+    for only in ["KAFKA", "ZOOKEEPER"] {
+        assert_eq!(execute("sh", &script, &[(only, "A")]), (vec![], false));
+    }
+    let (calls, success) =
+        execute("sh", &script, &[("KAFKA", "K"), ("ZOOKEEPER", "Z"), ("FAILING", "kafka-topics.sh")]);
     assert_eq!((calls.len(), success), (1, false));
+}
+
+/// The number of calls that the script makes with these variables, and whether it succeeds.
+fn progress(script: &str, variables: &[(&str, &str)]) -> (usize, bool) {
+    let (calls, success) =
+        execute("sh", script, &[&[("KAFKA", "K"), ("ZOOKEEPER", "Z")], variables].concat());
+    (calls.len(), success)
+}
+
+#[test]
+fn the_next_step_waits_until_a_reassignment_is_complete() {
+    let actions = "reassign carts-0 2,3 / run 5s / min-isr carts 2";
+    let script = commands(&run("", actions));
+    assert_eq!(progress(&script, &[("PENDING", "3")]), (1 + 4 + 1, true));
+    assert_eq!(progress(&script, &[("PENDING", "1"), ("OUTCOME", "failed")]), (1 + 2, false));
+    let old = commands(&run("release 2.3\nmode zookeeper", actions));
+    assert_eq!(progress(&old, &[("PENDING", "3")]), (1 + 4 + 1, true));
+    assert_eq!(progress(&old, &[("STARTED", "There is an existing assignment running.")]), (1, false));
+    assert_eq!(progress(&old, &[("FAILING", "kafka-topics.sh"), ("PENDING", "1")]), (1 + 1, false));
+}
+
+#[test]
+fn the_script_passes_a_manual_step_only_if_the_user_confirms_it() {
+    for manual in ["shutdown broker-3 / run 15s", "delete-records carts-0 0"] {
+        let script = commands(&run("", &format!("min-isr carts 1 / {manual} / unregister broker-3")));
+        assert_eq!(progress(&script, &[]), (1, false), "{script}");
+        assert_eq!(progress(&script, &[("ANSWER", "y")]), (1, false));
+        assert_eq!(progress(&script, &[("ANSWER", "done")]), (2, true));
+    }
 }
 
 #[test]
@@ -343,8 +396,12 @@ fn consecutive_moves_share_a_file_unless_they_name_a_partition_twice() {
 fn a_move_can_be_added_to_a_running_one_and_cancelled() {
     let actions = "slow broker-3 3s& / reassign carts-0 1,3 / min-isr carts 1& / reassign carts-1 1,2& / cancel-reassignment carts-0";
     let calls = calls(&run("", actions));
-    assert_eq!(calls[3], format!("{REASSIGN} {} --execute --additional", plan(1, &[1, 2])));
-    assert!(calls[5].contains(r#""partition":0"#) && calls[5].ends_with(" --cancel --preserve-throttles"));
+    // Waiting for the first move would leave nothing to cancel.
+    assert!(calls[1].starts_with("kafka-configs.sh"), "{calls:?}");
+    assert_eq!(calls[2], format!("{REASSIGN} {} --execute --additional", plan(1, &[1, 2])));
+    let restored = ["--cancel", "--verify"]
+        .map(|flag| format!("{REASSIGN} {} {flag} --preserve-throttles", plan(0, &[1, 2])));
+    assert_eq!(calls[4..], restored);
 }
 
 /// Source: `ReassignPartitionsCommand.verifyBrokerIds`. The controller accepts the same plan.
@@ -398,8 +455,8 @@ fn an_action_without_a_command_is_listed() {
     for line in [
         "# pause broker-2\n",
         "# resume broker-2\n",
-        "# on broker 3: kafka-server-stop.sh\n",
-        "# on broker 3: kafka-server-start.sh server.properties\n",
+        "manual_step '# on broker 3: kafka-server-stop.sh'\n",
+        "manual_step '# on broker 3: kafka-server-start.sh server.properties'\n",
         "create-topic __consumer_offsets 1 1\n",
         " remove-controller ",
     ] {
@@ -420,7 +477,7 @@ fn a_request_that_failed_in_the_simulation_is_commented_out_with_its_output() {
         "elect carts-0 / crash broker-1& / until leader carts-0 = broker-2 / elect carts-0 / min-isr carts 2";
     let history = run("", actions);
     assert_eq!(
-        deeds(&history).into_iter().map(|deed| deed.said).collect::<Vec<_>>(),
+        steps(&history).into_iter().map(|step| step.output).collect::<Vec<_>>(),
         [
             "Valid replica already elected for partitions carts-0",
             "",
