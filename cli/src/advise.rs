@@ -15,7 +15,9 @@ use std::sync::{Mutex, PoisonError};
 /// error. The simulation does not model disks, data volume or load: a real broker must first catch up after it
 /// restarts.
 ///
-/// If the input does not list a topic's replicas, a restart is called safe only if it is safe wherever they are.
+/// For an import, a restart is called safe only if the input shows every topic's replicas, ISRs and minimum, and the
+/// state of the quorum. That is usually the output of `kafka-topics --describe` and `kafka-metadata-quorum describe
+/// --status`. If a fact is missing, the last line names the command that shows it.
 ///
 /// For a cluster with sites, it also simulates a power failure in each site and the loss of each link between two sites,
 /// and reports where acknowledged writes exist in one site only.
@@ -61,24 +63,31 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     report_verdict(&advisor, &found);
     progress::begin("simulating the sites");
-    let Some(sites) = SiteAdvisor::new(&text)? else { return Ok(()) };
-    if caveats.is_empty() {
-        return report_sites(&sites, &format!("{no_impact} on partitions"));
+    match SiteAdvisor::new(&text)? {
+        Some(sites) if caveats.is_empty() => report_sites(&sites, &format!("{no_impact} on partitions"))?,
+        Some(sites) => {
+            outln!(
+                "\nThe results for sites hold only for the simulated placement and the assumptions above."
+            );
+            report_sites(&sites, &format!("{no_impact} on partitions, under these assumptions"))?;
+        }
+        None => {}
     }
-    outln!("\nThe results for sites hold only for the simulated placement and the assumptions above.");
-    report_sites(&sites, &format!("{no_impact} on partitions, under these assumptions"))
+    if let Some(next_step) = advisor.next_step(&found) {
+        outln!("\n{next_step}");
+    }
+    Ok(())
 }
 
 fn report_broker(assessment: &Assessment, no_impact: &str) {
-    let Assessment { certain, possible, has_unknown_partitions, has_unreproduced_fault, .. } = assessment;
+    let Assessment { certain, possible, has_unknown_facts, has_unreproduced_fault, .. } = assessment;
     let summary = |certain: &Impact, possible: &Impact| {
         let mut parts = effects(certain);
         parts.extend(effects(possible).iter().map(|effect| format!("possibly {effect}")));
-        if *has_unknown_partitions {
-            parts.push("unknown impact on partitions that are not simulated".into());
-        }
         if *has_unreproduced_fault {
             parts.push("unknown impact, because a reported fault is not simulated".into());
+        } else if *has_unknown_facts {
+            parts.push("unknown impact, because the input is incomplete".into());
         }
         if parts.is_empty() { no_impact.into() } else { parts.join("; ") }
     };

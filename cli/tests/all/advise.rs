@@ -3,6 +3,9 @@
 use crate::calls::{call, file};
 use std::path::Path;
 
+const SETTLE: &str = "To settle this, import again with the complete, current output of: \
+        kafka-topics --describe; kafka-metadata-quorum describe --status\n";
+
 /// Runs the command and returns its standard output and standard error.
 fn advise(name: &str, genesis: &str, script: &str) -> [String; 2] {
     let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
@@ -82,8 +85,8 @@ fn no_restart_is_called_safe_because_of_an_assumed_placement() {
     let values = "kraft: {enabled: true}\ncontroller:\n  replicaCount: 3\nprovisioning: {enabled: true, topics: [{name: alerts}]}\n";
     let values = file("advise-values.yaml", values);
     let (advice, ..) = call(&format!("advise {values}"));
-    assert!(advice.ends_with("may cause an outage: 0, 1, 2\n"), "{advice}");
-    assert!(advice.contains("kafka-topics --describe") && !advice.contains("no impact"), "{advice}");
+    assert!(advice.ends_with(&format!("may cause an outage: 0, 1, 2\n\n{SETTLE}")), "{advice}");
+    assert!(!advice.contains("no impact"), "{advice}");
 
     let saved = file("advise-saved.txt", &call(&format!("import {values}")).0);
     assert_eq!(call(&format!("advise {saved}")).0, advice);
@@ -95,17 +98,19 @@ fn no_restart_is_called_safe_because_of_an_assumed_placement() {
         sites.contains("only for the simulated placement") && !sites.contains("on partitions\n"),
         "{sites}"
     );
+    assert!(sites.ends_with(SETTLE), "{sites}");
 }
 
 #[test]
 fn a_fault_that_the_import_does_not_reproduce_is_part_of_the_advice_on_its_scenario() {
     let output = "LeaderId: 1\nHighWatermark: 70\nMaxFollowerLag: 71\nMaxFollowerLagTimeMs: -1\nCurrentVoters: [1,2,3]\n\
-        Topic: carts TopicId: a PartitionCount: 1 ReplicationFactor: 2 Configs:\n\
+        $ kafka-topics.sh --describe\n\
+        Topic: carts TopicId: a PartitionCount: 1 ReplicationFactor: 2 Configs: min.insync.replicas=1\n\
         Topic: carts Partition: 0 Leader: 1 Replicas: 1,2 Isr: 1,2\n";
     let output = file("advise-voter.txt", output);
     let (advice, ..) = call(&format!("advise {output}"));
-    assert!(advice.ends_with("may cause an outage: 1, 2, 3\n"), "{advice}");
-    assert!(advice.contains("describe --replication"), "{advice}");
+    assert!(advice.contains("may cause an outage: 1, 2, 3\n"), "{advice}");
+    assert!(advice.ends_with("describe --replication\n"), "{advice}");
     assert!(!advice.contains("Safe") && !advice.contains("no impact"), "{advice}");
     let saved = file("advise-voter-saved.txt", &call(&format!("import {output}")).0);
     assert_eq!(call(&format!("advise {saved}")).0, advice);

@@ -180,7 +180,7 @@ fn a_real_cluster_is_imported_assessed_and_described() {
     let topics = file("topics.txt", topics);
     let (scenario, output, good) = call(&format!("import {topics}"));
     assert!(good && scenario.contains("crash broker-1") && output.contains("assumed to be down"), "{output}");
-    assert!(says(&format!("advise {topics}")).contains("Safe to restart now, one at a time: 2, 3"));
+    assert!(says(&format!("advise {topics}")).contains("may cause an outage: 2, 3"));
     let run = file("mine.txt", &format!("{scenario}min-isr carts 2\n"));
     assert!(says(&format!("describe {run}")).contains("Leader: 2\tReplicas: 1,2,3\tIsr: 2,3"));
     assert!(

@@ -4,10 +4,12 @@
 //! [`SiteAdvisor`] does the same for the sites of a stretched cluster.
 //!
 //! For an imported cluster, an [`Assessment`] separates what is certain from what depends on the importer's guesses.
+//! A restart is safe only if the input has every fact that the verdict needs (`assumption/unknown.rs`).
 
 mod sites;
 mod uncertainty;
 
+use crate::assumption::Source;
 use crate::remark::{self, Remark};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
@@ -56,8 +58,8 @@ pub struct Assessment {
     pub certain: Outlook,
     /// What else can happen. For unlisted partitions, it names their topics.
     pub possible: Outlook,
-    /// Whether the cluster may have other partitions, about which nothing is known.
-    pub has_unknown_partitions: bool,
+    /// Whether the input lacks a fact that a verdict needs, so that anything else may stop too.
+    pub has_unknown_facts: bool,
     /// Whether the input reports a fault that the simulation does not have, so that anything else may stop too.
     pub has_unreproduced_fault: bool,
 }
@@ -67,8 +69,13 @@ impl Assessment {
     pub const fn is_restart_safe(&self) -> bool {
         self.certain.restart.is_nothing()
             && self.possible.restart.is_nothing()
-            && !self.has_unknown_partitions
+            && !self.has_unknown_facts
             && !self.has_unreproduced_fault
+    }
+
+    /// Whether a restart is neither safe nor certain to cause an outage.
+    const fn is_restart_doubtful(&self) -> bool {
+        self.certain.restart.is_nothing() && !self.is_restart_safe()
     }
 }
 
@@ -139,9 +146,16 @@ impl Advisor {
         })
     }
 
-    /// The gaps in an import's input that affect the advice, each with the output that would fill it.
+    /// The gaps in an import's input that affect the advice.
     pub fn caveats(&self) -> Vec<Remark> {
         self.uncertainty.caveats()
+    }
+
+    /// The commands whose output would settle the restarts that are in doubt; `None` if there are none.
+    pub fn next_step(&self, found: &[Assessment]) -> Option<Remark> {
+        let commands: Vec<&str> = self.uncertainty.sources().into_iter().map(Source::command).collect();
+        let can_settle = !commands.is_empty() && found.iter().any(Assessment::is_restart_doubtful);
+        can_settle.then(|| remark::settle(commands.join("; ")))
     }
 
     /// The brokers that are running and not fenced.
@@ -215,9 +229,9 @@ impl Advisor {
     /// # Errors
     /// If the broker is not running.
     pub fn outlook(&self, broker: NodeId) -> Result<Outlook, String> {
-        let Assessment { certain, possible, has_unknown_partitions, has_unreproduced_fault } =
+        let Assessment { certain, possible, has_unknown_facts, has_unreproduced_fault } =
             self.assess(broker)?;
-        let is_unknown = has_unknown_partitions || has_unreproduced_fault;
+        let is_unknown = has_unknown_facts || has_unreproduced_fault;
         let worst = |mut impact: Impact, possible: Impact| {
             impact.leaders.extend(possible.leaders);
             impact.writes.extend(possible.writes);
@@ -244,7 +258,7 @@ impl Advisor {
         Ok(Assessment {
             certain: Outlook { broker, restart, death },
             possible: Outlook { broker, restart: possible_restart, death: possible_death },
-            has_unknown_partitions: self.uncertainty.has_unknown_partitions(),
+            has_unknown_facts: self.uncertainty.has_unknown_facts(broker),
             has_unreproduced_fault: self.uncertainty.has_unreproduced_fault(),
         })
     }

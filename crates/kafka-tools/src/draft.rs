@@ -10,15 +10,18 @@ use kraftscope_core::config::Racks;
 use kraftscope_core::id::NODE_LIST_CAPACITY;
 use kraftscope_core::release::Release;
 use kraftscope_core::sort::Order;
+use kraftscope_core::time::Span;
 use kraftscope_core::world::genesis::{
-    MAX_BROKERS, MAX_CLIENTS, MAX_CONTROLLERS, MAX_PARTITIONS, MAX_ZOOKEEPERS,
+    Genesis, MAX_BROKERS, MAX_CLIENTS, MAX_CONTROLLERS, MAX_PARTITIONS, MAX_ZOOKEEPERS,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The number of topics that the sample clients write to and read from.
 const SAMPLED_TOPICS: usize = 8;
 /// The size assumed for the value of a record, in bytes.
-const VALUE_BYTES: &str = "100";
+const VALUE_BYTES: u32 = 100;
+const SAMPLE_INTERVAL: Span = Span::millis(500);
+const SAMPLE_KEYS: u32 = 12;
 const OFFSETS_TOPIC: &str = "__consumer_offsets";
 
 /// Everything needed to write a scenario.
@@ -75,6 +78,7 @@ impl Draft {
             draft.add_controllers(known);
         }
         draft.add_racks(&known.racks);
+        draft.inherit_minimums(&clues.evidence);
         draft.complete_elr(clues);
         draft.stated_topics = draft.topics.clone();
         draft.complete_topics(known);
@@ -86,10 +90,19 @@ impl Draft {
         draft.add_lag_producer();
         draft.complete_settings();
         draft.complete_tiering();
+        draft.remove_newer_settings();
         draft.check_min_isr();
         draft.add_faults(known, &clues.symptoms);
+        draft.assumptions.extend(draft.unknowns(known, clues).into_iter().map(Assumption::Unknown));
         draft.report(known);
         draft
+    }
+
+    /// Whether this cluster has the sample producer and the record size of an import. Up to kraftscope 0.1.3, an import
+    /// could have no other mark.
+    pub(crate) fn has_written(genesis: &Genesis) -> bool {
+        let sample = genesis.producers.first().map(|producer| (producer.interval, producer.keys));
+        genesis.settings.record_bytes == VALUE_BYTES && sample == Some((SAMPLE_INTERVAL, SAMPLE_KEYS))
     }
 
     fn choose_release(&mut self, known: &ClusterDescription) {
@@ -192,11 +205,9 @@ impl Draft {
         self.voters = quorum.voters.iter().copied().take(count).collect();
         let combined: Vec<u16> =
             self.voters.iter().copied().filter(|voter| self.brokers.contains(voter)).collect();
-        self.is_combined = combined.len() == count;
         // The simulator pairs controller 1 with the first broker, and so on.
-        if self.is_combined && self.brokers[..count] != self.voters {
-            self.remarks.push(remark::moved_roles(list(&self.voters), list(&self.brokers[..count])));
-        } else if !self.is_combined && !combined.is_empty() {
+        self.is_combined = self.brokers.starts_with(&self.voters);
+        if !self.is_combined && !combined.is_empty() {
             self.remarks.push(remark::split_roles(list(&combined)));
         }
         if !self.is_combined {
@@ -241,7 +252,6 @@ impl Draft {
         if self.topics.is_empty() {
             let count = known.default_partitions.unwrap_or(u32::from(brokers.min(6)));
             self.remarks.push(remark::no_topics(count, default_factor.min(brokers)));
-            self.assumptions.push(Assumption::NoTopics);
             self.topics.insert(
                 "orders".into(),
                 Topic { count: Some(count), factor: Some(default_factor), ..Topic::default() },
@@ -363,7 +373,10 @@ impl Draft {
         sample.order_by(|name| !self.topics[*name].partitions.values().any(is_troubled));
         let sample = sample.into_iter().take(SAMPLED_TOPICS).cloned().collect::<Vec<_>>().join(",");
         let acks = if self.settings.contains_key("acks") { "" } else { " acks all" };
-        self.clients.push(format!("producer topics {sample} interval 500ms keys 12{acks}"));
+        self.clients.push(format!(
+            "producer topics {sample} interval {}ms keys {SAMPLE_KEYS}{acks}",
+            SAMPLE_INTERVAL.as_millis()
+        ));
         let mut members = Vec::new();
         let mut total = 0;
         for (group, listed) in &known.groups {
@@ -411,7 +424,7 @@ impl Draft {
         if let Some(count) = self.topics.get(OFFSETS_TOPIC).and_then(|topic| topic.count) {
             self.settings.insert("offsets.topic.num.partitions".into(), count.to_string());
         }
-        self.settings.insert(kraftscope_core::config::RECORD_BYTES.into(), VALUE_BYTES.into());
+        self.settings.insert(kraftscope_core::config::RECORD_BYTES.into(), VALUE_BYTES.to_string());
         for key in ["offsets.topic.replication.factor", "transaction.state.log.replication.factor"] {
             let factor = self.settings.get(key).and_then(|factor| factor.parse::<usize>().ok());
             if let Some(factor) = factor.filter(|factor| *factor > self.brokers.len()) {

@@ -5,7 +5,6 @@
 //!
 //! Source: `PartitionChangeBuilder.maybePopulateTargetElr`, KIP-966.
 
-use crate::assumption::Assumption;
 use crate::draft::Draft;
 use crate::known::{Clues, Partition, Topic};
 use crate::remark;
@@ -53,7 +52,6 @@ impl Draft {
                 self.remarks.push(remark::inferred_min_isr(format!("{name}={min}")));
             } else if default.is_none() && lacks_header && is_replicated {
                 self.remarks.push(remark::assumed_min_isr(name));
-                self.assumptions.push(Assumption::MinIsr(name.clone()));
             }
         }
         if self.zookeepers > 0 {

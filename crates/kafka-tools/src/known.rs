@@ -1,5 +1,6 @@
 //! The cluster description extracted from the input.
 
+use crate::evidence::Evidence;
 use crate::remark::{self, Remark};
 use kraftscope_core::id::LONGEST_NAME;
 use kraftscope_core::release::Release;
@@ -153,6 +154,14 @@ pub struct SkippedSettings {
     pub unfilled: BTreeSet<String>,
     /// The number of unrecognized lines, and the first such line with its line number.
     pub lines: (usize, String),
+    /// The number of the first line that was not imported, and may have said something about the cluster.
+    pub first_dropped_line: Option<usize>,
+}
+
+impl SkippedSettings {
+    pub(crate) fn drop_line(&mut self, number: usize) {
+        self.first_dropped_line.get_or_insert(number);
+    }
 }
 
 /// Details of the input that help to fill the gaps in a [`ClusterDescription`].
@@ -168,6 +177,7 @@ pub(crate) struct Clues {
     /// The size of each topic's largest ISR in the output of `--under-min-isr-partitions`.
     pub(crate) isr_below_min: BTreeMap<String, usize>,
     pub(crate) symptoms: Symptoms,
+    pub(crate) evidence: Evidence,
 }
 
 /// Signs of a fault that are too vague to simulate it.

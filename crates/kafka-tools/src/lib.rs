@@ -36,9 +36,11 @@ pub mod commands;
 mod crashes;
 mod draft;
 mod elr;
+mod evidence;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod known;
 mod lag;
+mod newer_settings;
 mod placement;
 #[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod print;

@@ -1,7 +1,7 @@
 //! Runs a scenario while it is being written, so that each `run` line lasts as long as the cluster needs. A
 //! ZooKeeper-based controller, for example, handles one reassignment at a time, and notices a crash only afterwards.
 
-use crate::assumption::Assumption;
+use crate::assumption::{self, Assumption};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{Line, MAX_EVENTS_PER_LINE, play_line};
@@ -71,8 +71,7 @@ impl Recorder {
 
     /// The scenario, with these assumptions at the end of its cluster description.
     pub(crate) fn finish(self, assumptions: &[Assumption]) -> String {
-        let comments: Vec<String> = assumptions.iter().map(|assumption| format!("{assumption}\n")).collect();
-        self.text.replacen("\n----\n", &format!("\n{}----\n", comments.concat()), 1)
+        self.text.replacen("\n----\n", &format!("\n{}----\n", assumption::comments(assumptions)), 1)
     }
 
     pub(crate) fn view(&self) -> ClusterView {

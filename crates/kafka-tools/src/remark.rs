@@ -114,7 +114,6 @@ remarks! {
     Differs mixed_modes(names);
     Differs mixed_releases(releases);
     Differs conflict(keys);
-    Differs moved_roles(wanted, got);
     Differs split_roles(nodes);
     Differs long_durations(keys);
     Differs rounded(keys);
@@ -184,7 +183,16 @@ remarks! {
     Assumed assumed_placement(names);
     Assumed unknown_placement(names);
     Assumed unknown_topics();
+    Assumed unknown_topic_list();
+    Assumed unknown_replicas(names);
+    Assumed unknown_min_isr(names);
     Assumed unknown_voters();
+    Assumed unknown_progress();
+    Assumed unknown_roles(names);
+    Assumed unknown_mode();
+    Assumed unknown_line(line);
+    Assumed old_import();
+    Assumed settle(commands);
     Assumed rackless(brokers);
     Assumed unresolved_racks();
     Assumed stated_sites(names);
@@ -198,6 +206,7 @@ remarks! {
     Left misplaced(keys);
     Left overridden(keys);
     Left other_mode(keys);
+    Left newer_settings(keys);
     Left topic_defaults();
     Left defaults(n);
     Left variables(names);

@@ -43,8 +43,10 @@ pub struct Imported {
 pub struct Advice {
     /// Each running broker.
     pub brokers: Vec<BrokerAdvice>,
-    /// The gaps in the input that affect the advice, and what to paste to fill them.
+    /// The gaps in the input that affect the advice.
     pub caveats: Vec<String>,
+    /// What to paste to settle the restarts that are in doubt.
+    pub next_step: Option<String>,
     /// The servers that are already unavailable.
     pub unavailable: Vec<String>,
     /// The outage that persists without another fault.
@@ -62,7 +64,7 @@ pub struct BrokerAdvice {
     pub certain: [Impact; 2],
     /// What else can happen in a cluster that the input allows.
     pub possible: [Impact; 2],
-    pub has_unknown_partitions: bool,
+    pub has_unknown_facts: bool,
     pub has_unreproduced_fault: bool,
     pub is_restart_safe: bool,
 }
@@ -130,7 +132,7 @@ pub enum Tool {
 /// The result of running a tool.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ToolOutput {
-    /// The tool's output. Empty if it gave up.
+    /// The tool's output, or the script of the run's actions. Empty if the tool gave up.
     pub printed: String,
     /// The tool's diagnostic output.
     pub aside: String,

@@ -49,21 +49,21 @@ pub(crate) fn advise(run: &str, lang: Lang) -> Result<Advice, String> {
     let advisor = Advisor::new(run)?;
     let impact =
         |advice::Impact { leaders, writes, controller, heirs }| Impact { leaders, writes, controller, heirs };
-    let mut brokers = Vec::new();
-    for broker in advisor.brokers() {
-        let found = advisor.assess(broker)?;
-        brokers.push(BrokerAdvice {
-            broker: broker.number(),
-            is_restart_safe: found.is_restart_safe(),
-            has_unknown_partitions: found.has_unknown_partitions,
-            has_unreproduced_fault: found.has_unreproduced_fault,
-            certain: [found.certain.restart, found.certain.death].map(impact),
-            possible: [found.possible.restart, found.possible.death].map(impact),
-        });
-    }
+    let assessments = advisor.brokers().into_iter().map(|broker| advisor.assess(broker));
+    let assessments = assessments.collect::<Result<Vec<_>, _>>()?;
+    let next_step = advisor.next_step(&assessments).map(|remark| remark.say(lang.tag()));
+    let broker_advice = |found: advice::Assessment| BrokerAdvice {
+        broker: found.certain.broker,
+        is_restart_safe: found.is_restart_safe(),
+        has_unknown_facts: found.has_unknown_facts,
+        has_unreproduced_fault: found.has_unreproduced_fault,
+        certain: [found.certain.restart, found.certain.death].map(impact),
+        possible: [found.possible.restart, found.possible.death].map(impact),
+    };
     let sites = SiteAdvisor::new(run)?.as_ref().map(advise_on_sites).transpose()?;
     Ok(Advice {
-        brokers,
+        brokers: assessments.into_iter().map(broker_advice).collect(),
+        next_step,
         caveats: advisor.caveats().iter().map(|caveat| caveat.say(lang.tag())).collect(),
         unavailable: advisor.unavailable(),
         outage: impact(advisor.existing_outage()),

@@ -4,13 +4,14 @@
 //! reassigned. Those placements are too many to simulate, but the effect of stopping a broker depends only on whether it
 //! is in the ISR, and on the size of that ISR. The tests compare this with the simulation of each placement.
 //!
-//! A replica is taken to be in sync unless its broker is down, or lags in some other partition.
+//! Such a replica is taken to be in sync unless its broker is down, or lags in some other partition. That only shapes
+//! the list of possible outages: the partition is also an [`Unknown`] fact, so no restart is called safe.
 
 use super::{Impact, Service};
-use crate::assumption::{Assumption, Fault};
+use crate::assumption::{Assumption, Fault, Source, Unknown};
 use crate::remark::{self, Remark};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::mode::ReplicationPlane;
+use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::view::{Health, PartitionView};
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,6 +33,7 @@ pub(super) struct Uncertainty {
     caps_min_isr: bool,
     /// Whether partitions need a majority instead of an ISR.
     is_raft: bool,
+    uses_zookeeper: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,6 +52,7 @@ impl Uncertainty {
             down: down.map(|broker| broker.id.number()).collect(),
             caps_min_isr: genesis.settings.features.effective_min_isr,
             is_raft: genesis.mode.replication() == ReplicationPlane::Raft,
+            uses_zookeeper: genesis.mode.metadata() == MetadataPlane::ZooKeeper,
             ..Uncertainty::default()
         };
         if !uncertainty.is_raft {
@@ -63,20 +66,41 @@ impl Uncertainty {
     }
 
     pub(super) fn caveats(&self) -> Vec<Remark> {
-        // A partition with an unreproduced fault has a stronger caveat.
-        let is_superseded = |it: &&Assumption| matches!(it, Assumption::Isr { partition, .. } if self.has_fault_in(partition));
-        let mut caveats: Vec<Remark> =
-            self.assumptions.iter().filter(|it| !is_superseded(it)).map(Assumption::caveat).collect();
-        // Both ask for the same output, and the sample topic is not in it.
-        if self.assumptions.contains(&Assumption::NoTopics) {
-            caveats.retain(|caveat| caveat.key != "unknown_placement");
-        }
-        remark::grouped(caveats)
+        let shown = self.assumptions.iter().filter(|it| !self.is_superseded(it));
+        remark::grouped(shown.map(Assumption::caveat).collect())
     }
 
-    /// Whether the cluster may have partitions about which nothing is known.
-    pub(super) fn has_unknown_partitions(&self) -> bool {
-        self.assumptions.iter().any(|it| matches!(it, Assumption::NoTopics | Assumption::Truncated))
+    /// Whether another assumption has a stronger caveat on the same subject.
+    fn is_superseded(&self, assumption: &Assumption) -> bool {
+        let is_unknown = |fact| self.assumptions.contains(&Assumption::Unknown(fact));
+        match assumption {
+            Assumption::Isr { partition, .. } => self.has_fault_in(partition),
+            Assumption::Placement { topic, .. } | Assumption::Unlisted { topic, .. } => {
+                is_unknown(Unknown::Topics) || is_unknown(Unknown::Replicas(topic.clone()))
+            }
+            Assumption::Unknown(Unknown::Progress) => {
+                self.assumptions.contains(&Assumption::Unreproduced(Fault::Voter))
+            }
+            Assumption::Voters { .. }
+            | Assumption::Representatives { .. }
+            | Assumption::Unknown(_)
+            | Assumption::Site(_)
+            | Assumption::Unreproduced(_) => false,
+        }
+    }
+
+    /// The commands whose output would replace the assumptions.
+    pub(super) fn sources(&self) -> BTreeSet<Source> {
+        let mut sources: BTreeSet<Source> = self.assumptions.iter().filter_map(Assumption::source).collect();
+        if self.assumptions.contains(&Assumption::Unknown(Unknown::Unrecorded)) && !self.uses_zookeeper {
+            sources.insert(Source::QuorumStatus);
+        }
+        sources
+    }
+
+    /// Whether a fact that bears on this broker is not in the input.
+    pub(super) fn has_unknown_facts(&self, broker: u16) -> bool {
+        self.assumptions.iter().any(|it| matches!(it, Assumption::Unknown(fact) if fact.concerns(broker)))
     }
 
     /// Whether the input reports a fault that the simulation does not have.
@@ -136,6 +160,12 @@ impl Uncertainty {
 
     fn add(&mut self, assumption: Assumption, simulated: &[PartitionView]) {
         match &assumption {
+            Assumption::Representatives { down } => {
+                if !self.down.iter().all(|broker| down.contains(broker)) {
+                    self.assumptions.push(Assumption::Unknown(Unknown::OmittedPartitions));
+                }
+                return;
+            }
             Assumption::Placement { topic, partitions } => {
                 for view in simulated.iter().filter(|view| view.topic.as_str() == topic) {
                     let number = view.partition.partition;
@@ -156,10 +186,7 @@ impl Uncertainty {
                 self.lagging.extend(replicas.iter().filter(|broker| !isr.contains(broker)));
             }
             Assumption::Voters { .. }
-            | Assumption::NoTopics
-            | Assumption::Truncated
-            | Assumption::DedicatedControllers
-            | Assumption::MinIsr(_)
+            | Assumption::Unknown(_)
             | Assumption::Site(_)
             | Assumption::Unreproduced(_) => {}
         }

@@ -1,6 +1,6 @@
 //! Finds the assumptions of an import, by comparing the simulated cluster with the input.
 
-use super::Assumption;
+use super::{Assumption, Unknown};
 use crate::draft::Draft;
 use crate::known::{Quorum, Topic};
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
@@ -21,9 +21,13 @@ impl Draft {
         all.extend(self.internal_topics());
         all.extend(self.voter_roles(quorum));
         let unlisted = self.stated_topics.iter().filter_map(|(name, topic)| self.unlisted(name, topic));
-        let unsimulated: Vec<Assumption> = unlisted.chain(self.unsimulated_isrs(view)).collect();
+        let mut unsimulated: Vec<Assumption> = unlisted.chain(self.unsimulated_isrs(view)).collect();
         if unsimulated.len() > MAX_UNSIMULATED {
-            all.push(Assumption::Truncated);
+            self.keep_representatives(&mut unsimulated);
+            all.push(Assumption::Representatives { down: self.dead.clone() });
+        }
+        if unsimulated.len() > MAX_UNSIMULATED {
+            all.push(Assumption::Unknown(Unknown::OmittedPartitions));
         } else {
             all.extend(unsimulated);
         }
@@ -66,13 +70,9 @@ impl Draft {
     }
 
     fn voter_roles(&self, quorum: &Quorum) -> Option<Assumption> {
-        if quorum.voters.is_empty() {
-            let matters = self.zookeepers == 0 && (!self.dead.is_empty() || self.brokers.len() == 2);
-            return matters.then_some(Assumption::DedicatedControllers);
-        }
         let (brokers, dedicated): (Vec<u16>, Vec<u16>) =
             self.voters.iter().partition(|voter| self.brokers.contains(voter));
-        if brokers.is_empty() || (self.is_combined && self.brokers.starts_with(&brokers)) {
+        if brokers.is_empty() || self.is_combined {
             return None;
         }
         let running = dedicated.iter().filter(|voter| !quorum.silent.contains(voter)).count();
@@ -129,6 +129,18 @@ impl Draft {
             }
         }
         found
+    }
+
+    /// The effect of stopping one broker depends only on the sizes of a partition's ISR, replica list and minimum.
+    fn keep_representatives(&self, unsimulated: &mut Vec<Assumption>) {
+        let mut seen = BTreeSet::new();
+        unsimulated.retain(|assumption| {
+            let Assumption::Isr { isr, replicas, min_isr, .. } = assumption else { return true };
+            let running = isr.iter().filter(|broker| !self.dead.contains(broker)).count();
+            let count_before = seen.len();
+            seen.extend(isr.iter().map(|broker| (*broker, running, replicas.len(), *min_isr)));
+            seen.len() > count_before
+        });
     }
 
     pub(super) fn default_min_isr(&self) -> u32 {

@@ -4,6 +4,7 @@
 //! Healthy clusters differ from their simulation too, and these differences are not faults: another leader, controller
 //! or epoch, consumer lag, a rebalance, or a reassignment.
 
+use super::Source;
 use crate::draft::Draft;
 use crate::known::{ClusterDescription, Partition, Symptoms};
 use crate::remark::{self, Remark};
@@ -40,6 +41,13 @@ impl Fault {
             Fault::Partition(name) => remark::faulty_partitions(name),
             Fault::Unready => remark::unready_servers(),
             Fault::Error(line) => remark::reported_error(line),
+        }
+    }
+
+    pub(super) const fn source(&self) -> Source {
+        match self {
+            Fault::Voter | Fault::Leaderless => Source::QuorumReplication,
+            Fault::Node(_) | Fault::Partition(_) | Fault::Unready | Fault::Error(_) => Source::Topics,
         }
     }
 

@@ -1,23 +1,49 @@
 //! What an imported scenario guesses or leaves out, as far as advice depends on it.
 //!
-//! Each assumption is a comment in the scenario, so a saved run gets the same advice as the input did:
+//! Each assumption is a comment in the scenario, so a saved run gets the same advice as the input did. The first comment
+//! counts the others, so that losing one cannot make a restart look safe:
 //!
 //! ```text
-//! # kraftscope-import 1: assumed placement of orders partitions all
+//! # kraftscope-import 2: assumptions 2
+//! # kraftscope-import 2: unknown quorum
+//! # kraftscope-import 2: assumed placement of orders partitions all
 //! ```
 
 mod collect;
 mod faults;
+mod unknown;
 
+use crate::draft::Draft;
 use crate::read::list;
 use crate::remark::{self, Remark};
 pub(crate) use faults::Fault;
 use kraftscope_core::scenario::IMPORT_COMMENT;
 use kraftscope_core::world::genesis::Genesis;
 use std::fmt;
+pub(crate) use unknown::Unknown;
 
-/// The format of the comments.
-const FORMAT: u32 = 1;
+/// The format of the comments. Format 1 has no count, and lacks most unknown facts.
+const FORMAT: u32 = 2;
+
+/// A command whose output can replace an assumption.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Source {
+    Topics,
+    QuorumStatus,
+    QuorumReplication,
+    BrokerConfigs,
+}
+
+impl Source {
+    pub(crate) const fn command(self) -> &'static str {
+        match self {
+            Source::Topics => "kafka-topics --describe",
+            Source::QuorumStatus => "kafka-metadata-quorum describe --status",
+            Source::QuorumReplication => "kafka-metadata-quorum describe --replication",
+            Source::BrokerConfigs => "kafka-configs --describe --all --entity-type brokers",
+        }
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Assumption {
@@ -29,14 +55,10 @@ pub(crate) enum Assumption {
     Isr { partition: String, isr: Vec<u16>, replicas: Vec<u16>, min_isr: u32 },
     /// These brokers are voters in the input but not in the simulation. A majority needs this many of them.
     Voters { brokers: Vec<u16>, needed: u32 },
-    /// The input names no topic.
-    NoTopics,
-    /// Too many partitions are omitted to list them.
-    Truncated,
-    /// The controllers are assumed to be dedicated, in a cluster where combined ones could lose their majority.
-    DedicatedControllers,
-    /// The input does not give this topic's `min.insync.replicas`.
-    MinIsr(String),
+    /// While no other brokers than these are down, each omitted partition fails like one that is recorded.
+    Representatives { down: Vec<u16> },
+    /// A fact that a verdict needs is not in the input.
+    Unknown(Unknown),
     /// The input does not give this server's site.
     Site(String),
     /// The input reports this fault, but the simulation does not have it.
@@ -46,15 +68,40 @@ pub(crate) enum Assumption {
 impl Assumption {
     /// The assumptions of an imported scenario. Any other scenario has none.
     pub(crate) fn all(genesis: &Genesis) -> Result<Vec<Assumption>, String> {
-        let read = |line: &str| {
-            Assumption::parse(line).ok_or_else(|| {
-                format!("'{line}' was edited or written by a newer kraftscope; import the cluster again")
-            })
+        let mut lines: Vec<&str> = genesis.import_comments().lines().collect();
+        let counts: Vec<&str> = lines.extract_if(.., |line| line.starts_with(&count_prefix())).collect();
+        let edited = |line: &str| {
+            format!("'{line}' was edited or written by a newer kraftscope; import the cluster again")
         };
-        genesis.import_comments().lines().map(read).collect()
+        let read = |line: &&str| Assumption::parse(line).ok_or_else(|| edited(line));
+        let mut all = lines.iter().map(read).collect::<Result<Vec<_>, _>>()?;
+        match counts[..] {
+            [] if all.is_empty() && !Draft::has_written(genesis) => {}
+            [] => all.push(Assumption::Unknown(Unknown::Unrecorded)),
+            [count] if count == format!("{}{}", count_prefix(), all.len()) => {}
+            [count, ..] => {
+                return Err(format!(
+                    "'{count}' does not match the comments after it; import the cluster again"
+                ));
+            }
+        }
+        Ok(all)
     }
 
-    /// What the reader of advice must know, and which input would settle it.
+    /// The command whose output would settle it; `None` if the input is not what is lacking.
+    pub(crate) const fn source(&self) -> Option<Source> {
+        match self {
+            Assumption::Placement { .. } | Assumption::Unlisted { .. } => Some(Source::Topics),
+            Assumption::Unknown(fact) => Some(fact.source()),
+            Assumption::Unreproduced(fault) => Some(fault.source()),
+            Assumption::Isr { .. }
+            | Assumption::Voters { .. }
+            | Assumption::Representatives { .. }
+            | Assumption::Site(_) => None,
+        }
+    }
+
+    /// What the reader of advice must know.
     pub(crate) fn caveat(&self) -> Remark {
         match self {
             Assumption::Placement { topic, .. } | Assumption::Unlisted { topic, .. } => {
@@ -62,17 +109,18 @@ impl Assumption {
             }
             Assumption::Isr { partition, .. } => remark::unsimulated_isr(partition),
             Assumption::Voters { brokers, .. } => remark::unsimulated_voters(list(brokers)),
-            Assumption::NoTopics => remark::unknown_topics(),
-            Assumption::Truncated => remark::unchecked_partitions(),
-            Assumption::DedicatedControllers => remark::unknown_voters(),
-            Assumption::MinIsr(topic) => remark::assumed_min_isr(topic),
+            Assumption::Representatives { .. } => remark::unchecked_partitions(),
+            Assumption::Unknown(fact) => fact.remark(),
             Assumption::Site(server) => remark::assumed_sites(server),
             Assumption::Unreproduced(fault) => fault.remark(),
         }
     }
 
     fn parse(line: &str) -> Option<Assumption> {
-        let text = line.strip_prefix(&format!("{IMPORT_COMMENT}{FORMAT}:"))?;
+        let (format, text) = line.strip_prefix(IMPORT_COMMENT)?.split_once(':')?;
+        if !(1..=FORMAT).contains(&format.parse().ok()?) {
+            return None;
+        }
         let numbers =
             |text: &str| text.split(',').map(|number| number.parse().ok()).collect::<Option<Vec<u16>>>();
         Some(match text.split_whitespace().collect::<Vec<_>>()[..] {
@@ -96,10 +144,15 @@ impl Assumption {
             ["actual", "voters", brokers, "needed", needed] => {
                 Assumption::Voters { brokers: numbers(brokers)?, needed: needed.parse().ok()? }
             }
-            ["unknown", "topics"] => Assumption::NoTopics,
-            ["omitted", "partitions"] => Assumption::Truncated,
-            ["assumed", "dedicated", "controllers"] => Assumption::DedicatedControllers,
-            ["assumed", "min-isr", "of", topic] => Assumption::MinIsr(topic.into()),
+            ["representative", "partitions"] => Assumption::Representatives { down: Vec::new() },
+            ["representative", "partitions", "without", down] => {
+                Assumption::Representatives { down: numbers(down)? }
+            }
+            ["unknown", ref fact @ ..] => Assumption::Unknown(Unknown::parse(fact)?),
+            // Format 1 has these three.
+            ["omitted", "partitions"] => Assumption::Unknown(Unknown::OmittedPartitions),
+            ["assumed", "dedicated", "controllers"] => Assumption::Unknown(Unknown::Quorum),
+            ["assumed", "min-isr", "of", topic] => Assumption::Unknown(Unknown::Replicas(topic.into())),
             ["assumed", "site", "of", server] => Assumption::Site(server.into()),
             ["unreproduced", ref fault @ ..] => Assumption::Unreproduced(Fault::parse(fault)?),
             _ => return None,
@@ -130,14 +183,28 @@ impl fmt::Display for Assumption {
             Assumption::Voters { brokers, needed } => {
                 write!(f, "actual voters {} needed {needed}", list(brokers))
             }
-            Assumption::NoTopics => f.write_str("unknown topics"),
-            Assumption::Truncated => f.write_str("omitted partitions"),
-            Assumption::DedicatedControllers => f.write_str("assumed dedicated controllers"),
-            Assumption::MinIsr(topic) => write!(f, "assumed min-isr of {topic}"),
+            Assumption::Representatives { down } if down.is_empty() => {
+                f.write_str("representative partitions")
+            }
+            Assumption::Representatives { down } => {
+                write!(f, "representative partitions without {}", list(down))
+            }
+            Assumption::Unknown(fact) => write!(f, "unknown {fact}"),
             Assumption::Site(server) => write!(f, "assumed site of {server}"),
             Assumption::Unreproduced(fault) => write!(f, "unreproduced {fault}"),
         }
     }
+}
+
+/// The comment lines that record these assumptions in a scenario.
+pub(crate) fn comments(assumptions: &[Assumption]) -> String {
+    let mut text = format!("{}{}\n", count_prefix(), assumptions.len());
+    text.extend(assumptions.iter().map(|assumption| format!("{assumption}\n")));
+    text
+}
+
+fn count_prefix() -> String {
+    format!("{IMPORT_COMMENT}{FORMAT}: assumptions ")
 }
 
 /// A warning for any output about an imported cluster that has replicas where the input does not put them.

@@ -1,9 +1,11 @@
 //! Combines the servers from all files into one cluster: decides which belong together, their ids and roles, the mode
 //! and the release.
 
+use super::readers::MIN_ISR;
 use super::server::{Config, SHAPE, Server, ZooKeeper, host, overlay};
 use super::settings::{self, is_placeholder};
 use super::{Input, installation, merge, mounts};
+use crate::evidence::BrokerMinimums;
 use crate::known::{Clues, ClusterDescription, Origins};
 use crate::remark;
 use kraftscope_core::sort::Order;
@@ -21,10 +23,16 @@ pub(super) fn assemble(input: Input) -> (ClusterDescription, Clues) {
     }
     let mut servers = largest_cluster(servers, &targets, &mut known);
     remove_ownerless(&mut shared, !servers.is_empty(), &mut known);
+    clues.evidence.minimums = broker_minimums(&servers, &shared, &dynamic, &mut known);
     add_dynamic(&mut servers, &shared, dynamic, &mut known);
     let zookeepers = mode(&mut servers, &zookeepers, &mut known);
     let nodes = number(servers, &mut known);
     roles(&nodes, &mut known);
+    // The running quorum outranks the files.
+    if let Some(voters) = clues.evidence.quorum.voters() {
+        known.quorum.voters.clone_from(voters);
+    }
+    clues.evidence.names_zookeeper |= nodes.iter().any(|(_, server)| server.names_only_zookeeper());
     release(&nodes, &mut known);
     installation::infer_release(&clues, &mut known);
     let is_unresolved = |(id, server): &(u16, Server)| {
@@ -56,6 +64,29 @@ fn remove_ownerless(shared: &mut Config, has_servers: bool, known: &mut ClusterD
             known.remarks.push(remark::ownerless(key));
         }
     }
+}
+
+/// The values that are written out for each broker. Those of `kafka-configs` outrank the files.
+fn broker_minimums(
+    servers: &[Server],
+    shared: &Config,
+    dynamic: &BTreeMap<u16, Config>,
+    known: &mut ClusterDescription,
+) -> BrokerMinimums {
+    let minimum = |config: &Config| config.get(MIN_ISR)?.parse::<u32>().ok();
+    let mut by_broker = BTreeMap::new();
+    let mut others = Vec::from_iter(minimum(shared));
+    for server in servers.iter().filter(|server| server.is_broker()) {
+        let Some(value) = minimum(&server.config) else { continue };
+        match server.id().and_then(|id| known.node(id)) {
+            // Two servers may have the same id.
+            Some(id) => others.extend(by_broker.insert(id, value)),
+            None => others.push(value),
+        }
+    }
+    by_broker.extend(dynamic.iter().filter_map(|(id, config)| Some((*id, minimum(config)?))));
+    let highest = by_broker.values().copied().chain(others).max();
+    BrokerMinimums { by_broker, highest }
 }
 
 /// Applies the settings of the whole cluster, and then those of single brokers, which may have no file.

@@ -199,9 +199,10 @@ impl Container {
             && budget.spend(self.script().len())
     }
 
-    /// The command with the container's own variables expanded, as its shell or Kubernetes would expand them.
+    /// The command with the container's own variables expanded, as its shell or Kubernetes would, and without comments.
     fn script(&self) -> String {
-        let mut pieces = self.command.split("$(");
+        let command = shell::without_comments(&self.command);
+        let mut pieces = command.split("$(");
         let mut script = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
             match piece.split_once(')').filter(|(name, _)| self.environment.contains_key(*name)) {
@@ -304,12 +305,36 @@ impl Container {
         }
     }
 
+    /// Bitnami's image reads its variables only if no properties file is mounted (`setup.sh`).
+    fn prefers_file(&self) -> bool {
+        image::is_bitnami(&self.image) && (self.mounts_properties || !self.mounted.is_empty())
+    }
+
+    /// A server's settings, and the names of the variables that are not among them.
+    fn server_settings(&self) -> (Config, Vec<String>) {
+        let (from_environment, mut others) = settings(&self.image, self.environment.clone());
+        let mut config = self.mounted.clone();
+        if self.prefers_file() {
+            // Where the file is missing or a script completes it, the variables still identify the server.
+            let is_kept =
+                |key: &String| SERVER_KEYS.contains(&key.as_str()) && !self.mounted.contains_key(key);
+            config.extend(from_environment.into_iter().filter(|(key, _)| is_kept(key)));
+            let is_ignored = |(name, value): &(&String, &String)| {
+                let (setting, _) = settings(&self.image, Config::from([((*name).clone(), (*value).clone())]));
+                setting.keys().any(|key| !is_kept(key))
+            };
+            others.extend(self.environment.iter().filter(is_ignored).map(|(name, _)| name.clone()));
+        } else {
+            config.extend(from_environment);
+        }
+        config.extend(self.overrides());
+        (config, others)
+    }
+
     fn add_server(mut self, input: &mut Input) {
         self.create_topics(input);
         shell::create_topics(&self.name, &self.script(), input);
-        let (from_environment, others) = settings(&self.image, self.environment.clone());
-        let mut config = self.mounted.clone();
-        config.extend(from_environment.into_iter().chain(self.overrides()));
+        let (mut config, others) = self.server_settings();
         if ["RACK_COMMAND", "BROKER_RACK_COMMAND"].iter().any(|name| self.environment.contains_key(*name)) {
             config.entry("broker.rack".into()).or_insert(UNRESOLVED_RACK.into());
         }
@@ -365,6 +390,7 @@ impl Container {
                 uses_zookeeper,
                 missing_properties: self.missing_properties.clone(),
                 is_incomplete: !self.missing.is_empty(),
+                prefers_file: self.prefers_file(),
             });
             if !fits {
                 break;

@@ -66,6 +66,13 @@ const FOREIGN: [&str; 8] = [
     "/nodePools",
 ];
 
+/// The defaults of Bitnami's chart before version 24 that differ from Kafka's.
+const OLD_BITNAMI_DEFAULTS: [(&str, &str); 3] = [
+    ("offsets.topic.replication.factor", "1"),
+    ("transaction.state.log.replication.factor", "1"),
+    ("transaction.state.log.min.isr", "1"),
+];
+
 /// Converts `numPartitions`, as used by Bitnami's chart before version 24, to `num.partitions`. Two fields are not named
 /// after their settings.
 fn dotted(field: &str) -> String {
@@ -272,7 +279,11 @@ impl Reader<'_> {
         self.base.is_incomplete |= existing.is_some();
         let mut spec = json!({ "env": take(&mut self.values, &format!("{prefix}extraEnvVars")) });
         let maps = kubernetes::ConfigMaps::new();
-        let environment = kubernetes::environment(&mut spec, &maps, &self.input.budget, &mut Vec::new());
+        let mut environment = kubernetes::environment(&mut spec, &maps, &self.input.budget, &mut Vec::new());
+        // Since version 24 the chart mounts a properties file, so the image reads no settings from variables.
+        if self.chart != Chart::Bitnami23 {
+            self.input.known.remarks.extend(std::mem::take(&mut environment).keys().map(remark::variables));
+        }
         Sources {
             has_own_map: existing.is_some(),
             config: self.properties(&format!("{prefix}config")),
@@ -296,8 +307,6 @@ impl Reader<'_> {
             }
             config.extend(common.overrides.clone().into_iter().chain(own.overrides));
         }
-        // The common variables come last in the container.
-        config.extend(own.environment.into_iter().chain(common.environment.clone()));
         config
     }
 
@@ -372,6 +381,7 @@ impl Reader<'_> {
         let sources = self.sources("");
         // A properties file replaces all variables, including those that the chart makes of its fields.
         if sources.config.is_empty() && !sources.has_own_map {
+            self.base.config.extend(OLD_BITNAMI_DEFAULTS.map(|(key, value)| (key.into(), value.into())));
             for field in SINGLE_SETTINGS {
                 // A leading underscore keeps Helm from printing a large number as a float.
                 let value = take_text(&mut self.values, field);

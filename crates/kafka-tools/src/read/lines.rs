@@ -14,6 +14,9 @@ use crate::remark;
 
 /// The maximum number of pieces that a wrapped line is joined from.
 const MAX_WRAPS: usize = 50;
+/// Arguments of commands after which the output around them may be out of date.
+const CHANGES: [&str; 7] =
+    ["--alter", "--create", "--delete", "--execute", "unregister", "add-controller", "remove-controller"];
 
 pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
     let mut groups = Groups::default();
@@ -33,11 +36,15 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         let first = if groups.owns(bare) { bare } else { first };
         let is_output = || is_command(first) || first.contains("PartitionCount:") || first.contains("Isr:");
         if first.trim().is_empty() || properties::is_comment(first) && !is_output() {
+            if topics.has_listing() && has_ellipsis(first) {
+                input.known.left.drop_line(number);
+            }
             continue;
         }
         let mut joined = properties::join(first, || lines.next().map(|(_, line)| line));
         if joined.len() > MAX_LINE_BYTES {
             if !plans.json(number, &joined, &mut input.known) {
+                input.known.left.drop_line(number);
                 input.known.remarks.push(remark::long_line(number, MAX_LINE_BYTES));
             }
             continue;
@@ -63,8 +70,8 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         let versions = Vec::from_iter(installation::versions(before));
         let is_path = !versions.is_empty() && !line.contains([' ', '=']);
         input.clues.installations.extend(versions);
-        if !plans.is_open() && command(before, &mut groups, &mut sections, input) {
-            topics.command(before);
+        if !plans.is_open() && command(number, before, &mut groups, &mut sections, input) {
+            topics.command(before, &mut input.clues.evidence);
             commands += 1;
             line = output;
         } else if !output.is_empty()
@@ -81,7 +88,7 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
             || kcat.line(line, &mut input.clues.symptoms, known)
             || racks::line(line, &mut input.clues.symptoms, known)
             || status.line(line, &mut input.clues, known)
-            || replication.line(line, &mut input.clues.symptoms, known)
+            || replication.line(line, &mut input.clues, known)
             || groups.line(line, known)
             || sections.line(line)
             || is_decoration(line);
@@ -91,7 +98,8 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
         }
     }
     groups.end(&mut input.known);
-    replication.end(&mut input.clues.symptoms, &mut input.known);
+    topics.end(&mut input.clues.evidence);
+    replication.end(&mut input.clues, &mut input.known);
     plans.end(&mut input.known);
     sections.end(input);
     log.end(place, &mut input.known);
@@ -102,11 +110,24 @@ pub(super) fn read(name: &str, place: &str, text: &str, input: &mut Input) {
 
 /// Counts a line, or part of one, that no reader understood.
 pub(super) fn unread(number: usize, line: &str, known: &mut ClusterDescription) {
+    if !is_from_terminal(line) {
+        known.left.drop_line(number);
+    }
     let (count, first) = &mut known.left.lines;
     *count += 1;
     if first.is_empty() {
         *first = format!("{number}: {}", excerpt(line, 60));
     }
+}
+
+/// Whether the line is a prompt without a command, or the notice that `kubectl exec` prints.
+fn is_from_terminal(line: &str) -> bool {
+    let is_prompt = line.ends_with(['$', '#', '%', '>']) && line.split_whitespace().count() <= 3;
+    (is_prompt && !has_ellipsis(line)) || line.starts_with("Defaulted container ")
+}
+
+pub(super) fn has_ellipsis(line: &str) -> bool {
+    line.contains("...") || line.contains('…')
 }
 
 /// Removes the `kafka-1  | ` prefix of `docker compose logs`, and the `> ` of a quoted message.
@@ -129,16 +150,27 @@ fn is_command(line: &str) -> bool {
 }
 
 /// A command line can supply what its output omits: the group, the owner of configs, a new topic, or the use of ZooKeeper.
-fn command(line: &str, groups: &mut Groups, sections: &mut Sections<'_>, input: &mut Input) -> bool {
+fn command(
+    number: usize,
+    line: &str,
+    groups: &mut Groups,
+    sections: &mut Sections<'_>,
+    input: &mut Input,
+) -> bool {
     if !is_command(line) {
         return false;
     }
     let words = shell::words(line);
+    if words.iter().any(|word| CHANGES.contains(&word.as_str())) {
+        input.known.left.drop_line(number);
+    }
     sections.command(&words);
     groups.command(shell::options(&words, "--group").next());
     // A leading `#` is as likely to be a comment as a root prompt.
     if !properties::is_comment(line) {
-        input.known.uses_zookeeper |= shell::options(&words, "--zookeeper").next().is_some();
+        let names_zookeeper = shell::options(&words, "--zookeeper").next().is_some();
+        input.known.uses_zookeeper |= names_zookeeper;
+        input.clues.evidence.names_zookeeper |= names_zookeeper;
         if shell::options(&words, "--topic").all(|topic| !input.known.topics.contains_key(topic)) {
             shell::create_topics("kafka-topics", line, input);
         }
@@ -148,7 +180,7 @@ fn command(line: &str, groups: &mut Groups, sections: &mut Sections<'_>, input: 
 
 /// Whether the line is a bare prompt or a horizontal rule.
 fn is_decoration(line: &str) -> bool {
-    !line.chars().any(char::is_alphanumeric) && !line.contains("...") && !line.contains('…')
+    !line.chars().any(char::is_alphanumeric) && !has_ellipsis(line)
 }
 
 /// The log lines in a text.

@@ -8,7 +8,8 @@
 //! The text may include shell prompts, Markdown fences, wrapped lines and full-width punctuation.
 //! In compose files, StatefulSets, Deployments
 //! and Pods, servers are recognized by their environment, command and mounted properties, and topics come from
-//! `KAFKA_CREATE_TOPICS` and `kafka-topics --create`. A `broker.rack` line from `kafka-configs` needs its heading, or
+//! `KAFKA_CREATE_TOPICS`, `kafka-topics --create` and `kafka-configs --add-config`.
+//! A `broker.rack` line from `kafka-configs` needs its heading, or
 //! the command with `--entity-name`.
 //!
 //! If a partition, a group or the quorum is described twice, the last description is used, with a remark. Two
@@ -49,6 +50,7 @@ mod kubernetes;
 mod ledger;
 mod limits;
 mod lines;
+mod listing;
 mod merge;
 mod mounts;
 mod moves;

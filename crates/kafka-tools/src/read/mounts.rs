@@ -41,14 +41,16 @@ fn is_at_its_address(server: &Server, file: &Server) -> bool {
     file.own_hosts().iter().any(|own| server.hosts.iter().any(|name| host(name) == *own))
 }
 
-/// Adds the file to the server at this index, and to all others that mount the same path. Their variables override it.
+/// Adds the file to the server at this index, and to all others that mount the same path.
 fn mount(file: &Server, at: usize, servers: &mut [Server], known: &mut ClusterDescription) {
     let paths = servers[at].missing_properties.clone();
     for (index, server) in servers.iter_mut().enumerate() {
         if index == at || (!paths.is_empty() && server.missing_properties == paths) {
             server.missing_properties.clear();
             for (key, value) in &file.config {
-                server.config.entry(key.clone()).or_insert_with(|| value.clone());
+                if server.prefers_file || !server.config.contains_key(key) {
+                    server.config.insert(key.clone(), value.clone());
+                }
             }
             let name = if ["", "-"].contains(&file.name.as_str()) { "server.properties" } else { &file.name };
             known.remarks.push(remark::matched_files(format!("{name} → {}", server.name)));

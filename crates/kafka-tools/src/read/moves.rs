@@ -98,9 +98,13 @@ impl Plans {
         match serde_json::from_str::<Plan>(&text) {
             Ok(plan) => plan.partitions.into_iter().for_each(|place| take(place, is_current, known)),
             Err(error) if error.is_data() && error.to_string().starts_with("missing field `partitions`") => {
-                known.remarks.push(remark::other_json(number))
+                known.left.drop_line(number);
+                known.remarks.push(remark::other_json(number));
             }
-            Err(error) => known.remarks.push(remark::no_json(number, error)),
+            Err(error) => {
+                known.left.drop_line(number);
+                known.remarks.push(remark::no_json(number, error));
+            }
         }
     }
 }

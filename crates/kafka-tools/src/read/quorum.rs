@@ -1,6 +1,6 @@
 //! `kafka-metadata-quorum describe` with `--status` or `--replication`, and `kafka-features describe`.
 
-use crate::known::{Clues, ClusterDescription, Symptoms};
+use crate::known::{Clues, ClusterDescription};
 use crate::remark;
 use std::collections::BTreeSet;
 
@@ -29,7 +29,11 @@ impl Status {
             "CurrentVoters" => {
                 let voters: BTreeSet<u16> = ids(value, known).into_iter().collect();
                 // A line that was cut off lists only some of them.
-                if value.ends_with(']') && !voters.is_empty() && !known.quorum.voters.is_subset(&voters) {
+                let is_complete = value.ends_with(']') && !voters.is_empty();
+                if is_complete {
+                    clues.evidence.quorum.voter_lists.insert(voters.clone());
+                }
+                if is_complete && !known.quorum.voters.is_subset(&voters) {
                     known.remarks.push(remark::two_voter_lists());
                     known.quorum.voters.clear();
                 }
@@ -39,6 +43,7 @@ impl Status {
             "CurrentObservers" | "Observers" => {
                 let observers = ids(value, known);
                 known.lists_all_brokers |= !observers.is_empty();
+                clues.evidence.quorum.observers.extend(&observers);
                 known.brokers.extend(observers);
             }
             "ClusterId" => known.remarks.push(remark::columns(label)),
@@ -48,7 +53,12 @@ impl Status {
                 known.quorum.has_lagging_voter = self.has_empty_voter();
             }
             "MaxFollowerLagTimeMs" => {
-                known.quorum.has_lagging_voter = std::mem::take(self).has_lagging_voter(value);
+                let status = std::mem::take(self);
+                known.quorum.has_lagging_voter = status.has_lagging_voter(value);
+                let has_figures =
+                    status.high_watermark.is_some() && status.lag.is_some() && value.parse::<i64>().is_ok();
+                *clues.evidence.quorum.is_caught_up.get_or_insert(true) &=
+                    has_figures && !known.quorum.has_lagging_voter;
             }
             "Feature" => {
                 let Some((_, level)) = value.split_once("FinalizedVersionLevel:") else { return false };
@@ -160,6 +170,7 @@ pub(super) struct Replication {
     rows: Vec<Row>,
     /// The nodes whose rows have both timestamps.
     timed: BTreeSet<u16>,
+    leader: Option<u16>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -201,15 +212,10 @@ impl Time {
 }
 
 impl Replication {
-    pub(super) fn line(
-        &mut self,
-        line: &str,
-        symptoms: &mut Symptoms,
-        known: &mut ClusterDescription,
-    ) -> bool {
+    pub(super) fn line(&mut self, line: &str, clues: &mut Clues, known: &mut ClusterDescription) -> bool {
         let words: Vec<&str> = line.split_whitespace().collect();
         if words.first() == Some(&"NodeId") && words.contains(&"LogEndOffset") {
-            std::mem::take(self).end(symptoms, known);
+            std::mem::take(self).end(clues, known);
             self.column = words.iter().position(|word| *word == "LastFetchTimestamp");
             let used = ["NodeId", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"];
             known.remarks.extend(words.iter().filter(|word| !used.contains(word)).map(remark::columns));
@@ -232,6 +238,7 @@ impl Replication {
         let mut fetched = fetched.unwrap_or(Time::Ago(0));
         if status == "Leader" {
             known.quorum.leader = Some(node);
+            self.leader = Some(node);
             fetched = fetched.max(Time::Ago(0));
         }
         let caught_up = if words.get(column - 1) == Some(&"0") { None } else { caught_up };
@@ -241,7 +248,17 @@ impl Replication {
 
     /// A node with a replaced disk has two rows. It is down only if both are silent, but it cannot vote if its row as a
     /// voter is.
-    pub(super) fn end(self, symptoms: &mut Symptoms, known: &mut ClusterDescription) {
+    pub(super) fn end(self, clues: &mut Clues, known: &mut ClusterDescription) {
+        let Clues { symptoms, evidence, .. } = clues;
+        // Without the leader's row, rows that are all stale look fresh.
+        let has_leader = self.leader.is_some_and(|leader| self.timed.contains(&leader));
+        for row in &self.rows {
+            if !row.is_voter {
+                evidence.quorum.observers.insert(row.node);
+            } else if has_leader && self.timed.contains(&row.node) {
+                evidence.quorum.measured.insert(row.node);
+            }
+        }
         let newest = self.rows.iter().map(|row| row.fetched).max();
         let is_silent = |row: &Row| row.fetched.is_stale(newest);
         let is_behind = |row: &Row| is_silent(row) || row.caught_up.is_some_and(|time| time.is_stale(newest));

@@ -59,6 +59,8 @@ pub(super) struct Server {
     pub(super) missing_properties: Vec<String>,
     /// Whether some of its configuration is in another kind of file that was not provided.
     pub(super) is_incomplete: bool,
+    /// Whether its image uses a mounted properties file instead of its variables.
+    pub(super) prefers_file: bool,
 }
 
 /// A ZooKeeper service of a deployment.
@@ -140,6 +142,12 @@ impl Server {
     pub(super) fn is_zookeeper_mode(&self) -> bool {
         self.raw("process.roles").is_none()
             && (self.uses_zookeeper || self.raw("zookeeper.connect").is_some())
+    }
+
+    /// Whether its own configuration names ZooKeeper, and no KRaft controllers as it would during a migration.
+    pub(super) fn names_only_zookeeper(&self) -> bool {
+        let of_kraft = ["process.roles", "controller.quorum.voters", "controller.listener.names"];
+        self.raw("zookeeper.connect").is_some() && of_kraft.iter().all(|key| self.is_known_to_lack(key))
     }
 
     /// Ids and addresses in `controller.quorum.voters`.

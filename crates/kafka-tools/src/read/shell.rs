@@ -5,6 +5,9 @@ use super::server::host;
 use super::settings::{self, is_placeholder};
 use crate::remark;
 
+/// How many `#` in a line are examined. Each costs a pass over the line.
+const MAX_COMMENT_MARKS: usize = 20;
+
 /// The words of a script, with quotes removed. A `;` marks the end of each command.
 pub(super) fn words(script: &str) -> Vec<String> {
     let is_one_line = script.lines().count() == 1;
@@ -22,6 +25,21 @@ pub(super) fn words(script: &str) -> Vec<String> {
     words
 }
 
+/// A container's command without its comments. The first line of a script follows the shell's `-c`.
+pub(super) fn without_comments(command: &str) -> String {
+    const QUOTES: [char; 2] = ['"', '\''];
+    let starts_comment = |before: &str| {
+        let previous = before.trim_end_matches(QUOTES).split_whitespace().next_back();
+        let starts_script = previous.is_none_or(|word| ["-c", "-ec", "-xc", "-exc"].contains(&word));
+        starts_script || (before.ends_with([' ', '\t']) && before.matches(QUOTES).count().is_multiple_of(2))
+    };
+    let code = command.lines().map(|line| {
+        let mut marks = line.match_indices('#').map(|(at, _)| at).take(MAX_COMMENT_MARKS);
+        &line[..marks.find(|at| starts_comment(&line[..*at])).unwrap_or(line.len())]
+    });
+    code.collect::<Vec<_>>().join("\n")
+}
+
 /// The values of an option, written as `--name value` or `--name=value`.
 pub(super) fn options<'a>(words: &'a [String], name: &'a str) -> impl Iterator<Item = &'a str> {
     words.iter().enumerate().filter_map(move |(at, word)| match word.strip_prefix(name)? {
@@ -30,7 +48,8 @@ pub(super) fn options<'a>(words: &'a [String], name: &'a str) -> impl Iterator<I
     })
 }
 
-/// Declares the topics that the script of a service creates with `kafka-topics --create`.
+/// Declares the topics that the script of a service creates with `kafka-topics --create`, with the configs that it
+/// adds later.
 pub(super) fn create_topics(service: &str, script: &str, input: &mut Input) -> bool {
     let words = words(script);
     let mut has_created = false;
@@ -54,7 +73,28 @@ pub(super) fn create_topics(service: &str, script: &str, input: &mut Input) -> b
         input.targets.push((name.to_owned(), host(address).to_owned()));
         has_created = true;
     }
-    has_created
+    let has_altered = add_configs(&words, input);
+    has_created || has_altered
+}
+
+/// Applies each `kafka-configs --alter --add-config` for a topic; returns whether there was one.
+fn add_configs(words: &[String], input: &mut Input) -> bool {
+    let mut has_altered = false;
+    for command in words.split(|word| word == ";") {
+        let option = |name| options(command, name).next();
+        let is_for_topic = option("--entity-type") == Some("topics");
+        let name = option(if is_for_topic { "--entity-name" } else { "--topic" });
+        let Some((name, added)) = name.zip(option("--add-config")) else { continue };
+        if name.contains('$') {
+            continue;
+        }
+        let config = settings::pairs(added);
+        config.iter().for_each(|(key, value)| input.ledger.mark_used(key, value));
+        let name = input.known.legal_name(name);
+        settings::of_topic(&name, config, &mut input.known);
+        has_altered = true;
+    }
+    has_altered
 }
 
 /// Declares a topic that a deployment creates, with its partition count and replication factor if given.

@@ -2,9 +2,12 @@
 //!
 //! Columns are found by their labels, since terminals turn tabs into spaces and web pages join lines.
 
-use super::lines::unread;
+use super::lines::{has_ellipsis, unread};
+use super::listing::Listing;
+use super::readers::MIN_ISR;
 use super::settings::{self, excerpt};
 use super::shell;
+use crate::evidence::{DescribedTopic, Evidence, Minimum};
 use crate::known::{Clues, ClusterDescription, Partition, is_name_char};
 use crate::remark;
 
@@ -99,13 +102,28 @@ pub(super) struct Topics {
     unnamed: usize,
     /// Whether the rows are the output of `--under-min-isr-partitions`.
     is_below_min: bool,
+    listing: Listing,
+    /// The topic whose header was the last line.
+    header: Option<String>,
 }
 
 impl Topics {
     /// Notes the command whose output follows.
-    pub(super) fn command(&mut self, line: &str) {
+    pub(super) fn command(&mut self, line: &str, evidence: &mut Evidence) {
+        self.end(evidence);
+        self.listing = Listing::after(&shell::words(line));
         self.is_below_min = line.contains("--under-min-isr-partitions");
         self.last = described_topic(line);
+    }
+
+    /// Ends the output of a command.
+    pub(super) fn end(&self, evidence: &mut Evidence) {
+        evidence.lists_all_topics |= self.listing.is_complete();
+    }
+
+    /// Whether the output of the current command has had a topic's header.
+    pub(super) const fn has_listing(&self) -> bool {
+        self.listing.has_topics()
     }
 
     /// Reads a line; returns whether it described a topic or a partition.
@@ -116,6 +134,7 @@ impl Topics {
         clues: &mut Clues,
         known: &mut ClusterDescription,
     ) -> bool {
+        let header = self.header.take();
         let words: Vec<&str> = line.split_whitespace().take(2).collect();
         let whole = match (words.as_slice(), &self.last) {
             ([name, "PartitionCount:" | "TopicId:"], _) if !name.contains(':') => format!("Topic: {line}"),
@@ -130,6 +149,10 @@ impl Topics {
         };
         let last = self.records(number, &whole, clues, known);
         let is_read = last.is_some();
+        // Anything between a header and its first row is the rest of its configs, wrapped inside a word.
+        if let Some(topic) = header.filter(|_| !is_read) {
+            clues.evidence.topics.entry(topic).or_default().minimums.insert(Minimum::Unreadable);
+        }
         clues.is_shortened |= is_read && whole != line;
         self.last = last.or(self.last.take());
         is_read
@@ -161,15 +184,20 @@ impl Topics {
             let is_partition = columns.has("Partition") && (columns.has("Leader") || columns.0.len() == 2);
             let name = columns.take("Topic").unwrap_or_default();
             if name.is_empty() || !(is_topic || is_partition) {
+                known.left.drop_line(number);
                 continue;
             }
 
             let name = known.legal_name(name.trim_end_matches(','));
             // Filtered output has no line for the topic.
             self.is_below_min &= !is_topic;
+            self.header = is_topic.then(|| name.clone());
             let is_whole = match is_topic {
-                true => topic(&name, line, &mut columns, known),
+                true => topic(&name, line, &mut columns, &mut clues.evidence, known)
+                    .map(|()| self.listing.add(&name)),
                 false => partition(&name, number, &mut columns, known).map(|(index, described)| {
+                    let rows = &mut clues.evidence.topics.entry(name.clone()).or_default().rows;
+                    rows.entry(index).or_default().insert(described.replicas.iter().copied().collect());
                     self.note_isr(&name, &described, clues);
                     clues.symptoms.note_partition(&name, index, &described, known);
                     check(&name, index, described, known);
@@ -179,6 +207,7 @@ impl Topics {
                 Some(()) => known.remarks.extend(columns.0.iter().map(|(label, _)| remark::columns(label))),
                 None => {
                     clues.symptoms.note_skipped(number, line);
+                    known.left.drop_line(number);
                     known.remarks.push(remark::cut_off(number, excerpt(line, 120)));
                 }
             }
@@ -206,18 +235,37 @@ fn described_topic(command: &str) -> Option<String> {
     (is_name && command.contains("--describe")).then(|| topic.to_owned())
 }
 
-fn topic(name: &str, line: &str, columns: &mut Columns, known: &mut ClusterDescription) -> Option<()> {
+fn topic(
+    name: &str,
+    line: &str,
+    columns: &mut Columns,
+    evidence: &mut Evidence,
+    known: &mut ClusterDescription,
+) -> Option<()> {
     let count = columns.take("PartitionCount")?.trim_end_matches(',').parse().ok()?;
     let factor = columns.take("ReplicationFactor")?.trim_end_matches(',').parse().ok()?;
     // The space after a label was added in 2.4, and topic ids in 2.8.
     if !columns.has("TopicId") {
         known.layout = Some(if line.contains("PartitionCount: ") { "2.6" } else { "2.3" });
     }
-    settings::of_topic(name, settings::pairs(&columns.take("Configs").unwrap_or_default()), known);
+    let configs = columns.take("Configs");
+    let DescribedTopic { counts, minimums, .. } = evidence.topics.entry(name.to_owned()).or_default();
+    counts.insert(count);
+    minimums.insert(configs.as_deref().map_or(Minimum::Unreadable, minimum));
+    settings::of_topic(name, settings::pairs(&configs.unwrap_or_default()), known);
     let topic = known.topics.entry(name.to_owned()).or_default();
     topic.count = Some(count);
     topic.factor = Some(factor);
     Some(())
+}
+
+fn minimum(configs: &str) -> Minimum {
+    let is_cut_off = configs.ends_with(',') || has_ellipsis(configs);
+    match settings::pairs(configs).iter().find(|(key, _)| key == MIN_ISR) {
+        Some((_, value)) => value.parse().map_or(Minimum::Unreadable, Minimum::Stated),
+        None if is_cut_off => Minimum::Unreadable,
+        None => Minimum::Inherited,
+    }
 }
 
 /// The ids at the start of a column. Text after them, such as a comment, counts as unread.

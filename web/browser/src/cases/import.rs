@@ -47,7 +47,7 @@ fn warns(page: &mut Page) -> Result<()> {
         "document.querySelector('[data-testid=own-outage]')?.innerText.includes('acks=all fails: carts-0')",
     )?;
     page.wait_until(
-        "document.querySelector('[data-testid=own-safe]').innerText.includes('no further outage: 1, 2')",
+        "document.querySelector('[data-testid=own-safe]').innerText.includes('may cause an outage: 1, 2')",
     )
 }
 
@@ -55,7 +55,7 @@ fn doubts(page: &mut Page) -> Result<()> {
     let values = "kraft: {enabled: true}\ncontroller:\n  replicaCount: 3\nprovisioning: {enabled: true, topics: [{name: alerts}]}\n";
     page.run(PASTE, &[json!(values)])?;
     page.wait_long_until(
-        "document.querySelector('[data-testid=own-caveat]')?.innerText.includes('kafka-topics --describe')",
+        "document.querySelector('[data-testid=own-next-step]')?.innerText.includes('kafka-topics --describe')",
     )?;
     page.wait_until("document.querySelectorAll('[data-testid=own-broker][data-safe=false]').length === 3")?;
     let output = "MaxFollowerLagTimeMs: 60000\nCurrentVoters: [7,8,9]\n\
@@ -130,7 +130,7 @@ fn commands(page: &mut Page) -> Result<()> {
     page.click("tools-copy")?;
     page.wait_until(
         "window.copied.endsWith('# crash broker-3\\n') \
-        && window.copied.trim().split('\\n').filter((line) => !line.startsWith('#')).length === 1",
+        && window.copied.startsWith('#!/bin/sh') && window.copied.includes('\\nmanual_step ')",
     )?;
     page.wait_until("document.querySelector('[data-testid=tools-cannot]').textContent.includes('disks')")
 }

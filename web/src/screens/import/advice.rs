@@ -23,6 +23,7 @@ pub(super) fn view(advice: &Advice, lang: Lang) -> Html {
         advice.remedies.iter().map(|remedy| tagged("p", "", "own-remedy", remedy.clone().into())).collect(),
         tagged("p", "", "own-safe", report.verdict().into()),
         advice.caveats.iter().map(|caveat| tagged("p", "", "own-caveat", caveat.clone().into())).collect(),
+        advice.next_step.iter().map(|step| tagged("p", "", "own-next-step", step.clone().into())).collect(),
         table.unwrap_or_default(),
         advice.sites.as_ref().map(|sites| report.sites(sites)).unwrap_or_default(),
         note(tr(lang, "own.cannot")),
@@ -56,8 +57,11 @@ impl Report<'_> {
         let [restart, death] = [0, 1].map(|fault| {
             let mut effects = self.effects(&broker.certain[fault], CERTAIN);
             effects.extend(self.effects(&broker.possible[fault], POSSIBLE));
-            effects.extend(broker.has_unknown_partitions.then(|| tr(self.lang, "own.unknown")));
-            effects.extend(broker.has_unreproduced_fault.then(|| tr(self.lang, "own.unreproduced")));
+            if broker.has_unreproduced_fault {
+                effects.push(tr(self.lang, "own.unreproduced"));
+            } else if broker.has_unknown_facts {
+                effects.push(tr(self.lang, "own.unknown"));
+            }
             self.summary(&effects)
         });
         let heirs: Vec<_> =

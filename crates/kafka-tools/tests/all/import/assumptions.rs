@@ -38,9 +38,22 @@ pub(super) fn row(name: &str, number: usize, replicas: &[u16], isr: &[u16]) -> S
     )
 }
 
-/// A topic with a replica on each broker, which tolerates any restart.
+pub(super) const DESCRIBE: &str = "$ kafka-topics.sh --describe\n";
+
+/// The status of a healthy quorum.
+pub(super) fn quorum(voters: &[u16], observers: &[u16]) -> String {
+    format!(
+        "LeaderId: {}\nHighWatermark: 500\nMaxFollowerLag: 0\nMaxFollowerLagTimeMs: 0\nCurrentVoters: [{}]\n\
+         CurrentObservers: [{}]\n",
+        voters[0],
+        list(voters),
+        list(observers)
+    )
+}
+
+/// The start of an unfiltered list of topics: one with a replica on each broker, which tolerates any restart.
 pub(super) fn healthy(brokers: &[u16]) -> String {
-    header("wide", 1, brokers.len(), 1) + &row("wide", 0, brokers, brokers)
+    DESCRIBE.to_owned() + &header("wide", 1, brokers.len(), 1) + &row("wide", 0, brokers, brokers)
 }
 
 /// Every set of this many of four brokers, with each of its members as the leader.
@@ -73,8 +86,8 @@ fn check_against_all_placements(cluster: &str, faults: &str) {
     }
     let listed = read(&listed);
     assert!(listed.remarks.iter().all(|remark| remark.kind != Kind::Differs), "{:?}", trouble(&listed));
-    assert_eq!(caveats(&listed.text), [""; 0]);
-    let simulated = outlooks(&(listed.text + faults)).expect("a scenario");
+    assert!(caveats(&listed.text).iter().all(|caveat| *caveat == "unknown_voters"));
+    let simulated = Vec::from_iter(assess(&(listed.text + faults)).into_iter().map(|it| it.certain));
     let advised = assess(&(read(&unlisted).text + faults));
     assert!(advised.len() == simulated.len() && advised.len() >= 2);
     for (Assessment { certain, possible, .. }, truth) in advised.iter().zip(&simulated) {
@@ -141,8 +154,8 @@ fn a_saved_run_keeps_its_assumptions() {
     let saved = History::from_text(&text).expect("a scenario").to_text();
     assert_eq!(History::from_text(&saved).expect("a run").to_text(), saved);
     assert_eq!(assess(&saved.replace('\n', "\r\n")), assess(&text));
-    assert!(outlooks(&saved).expect("a run").iter().all(|outlook| outlook.restart.leaders == ["t"]));
-    for (from, to) in [("import 1:", "import 2:"), ("partitions all", "partitions some")] {
+    assert!(outlooks(&saved).expect("a run").iter().all(|outlook| outlook.restart.leaders == ["t", "*"]));
+    for (from, to) in [("import 2:", "import 3:"), ("partitions all", "partitions some")] {
         let error = Advisor::new(&saved.replace(from, to)).expect_err("an unreadable comment");
         assert!(error.contains(to) && error.ends_with("import the cluster again"), "{error}");
     }
@@ -150,17 +163,19 @@ fn a_saved_run_keeps_its_assumptions() {
 
 #[test]
 fn the_requested_output_settles_the_advice() {
-    let input = format!("{COMBINED}\n{}{}", header("t", 2, 1, 1), row("t", 0, &[1], &[1]));
+    let cluster = format!("{}{DESCRIBE}", quorum(&[1, 2, 3], &[]));
+    let input = format!("{cluster}{}{}", header("t", 2, 1, 1), row("t", 0, &[1], &[1]));
     assert_eq!(safe(&input), [0; 0]);
     assert_eq!(safe(&(input + &row("t", 1, &[3], &[3]))), [2]);
     // Filtered output does not say how many partitions there are.
-    assert_eq!(safe(&format!("{COMBINED}\n{}", row("t", 0, &[1], &[1]))), [0; 0]);
+    assert_eq!(safe(&format!("{cluster}{}", row("t", 0, &[1], &[1]))), [0; 0]);
 }
 
 #[test]
 fn the_requested_output_can_be_pasted_next_to_a_manifest() {
     let values = "kraft: {enabled: true}\ncontroller:\n  replicaCount: 3\nprovisioning: {enabled: true, topics: [{name: t}]}\n";
-    let output = format!("{}\t{}", header("t", 1, 1, 1), row("t", 0, &[1], &[1]));
+    let output =
+        format!("{DESCRIBE}{}\t{}{}", header("t", 1, 1, 1), row("t", 0, &[1], &[1]), quorum(&[0, 1, 2], &[]));
     for input in [format!("{values}{output}"), format!("{output}{values}")] {
         assert_eq!(safe(&input), [0, 2], "{input}");
     }
@@ -168,7 +183,10 @@ fn the_requested_output_can_be_pasted_next_to_a_manifest() {
 
 #[test]
 fn a_sample_topic_or_a_guessed_replication_factor_makes_no_restart_safe() {
-    assert_eq!((safe(COMBINED), caveats(&read(COMBINED).text)), (vec![], vec!["unknown_topics"]));
+    assert_eq!(
+        (safe(COMBINED), caveats(&read(COMBINED).text)),
+        (vec![], vec!["unknown_topics", "unknown_voters"])
+    );
     let group = "GROUP TOPIC PARTITION CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID\ng t 0 5 5 0 - - -";
     let plan = r#"{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1,2,3]}]}"#;
     for input in [group, plan] {
@@ -180,18 +198,22 @@ fn a_sample_topic_or_a_guessed_replication_factor_makes_no_restart_safe() {
 fn the_internal_topics_of_a_deployment_count() {
     let input =
         |factor| format!("{COMBINED}offsets.topic.replication.factor={factor}\n\n{}", header("t", 1, 3, 2));
-    assert_eq!((safe(&input(3)), safe(&input(1))), (vec![1, 2, 3], vec![]));
+    let at_risk = |factor| assess(&read(&input(factor)).text).remove(0).possible.restart.leaders;
+    assert!(at_risk(3).is_empty());
+    assert_eq!(at_risk(1), ["__consumer_offsets"]);
 }
 
 #[test]
 fn a_broker_that_lags_may_also_lag_in_unlisted_partitions() {
     let input = header("t", 1, 3, 1) + &row("t", 0, &[1, 2, 3], &[1, 2]) + &header("u", 1, 2, 1);
-    assert!(safe(&input).iter().all(|broker| *broker == 3));
+    let found = assess(&read(&input).text);
+    assert!(found[..2].iter().all(|it| it.possible.restart.leaders.contains(&"u".to_owned())), "{found:?}");
 }
 
 #[test]
 fn an_isr_that_the_simulation_does_not_reproduce_counts() {
-    let input = healthy(&[1, 2, 3]) + &header("t", 1, 2, 1) + &row("t", 0, &[1, 2], &[1]);
+    let input =
+        healthy(&[1, 2, 3]) + &header("t", 1, 2, 1) + &row("t", 0, &[1, 2], &[1]) + &quorum(&[9], &[1, 2, 3]);
     let text = read(&input).text;
     assert_eq!((safe(&input), caveats(&text)), (vec![], vec!["faulty_partitions"]));
     let offline: Vec<Vec<String>> = assess(&text).into_iter().map(|it| it.possible.restart.leaders).collect();
@@ -202,7 +224,7 @@ fn an_isr_that_the_simulation_does_not_reproduce_counts() {
 fn a_replica_that_is_still_being_added_makes_no_restart_safe() {
     let moving =
         "Topic: t Partition: 0 Leader: 1 Replicas: 1,2,3 Isr: 1,2 Adding Replicas: 3 Removing Replicas:";
-    assert_eq!(safe(&(header("t", 1, 2, 2) + moving)), [3]);
+    assert_eq!(safe(&(quorum(&[9], &[1, 2, 3]) + DESCRIBE + &header("t", 1, 2, 2) + moving)), [3]);
 }
 
 #[test]
@@ -212,12 +234,25 @@ fn partitions_beyond_the_limit_are_recorded() {
     let text = read(&input).text;
     for comment in ["unlisted partitions of y replicas 1 min-isr 1", "actual z-0 isr 1 replicas 1 min-isr 1"]
     {
-        assert!(text.contains(&format!("\n# kraftscope-import 1: {comment}\n")), "{text}");
+        assert!(text.contains(&format!("\n# kraftscope-import 2: {comment}\n")), "{text}");
     }
 }
 
 #[test]
-fn a_voter_that_is_simulated_on_another_broker_counts() {
-    let node = "node.id=3\nprocess.roles=broker,controller\ncontroller.quorum.voters=3@c:1\n";
-    assert_eq!(safe(&format!("{node}\n{}", healthy(&[1, 2, 3]))), [2]);
+fn thousands_of_placements_beyond_the_limit_leave_no_fact_unknown() {
+    let brokers = Vec::from_iter(1..=24);
+    let triples = (1..=24).flat_map(|a| (a + 1..=24).flat_map(move |b| (b + 1..=24).map(move |c| [a, b, c])));
+    let rows =
+        Vec::from_iter(triples.enumerate().map(|(number, replicas)| row("t", number, &replicas, &replicas)));
+    let lone = header("z", 1, 1, 1) + &row("z", 0, &[7], &[7]);
+    let text =
+        read(&(quorum(&[99], &brokers) + DESCRIBE + &header("t", rows.len(), 3, 2) + &rows.concat() + &lone))
+            .text;
+    assert!(text.contains(": representative partitions\n") && !text.contains(": unknown "), "{text}");
+    assert!(text.contains(": actual z-0 isr 7 "), "{text}");
+}
+
+#[test]
+fn a_voter_that_is_simulated_apart_from_its_broker_counts() {
+    assert_eq!(safe(&(quorum(&[3], &[1, 2]) + &healthy(&[1, 2, 3]))), [1, 2]);
 }

@@ -52,7 +52,7 @@ fn roles_that_the_simulator_cannot_place_are_reported() {
         node("a", "k", 1, "broker", voters),
         node("b", "k", 2, BOTH, voters)
     ));
-    assert_eq!(remarked(&imported, "moved_roles"), "2 / 1");
+    assert_eq!(remarked(&imported, "split_roles"), "2");
 }
 
 #[test]

@@ -1,13 +1,13 @@
 //! No restart is safe while the input reports a fault that the scenario does not have.
 
-use super::assumptions::{assess, caveats, header, healthy, row, safe};
+use super::assumptions::{DESCRIBE, assess, caveats, header, healthy, quorum, row, safe};
 use super::read;
 use kraftscope_core::history::History;
 use kraftscope_tools::advice::{Advisor, outlooks};
 
 /// Three healthy brokers and a topic that tolerates any restart, followed by this text.
 fn cluster(more: &str) -> String {
-    format!("{}\n{more}\n", healthy(&[1, 2, 3]))
+    format!("{}{}\n{more}\n", quorum(&[2, 1, 3], &[]), healthy(&[1, 2, 3]))
 }
 
 /// Source: `MetadataQuorumCommand.handleDescribeStatus`.
@@ -114,7 +114,7 @@ fn an_error_about_the_cluster_makes_no_restart_safe() {
 fn servers_that_kubernetes_calls_unready_make_no_restart_safe() {
     let strimzi = |condition: &str| {
         format!(
-            "kind: Kafka\nmetadata: {{name: k}}\nspec: {{kafka: {{replicas: 3}}, zookeeper: {{replicas: 3}}}}\n\
+            "kind: Kafka\nmetadata: {{name: k}}\nspec: {{kafka: {{replicas: 3}}}}\n\
              status: {{conditions: [{{type: {condition}, status: 'True'}}]}}\n{}",
             healthy(&[0, 1, 2])
         )
@@ -128,8 +128,9 @@ fn servers_that_kubernetes_calls_unready_make_no_restart_safe() {
         )
     };
     for (faulty, ready) in [(strimzi("NotReady"), strimzi("Ready")), (pods(2), pods(3))] {
-        check_refused(&faulty, "unready_servers");
-        assert_eq!(safe(&ready), [0, 1, 2], "{ready}");
+        let status = quorum(&[9], &[0, 1, 2]);
+        check_refused(&(faulty + &status), "unready_servers");
+        assert_eq!(safe(&format!("{ready}{status}")), [0, 1, 2], "{ready}");
     }
 }
 
@@ -143,7 +144,9 @@ fn the_differences_of_a_healthy_cluster_leave_restarts_safe() {
         &replication("3 498 2 89900 89400 Follower"),
         &replication("3 500 0 89900 89900 Follower\n3 20 480 1000 1000 Observer"),
         &(header("t", 1, 3, 2) + &row("t", 0, &[1, 2, 3], &[3, 1, 2])),
-        "Warning: Consumer group 'g' is rebalancing.",
+        &(header("__consumer_offsets", 1, 3, 1)
+            + &row("__consumer_offsets", 0, &[1, 2, 3], &[1, 2, 3])
+            + "Warning: Consumer group 'g' is rebalancing."),
         "Error while executing topic command : Topic 'typo' does not exist as expected",
         "[2026-03-01 10:00:00,000] WARN [AdminClient clientId=a] Connection to node -1 (x/10.0.0.9:9092) could not be established.",
         "3 brokers:\n broker 1 at a:9092\n broker 2 at b:9092\n broker 3 at c:9092",
@@ -158,14 +161,20 @@ fn the_requested_output_settles_a_lagging_voter() {
     assert_eq!(safe(&cluster(&recovered)), [1, 2, 3]);
     let incomplete = status(501, -1) + &replication("");
     check_refused(&cluster(&incomplete), "lagging_voter");
-    let dedicated = status(501, -1) + &replication("3 -1 501 -1 -1 Follower") + &healthy(&[4, 5]);
+    let dedicated = status(501, -1)
+        + "CurrentObservers: [4,5]\n"
+        + &replication("3 -1 501 -1 -1 Follower")
+        + &healthy(&[4, 5]);
     assert_eq!(safe(&dedicated), [4, 5]);
 }
 
 #[test]
 fn a_fault_that_is_reproduced_is_judged_by_the_simulation() {
-    let input =
-        header("t", 1, 3, 1) + &row("t", 0, &[1, 2, 3], &[1, 2]) + "c:9092 (id: 3 rack: null) -> ERROR";
+    let input = quorum(&[9], &[1, 2])
+        + DESCRIBE
+        + &header("t", 1, 3, 1)
+        + &row("t", 0, &[1, 2, 3], &[1, 2])
+        + "c:9092 (id: 3 rack: null) -> ERROR";
     assert_eq!(safe(&input), [1, 2]);
 }
 

@@ -22,7 +22,7 @@ fn a_field_is_applied_only_by_the_charts_that_have_it_and_named_by_the_others() 
         ("customEnv", variables, &[CONFLUENT]),
         ("envOverrides", variables, &[INCUBATOR]),
         ("config", "log.retention.bytes=4096", &charts[..3]),
-        ("extraEnvVars", "[{name: KAFKA_CFG_LOG_RETENTION_BYTES, value: '4096'}]", &charts[..3]),
+        ("extraEnvVars", "[{name: KAFKA_CFG_LOG_RETENTION_BYTES, value: '4096'}]", &[BITNAMI_23]),
         ("logRetentionBytes", "_4096", &[BITNAMI_23]),
         ("minInsyncReplicas", "2", &[]),
     ];
@@ -37,9 +37,14 @@ fn a_field_is_applied_only_by_the_charts_that_have_it_and_named_by_the_others() 
                 let is_read = readers.contains(chart);
                 has_lines(&imported, &["brokers 0,1,2", "set min.insync.replicas 1"]);
                 assert_eq!(imported.text.contains(SET), is_read, "{values}");
+                // Since version 24, Bitnami's chart passes on variables that its image then ignores.
+                let named = match *field == "extraEnvVars" && [BITNAMI_31, BITNAMI_32].contains(chart) {
+                    true => ["", "KAFKA_CFG_LOG_RETENTION_BYTES"],
+                    false => [if is_read { "" } else { field }, ""],
+                };
                 assert_eq!(
-                    remarked(&imported, "foreign_fields"),
-                    if is_read { "" } else { field },
+                    ["foreign_fields", "variables"].map(|key| remarked(&imported, key)),
+                    named,
                     "{values}"
                 );
             }

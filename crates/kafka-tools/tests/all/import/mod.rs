@@ -9,6 +9,7 @@ mod faults;
 mod helm;
 mod limits;
 mod output;
+mod proof;
 mod readers;
 mod releases;
 mod settings;
@@ -249,9 +250,12 @@ fn other_encodings_and_line_endings_read_like_clean_files() {
     let spaces = ONE_DOWN.replace('\t', "    ");
     let collected: String = ONE_DOWN.lines().map(|line| format!("kafka-1  | {line}\n")).collect();
     let prompted = format!("$ bin/kafka-topics.sh --bootstrap-server a:9092 --describe\n{ONE_DOWN}$ \n");
-    for text in [windows, marked, spaces, collected, prompted] {
+    for text in [windows, marked, spaces, collected] {
         assert_eq!(read(&text).text, clean.text, "{text}");
     }
+    // The command shows that the output is unfiltered.
+    let complete = clean.text.replace("# kraftscope-import 2: unknown topic list\n", "");
+    assert_eq!(read(&prompted).text, complete.replace("assumptions 2", "assumptions 1"));
     let utf16: Vec<u8> =
         [0xff, 0xfe].into_iter().chain(ONE_DOWN.encode_utf16().flat_map(u16::to_le_bytes)).collect();
     assert_eq!(import([("saved", utf16.as_slice())]).expect("a cluster").text, clean.text);

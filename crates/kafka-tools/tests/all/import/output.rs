@@ -46,13 +46,17 @@ fn wrapped_joined_fenced_and_colored_output_reads_like_the_original() {
     let texts = [
         rows.replace("\tIsr:", "\nIsr:").replace("Configs: ", "Configs:\n"),
         rows.replace('\n', " "),
-        format!("Any idea?\n```{rows}```\nThanks\n"),
+        format!("```{rows}```\n"),
         rows.replace("Topic:", "\u{1b}[01;31mTopic\u{1b}[m:"),
         rows.lines().map(|line| format!("> {line}\n")).collect(),
     ];
     for text in texts {
         assert_eq!(read(&text).text, read(rows).text, "{text}");
     }
+    // Prose changes only the advice.
+    let quoted = read(&format!("Any idea?\n```{rows}```\nThanks\n")).text;
+    let quoted = quoted.replace("# kraftscope-import 2: unknown line 1\n", "");
+    assert_eq!(quoted.replace("assumptions 3", "assumptions 2"), read(rows).text);
 }
 
 #[test]

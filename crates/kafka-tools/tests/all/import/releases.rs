@@ -62,3 +62,17 @@ fn a_chart_with_a_mirrored_image_runs_its_release() {
     );
     has_lines(&imported, &["release 3.6"]);
 }
+
+#[test]
+fn a_setting_that_is_newer_than_the_release_is_left_out() {
+    let imported = read(
+        "kafka_2.13-3.5.1\nnode.id=1\nprocess.roles=broker,controller\ngroup.consumer.session.timeout.ms=50000\n\
+         group.max.size=7\n",
+    );
+    assert_eq!(remarked(&imported, "newer_settings"), "group.consumer.session.timeout.ms");
+    assert!(
+        imported.text.contains("group.max.size 7") && !imported.text.contains("50000"),
+        "{}",
+        imported.text
+    );
+}
