@@ -107,10 +107,8 @@ pub fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
         None => Default::default(),
         Some((_, None)) => (note(tr(lang, "tools.none")), String::new()),
         // Only the commands are copied: the prose around them has unquoted names, and the text goes into a shell.
-        Some((Tool::Done, Some(output))) => (
-            commands(&output.done, lang, link),
-            output.done.iter().map(|it| it.command.clone() + "\n").collect(),
-        ),
+        // Only the whole script stops at a failure or a manual step.
+        Some((Tool::Done, Some(output))) => (commands(&output.done, lang, link), output.printed.clone()),
         Some((_, Some(output))) => {
             (printed(output, lang), [&*output.aside, &output.printed, &output.known].concat())
         }
