@@ -63,6 +63,7 @@ pub fn genesis_of(case: &Case<'_>, text: &str, newest: Semantics) -> Result<Gene
         Some(..4) if cuts_links(text) => Semantics::OldCutLinks,
         Some(..5) => Semantics::V0_1.min(newest),
         Some(_) => Semantics::Current,
+        None if is_first_import(text) => Semantics::V0_1.min(newest),
         None => newest,
     };
     let genesis = genesis::parse_with(&case.genesis, semantics, |genesis| {
@@ -104,6 +105,12 @@ pub fn cuts_links(text: &str) -> bool {
         let mut words = line.split_whitespace().skip_while(is_time);
         matches!((words.next(), words.next()), (Some("cut" | "isolate"), _) | (Some("rate"), Some("cut")))
     })
+}
+
+/// Whether kraftscope 0.1 imported this scenario from a real cluster.
+fn is_first_import(text: &str) -> bool {
+    let mut comments = text.lines().filter_map(|line| line.trim().strip_prefix(IMPORT_COMMENT));
+    comments.any(|comment| comment.split(' ').next() == Some("1"))
 }
 
 /// The oldest recordings have no `format` line, and end by seeking to an event number.

@@ -32,6 +32,7 @@ fn a_release_without_kraft_runs_with_zookeeper() {
     assert_eq!(mode("release 2.8"), Mode::KRaft);
     assert_eq!(mode("release 2.3; mode kraft"), Mode::KRaft);
     assert_eq!(mode("format 4; release 2.3"), Mode::KRaft);
+    assert_eq!(mode("# kraftscope-import 1; release 2.3"), Mode::KRaft);
     let error = History::from_text("release 2.3\ncontrollers 3\n----\n").expect_err("it has no controllers");
     assert!(error.line == 2 && error.message.contains("add 'mode kraft'"), "{error}");
 }
