@@ -2,8 +2,8 @@
 //!
 //! Some results for the scripts in `web/compare` look like errors, but are not:
 //!
-//! - In `both-crash` with ZooKeeper, writes wait 60 s. Two of four brokers are down, so partitions with replicas on
-//!   both fall below `min.insync.replicas` for the rest of the run.
+//! - In `both-crash` with ZooKeeper, the longest wait does not end. Two of four brokers are down, so partitions with
+//!   replicas on both fall below `min.insync.replicas` for the rest of the run.
 //! - In the same runs, the first acknowledgement can take 30 s. A batch appended before the ISR shrank waits for
 //!   `request.timeout.ms`, because the high watermark cannot advance below the minimum (since 3.7). A broker handles
 //!   one request per connection at a time, so later requests queue behind it.
@@ -13,7 +13,7 @@
 //! - In `follower-slow`, writes wait over 70 s. The follower stays in the ISR until it exceeds the lag limit. Until
 //!   then requests time out, and retries queue behind them.
 
-use super::{Column, Run, label, played, values};
+use super::{Column, NOT_ENDED, Run, count_open, label, played, values};
 use kraftscope_core::compare::{Figure, Unit};
 
 /// Formats one table with its heading.
@@ -47,15 +47,19 @@ fn title(text: &str) -> &str {
 fn cell(outcomes: &[Run], figure: Figure) -> String {
     let values = values(outcomes, figure);
     let unit = figure.unit();
-    let never = outcomes.len() - values.len();
+    let open = count_open(outcomes, figure);
+    let never = outcomes.len() - values.len() - open;
     let text = match values.as_slice() {
-        [] => return "–".into(),
+        [] if open == 0 => return "–".into(),
+        [] if never == 0 => return NOT_ENDED.into(),
+        [] => "–".into(),
         [first, .., last] if show(*first, unit) != show(*last, unit) => {
             let median = show(values[values.len() / 2], unit);
             format!("{median} ({} to {})", show(*first, unit), show(*last, unit))
         }
         [only, ..] => show(*only, unit),
     };
+    let text = if open > 0 { format!("{text}, {NOT_ENDED} in {open} runs") } else { text };
     if never > 0 { format!("{text}, no value in {never} runs") } else { text }
 }
 

@@ -7,16 +7,18 @@ use crate::arguments::{mode, pair, read, release};
 use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::account::Phase;
-use kraftscope_core::compare::{Dimension, Figure, Unit, Variant, VariantResult, play, play_with_phases};
+use kraftscope_core::compare::{
+    Dimension, Figure, MAX_RUN_EVENTS, Script, Unit, Variant, VariantResult, assign_roles, play,
+    play_with_phases,
+};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::Scenario;
 use kraftscope_core::time::Span;
 use serde_json::{Map, Value, json};
 use std::path::PathBuf;
 
-/// The maximum number of events in one run.
-const MAX_RUN_EVENTS: u64 = 200_000_000;
+/// The cell of a duration that has not ended with the run.
+const NOT_ENDED: &str = "not ended";
 
 /// Runs scenarios in every combination of modes, releases and settings, and compares the metrics
 ///
@@ -58,11 +60,12 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     for file in &options.files {
         let path = file.display().to_string();
         let text = read(file)?;
-        let scenario = Scenario::parse(&text).map_err(|error| format!("{path}: {error}"))?;
+        let mut script = Script::parse(&text).map_err(|error| format!("{path}: {error}"))?;
         let variants = variants(&text, options);
         let runs = options.seeds.max(1).saturating_mul(variants.len() as u64);
         progress::begin_counted(&format!("comparing runs of {path}"), runs);
-        let columns = run(&scenario, &variants, options)?;
+        assign_roles(&mut script, MAX_RUN_EVENTS).map_err(|error| format!("{path}: {error}"))?;
+        let columns = run(&script, &variants, options)?;
         if options.json {
             all.push(as_json(&path, options, &columns));
         } else if options.markdown {
@@ -71,7 +74,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
             print(&path, &columns);
         }
         if options.phases && !options.json {
-            phases::print(&columns, scenario.genesis.seed, options.markdown);
+            phases::print(&columns, script.base.seed, options.markdown);
         }
     }
     if options.json {
@@ -104,23 +107,23 @@ fn variants(text: &str, options: &Options) -> Vec<Variant> {
     }
 }
 
-fn run(scenario: &Scenario, variants: &[Variant], options: &Options) -> Result<Vec<Column>, String> {
-    let mut scenario = scenario.clone();
+fn run(script: &Script, variants: &[Variant], options: &Options) -> Result<Vec<Column>, String> {
+    let mut script = script.clone();
     if let Some(partitions) = options.partitions {
-        let topic = scenario.genesis.topics.first_mut().ok_or("--partitions: the scenario has no topic")?;
+        let topic = script.base.topics.first_mut().ok_or("--partitions: the scenario has no topic")?;
         topic.partitions = partitions;
     }
-    let first = scenario.genesis.seed;
+    let first = script.base.seed;
     let columns = variants.iter().map(|variant| {
-        let name = variant.name(&scenario.genesis);
+        let name = variant.name(&script.base);
         let seeds = (0..options.seeds.max(1)).map(|number| first.wrapping_add(number));
         let outcomes = seeds.map(|seed| {
-            scenario.genesis.seed = seed;
+            script.base.seed = seed;
             if options.phases {
-                play_with_phases(&scenario, variant, MAX_RUN_EVENTS)
+                play_with_phases(&script, variant, MAX_RUN_EVENTS)
                     .map(|(outcome, phases)| Run { outcome, phases: Some(phases) })
             } else {
-                play(&scenario, variant, MAX_RUN_EVENTS).map(|outcome| Run { outcome, phases: None })
+                play(&script, variant, MAX_RUN_EVENTS).map(|outcome| Run { outcome, phases: None })
             }
         });
         (name, outcomes.inspect(|_| progress::advance()).collect())
@@ -180,11 +183,21 @@ fn values(outcomes: &[Run], figure: Figure) -> Vec<u64> {
     values
 }
 
+/// The number of runs in which a duration has not ended.
+fn count_open(outcomes: &[Run], figure: Figure) -> usize {
+    outcomes.iter().filter(|run| figure.is_open(&run.outcome.summary)).count()
+}
+
 fn cell(outcomes: &[Run], figure: Figure) -> String {
     let values = values(outcomes, figure);
     let unit = figure.unit();
-    let never = outcomes.len() - values.len();
-    let missing = |n: usize| if n == outcomes.len() { String::from("-") } else { format!(" (- in {n})") };
+    let open = count_open(outcomes, figure);
+    let never = outcomes.len() - values.len() - open;
+    let missing = |mark: &str, n: usize| match n {
+        0 => String::new(),
+        _ if n == outcomes.len() => String::from(mark),
+        _ => format!(" ({mark} in {n})"),
+    };
     let text = match values.as_slice() {
         [] => String::new(),
         [first, .., last] if first != last => {
@@ -193,7 +206,7 @@ fn cell(outcomes: &[Run], figure: Figure) -> String {
         }
         [only, ..] => show(*only, unit),
     };
-    if never > 0 { text + &missing(never) } else { text }
+    text + &missing(NOT_ENDED, open) + &missing("-", never)
 }
 
 /// The variants that ran successfully.
@@ -226,7 +239,8 @@ fn print(path: &str, columns: &[Column]) {
             Err(why) => outln!("  {name}: not run: {why}"),
             Ok(outcomes) => {
                 for left in outcomes.first().map_or(&[][..], |run| &run.outcome.unmet) {
-                    outln!("  {name}: line {}, '{}': {}", left.line, left.text, left.why);
+                    let place = left.line.map(|number| format!("line {number}, ")).unwrap_or_default();
+                    outln!("  {name}: {place}'{}': {}", left.text, left.why);
                 }
                 for (error, n) in outcomes.first().map_or(&[][..], |run| &run.outcome.summary.errors) {
                     outln!("  {name}: {} for {n} batches", error.name());

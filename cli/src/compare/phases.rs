@@ -2,7 +2,7 @@
 
 use super::{Column, played, show};
 use kraftscope_core::account::Phase;
-use kraftscope_core::compare::Unit;
+use kraftscope_core::compare::{Figure, Unit};
 use serde::Serializer;
 use serde_json::json;
 
@@ -18,7 +18,10 @@ pub(super) fn print(columns: &[Column], first_seed: u64, is_markdown: bool) {
                 continue;
             }
             let total = show(phases.iter().map(|phase| phase.span().0).sum(), Unit::Time);
-            outln!("{indent}{variant}, seed {seed}: the longest wait is {total}");
+            let is_open = phases.last().is_some_and(|last| last.end == run.outcome.end)
+                && Figure::LongestWait.is_open(&run.outcome.summary);
+            let verb = if is_open { "has not ended after" } else { "is" };
+            outln!("{indent}{variant}, seed {seed}: the longest wait {verb} {total}");
             if is_markdown {
                 outln!("\n| Phase | Time |\n|---|---|");
             }

@@ -291,6 +291,21 @@ fn the_phases_of_a_comparison_add_up_to_its_longest_wait() {
 }
 
 #[test]
+fn an_outage_that_has_not_ended_has_no_duration() {
+    let text = "topic orders replicas 3 first-broker 1\nproducer topics orders interval 400ms\n----\n\
+        until ready\nrun 5s\ncrash broker-1\nrun 2s\n";
+    let line = format!("compare {} --modes zookeeper,kraft", file("open-outage.txt", text));
+    let table = says(&line);
+    for label in ["longest time without a leader", "total time without a leader", "longest wait"] {
+        let row = table.lines().find(|row| row.contains(label)).expect("a row");
+        assert_eq!(row.matches("not ended").count(), 2, "{row}");
+    }
+    let figures = &data(&format!("{line} --json"))[0]["variants"][0]["figures"];
+    assert!(figures["without-leader"]["by_seed"][0].is_null());
+    assert!(says(&format!("{line} --phases")).contains("the longest wait has not ended after"));
+}
+
+#[test]
 fn a_script_is_compared_in_variants() {
     let file = file("compare.txt", SCENARIO);
     let options = "--modes kraft,kafkaraft --set min.insync.replicas=1,2 --seeds 2 --partitions 3";

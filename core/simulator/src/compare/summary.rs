@@ -1,6 +1,6 @@
 //! The figures for a run, as shown in the comparison table.
 
-use crate::account::{self, Ledger};
+use crate::account::{self, Ledger, NOTICEABLE};
 use crate::measure::Meter;
 use crate::measure::traffic::Tally;
 use crate::sim::Sim;
@@ -18,9 +18,9 @@ pub struct Summary {
     pub measured: Span,
     /// Partitions that were without a leader at some time.
     pub leaderless_partitions: u32,
-    /// The longest time without a leader.
+    /// The longest time without a leader so far.
     pub leaderless_longest: Span,
-    /// The total time without a leader, summed over all partitions.
+    /// The total time without a leader so far, summed over all partitions.
     pub leaderless_total: Span,
     /// Partitions without a leader at the end.
     pub leaderless_now: u32,
@@ -40,8 +40,10 @@ pub struct Summary {
     pub failed: u64,
     /// Records that were acknowledged and then lost.
     pub lost: u64,
-    /// The longest wait for an acknowledgement.
+    /// The longest wait for an acknowledgement so far.
     pub longest_wait: Span,
+    /// How long the oldest unacknowledged batch has waited at the end.
+    pub waiting_now: Span,
     /// Errors that clients retried internally.
     pub retried: Vec<(ErrorCode, u64)>,
     /// Errors reported to the application.
@@ -64,6 +66,7 @@ impl Meter {
     pub fn summary(&self, sim: &Sim) -> Summary {
         let now = sim.now();
         let fault = self.fault();
+        let waiting_now = now.since(account::oldest_open_batch(sim).unwrap_or(now));
         Summary {
             partitions: self.leaders.partitions(),
             measured: self.since().map_or(Span::ZERO, |since| now.since(since)),
@@ -79,10 +82,8 @@ impl Meter {
             acknowledged: self.answers.acknowledged,
             failed: self.answers.failed,
             lost: 0,
-            longest_wait: self
-                .answers
-                .longest_wait(now)
-                .max(now.since(account::oldest_open_batch(sim).unwrap_or(now))),
+            longest_wait: self.answers.longest_wait(now).max(waiting_now),
+            waiting_now,
             retried: self.answers.retried.iter().map(|(&error, &n)| (error, n)).collect(),
             errors: self.answers.errors.iter().map(|(&error, &n)| (error, n)).collect(),
             background: self.traffic.background(),
@@ -211,18 +212,44 @@ impl Figure {
         }
     }
 
+    /// Whether the figure is the duration of something that has not ended with the run.
+    pub fn is_open(self, summary: &Summary) -> bool {
+        match self {
+            Figure::WithoutLeader | Figure::WithoutLeaderInAll | Figure::LedAgain => {
+                summary.leaderless_now > 0
+            }
+            Figure::AnsweredAgain => summary.answered_again.is_none() && Figure::LongestWait.is_open(summary),
+            Figure::ControllerFailover => summary.controller_missing.is_some(),
+            // A steady producer nearly always has a batch on its way, which is no outage.
+            Figure::LongestWait => {
+                summary.waiting_now >= NOTICEABLE
+                    || (summary.waiting_now > Span::ZERO && summary.waiting_now == summary.longest_wait)
+            }
+            Figure::Leaderless
+            | Figure::Sent
+            | Figure::Acknowledged
+            | Figure::Lost
+            | Figure::Failed
+            | Figure::Retried
+            | Figure::Background
+            | Figure::BackgroundBytes
+            | Figure::PerRecord
+            | Figure::PerRecordBytes => false,
+        }
+    }
+
     /// The figure's value in a run, or `None` if the measured event did not happen or has not ended.
     pub fn of(self, summary: &Summary) -> Option<u64> {
+        if self.is_open(summary) {
+            return None;
+        }
         match self {
             Figure::WithoutLeader => Some(summary.leaderless_longest.0),
             Figure::Leaderless => Some(u64::from(summary.leaderless_partitions)),
             Figure::WithoutLeaderInAll => Some(summary.leaderless_total.0),
             Figure::LedAgain => summary.led_again.map(|span| span.0),
             Figure::AnsweredAgain => summary.answered_again.map(|span| span.0),
-            Figure::ControllerFailover => match summary.controller_missing {
-                Some(_) => None,
-                None => summary.controller_failovers.iter().max().map(|span| span.0),
-            },
+            Figure::ControllerFailover => summary.controller_failovers.iter().max().map(|span| span.0),
             Figure::LongestWait => Some(summary.longest_wait.0),
             Figure::Sent => Some(summary.sent),
             Figure::Acknowledged => Some(summary.acknowledged),

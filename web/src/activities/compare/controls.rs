@@ -9,6 +9,8 @@ use crate::model::{
     ActMsg, ActivityMsg, Effect, Model, Msg, Notice, Overlay, PageMsg, Popup, PresentMsg, RunMsg, TimeMsg,
 };
 use crate::run::select::WindowPoint;
+use crate::run::variant::script;
+use kraftscope_core::compare::{Script, Step};
 use kraftscope_core::scenario::Line;
 use kraftscope_core::sim::action::Action;
 
@@ -70,7 +72,7 @@ fn next_variation(model: &Model, msg: &PresentMsg) -> Option<CompareMsg> {
 pub(super) fn on_act(model: &mut Model, msg: ActMsg) -> Vec<Effect> {
     match msg {
         ActMsg::Undo => undo_everywhere(model),
-        ActMsg::Line(line) => do_everywhere(model, &[line.trim().to_owned()]),
+        ActMsg::Line(line) => do_everywhere(model, line.trim()),
         // A comparison has a single branch, which only its script can change.
         ActMsg::Remove(_) | ActMsg::Move(..) | ActMsg::Switch(_) => {}
         msg => return model.on_act(msg),
@@ -78,26 +80,29 @@ pub(super) fn on_act(model: &mut Model, msg: ActMsg) -> Vec<Effect> {
     vec![Effect::Save]
 }
 
+/// Performs actions on nodes of the shown variant, and on the nodes with the same roles in the others.
 pub(super) fn act_everywhere(model: &mut Model, actions: &[Action]) {
-    let lines: Vec<String> = actions.iter().map(|action| model.session.line(action)).collect();
-    do_everywhere(model, &lines);
+    let lines = actions.iter().map(|action| Line::Act(model.session.line(action))).collect();
+    let steps = script::aimed(&model.session, lines);
+    replace_rest(model, steps);
 }
 
-/// Replaces the rest of the script with these lines, and runs every variant again.
-pub(super) fn do_everywhere(model: &mut Model, lines: &[String]) {
+/// Executes a line in every variant, as it is written.
+pub(super) fn do_everywhere(model: &mut Model, line: &str) {
+    match Line::parse(line, &model.session.names()) {
+        Ok(line) => replace_rest(model, vec![Step::new(line)]),
+        Err(what) => model.notify(Notice::refusal(what)),
+    }
+}
+
+/// Replaces the rest of the script with these steps, and runs every variant again.
+fn replace_rest(model: &mut Model, steps: Vec<Step>) {
     let Some((mut setup, variant)) = edited(model) else { return };
-    let names = model.session.names();
-    if let Some(what) = lines.iter().find_map(|line| Line::parse(line, &names).err()) {
-        return model.notify(Notice::refusal(what));
-    }
-    let at = model.position().time;
     if playback::is_at_opening(model) {
-        setup.script.remove_disturbances();
+        script::remove_disturbances(&mut setup.script);
     }
-    for line in lines {
-        setup.script.add(at, line);
-    }
-    setup.script.add_write();
+    let lines: Vec<String> = steps.iter().map(Step::text).collect();
+    let at = script::add(&mut setup.script, model.position().time, steps);
     open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at) });
     let notice = Notice::good("notice.done", vec![("action", lines.join("; "))]);
     model.notify(notice.with_button("notice.undo", ActMsg::Undo));
@@ -105,7 +110,7 @@ pub(super) fn do_everywhere(model: &mut Model, lines: &[String]) {
 
 fn undo_everywhere(model: &mut Model) {
     let Some((mut setup, variant)) = edited(model) else { return };
-    let Some(at) = setup.script.remove_last(model.position().time) else {
+    let Some(at) = script::remove_last(&mut setup.script, model.position().time) else {
         return model.notify(Notice::good("notice.nothing-to-undo", Vec::new()));
     };
     open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at) });
@@ -115,7 +120,7 @@ fn undo_everywhere(model: &mut Model) {
 /// A copy of the setup with the times of the shown variant, and that variant's index.
 fn edited(model: &Model) -> Option<(Setup, usize)> {
     let compare = model.activity.get::<Compare>()?;
-    let script = compare.run()?.script.clone();
+    let script = Script { steps: compare.run()?.steps.clone(), ..compare.setup.script.clone() };
     Some((
         Setup { name: String::new(), script, difference: compare.setup.difference.clone() },
         compare.current,

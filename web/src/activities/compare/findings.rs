@@ -4,12 +4,12 @@ use crate::i18n::Lang;
 use crate::i18n::words::Words;
 use crate::run::session::Session;
 use crate::run::variant::bars::has_bar;
-use crate::run::variant::script::Script;
+use crate::run::variant::script::is_wait;
 use kraftscope_core::account::{
     Account, Breakdown, PartitionTimeline, Phase, PhaseKind, State, log_of, position_after,
 };
 use kraftscope_core::beats::{Position, Subject};
-use kraftscope_core::compare::Summary;
+use kraftscope_core::compare::{Step, Summary};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, StepId, TopicPartition};
 use kraftscope_core::node::Command;
@@ -45,6 +45,8 @@ pub(super) struct Findings {
     /// The lanes of the partition that the faults or the slowest write concern.
     pub(super) timeline: PartitionTimeline,
     pub(super) victims: Vec<Victim>,
+    /// The same, with their roles in the partition that the script aims at. That one is the same in every variant.
+    pub(super) targets: Vec<Victim>,
     pub(super) summary: Summary,
 }
 
@@ -90,15 +92,15 @@ pub(super) fn picture_of(history: &History, wait: &Breakdown, phase: &Phase) -> 
 
 impl Findings {
     /// Reads a run whose cursor is at the end of its script.
-    pub(super) fn of(session: &Session, script: &Script) -> Findings {
+    pub(super) fn of(session: &Session, steps: &[Step]) -> Findings {
         let history = session.history();
         let actions = history.interventions();
         let start = match actions.iter().find(|done| !is_send(done.action)).or(actions.first()) {
             Some(first) => Position { event: StepId(first.event.0.saturating_sub(1)), time: first.time },
-            None => before(
-                history,
-                script.steps.last().map_or(Time::ZERO, |step| step.then) + script.rest.min(SETTLING),
-            ),
+            None => {
+                let waited = steps.iter().rfind(|step| !is_wait(step)).map_or(Time::ZERO, |step| step.end);
+                before(history, history.now().min(waited + SETTLING))
+            }
         };
         let account = Account::new(history, start);
         let mut write = account.slowest_write();
@@ -116,6 +118,8 @@ impl Findings {
                 phase.kind = PhaseKind::Other(State::Election(node));
             }
         }
+        let hit = victims(history, partition);
+        let aimed = aimed_partition(steps, &session.names()).filter(|aimed| *aimed != partition);
         Findings {
             genesis: session.genesis().clone(),
             names: session.names(),
@@ -126,7 +130,8 @@ impl Findings {
             write,
             failover: account.controller_failover(),
             timeline,
-            victims: victims(history, partition),
+            targets: aimed.map_or_else(|| hit.clone(), |aimed| victims(history, aimed)),
+            victims: hit,
             summary: Summary::with_ledger(history.sim(), account.ledger()).unwrap_or_default(),
         }
     }
@@ -183,6 +188,15 @@ impl Role {
     pub(super) const fn is_double(self) -> bool {
         matches!(self, Role::ControllerAndLeader | Role::ControllerAndFollower)
     }
+}
+
+/// The partition of the first role that names one, such as `leader:orders-0`.
+fn aimed_partition(steps: &[Step], names: &Names) -> Option<TopicPartition> {
+    steps.iter().find_map(|step| {
+        let roles = step.roles.iter().map(|(_, role)| role.as_str());
+        let mut words = roles.chain(step.action()?.split(' '));
+        words.find_map(|word| names.partition(word.split_once(':')?.1).ok())
+    })
 }
 
 fn victims(history: &History, partition: TopicPartition) -> Vec<Victim> {

@@ -4,12 +4,12 @@
 use super::setup::{Setup, default_modes};
 use super::{Compare, Cursor, Screen, playback};
 use crate::model::Model;
-use crate::run::variant::script::{self, Script};
+use crate::run::variant::script;
 use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::history::seal;
 use kraftscope_core::mode::Mode;
+use kraftscope_core::scenario::FORMAT;
 use kraftscope_core::scenario::words::{show_span, time};
-use kraftscope_core::scenario::{FORMAT, print_genesis};
 use kraftscope_core::time::Span;
 use kraftscope_tutorials::plan::Addition;
 
@@ -47,8 +47,7 @@ fn print(setup: &Setup, cursor: Cursor) -> String {
         Screen::Scale => format!("{SHOW}scale"),
     });
     comments.extend(cursor.time.map(|time| format!("{AT}{}", show_span(Span(time.0)))));
-    let genesis = print_genesis(&setup.script.base);
-    seal(format!("{}\nformat {FORMAT}\n{genesis}----\n{}", comments.join("\n"), setup.script.lines()))
+    seal(format!("{}\nformat {FORMAT}\n{}", comments.join("\n"), setup.script))
 }
 
 fn comment<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
@@ -58,7 +57,7 @@ fn comment<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
 pub(super) fn setup(text: &str) -> Result<Setup, String> {
     let name = comment(text, SCENARIO).filter(|name| script::find(name).is_some()).unwrap_or_default();
     let difference = Dimension::of_text(text).unwrap_or_else(default_modes);
-    Ok(Setup { name: name.to_owned(), script: Script::of_text(text)?, difference })
+    Ok(Setup { name: name.to_owned(), script: script::of_text(text)?, difference })
 }
 
 /// The last line of the cluster's description without which a variant can be built, and its number.
@@ -66,7 +65,7 @@ pub(super) fn obstructing_line<'a>(text: &'a str, variant: &Variant) -> Option<(
     let lines: Vec<&str> = text.lines().take_while(|line| line.trim() != "----").collect();
     let index = (0..lines.len()).rfind(|&index| {
         let rest = [&lines[..index], &lines[index + 1..]].concat().join("\n");
-        Script::of_text(&format!("{rest}\n----\n")).is_ok_and(|script| variant.of(&script.base).is_ok())
+        script::of_text(&format!("{rest}\n----\n")).is_ok_and(|script| script.cluster(variant).is_ok())
     })?;
     Some((index + 1, lines[index].trim()))
 }

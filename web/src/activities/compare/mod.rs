@@ -27,11 +27,10 @@ use crate::model::{ActivityMsg, Effect, Model, Notice, PageMsg};
 use crate::run::report::{Form, Report, ReportedRun};
 use crate::run::session::Session;
 use crate::run::variant::bars::{GrowingChart, bar};
-use crate::run::variant::script::Script;
-use crate::run::variant::{SkippedLine, title};
+use crate::run::variant::title;
 use findings::Findings;
 use kraftscope_core::beats::{Beat, Position, Subject};
-use kraftscope_core::compare::{Dimension, Variant};
+use kraftscope_core::compare::{Dimension, SkippedLine, Step, Variant};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::stand_ins;
 use kraftscope_core::time::{Span, Time};
@@ -118,8 +117,8 @@ struct VariantRun {
     variant: Variant,
     /// `None` while the model has it.
     session: Option<Session>,
-    /// The script with this run's times.
-    script: Script,
+    /// The script's steps, with this run's times.
+    steps: Vec<Step>,
     skipped: Vec<SkippedLine>,
     findings: Findings,
 }
@@ -270,7 +269,7 @@ impl ActivityMsg for CompareMsg {
             CompareMsg::Toggle if !model.is_comparing() => begin(model),
             CompareMsg::Toggle | CompareMsg::Close => return close_compare(model),
             CompareMsg::Load(text) => load(model, &text, link::cursor(&text)),
-            CompareMsg::Do(line) => controls::do_everywhere(model, &[line]),
+            CompareMsg::Do(line) => controls::do_everywhere(model, &line),
             CompareMsg::Show(variant, phase) => playback::show_phase(model, variant, phase),
             CompareMsg::Scale => {
                 if let Some(compare) = model.activity.get_mut::<Compare>() {

@@ -180,7 +180,7 @@ fn table(compare: &Compare, lang: Lang) -> Vec<Vec<String>> {
             rows.push([tr(lang, &format!("compare.row.{name}"))].into_iter().chain(cells).collect());
         }
     };
-    add("hit", &|words, it| (!it.victims.is_empty()).then(|| captions::victims(words, &it.victims)));
+    add("hit", &|words, it| (!it.targets.is_empty()).then(|| captions::victims(words, &it.targets)));
     for name in lessons::rows(compare) {
         add(name, &|words, it| Some(design(words, it, name)));
     }

@@ -3,8 +3,8 @@
 use super::CompareMsg;
 use crate::i18n::{Lang, capital, tr};
 use crate::run::session::Session;
-use crate::run::variant::script::{self, Script};
-use kraftscope_core::compare::{Dimension, Variant};
+use crate::run::variant::script;
+use kraftscope_core::compare::{Dimension, Script, Variant};
 use kraftscope_core::config::{ConfigError, Settings, Value, find};
 use kraftscope_core::keyboard::fold;
 use kraftscope_core::mode::Mode;
@@ -41,12 +41,12 @@ pub(super) fn default_modes() -> Dimension {
 impl Setup {
     /// A built-in script. It keeps the `chosen` variants, unless it is about particular releases.
     pub(super) fn built_in(name: &str, chosen: Dimension) -> Option<Setup> {
-        let script = Script::of_text(script::find(name)?).ok()?;
+        let script = script::of_text(script::find(name)?).ok()?;
         Some(Setup { name: name.to_owned(), script, difference: own_releases(name).unwrap_or(chosen) })
     }
 
     pub(super) fn of_run(session: &Session, difference: Dimension) -> Setup {
-        Setup { name: String::new(), script: Script::of_run(session), difference }
+        Setup { name: String::new(), script: script::of_run(session), difference }
     }
 
     /// The variants to use for another script.

@@ -4,8 +4,7 @@
 //! A card that compares a write in two modes shows one cluster at a time, above a bar for each.
 
 use super::bars::{GrowingChart, bar};
-use super::script::Script;
-use super::{act, mode_title, title};
+use super::{mode_title, title};
 use kraftscope_core::account::{Account, Breakdown, HORIZON};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::sort::Order;
@@ -18,8 +17,11 @@ use crate::run::player::Player;
 use crate::run::reel::Shot;
 use crate::run::session::{MAX_STEP_EVENTS, Session};
 use kraftscope_core::beats::{self, Beat, Position, Subject};
-use kraftscope_core::compare::Variant;
+use kraftscope_core::compare::{Runner, Step, Variant};
+use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, StepId};
+use kraftscope_core::scenario::moment::ScriptPosition;
+use kraftscope_core::scenario::{Line, MAX_EVENTS_PER_LINE};
 use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
 use std::rc::Rc;
@@ -58,14 +60,26 @@ fn slowest_write(session: &Session, start: Time, end: Time) -> Option<Breakdown>
     Account::new(&history, from).slowest_write()
 }
 
+/// Performs the actions of a card's own run in another. They keep their nodes, because the card's text names them.
+fn repeat(own: &Session, history: History) -> History {
+    let mut steps = Vec::new();
+    for done in own.interventions() {
+        steps.push(Step::new(Line::Seek(ScriptPosition::Event(done.event, Some(done.time)))));
+        steps.push(Step::new(Line::Act(own.line(&done.action))));
+    }
+    let max_events = MAX_EVENTS_PER_LINE * steps.len() as u64;
+    let mut runner = Runner::new(history, steps, max_events);
+    // A cluster that is too busy shows as much as it has run.
+    let _ = runner.advance(u64::MAX);
+    runner.history
+}
+
 impl Beside {
     /// `None` if the card's cluster has no such variant.
     pub fn of(own: &Session, variant: Variant, start: Time, subject: Subject) -> Option<Beside> {
-        let mut session = Session::new(compared::cluster(&variant, own.genesis()).ok()?).ok()?;
-        for step in Script::of_actions(own, own.end_time()).steps {
-            session.seek_time(step.at);
-            act(&mut session, step.at, &step.line);
-        }
+        let history = History::new(compared::cluster(&variant, own.genesis()).ok()?).ok()?;
+        let mut session = Session::of(repeat(own, history));
+        session.adopt();
         let [from, until] = [start, own.end_time()].map(|time| {
             session.seek_time(time);
             Position { event: session.event(), time }

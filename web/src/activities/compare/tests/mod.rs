@@ -1,4 +1,5 @@
 mod results;
+mod runner;
 
 use super::setup::{SETTINGS, two_values};
 use super::*;

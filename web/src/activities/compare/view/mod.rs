@@ -7,12 +7,12 @@ use super::{Compare, CompareMsg, LOST_MAJORITY, STAGE_ID, Screen};
 use crate::activities::visit;
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
-use crate::run::variant::{SkippedLine, title};
+use crate::run::variant::title;
 use crate::view::chart::ChartView;
 use crate::view::props::Dispatcher;
 use crate::widgets::memo::memo;
 use crate::widgets::{button, parent, toggle};
-use kraftscope_core::compare::Inapplicable;
+use kraftscope_core::compare::{Inapplicable, SkippedLine};
 use kraftscope_scenes::chart::Part;
 use setup::{SetupProps, setup};
 use yew::prelude::*;
@@ -125,9 +125,9 @@ fn skipped(lang: Lang, name: String, skipped: &SkippedLine) -> String {
         Inapplicable::NotNow(why) if lang == Lang::English => why.clone(),
         why => tr(lang, &format!("compare.why.{}", why.key())),
     };
-    let place = match skipped.number {
+    let place = match skipped.line {
         Some(number) => t(lang, "compare.line", &[("name", name), ("n", number.to_string())]),
         None => t(lang, "compare.caption", &[("pane", name)]),
     };
-    place + &t(lang, "compare.without", &[("action", skipped.line.clone()), ("why", why)])
+    place + &t(lang, "compare.without", &[("action", skipped.text.clone()), ("why", why)])
 }

@@ -28,8 +28,11 @@ pub(super) fn table(compare: &Compare, lang: Lang) -> Html {
 fn row(compare: &Compare, lang: Lang, figure: Figure) -> Html {
     let key = figure.key();
     let cells = compare.runs.iter().enumerate().map(|(index, run)| {
-        let value = figure.of(&run.findings.summary);
-        let text = value.map_or_else(|| "–".to_owned(), |value| show(lang, value, figure.unit()));
+        let text = match figure.of(&run.findings.summary) {
+            Some(value) => show(lang, value, figure.unit()),
+            None if figure.is_open(&run.findings.summary) => tr(lang, "compare.not-ended"),
+            None => "–".to_owned(),
+        };
         html! { <td data-testid={format!("figure-{key}-{index}")}>{ text }</td> }
     });
     html! {
