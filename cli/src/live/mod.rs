@@ -9,7 +9,7 @@ use crate::open::PORT;
 use crate::page::ready_page;
 use crate::progress;
 use kraftscope_core::scenario::MAX_TEXT_BYTES;
-use kraftscope_live::{Handle, Live, Notification, Session};
+use kraftscope_live::{Expectations, Handle, Live, Notification, Session};
 use page_server::{Server, Site, open_browser};
 use report::{Format, Summary};
 use std::net::{IpAddr, Ipv4Addr};
@@ -27,7 +27,7 @@ const CLUSTER: &str = "controllers 3\nbrokers 3\n";
 /// processes one event, 'go' resumes, and 'pace 0.01' slows it down. Type 'end' or press Ctrl-C to exit.
 ///
 /// To inspect the cluster, use 'show partitions', 'get leader orders-0', 'clients', 'expect lost = 0' or 'wait leader
-/// orders-0 = broker-2 within 5s'. If an 'expect' fails, on input or in the file, the exit status is 1.
+/// orders-0 = broker-2 within 5s'. Unless every 'expect' passes, on input and in the file, the exit status is 1.
 #[derive(Debug, clap::Args)]
 pub(crate) struct Options {
     /// A scenario with the cluster and its script [default: three brokers]
@@ -91,18 +91,24 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let saving = save(&session, options);
     // The input thread must not continue, even after this function returns.
     std::mem::forget(turn.lock());
-    if expectations.pending > 0 {
-        errln!("kraftscope: the script did not reach {} of its 'expect' lines", expectations.pending);
-    }
     let saved = if saving.is_ok() { options.save.as_deref() } else { None };
-    let result = saving.and(match expectations.failed {
-        0 => Ok(()),
-        1 => Err("1 expectation failed".into()),
-        failed => Err(format!("{failed} expectations failed")),
-    });
+    let result = saving.and(check(expectations));
     let error = result.as_ref().err().map(String::as_str);
     format.end(&Summary { line, digest: session.digest, saved, expectations, error });
     result
+}
+
+/// Fails unless every expectation has run and passed.
+fn check(expectations: Expectations) -> Result<(), String> {
+    let outcomes =
+        [(expectations.failed, "failed"), (expectations.pending, "had no result when the session ended")];
+    let describe = |(count, outcome): (usize, &str)| match count {
+        0 => None,
+        1 => Some(format!("1 expectation {outcome}")),
+        _ => Some(format!("{count} expectations {outcome}")),
+    };
+    let problems: Vec<String> = outcomes.into_iter().filter_map(describe).collect();
+    if problems.is_empty() { Ok(()) } else { Err(problems.join(", and ")) }
 }
 
 /// Starts the cluster and the page, and prints their addresses. A signal then sends to `end`.

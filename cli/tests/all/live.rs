@@ -206,6 +206,25 @@ fn a_failed_or_invalid_expectation_sets_the_exit_status() {
 }
 
 #[test]
+fn an_expectation_that_never_ran_sets_the_exit_status() {
+    let (mut live, _) = Process::json("pending", &format!("{CLUSTER}----\nrun 60s\nexpect acked >= 1000\n"));
+    let end = live.ask("end");
+    assert_eq!(end["error"], "1 expectation had no result when the session ended");
+    assert_eq!((&end["ok"], live.finish().0), (&json!(false), Some(1)));
+}
+
+#[test]
+fn the_outcome_of_a_session_names_a_lost_record() {
+    let session = "topic orders replicas 3 first-broker 1\nproducer from outside\n----\nuntil ready\nrun 1s\n\
+        cut broker-1 broker-2\ncut broker-1 broker-3\n\
+        call producer-1 request broker-1 produce 1 30s ; orders-0 0 ; 1 key-1\nrun 100ms\ncrash broker-1\n";
+    let file = crate::calls::file("live-outcome.txt", session);
+    let output = crate::kraftscope().args(["run", "--outcome", &file]).output().expect("it runs");
+    let outcome = String::from_utf8_lossy(&output.stdout);
+    assert!(outcome.contains("accepted “producer-1 #0”") && outcome.contains("(producer-1 #0)"), "{outcome}");
+}
+
+#[test]
 fn an_invalid_scenario_is_reported_as_json() {
     let (mut live, start) = Process::json("invalid", "brokers many\n");
     assert!(start["ok"] == false && start["error"].as_str().is_some_and(|error| error.contains("line 1")));

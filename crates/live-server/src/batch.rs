@@ -1,7 +1,7 @@
 //! Record batches in wire format: validates a producer's batch, and builds the batches that a consumer receives.
 //!
 //! Invariant: a consumer receives the bytes that the producer sent, except for the base offset, the leader epoch, a
-//! `LogAppendTime` and the records that compaction removed.
+//! `LogAppendTime`, the topic's codec and the records that compaction removed.
 //! Source: `DefaultRecordBatch`, `ProduceRequest.validateRecords`, `LogValidator`, `MemoryRecords.filterTo`.
 //!
 //! Left out: message formats older than v2; the delete horizon in a batch with tombstones.
@@ -176,6 +176,19 @@ pub(crate) fn filter(batch: &[u8], keeps: impl Fn(u32) -> bool) -> Option<Vec<u8
     put(&mut filtered, MAX_TIMESTAMP_OFFSET, &latest.to_be_bytes());
     seal(&mut filtered);
     Some(filtered)
+}
+
+/// A copy of a valid batch with another codec. `None` if it already has that codec.
+pub(crate) fn recompress(batch: &[u8], header: &Header, codec: Codec) -> Option<Vec<u8>> {
+    if header.codec == codec {
+        return None;
+    }
+    let plain = header.codec.unpack(&batch[HEADER_BYTES..], MAX_UNPACKED_BYTES).ok()?;
+    let mut copy = [&batch[..HEADER_BYTES], &codec.pack(&plain)?].concat();
+    copy[ATTRIBUTES_OFFSET + 1] &= !(COMPRESSION as u8);
+    copy[ATTRIBUTES_OFFSET + 1] |= codec as u8;
+    seal(&mut copy);
+    Some(copy)
 }
 
 /// Gives all records of a batch the leader's time.

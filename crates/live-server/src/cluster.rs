@@ -11,6 +11,7 @@ use crate::batch_store::BatchStore;
 use crate::client_slots::ClientSlots;
 use crate::clock::{Calendar, Clock};
 use crate::control::ControlState;
+use crate::record_keys::RecordKeys;
 use crate::request_log::RequestLog;
 use crate::script::Script;
 use crate::{Listener, Notification, Session};
@@ -22,6 +23,7 @@ use kraftscope_core::node::{Command, RequestHandle};
 use kraftscope_core::process::{Broker, Process};
 use kraftscope_core::rare::Rare;
 use kraftscope_core::scenario::Scenario;
+use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::Message;
 use kraftscope_core::world::Health;
@@ -61,6 +63,7 @@ type Answer = Option<Message>;
 pub(crate) struct State {
     pub(crate) history: History,
     pub(crate) batch_store: BatchStore,
+    pub(crate) record_keys: RecordKeys,
     pub(crate) client_slots: ClientSlots,
     pub(crate) script: Script,
     /// Whether a client has looked up a group coordinator. Until then, Kafka has no offsets topic.
@@ -109,7 +112,9 @@ impl State {
         let client_slots: Vec<NodeId> = ids.filter(|(_, spec)| *spec.outside).map(|(id, _)| id).collect();
         let mut history = History::new(genesis).map_err(|error| error.to_string())?;
         history.stay_small();
+        let topics = Names(history.genesis().all_topics().iter().map(|topic| topic.name).collect());
         Ok(State {
+            record_keys: RecordKeys::new(history.genesis(), &topics, &lines),
             history,
             batch_store: BatchStore::default(),
             client_slots: ClientSlots::new(client_slots),
@@ -197,6 +202,7 @@ impl State {
         let next = self.time().max(last + Span::micros(1));
         let at = next.min(due).max(last);
         self.history.act(at, action).map_err(|refusal| refusal.to_string())?;
+        self.record_keys.observe(action);
         self.deliver_responses();
         self.check_waits();
         Ok(())

@@ -32,6 +32,12 @@ pub(crate) enum UnpackError {
 impl Codec {
     pub(crate) const ALL: [Codec; 5] = [Codec::None, Codec::Gzip, Codec::Snappy, Codec::Lz4, Codec::Zstd];
 
+    /// The codec that a topic's `compression.type` names. `None` for `producer`, which keeps each batch's own.
+    pub(crate) fn of_topic(compression_type: &str) -> Option<Codec> {
+        let names = ["uncompressed", "gzip", "snappy", "lz4", "zstd"];
+        Some(Codec::ALL[names.iter().position(|name| *name == compression_type)?])
+    }
+
     /// Decompresses data that may expand to `limit` bytes.
     pub(crate) fn unpack(self, packed: &[u8], limit: usize) -> Result<Cow<'_, [u8]>, UnpackError> {
         let plain = match self {

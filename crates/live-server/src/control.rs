@@ -9,8 +9,8 @@ use kraftscope_core::scenario::{Condition, parts, value, words};
 use kraftscope_core::time::Span;
 use std::str::FromStr;
 
-/// The timeout of a `wait` that does not specify one.
-const DEFAULT_TIMEOUT: Span = Span::secs(30);
+/// The timeout of a `wait` that does not specify one, and of an `expect` that is undecided.
+pub(crate) const DEFAULT_TIMEOUT: Span = Span::secs(30);
 /// The maximum number of events that one step processes while looking for a match.
 const MAX_STEP_EVENTS: u32 = 100_000;
 
@@ -49,6 +49,8 @@ pub(crate) struct ControlState {
     /// The number of the first note that `show notes` has not printed.
     next_note: u64,
     failed_expectations: usize,
+    /// The typed expectations that are waiting to be decided.
+    pub(crate) undecided_expectations: usize,
 }
 
 fn uncomment(line: &str) -> &str {
@@ -94,7 +96,7 @@ fn read(line: &str) -> Result<ControlCommand<'_>, String> {
     })
 }
 
-/// Executes one line. Only `wait` and `run` block, and they do not hold the cluster's lock meanwhile.
+/// Executes one line. Only `wait`, `run` and `expect` block, and they do not hold the cluster's lock meanwhile.
 pub(crate) fn execute(cluster: &Cluster, line: &str) -> Result<Reply, Failure> {
     let typed = uncomment(line);
     let folded = words::fold_line(typed);
@@ -107,6 +109,7 @@ pub(crate) fn execute(cluster: &Cluster, line: &str) -> Result<Reply, Failure> {
     match command {
         ControlCommand::Wait(condition, timeout) => wait::for_condition(cluster, condition, timeout),
         ControlCommand::Run(span) => wait::for_span(cluster, span),
+        ControlCommand::Expect(condition) => wait::for_decision(cluster, condition, DEFAULT_TIMEOUT),
         _ => Ok(reply),
     }
 }
@@ -120,6 +123,7 @@ impl State {
         let mut output = Output::None;
         match *command {
             ControlCommand::Nothing | ControlCommand::Wait(..) | ControlCommand::Run(_) => {}
+            ControlCommand::Expect(_) => self.control.undecided_expectations += 1,
             ControlCommand::Hold => self.hold(true),
             ControlCommand::Go => self.hold(false),
             ControlCommand::Pace(pace) => self.clock.run_at(pace, self.time()),
@@ -134,15 +138,13 @@ impl State {
                 output = Output::Lines(text.lines().map(String::from).collect());
             }
             ControlCommand::Get(what) => {
-                output = Output::Value(value(what, &self.history.names(), self.history.sim())?);
+                let found = value(what, &self.history.names(), self.history.sim())?;
+                output = Output::Value(found.filter(|_| what != "lost" || self.undecided_loss().is_none()));
             }
             ControlCommand::Clients => {
                 let clients = self.client_slots.clients();
                 output =
                     Output::Lines(clients.map(|(node, id)| format!("{node} {}", selector(id))).collect());
-            }
-            ControlCommand::Expect(text) => {
-                self.expect(Condition::parse(text, &self.history.names()), text)?
             }
             ControlCommand::Do(line) => return self.perform(line),
         }
@@ -154,9 +156,15 @@ impl State {
         Reply { time: self.time(), output, warnings: Vec::new() }
     }
 
-    /// Checks an expectation. An invalid one also counts as failed, so that a typo cannot make a test pass.
+    /// Checks an expectation. An invalid or undecided one also counts as failed, so that no test passes by mistake.
     pub(crate) fn expect(&mut self, condition: Result<Condition, String>, text: &str) -> Result<(), Failure> {
         let failure = match condition {
+            Ok(condition) if let Some(why) = self.undecided(&condition) => {
+                let remedy =
+                    if self.clock.is_held() { "; the cluster is paused: resume it with 'go'" } else { "" };
+                let message = format!("expectation '{text}' is undecided: {why}{remedy}");
+                Failure { kind: FailureKind::Expectation, message }
+            }
             Ok(condition) if self.history.holds(&condition) => return Ok(()),
             Ok(_) => {
                 let message = format!("expectation '{text}' failed{}", self.actual_values(text));
@@ -178,7 +186,8 @@ impl State {
     }
 
     pub(crate) fn expectations(&self) -> Expectations {
-        Expectations { failed: self.control.failed_expectations, pending: self.script.pending_expectations() }
+        let pending = self.script.pending_expectations() + self.control.undecided_expectations;
+        Expectations { failed: self.control.failed_expectations, pending }
     }
 
     /// Pauses or resumes the cluster.
@@ -216,7 +225,7 @@ impl State {
         let Some(text) = &self.control.until else { return };
         let condition = Condition::parse(text, &self.history.names());
         // Parsing fails if the condition refers to a deleted topic.
-        if condition.is_ok_and(|condition| self.history.holds(&condition)) {
+        if condition.is_ok_and(|condition| self.holds(&condition)) {
             self.control.until = None;
             self.clock.hold(true, self.history.now());
         }

@@ -26,8 +26,10 @@
 //! - `shape` and `frame` validate untrusted input, and `acceptor` accepts connections.
 //!   `log_limiter` bounds its reports.
 //! - `cluster` runs the simulation in real time, using `clock`, `script`, `control` and `client_slots`.
-//! - `fault`, `wait` and `reply` execute and answer the commands of a user or a test.
+//! - `fault`, `wait` and `reply` execute and answer the commands of a user or a test. `undecided` knows
+//!   which conditions have no answer yet.
 //! - `batch`, `record` and `codec` parse record batches, and `batch_store` keeps their bytes.
+//!   `record_keys` keeps their keys out of the run.
 //! - `api` has a handler for each Kafka API.
 //! - `request_log` and `progress` report progress to observers.
 //!
@@ -51,10 +53,12 @@ mod frame;
 mod log_limiter;
 mod progress;
 mod record;
+mod record_keys;
 mod reply;
 mod request_log;
 mod script;
 mod shape;
+mod undecided;
 mod wait;
 
 mod deprecated;
@@ -85,7 +89,7 @@ pub use crate::deprecated::root::{Hand, News};
 pub enum Notification {
     /// A log line that summarises a request and its response.
     Request(String),
-    /// An error or a warning, such as a malformed frame, a script line that failed or a setting that has no effect.
+    /// An error or a warning, such as a malformed frame or a script line that failed.
     Trouble(String),
 }
 
@@ -121,7 +125,7 @@ impl Handle {
 
     /// Like [`Handle::act`], but returns the result of the line, which can also be `show WHAT`, `get VALUE`, `clients`,
     /// `expect CONDITION`, `wait CONDITION [within SPAN]` or `run SPAN`. The last two block the caller while the
-    /// cluster keeps running.
+    /// cluster keeps running, and so does an `expect` until it is decided.
     ///
     /// # Errors
     /// See [`FailureKind`].

@@ -46,7 +46,7 @@ impl<'a> RawRecord<'a> {
         self.key.is_some() && !self.has_value
     }
 
-    /// The key as a single script token; empty for none.
+    /// The key as a short word, which [`crate::record_keys`] replaces before the run sees it; empty for none.
     pub(crate) fn key_token(&self) -> Text {
         self.key.map_or(Text::EMPTY, token)
     }

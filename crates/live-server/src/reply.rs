@@ -38,7 +38,7 @@ pub enum FailureKind {
     Invalid,
     /// The cluster received an admin command and rejected it.
     Rejected,
-    /// The condition of an `expect` is false.
+    /// The condition of an `expect` is false, or stays undecided.
     Expectation,
     /// The condition of a `wait` did not become true in time.
     Timeout,
@@ -92,8 +92,8 @@ impl std::error::Error for Failure {}
 /// The number of `expect` lines that have not passed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Expectations {
-    /// The expectations that were false or invalid.
+    /// The expectations that were false, invalid or never decided.
     pub failed: usize,
-    /// The expectations that the scenario's script has not reached.
+    /// The expectations that the scenario's script has not reached, or that are not decided yet.
     pub pending: usize,
 }

@@ -1,9 +1,10 @@
 //! Runs a scenario's script in real time while clients are connected.
 //!
 //! `run`, `until`, `expect`, all actions and the `@TIME ACTION` lines of a recorded run have their usual meaning. Lines
-//! that move the cursor (`seek`, `step`) are ignored.
+//! that move the cursor (`seek`, `step`) are ignored. The script waits for an `expect` that is undecided.
 
 use crate::cluster::State;
+use crate::control::DEFAULT_TIMEOUT;
 use kraftscope_core::scenario::{Condition, Line};
 use kraftscope_core::time::Time;
 use std::collections::VecDeque;
@@ -35,14 +36,18 @@ impl State {
             let done = match line {
                 Line::Run(span) if now < started_at + span => return wrong,
                 Line::Until(condition, text) => {
-                    if !self.history.holds(&as_of_now(self, condition, &text)) {
+                    if !self.holds(&as_of_now(self, condition, &text)) {
                         return wrong;
                     }
                     Ok(())
                 }
-                Line::Expect(condition, text) => self
-                    .expect(Ok(as_of_now(self, condition, &text)), &text)
-                    .map_err(|failure| failure.message),
+                Line::Expect(condition, text) => {
+                    let condition = as_of_now(self, condition, &text);
+                    if now < started_at + DEFAULT_TIMEOUT && self.undecided(&condition).is_some() {
+                        return wrong;
+                    }
+                    self.expect(Ok(condition), &text).map_err(|failure| failure.message)
+                }
                 Line::At(place, _) if place.time().is_some_and(|time| now < time) => return wrong,
                 Line::At(_, text) | Line::Act(text) => {
                     self.perform(&text).map(drop).map_err(|failure| failure.message)

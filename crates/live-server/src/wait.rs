@@ -1,4 +1,4 @@
-//! `wait` and `run`: commands that block the caller while the cluster and its clients keep running.
+//! `wait`, `run` and `expect`: commands that block the caller while the cluster and its clients keep running.
 //!
 //! A condition is checked after every event, so a wait also sees a state that lasts only for a moment. Timeouts are
 //! measured on the wall clock, so that a paused cluster cannot block a test forever.
@@ -50,6 +50,26 @@ pub(crate) fn for_condition(cluster: &Cluster, text: &str, timeout: Span) -> Res
     })
 }
 
+/// Checks an expectation as soon as it is decided. It fails if the cluster is paused, or if that takes too long.
+pub(crate) fn for_decision(cluster: &Cluster, text: &str, timeout: Span) -> Result<Reply, Failure> {
+    let deadline = Instant::now() + Duration::from_micros(timeout.0);
+    loop {
+        let result = cluster.with(|state| {
+            let condition = Condition::parse(text, &state.history.names());
+            let can_wait = !state.over && !state.clock.is_held() && Instant::now() < deadline;
+            if can_wait && condition.as_ref().is_ok_and(|condition| state.undecided(condition).is_some()) {
+                return None;
+            }
+            state.control.undecided_expectations -= 1;
+            Some(state.expect(condition, text).map(|()| state.reply(Output::None)))
+        });
+        match result {
+            Some(result) => return result,
+            None => thread::sleep(POLL_INTERVAL),
+        }
+    }
+}
+
 /// Blocks until this much simulated time has passed.
 pub(crate) fn for_span(cluster: &Cluster, span: Span) -> Result<Reply, Failure> {
     let end = Time(cluster.look(State::time).0.saturating_add(span.0));
@@ -83,19 +103,21 @@ impl State {
         }
         let names = self.history.names();
         let now = self.time();
-        self.control.waits.retain(|wait| {
-            let holds =
-                Condition::parse(&wait.condition, &names).is_ok_and(|parsed| self.history.holds(&parsed));
+        let mut waits = std::mem::take(&mut self.control.waits);
+        waits.retain(|wait| {
+            let holds = Condition::parse(&wait.condition, &names).is_ok_and(|parsed| self.holds(&parsed));
             if holds {
                 wait.reached.get_or_init(|| now);
                 wait.thread.unpark();
             }
             !holds
         });
+        self.control.waits = waits;
     }
 
     fn timed_out(&self, text: &str, timeout: Span) -> Failure {
         let detail = match Condition::parse(text, &self.history.names()) {
+            Ok(condition) if let Some(why) = self.undecided(&condition) => format!(": {why}"),
             Ok(_) => self.actual_values(text),
             Err(error) => format!(": {error}"),
         };

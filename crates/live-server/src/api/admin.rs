@@ -6,6 +6,8 @@ mod api_error;
 mod calls;
 pub(super) mod settings;
 mod stored_configs;
+pub(super) mod support;
+pub(super) mod throttles;
 pub(super) mod tiering;
 pub(super) mod topic_configs;
 mod validation;
@@ -18,7 +20,6 @@ pub(crate) use stored_configs::StoredConfigs;
 pub(super) use validation::{check_assignment, check_collision, check_name};
 
 use super::{Caller, response_error};
-use crate::Notification;
 use crate::cluster::State;
 use kafka_protocol::error::ResponseError;
 use kraftscope_core::id::{NodeId, NodeList, TopicId, TopicPartition};
@@ -55,13 +56,6 @@ impl Caller<'_> {
         });
         self.cluster.with(|state| state.admin_calls.close(ticket));
         outcome.unwrap_or(Err(ResponseError::RequestTimedOut))
-    }
-
-    /// Passes on the warnings about configs that have no effect.
-    pub(super) fn report_stored_configs(&self) {
-        for warning in self.cluster.with(|state| state.stored_configs.take_warnings()) {
-            self.cluster.notify(Notification::Trouble(warning));
-        }
     }
 }
 

@@ -1,19 +1,14 @@
 //! AlterConfigs and IncrementalAlterConfigs.
 //!
-//! Topic settings that are not simulated (including `remote.log.copy.disable`), an empty `cleanup.policy` and broker
-//! settings are stored and described. Settings of groups, loggers and client metrics are not stored. `live` warns once
-//! per key and resource, and at most 100 times per session.
+//! Invariant: a change either takes effect or is refused; see [`support`].
 //!
 //! Source: `ConfigAdminManager.preprocess`, `ConfigurationControlManager.incrementalAlterConfigs` and
 //! `legacyAlterConfigs`.
-//!
-//! Left out: dynamic broker configs and unsupported topic configs are stored and described, but have no effect. The
-//! configs of loggers, metrics and groups are accepted and discarded. The user is warned of both.
 
 use super::admin::settings::{
     self, BROKER, BROKER_LOGGER, ConfigEntry, ConfigSource, OTHER_RESOURCE_TYPES, TOPIC,
 };
-use super::admin::{ApiError, Resource, deadline, error_fields, tiering, topic_configs};
+use super::admin::{ApiError, Resource, deadline, error_fields, support, throttles, tiering, topic_configs};
 use super::{Answer, Call, Caller, read, write};
 use crate::cluster::State;
 use kafka_protocol::error::ResponseError;
@@ -25,6 +20,7 @@ use kafka_protocol::messages::{
 use kafka_protocol::protocol::StrBytes;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::record::TopicConfig;
+use kraftscope_core::world::action::Action;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// `AlterConfigOp.OpType`.
@@ -36,8 +32,6 @@ const SUBTRACT: i8 = 3;
 const PROPAGATION_TIMEOUT_MS: i32 = 5000;
 /// The longest key or value, which must fit a string in the oldest versions of DescribeConfigs.
 const MAX_CONFIG_BYTES: usize = i16::MAX as usize;
-/// The maximum number of dynamic configs of a broker. Kafka accepts any key, so this bounds the memory they use.
-const MAX_BROKER_CONFIGS: usize = 1000;
 
 /// The changes that a request makes to one resource.
 struct Alteration {
@@ -112,7 +106,6 @@ fn alter_all<R>(
         about.push(format!("{name}: {} settings, error {code}", alteration.operations.len()));
         responses.push(respond(alteration, code, why));
     }
-    caller.report_stored_configs();
     (responses, about.join(", "))
 }
 
@@ -126,7 +119,11 @@ fn alter_one(caller: &Caller<'_>, alteration: &Alteration, validate_only: bool) 
             TOPIC => of_topic(state, caller.broker, alteration)?,
             BROKER => of_broker(state, caller.broker, alteration)?,
             _ if OTHER_RESOURCE_TYPES.contains(&kind) && !(alteration.replaces && kind == BROKER_LOGGER) => {
-                alteration.operations.iter().map(plain_change).collect()
+                if alteration.operations.iter().any(|operation| operation.config_operation != DELETE) {
+                    let what = "the configs of groups, loggers and client metrics";
+                    return Err(support::refusal(what, "Only topics and brokers have configs here."));
+                }
+                Changes::new()
             }
             _ => {
                 return Err(ApiError::new(
@@ -142,25 +139,23 @@ fn alter_one(caller: &Caller<'_>, alteration: &Alteration, validate_only: bool) 
             let logs = topic.map(|topic| *topic.logs).unwrap_or_default();
             ordered = tiering::checked_order(&state.history.genesis().settings, logs, ordered)?;
         }
+        let throttling = check_support(state, (kind, name), &ordered)?;
         if !validate_only {
-            for (key, value) in ordered {
-                match (kind, value) {
-                    (TOPIC, _) => configure(state, name, key, value),
-                    (BROKER, Some(value)) => state.stored_configs.set((kind, name), key, value),
-                    (_, Some(_)) => state.stored_configs.warn((kind, name), key),
-                    (_, None) => state.stored_configs.remove((kind, name), key),
-                }
-            }
+            apply(state, (kind, name), &ordered, throttling)?;
         }
         Ok(changes)
     })?;
     if kind == TOPIC && !validate_only {
-        caller.cluster.wait(deadline(PROPAGATION_TIMEOUT_MS), |state| {
+        let are_known = |state: &mut State| {
             let mut changes = changes.iter();
             changes
                 .all(|(key, value)| is_known(state, caller.broker, name, (key, value.as_deref())))
                 .then_some(())
-        });
+        };
+        caller
+            .cluster
+            .wait(deadline(PROPAGATION_TIMEOUT_MS), are_known)
+            .ok_or(ResponseError::RequestTimedOut)?;
     }
     Ok(())
 }
@@ -202,11 +197,39 @@ pub(super) fn check_length(text: &str) -> Result<(), ApiError> {
     Err(ApiError::new(ResponseError::InvalidConfig, why))
 }
 
-/// Sets a topic config, or removes it if `value` is `None`. A key or value that the simulation does not support is
-/// stored instead.
-pub(super) fn configure(state: &mut State, topic: &str, key: &str, value: Option<&str>) {
-    let is_simulated =
-        settings::simulated(key).is_some() && state.act_line(&script_line(topic, key, value)).is_ok();
+/// Checks that valid changes would take effect. Returns the actions for the throttles among them.
+pub(super) fn check_support(
+    state: &State,
+    resource: Resource<'_>,
+    changes: &[tiering::Change<'_>],
+) -> Result<Vec<Action>, ApiError> {
+    for &(key, value) in changes.iter().filter(|_| resource.0 == TOPIC) {
+        value.map_or(Ok(()), |value| support::check_topic(key, value))?;
+    }
+    throttles::actions(state, resource, changes)
+}
+
+/// Applies changes that [`check_support`] has accepted, with the actions that it has returned.
+pub(super) fn apply(
+    state: &mut State,
+    resource: Resource<'_>,
+    changes: &[tiering::Change<'_>],
+    throttling: Vec<Action>,
+) -> Result<(), ApiError> {
+    let unavailable = |why| ApiError::new(ResponseError::BrokerNotAvailable, why);
+    for &(key, value) in changes {
+        if resource.0 == TOPIC && settings::simulated(key).is_some() {
+            configure(state, resource.1, key, value).map_err(unavailable)?;
+        } else {
+            state.stored_configs.set(resource, key, value);
+        }
+    }
+    throttling.into_iter().try_for_each(|action| state.act(action)).map_err(unavailable)
+}
+
+/// Sets a simulated topic config, or removes it if `value` is `None`.
+fn configure(state: &mut State, topic: &str, key: &str, value: Option<&str>) -> Result<(), String> {
+    state.act_line(&support::script_line(topic, key, value))?;
     let is_rounded = |value: &str| {
         let held = settings::simulated(key).and_then(|config| {
             Some(config.show(config.read(&settings::to_simulated_value(key, value)).ok()?))
@@ -216,29 +239,17 @@ pub(super) fn configure(state: &mut State, topic: &str, key: &str, value: Option
         };
         value.trim().parse::<f64>().is_ok() && !held.is_some_and(is_same)
     };
-    match value {
-        Some(value) if !is_simulated => state.stored_configs.set((TOPIC, topic), key, value),
+    let written = match value {
         // A client reads back the number that it set, even if the simulation holds only the nearest one.
-        Some(value) if is_rounded(value) => state.stored_configs.store((TOPIC, topic), key, value.trim()),
+        Some(value) if is_rounded(value) => Some(value.trim().to_owned()),
         // The same goes for the order of a list.
         Some(value) if topic_configs::is_list(key) && !topic_configs::items(value).is_sorted() => {
-            state.stored_configs.store((TOPIC, topic), key, &topic_configs::items(value).join(","));
+            Some(topic_configs::items(value).join(","))
         }
-        _ => state.stored_configs.remove((TOPIC, topic), key),
-    }
-}
-
-/// The script line that sets or removes a simulated topic config.
-fn script_line(topic: &str, key: &str, value: Option<&str>) -> String {
-    let value = value.map_or_else(|| String::from("-"), |value| settings::to_simulated_value(key, value));
-    match (key, value.as_str()) {
-        ("min.insync.replicas", value) => format!("min-isr {topic} {value}"),
-        ("unclean.leader.election.enable", value) if value.eq_ignore_ascii_case("true") => {
-            format!("unclean {topic} on")
-        }
-        ("unclean.leader.election.enable", _) => format!("unclean {topic} off"),
-        (key, value) => format!("config {topic} {key} {value}"),
-    }
+        _ => None,
+    };
+    state.stored_configs.set((TOPIC, topic), key, written.as_deref());
+    Ok(())
 }
 
 /// Whether this broker's metadata has the topic config's new value. Always true for configs that are not simulated.
@@ -343,10 +354,11 @@ fn of_broker(state: &State, asked: NodeId, alteration: &Alteration) -> Result<Ch
         let why = format!("Cannot update these configs dynamically: Set({})", fixed.name);
         return Err(ApiError::new(ResponseError::InvalidRequest, why));
     }
-    let kept = stored.iter().filter(|&&key| !changes.contains_key(key));
-    if kept.count() + changes.values().flatten().count() > MAX_BROKER_CONFIGS {
-        let why = format!("A simulated broker can have at most {MAX_BROKER_CONFIGS} dynamic configs.");
-        return Err(ApiError::new(ResponseError::PolicyViolation, why));
+    for (key, value) in &changes {
+        let entry = present.iter().find(|entry| entry.name == *key);
+        // Removing a key from one broker leaves the default for all brokers as it is.
+        let is_own = stored.contains(key) || !name.is_empty();
+        support::check_broker((key, value.as_deref()), entry, is_own)?;
     }
     Ok(changes)
 }

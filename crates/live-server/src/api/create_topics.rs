@@ -99,7 +99,6 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
         };
         results.push(if call.version < 7 { result.with_topic_id(Default::default()) } else { result });
     }
-    caller.report_stored_configs();
     write(&CreateTopicsResponse::default().with_topics(results), call.version, about.join(", "))
 }
 
@@ -125,6 +124,7 @@ fn create(
         state.topic_name(text).ok_or(ResponseError::InvalidTopicException.into())
     })?;
     let set = caller.cluster.look(|state| checked_configs(&state.history.genesis().settings, topic))?;
+    caller.cluster.look(|state| configs::check_support(state, (settings::TOPIC, text), &set))?;
     let assigned = caller.cluster.with(|state| assignments(state, caller.broker, topic))?;
     let (partitions, replication_factor) = caller.cluster.with(|state| counts(state, topic))?;
     if validate_only {
@@ -156,12 +156,13 @@ fn create(
             }
         }
     }
-    caller
-        .cluster
-        .with(|state| set.iter().for_each(|&(key, value)| configs::configure(state, text, key, value)));
+    caller.cluster.with(|state| {
+        let throttling = configs::check_support(state, (settings::TOPIC, text), &set)?;
+        configs::apply(state, (settings::TOPIC, text), &set, throttling)
+    })?;
     let known =
         |state: &State| set.iter().all(|&change| configs::is_known(state, caller.broker, text, change));
-    caller.cluster.wait(until, |state| known(state).then_some(()));
+    caller.cluster.wait(until, |state| known(state).then_some(())).ok_or(ResponseError::RequestTimedOut)?;
     Ok((partitions, replication_factor))
 }
 

@@ -1,11 +1,13 @@
 //! Produce: appends batches through the simulated leader.
 //!
-//! The simulation receives the key, size and timestamp of each record, and its leader validates them. The bytes are kept
-//! in [`crate::batch_store`].
+//! The simulation receives each record's size and timestamp and a name for its key, and its leader validates them. The
+//! bytes are kept in [`crate::batch_store`], with the topic's codec.
 //! Source: `KafkaApis.handleProduceRequest`, `ReplicaManager.appendToLocalLog`.
 //!
 //! Records from a transactional producer are part of its transaction; see [`super::transactions`].
 
+use super::admin::settings::TOPIC;
+use super::admin::support::COMPRESSION_TYPE;
 use super::metadata::number;
 use super::{
     Answer, Call, Caller, Reply, code, partition, read, record_errors, text, topics, transactions, write,
@@ -13,7 +15,9 @@ use super::{
 use crate::batch::{self, Header};
 use crate::batch_store::BatchKey;
 use crate::cluster::State;
+use crate::codec::Codec;
 use crate::frame::Disconnect;
+use bytes::Bytes;
 use kafka_protocol::error::ResponseError;
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::produce_response::{
@@ -42,8 +46,12 @@ const TOPIC_ID_VERSION: i16 = 13;
 /// The rest of a cut link is left to the other connections that share it.
 const MAX_TRAVELLING_REQUESTS: usize = MAX_HELD_MESSAGES / 2;
 
-/// A validated batch and its records.
-type Parsed = (Header, Vec<Record>);
+/// A validated batch.
+struct Parsed {
+    header: Header,
+    records: Vec<Record>,
+    bytes: Bytes,
+}
 
 /// The request and response fields of one partition.
 struct PartitionWrite {
@@ -80,7 +88,7 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
     if acks == Some(Acks::Zero) {
         wait_for_room(caller, call.guest)?;
     }
-    let mut parsed = parse(caller, &request, call.guest).into_iter();
+    let mut parsed = parse(caller, &request, call.guest, call.version).into_iter();
     let mut parts = Vec::new();
     let response = caller.cluster.with(|state| {
         let mut batches = Vec::new();
@@ -90,10 +98,10 @@ pub(super) fn handle(caller: &Caller<'_>, call: Call) -> Answer {
             for (data, batch) in topic.partition_data.iter().zip(parsed.by_ref()) {
                 let mut part = PartitionWrite::new(caller, state, call.version, (place, topic), data);
                 let kept = part.check(acks, id, batch, call.version).and_then(|(at, batch)| {
-                    part.count = batch.0.count;
-                    part.before.1 = batch.0.latest;
-                    is_transactional |= batch.0.transactional;
-                    keep(state, (call.guest, at), batch, &data.records.clone().unwrap_or_default(), &batches)
+                    part.count = batch.header.count;
+                    part.before.1 = batch.header.latest;
+                    is_transactional |= batch.header.transactional;
+                    keep(state, (call.guest, at), batch, &batches)
                 });
                 match kept {
                     Ok((key, batch)) => {
@@ -163,18 +171,51 @@ fn parse(
     caller: &Caller<'_>,
     request: &ProduceRequest,
     client: NodeId,
+    version: i16,
 ) -> Vec<Result<Parsed, ResponseError>> {
     let calendar = caller.cluster.look(|state| state.calendar);
     let mut bytes_left = batch::MAX_UNPACKED_BYTES;
     let mut records_left = MAX_REQUEST_RECORDS;
-    let batches = request.topic_data.iter().flat_map(|topic| &topic.partition_data);
-    let parse = |data: &PartitionProduceData| {
-        let bytes = data.records.as_deref().unwrap_or_default();
-        let header = batch::header(bytes)?;
-        records_left = records_left.checked_sub(header.count).ok_or(ResponseError::MessageTooLarge)?;
-        Ok((header, batch::read(bytes, &header, client, |unix| calendar.timestamp(unix), &mut bytes_left)?))
+    let read = |bytes: Bytes, budget: &mut usize| {
+        let header = batch::header(&bytes)?;
+        let records = batch::read(&bytes, &header, client, |unix| calendar.timestamp(unix), budget)?;
+        Ok(Parsed { header, records, bytes })
     };
-    batches.map(parse).collect()
+    let mut parse = |data: &PartitionProduceData, compression: Option<(Codec, u32)>| {
+        let bytes = data.records.clone().unwrap_or_default();
+        let count = batch::header(&bytes)?.count;
+        records_left = records_left.checked_sub(count).ok_or(ResponseError::MessageTooLarge)?;
+        let sent = read(bytes, &mut bytes_left)?;
+        // As in `UnifiedLog.append`, the size limit applies both before and after the codec changes.
+        let codec = compression.filter(|(_, max_bytes)| sent.bytes.len() <= *max_bytes as usize);
+        match codec.and_then(|(codec, _)| batch::recompress(&sent.bytes, &sent.header, codec)) {
+            Some(bytes) => read(bytes.into(), &mut { batch::MAX_UNPACKED_BYTES }),
+            None => Ok(sent),
+        }
+    };
+    let mut parsed = Vec::new();
+    for topic in &request.topic_data {
+        let compression = caller.cluster.look(|state| compression(state, caller.broker, topic, version));
+        parsed.extend(topic.partition_data.iter().map(|data| parse(data, compression)));
+    }
+    parsed
+}
+
+/// The codec that a topic prescribes, with its `max.message.bytes`.
+fn compression(
+    state: &State,
+    broker: NodeId,
+    topic: &TopicProduceData,
+    version: i16,
+) -> Option<(Codec, u32)> {
+    let image = &state.broker(broker)?.image;
+    let id = match version >= TOPIC_ID_VERSION {
+        true => topics::topic(topic.topic_id)?,
+        false => image.topic_named(topic.name.as_str())?,
+    };
+    let name = image.topics.get(&id)?.name;
+    let codec = Codec::of_topic(state.stored_configs.get((TOPIC, name.as_str()), COMPRESSION_TYPE)?)?;
+    Some((codec, image.log_config(id, &state.history.genesis().settings).max_message_bytes))
 }
 
 impl PartitionWrite {
@@ -237,7 +278,7 @@ impl PartitionWrite {
             return Err(ResponseError::InvalidTopicException);
         }
         let batch = batch?;
-        if batch.0.transactional && transactional_id.is_none() {
+        if batch.header.transactional && transactional_id.is_none() {
             return Err(ResponseError::TransactionalIdAuthorizationFailed);
         }
         Ok((at, batch))
@@ -296,8 +337,7 @@ fn build_response(
 fn keep(
     state: &mut State,
     (guest, at): (NodeId, TopicPartition),
-    (header, mut records): Parsed,
-    bytes: &bytes::Bytes,
+    Parsed { header, mut records, bytes }: Parsed,
     before: &[ProduceBatch],
 ) -> Result<(BatchKey, ProduceBatch), ResponseError> {
     if before.iter().any(|batch| batch.partition == at) {
@@ -312,10 +352,13 @@ fn keep(
     let next = taken.max().unwrap_or(0).max(next);
     let known = state.batch_store.known(&header, at).filter(|(node, _)| *node == guest);
     let key = known.unwrap_or((guest, next));
-    if !state.batch_store.keep(state.history.sim().world(), key, (&header, at), bytes) {
+    if !state.batch_store.keep(state.history.sim().world(), key, (&header, at), &bytes) {
         return Err(ResponseError::PolicyViolation);
     }
-    records.iter_mut().for_each(|record| record.value += key.1);
+    for record in &mut records {
+        record.value += key.1;
+        record.key = state.record_keys.name(record.key);
+    }
     Ok((key, ProduceBatch { partition: at, records }))
 }
 

@@ -8,9 +8,8 @@ use kafka_protocol::messages::describe_configs_request::DescribeConfigsResource;
 use kafka_protocol::messages::metadata_request::MetadataRequestTopic;
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::*;
-use kraftscope_live::{Live, Notification};
+use kraftscope_live::Live;
 use std::sync::Arc;
-use std::sync::mpsc::channel;
 
 fn metadata(names: &[&str]) -> MetadataRequest {
     let topics = names.iter().map(|name| MetadataRequestTopic::default().with_name(Some(named(name))));
@@ -142,45 +141,70 @@ fn delete_records_times_out_while_a_live_follower_is_cut_off() {
     assert_replays(&live.stop());
 }
 
+/// Replaces the configs of a resource. Returns the error code and the message.
+fn replace(client: &mut Client, kind: i8, name: &str, configs: &[(&str, &str)]) -> (i16, String) {
+    let config = |&(key, value): &(&str, &str)| {
+        AlterableConfig::default().with_name(word(key)).with_value(Some(word(value)))
+    };
+    let resource = AlterConfigsResource::default().with_resource_type(kind).with_resource_name(word(name));
+    let resource = resource.with_configs(configs.iter().map(config).collect());
+    let request = AlterConfigsRequest::default().with_resources(vec![resource]);
+    let answer: AlterConfigsResponse = client.ask(ApiKey::AlterConfigs, 2, &request);
+    let response = &answer.responses[0];
+    (response.error_code, response.error_message.as_deref().unwrap_or_default().to_owned())
+}
+
 #[test]
-fn a_setting_without_effect_is_reported_once_per_key_and_resource() {
-    let (sender, news) = channel();
-    let live =
-        Live::start("brokers 1\n", None, Arc::new(move |notification| drop(sender.send(notification))))
-            .expect("the cluster starts");
-    let mut client = Client::to(live.addresses().next().expect("a broker").1, "admin");
-    let pairs = [("preallocate", "true"), ("retention.ms", "60000"), ("cleanup.policy", "")];
+fn a_setting_that_would_have_no_effect_is_refused_and_changes_nothing() {
+    const INVALID_CONFIG: i16 = 40;
+    let (live, addresses) = start("brokers 1\ntopic orders\n");
+    let mut client = Client::to(addresses[0], "admin");
     let config =
-        |(key, value)| CreatableTopicConfig::default().with_name(word(key)).with_value(Some(word(value)));
-    assert_eq!(create(&mut client, with_defaults("orders").with_configs(pairs.map(config).into())).0, 0);
-    let each = [
-        (2, "orders", "preallocate", "false"),
-        (2, "orders", "flush.ms", "5"),
-        (4, "", "max.connections", "9"),
-    ];
-    for (kind, name, key, value) in each.into_iter().chain(each) {
-        let config = AlterableConfig::default().with_name(word(key)).with_value(Some(word(value)));
-        let resource =
-            AlterConfigsResource::default().with_resource_type(kind).with_resource_name(word(name));
-        let request =
-            AlterConfigsRequest::default().with_resources(vec![resource.with_configs(vec![config])]);
-        let answer: AlterConfigsResponse = client.ask(ApiKey::AlterConfigs, 2, &request);
-        assert_eq!(answer.responses[0].error_code, 0);
+        CreatableTopicConfig::default().with_name(word("preallocate")).with_value(Some(word("true")));
+    assert_eq!(create(&mut client, with_defaults("other").with_configs(vec![config])).0, INVALID_CONFIG);
+    for (kind, name, configs, remedy) in [
+        (2, "orders", &[("retention.ms", "60000"), ("flush.ms", "5")][..], "use its default"),
+        (2, "orders", &[("cleanup.policy", "")], "another value"),
+        (4, "1", &[("min.insync.replicas", "3")], "Set min.insync.replicas on the topic"),
+        (4, "", &[("max.connections", "9")], "'set max.connections VALUE'"),
+        (4, "1", &[("num.io.threads", "9")], "Leave it out"),
+        (4, "1", &[("leader.replication.throttled.rate", "fast")], "fast"),
+        (32, "billing", &[("consumer.session.timeout.ms", "50000")], "Only topics and brokers"),
+    ] {
+        let (code, message) = replace(&mut client, kind, name, configs);
+        assert!(code == INVALID_CONFIG && message.contains(remedy), "{configs:?}: {code} {message}");
     }
-    let warnings = news.try_iter().filter_map(|news| match news {
-        Notification::Trouble(what) => Some(what.split_once(", which has no effect")?.0.to_owned()),
-        Notification::Request(_) => None,
-    });
+    assert_eq!(replace(&mut client, 2, "orders", &[("preallocate", "false")]).0, 0, "it already is");
+    let session = live.stop();
+    assert!(!session.text.contains("60000") && !session.text.contains("other"), "{}", session.text);
+}
+
+/// Source: KIP-73; `ReassignPartitionsCommand.modifyReassignmentThrottle`.
+#[test]
+fn a_throttle_applies_to_the_listed_replicas_until_it_is_removed() {
+    let (live, addresses) = start("brokers 2\ntopic orders partitions 2 replicas 2\n");
+    let mut client = Client::to(addresses[0], "admin");
+    let list = [("leader.replication.throttled.replicas", "0:1,1:1,1:2")];
+    let rate = [("leader.replication.throttled.rate", "1000")];
+    for (kind, name, configs) in
+        [(2, "orders", &list[..]), (4, "1", &rate), (4, "1", &[]), (2, "orders", &[])]
+    {
+        assert_eq!(replace(&mut client, kind, name, configs).0, 0, "{configs:?}");
+    }
+    let session = live.stop();
+    let lines = session.text.lines().filter_map(|line| Some(line.split_once(" set ")?.1));
     assert_eq!(
-        warnings.collect::<Vec<_>>(),
+        Vec::from_iter(lines.map(|line| line.replace("leader.replication.throttled.", ""))),
         [
-            "a client set cleanup.policy on topic orders",
-            "a client set preallocate on topic orders",
-            "a client set flush.ms on topic orders",
-            "a client set max.connections on all brokers",
+            "broker-1 partitions orders:0,1",
+            "broker-2 partitions orders:1",
+            "broker-1 rate 1000",
+            "broker-1 rate -",
+            "broker-1 partitions -",
+            "broker-2 partitions -",
         ]
     );
-    assert_replays(&live.stop());
+    assert_replays(&session);
 }
 
 /// Source: `MetadataRequestTest.testClusterId`, `testRack`.

@@ -5,7 +5,7 @@ use crate::client::{Client, assert_replays, named, start};
 use kafka_protocol::messages::produce_request::{PartitionProduceData, TopicProduceData};
 use kafka_protocol::messages::{ApiKey, ProduceRequest, ProduceResponse};
 use kraftscope_core::history::History;
-use kraftscope_live::{Live, Output, Reply};
+use kraftscope_live::{FailureKind, Live, Output, Reply};
 use std::net::SocketAddr;
 use std::thread;
 
@@ -113,4 +113,59 @@ fn a_record_that_only_the_crashed_leader_had_is_counted_as_lost() {
     assert_eq!(execute(&live, "get lost").output, Output::Value(Some("1".into())));
     assert_eq!(execute(&live, "show lost").output, Output::Lines(vec!["orders-0 acks=1 lost=1".into()]));
     assert_replays(&live.stop());
+}
+
+/// A cluster whose leader alone has an acknowledged record.
+fn with_single_copy(mode: &str, script: &str) -> Live {
+    let (live, addresses) = start(&format!("mode {mode}\nfast-failover\n{ORDERS}----\n{script}"));
+    execute(&live, "cut broker-1 broker-2");
+    execute(&live, "cut broker-1 broker-3");
+    assert_eq!(produce(addresses[0], "shop"), Some(0));
+    live
+}
+
+#[test]
+fn an_expectation_about_losses_waits_for_the_next_leader() {
+    for (mode, fault) in [
+        ("kraft", "crash broker-1"),
+        ("kraft", "isolate broker-1"),
+        ("kraft", "pause broker-1"),
+        ("zookeeper", "isolate broker-1"),
+    ] {
+        let live = with_single_copy(mode, "");
+        execute(&live, "expect lost = 0");
+        execute(&live, fault);
+        let failure = live.hand().execute("expect lost = 0").expect_err(fault);
+        assert_eq!(failure.message, "expectation 'lost = 0' failed: it is 1", "{mode}: {fault}");
+        live.stop();
+    }
+}
+
+#[test]
+fn an_undecided_loss_has_no_value_and_satisfies_no_condition() {
+    let live = with_single_copy("kraft", "until down broker-1\nexpect lost = 0\n");
+    execute(&live, "hold");
+    execute(&live, "crash broker-1");
+    assert_eq!(execute(&live, "get lost").output, Output::Value(None));
+    for (line, kind) in
+        [("wait lost = 0 within 0s", FailureKind::Timeout), ("expect lost = 0", FailureKind::Expectation)]
+    {
+        let failure = live.hand().execute(line).expect_err(line);
+        assert!(failure.kind == kind && failure.message.contains("waiting for a new leader"), "{failure}");
+    }
+    assert_eq!((live.hand().expectations().failed, live.hand().expectations().pending), (1, 1));
+    execute(&live, "go");
+    execute(&live, "wait lost = 1");
+    assert_eq!((live.hand().expectations().failed, live.hand().expectations().pending), (2, 0));
+    live.stop();
+}
+
+#[test]
+fn nothing_is_undecided_if_every_replica_has_every_record() {
+    let (live, addresses) = start(ORDERS);
+    assert_eq!(produce(addresses[0], "shop"), Some(0));
+    for line in ["wait hw orders-0 = 1", "hold", "crash brokers", "expect lost = 0"] {
+        execute(&live, line);
+    }
+    live.stop();
 }

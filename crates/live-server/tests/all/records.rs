@@ -310,3 +310,41 @@ fn a_write_with_acks_0_to_a_follower_closes_the_connection() {
     assert_eq!(next, None);
     Broker(live, client).end();
 }
+
+#[test]
+fn a_session_has_no_real_key_but_a_consumer_gets_them() {
+    let keys = ["ana.lima@example.org", "a key that is too long to be a word", "ana.lima@example.org"];
+    let mut broker = Broker::with("");
+    broker.produce(Compression::None, &keys.map(|key| (Some(key), Some(10), now())));
+    let fetched = broker.fetch();
+    assert!(fetched.iter().map(|record| record.key.as_deref()).eq(keys.map(|key| Some(key.as_bytes()))));
+    let session = broker.0.stop();
+    let names = session.text.split_whitespace().filter(|word| word.starts_with("key-"));
+    assert_eq!(Vec::from_iter(names), ["key-1", "key-2", "key-1"]);
+    assert!(!session.text.contains("ana.lima") && !session.text.contains('~'), "{}", session.text);
+    assert_replays(&session);
+}
+
+/// Source: `LogValidator.validateMessagesAndAssignOffsetsCompressed`, `UnifiedLog.append`.
+#[test]
+fn a_topic_stores_batches_with_its_own_codec_and_checks_both_sizes() {
+    let mut broker = Broker::with("max.message.bytes 10000");
+    for (codec, sent, attributes) in [("gzip", Compression::None, 1), ("uncompressed", Compression::Gzip, 0)]
+    {
+        let config =
+            AlterableConfig::default().with_name(word("compression.type")).with_value(Some(word(codec)));
+        let resource = AlterConfigsResource::default().with_resource_type(2).with_resource_name(word("t"));
+        let request = IncrementalAlterConfigsRequest::default()
+            .with_resources(vec![resource.with_configs(vec![config])]);
+        let altered: IncrementalAlterConfigsResponse =
+            broker.1.ask(ApiKey::IncrementalAlterConfigs, 1, &request);
+        assert_eq!(altered.responses[0].error_code, 0);
+        let before = broker.fetch_bytes().len();
+        assert_eq!(broker.produce(sent, &[(None, Some(20_000), now())]).error_code, MESSAGE_TOO_LARGE);
+        assert_eq!(broker.produce(sent, &[(Some("a"), Some(5000), now())]).error_code, 0);
+        assert_eq!(broker.fetch_bytes()[before + 22] & 7, attributes, "{codec}");
+    }
+    let sizes = broker.fetch().into_iter().map(|record| record.value.map(|value| value.len()));
+    assert_eq!(Vec::from_iter(sizes), [Some(5000); 2]);
+    broker.end();
+}

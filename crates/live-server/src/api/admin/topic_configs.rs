@@ -131,6 +131,11 @@ pub(in crate::api) fn usual(name: &str) -> Option<String> {
     TOPIC_CONFIGS.iter().find(|row| row.0 == name).map(|row| row.3.to_owned())
 }
 
+/// The topic config for which this broker config is the default.
+pub(super) fn of_broker_default(name: &str) -> Option<&'static str> {
+    TOPIC_CONFIGS.iter().find(|row| row.4 == name).map(|row| row.0)
+}
+
 /// The items of a list config.
 pub(in crate::api) fn items(value: &str) -> Vec<&str> {
     if value.trim().is_empty() { Vec::new() } else { value.split(',').map(str::trim).collect() }

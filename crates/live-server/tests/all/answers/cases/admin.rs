@@ -125,10 +125,13 @@ fn replace(kind: i8, name: &str, configs: &[(&str, Option<&str>)]) -> AlterConfi
 }
 
 fn alter_configs(kafka: &mut Kafka) {
-    let first =
-        [("retention.ms", Some("60000")), ("flush.ms", Some("5")), ("min.insync.replicas", Some("2"))];
-    let second = [("segment.ms", Some("70000")), ("cleanup.policy", Some(""))];
-    let keys = ["retention.ms", "flush.ms", "min.insync.replicas", "segment.ms", "cleanup.policy"];
+    let first = [
+        ("retention.ms", Some("60000")),
+        ("delete.retention.ms", Some("5")),
+        ("min.insync.replicas", Some("2")),
+    ];
+    let second = [("segment.ms", Some("70000")), ("cleanup.policy", Some("compact"))];
+    let keys = ["retention.ms", "delete.retention.ms", "min.insync.replicas", "segment.ms", "cleanup.policy"];
     let read = configs::describe(TOPIC, "plain", Some(&keys));
     for (version, configs) in [(0, &first[..]), (1, &second[..]), (2, &first[..])] {
         kafka.ask(1, "replace all", version, &replace(TOPIC, "plain", configs));
@@ -147,7 +150,7 @@ fn alter_configs(kafka: &mut Kafka) {
         ("another broker", replace(BROKER, "2", &[])),
         ("a broker that is no number", replace(BROKER, "one", &[])),
         ("a static setting", replace(BROKER, "1", &[("auto.create.topics.enable", Some("false"))])),
-        ("a dynamic setting", replace(BROKER, "1", &[("log.cleaner.backoff.ms", Some("20000"))])),
+        ("a dynamic setting", replace(BROKER, "1", &[("leader.replication.throttled.rate", Some("20000"))])),
         ("only validated", replace(TOPIC, "plain", &second).with_validate_only(true)),
     ];
     for (what, request) in each {
@@ -170,7 +173,6 @@ fn values(kafka: &mut Kafka) {
         ("segment.bytes", "100"),
         ("segment.bytes", "1048576"),
         ("segment.index.bytes", "3"),
-        ("cleanup.policy", ""),
         ("cleanup.policy", "compact, shred"),
         ("cleanup.policy", "compact,compact"),
         ("min.cleanable.dirty.ratio", "-0.5"),
