@@ -72,6 +72,7 @@ pub use phases::{Phase, PhaseKind};
 pub use readers::{LateRead, Stall};
 pub use records::{duplicates, is_committed, lost_count, lost_records, missing_records, single_copies};
 pub use repairs::is_repair;
+pub(crate) use repairs::{is_lasting, undoes};
 pub use repeats::{former_member, original_of};
 pub use returns::{Rejoining, Truncation};
 pub use state::{are_connected, leader, log_of, minority, reached, voters, working_controller};

@@ -35,7 +35,7 @@ pub(super) const fn stopped_node(action: Action) -> Option<NodeId> {
 }
 
 /// Whether a fault stays in effect until it is repaired.
-pub(super) fn is_lasting(fault: Action) -> bool {
+pub(crate) fn is_lasting(fault: Action) -> bool {
     match fault {
         Action::Call(_, command) | Action::Ask(command) => matches!(command, Command::ShutDown),
         Action::SetTimer(..) => false,
@@ -54,7 +54,7 @@ pub fn is_repair(action: Action) -> bool {
     }
 }
 
-pub(super) fn undoes(repair: Action, fault: Action) -> bool {
+pub(crate) fn undoes(repair: Action, fault: Action) -> bool {
     match (repair, fault) {
         (Action::HealAll, Action::Cut(_) | Action::Isolate(_)) => true,
         (Action::HealAll, Action::Configure(change)) => {

@@ -16,7 +16,6 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::fmt;
 use kraftscope_protocol::id::NodeId;
-use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::release::Release;
 use kraftscope_protocol::time::{Span, Time};
 
@@ -24,8 +23,6 @@ use kraftscope_protocol::time::{Span, Time};
 const ROLES: &str = "# roles:";
 /// The comment of a script that names no mode, whatever its cluster's lines say.
 const MODE_BY_RELEASE: &str = "# mode by release";
-/// The first release that has KRaft (KIP-500).
-const FIRST_WITH_KRAFT: Release = Release::V2_8;
 /// Up to this format, a stored run without a `mode` line used KRaft in every release.
 const LAST_FORMAT_WITH_IMPLIED_KRAFT: u32 = 4;
 
@@ -77,14 +74,15 @@ impl Script {
     /// The cluster of a variant.
     ///
     /// # Errors
-    /// Fails if the variant is invalid for this cluster.
+    /// Fails if the variant is invalid for this cluster, or is not simulated.
     pub fn cluster(&self, variant: &Variant) -> Result<Genesis, String> {
         let by_release = variant
             .release
             .filter(|_| !self.names_mode)
-            .map(|release| if release < FIRST_WITH_KRAFT { Mode::ZooKeeper } else { Mode::KRaft });
+            .map(Release::default_mode);
         let mode = variant.mode.or(by_release.filter(|mode| *mode != self.base.mode));
-        Variant { mode, ..variant.clone() }.of(&self.base)
+        let genesis = Variant { mode, ..variant.clone() }.of(&self.base)?;
+        genesis.refusal().map_or(Ok(genesis), |gap| Err(gap.to_string()))
     }
 }
 

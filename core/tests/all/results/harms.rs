@@ -2,10 +2,9 @@
 
 use expect_test::{Expect, expect};
 use kraftscope_core::account::{self, Account, Ledger, Position, RecordClass, Track};
-use kraftscope_core::compare::{self, Variant};
+use kraftscope_core::compare::{self, Script, Variant};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::scenario::Scenario;
 
 const TOPIC: &str = "topic orders replicas 3 first-broker 1";
 const GROUP: &str = "consumer topics orders group billing";
@@ -279,8 +278,8 @@ fn a_ledger_that_starts_late_says_so_and_finds_the_same_harm() {
 fn a_comparison_tells_lost_records_from_expired_ones_without_the_checker() {
     let cluster = format!("{RETENTION}; producer topics orders interval 1s");
     let script = format!("run 40s; {WIPE}");
-    let scenario = Scenario::parse(&text(&format!("{cluster}; checks off"), &script)).unwrap();
-    let summary = compare::play(&scenario, &Variant::default(), u64::MAX).unwrap().summary;
+    let compared = Script::parse(&text(&format!("{cluster}; checks off"), &script)).unwrap();
+    let summary = compare::play(&compared, &Variant::default(), u64::MAX).unwrap().summary;
     assert_eq!(summary.lost, account::lost_count(run(&cluster, &script).sim()));
     assert!(0 < summary.lost && summary.lost < summary.acknowledged);
 }

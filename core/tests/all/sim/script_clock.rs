@@ -1,8 +1,7 @@
 //! The clock in scripts: `run` and `seek` reach their exact time, and a run can rest or act between two events.
 
-use kraftscope_core::compare::{self, Variant};
+use kraftscope_core::compare::{self, Script, Variant};
 use kraftscope_core::history::{History, Replay, ScriptRunner};
-use kraftscope_core::scenario::Scenario;
 use kraftscope_core::time::{Span, Time};
 
 const CLUSTER: &str = "controllers 1\nbrokers 2\ntopic orders replicas 2\nproducer interval 0ms\n----\n";
@@ -14,8 +13,8 @@ fn run(script: &str) -> History {
 }
 
 fn compared(script: &str) -> compare::VariantResult {
-    let scenario = Scenario::parse(&format!("{CLUSTER}{script}")).unwrap();
-    compare::play(&scenario, &Variant::default(), 100_000).unwrap()
+    let script = Script::parse(&format!("{CLUSTER}{script}")).unwrap();
+    compare::play(&script, &Variant::default(), 100_000).unwrap()
 }
 
 #[test]

@@ -98,8 +98,13 @@ impl Group<'_> {
     }
 }
 
+/// A record's value. A run does not have the values of a real client, so their records go by their numbers.
 fn value(analysis: &Analysis<'_>, record: Track) -> String {
-    analysis.words.record(analysis.sim().value_of(record.producer, record.value))
+    let value = analysis.sim().value_of(record.producer, record.value);
+    if value.as_str().is_empty() {
+        return format!("{} #{}", record.producer, record.value);
+    }
+    analysis.words.record(value)
 }
 
 pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {

@@ -82,11 +82,6 @@ impl Session {
         History::new(genesis).map(Session::of).map_err(|error| error.to_string())
     }
 
-    /// Like `new`, but also collects the measurements that comparisons use.
-    pub fn measured(genesis: Genesis) -> Result<Session, String> {
-        History::measured(genesis).map(Session::of).map_err(|error| error.to_string())
-    }
-
     /// Loads a run from scenario text, or returns an error message.
     pub fn load(text: &str) -> Result<Session, String> {
         History::from_text(text).map(Session::of).map_err(|error| error.to_string())
@@ -120,12 +115,6 @@ impl Session {
             500_000..2_000_000 => 300,
             _ => 60,
         }
-    }
-
-    /// Seeks towards `time`, computing at most `events` new events, without updating the view. Returns whether it
-    /// arrived.
-    pub fn travel(&mut self, time: Time, events: u64) -> bool {
-        self.history.seek_time(time, self.allowed(events))
     }
 
     /// How many of `events` new events may be computed. For a live cluster, none may.

@@ -70,6 +70,11 @@ impl Session {
         self.interventions().iter().any(|done| self.fault_by_role(done).is_some())
     }
 
+    /// The roles by which a menu has chosen the nodes of this intervention, if it has.
+    pub fn chosen_roles(&self, done: &Intervention) -> Option<Roles> {
+        Some(self.fault_by_role(self.first_of_user_action(done.event)?)?.roles)
+    }
+
     /// When the latest user action with a fault began, up to the cursor.
     pub fn latest_fault_time(&self) -> Option<Time> {
         let mut past = self.shown_interventions().iter().filter(|done| done.event <= self.event());
