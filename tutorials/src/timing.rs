@@ -66,8 +66,9 @@ pub(crate) fn check_format(value: &str) -> Result<(), String> {
 
 /// The text of a cluster from a file with these semantics, so that it keeps them wherever it is used.
 pub(crate) fn with_semantics(cluster: &str, semantics: Semantics) -> String {
+    let is_recorded = cluster.starts_with(&format!("format {FORMAT}\n"));
     match semantics_line(semantics) {
-        Some(line) if !cluster.starts_with(&format!("format {FORMAT}\n")) => format!("{line}\n{cluster}"),
+        Some(line) if !is_recorded && !cluster.starts_with(line) => format!("{line}\n{cluster}"),
         _ => cluster.to_owned(),
     }
 }

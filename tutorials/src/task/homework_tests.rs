@@ -62,8 +62,8 @@ fn solve(item: &Item) -> Work {
 }
 
 fn grade(grader: &Grader, who: &str, work: Vec<Work>) -> Mark {
-    let format = if work.iter().flat_map(|work| &work.lines).any(|line| line == "format 4") {
-        6
+    let format = if work.iter().flat_map(|work| &work.lines).any(|line| line == "format 5") {
+        7
     } else if work.iter().any(|work| work.item.kind == ItemKind::Lesson) {
         5
     } else {

@@ -100,7 +100,7 @@ fn an_answer_keeps_its_start_if_the_setup_shuts_down_a_broker_directly_after_rea
          {cluster}until ready\nshutdown broker-1\n"
     );
     let task = Task::read(&task).expect("a task");
-    let start = format!("{cluster}@1370299us+2 call broker-1 shutdown\n");
+    let start = format!("format 4\n{cluster}@1370299us+2 call broker-1 shutdown\n");
     let mut history = History::from_text(&start).expect("a run");
     let begins = Beginning::of(&history);
     let lines = ["run 1s", "crash broker-3"];

@@ -19,7 +19,7 @@ fn words(language: Language) -> Vec<Challenge> {
 fn every_solution_solves_its_challenge_and_none_is_shorter_than_par() {
     let review = |name: &String| {
         let text = read(&Challenge::file(name));
-        assert!(text.lines().any(|line| line == "timing exact"), "{name} needs the line 'timing exact'");
+        assert!(text.lines().any(|line| line == "level 2"), "{name} needs the line 'level 2'");
         let level = Level::read(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert_eq!(level.timing(), ScriptTiming::Exact, "{name} fails with exact times");
         level.review().into_iter().map(|line| format!("{name}: {line}")).collect::<Vec<_>>()

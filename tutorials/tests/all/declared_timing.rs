@@ -1,6 +1,8 @@
 //! Checks that a mistake in a file that declares its timing is reported, even if the old timing would hide it.
 
-use kraftscope_core::history::ScriptTiming;
+use kraftscope_core::history::{History, ScriptTiming};
+use kraftscope_core::mode::Mode;
+use kraftscope_core::scenario::Count;
 use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{CHAPTERS, Language, Lesson, Level};
 
@@ -65,13 +67,50 @@ fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
     let error =
         |declaration, card| Lesson::read(&lesson(declaration, card)).expect_err("invalid").to_string();
     assert_eq!(error("```timing\nfast\n```", ""), "line 3: unknown timing 'fast': write 'exact'");
+    assert_eq!(
+        error("```format\n3\n```", ""),
+        "line 3: unknown lesson format '3': write '2', or use a newer kraftscope"
+    );
     assert_eq!(error("```timing\n```", ""), "line 2: the timing is missing: write 'exact'");
     assert_eq!(
         error("", Lesson::FORMAT_BLOCK),
-        "line 10: the timing applies to the whole lesson: move this block above the first card"
+        "line 10: the format applies to the whole lesson: move this block above the first card"
     );
     let error = Level::read(&challenge("timing fast\n", "down broker-1", "")).expect_err("invalid");
     assert_eq!(error.to_string(), "line 2: unknown timing 'fast': write 'exact'");
+}
+
+/// Before format 2, the logs were flushed every 5 s, and every release ran on KRaft.
+#[test]
+fn a_file_in_format_1_keeps_the_semantics_that_it_was_written_for() {
+    let cluster = "release 2.3\ntopic t\nproducer topics t\n----\nuntil ready\nsend producer-1 t\nrun 10s\n\
+                   crash brokers unflushed\nstart down\nrun 40s";
+    let outcome = |run: History| (run.genesis().mode, Count::Lost.of(run.sim()));
+    let old = (Mode::KRaft, Some(0));
+    let current = (Mode::ZooKeeper, Some(1));
+    for (declaration, expected) in
+        [("", old), ("```timing\nexact\n```", old), (Lesson::FORMAT_BLOCK, current)]
+    {
+        let genesis = format!("```genesis\n{cluster}\n```");
+        let lesson = Lesson::read_custom(&format!("# A\n{declaration}\n{genesis}\n## B\n## C\n{genesis}\n"));
+        let lesson = lesson.expect("a lesson");
+        assert_eq!([0, 1].map(|card| outcome(lesson.history(card).expect("a run"))), [expected; 2]);
+    }
+    for (header, expected) in [("level 1", old), ("level 1\ntiming exact", old), ("level 2", current)] {
+        let text = format!("{header}\ngoal down broker-1\n{cluster}\n");
+        let level = Level::read(&text).expect("a challenge");
+        assert_eq!(level.text(), text);
+        assert_eq!(outcome(level.history().expect("a run")), expected);
+    }
+}
+
+#[test]
+fn a_new_lesson_gets_its_format_once() {
+    let added = Lesson::with_format("# A\n\nB\n\n## C\n");
+    assert_eq!(added, format!("# A\n\nB\n\n{}\n\n## C\n", Lesson::FORMAT_BLOCK));
+    assert_eq!(Lesson::with_format(&added), added);
+    let old = lesson("```timing\nexact\n```", "");
+    assert_eq!(Lesson::with_format(&old), old);
 }
 
 /// Authors start from copies of them.

@@ -75,7 +75,7 @@ fn removing_the_histories_restores_the_authors_text() {
 fn a_stored_history_in_format_1_is_used_without_a_search() {
     let stored = "brokers 2\ntopic orders replicas 2\n----\nlatency fixed\nuntil ready\nbaseline\n";
     let text = format!("# A\n```drawing history-1 {}\npartition\n-\n-\n```\n## B\n", pack(stored));
-    assert_eq!(open(&text).expect("a lesson").genesis, stored);
+    assert_eq!(open(&text).expect("a lesson").genesis, format!("semantics 0.1\n{stored}"));
 }
 
 #[test]

@@ -8,6 +8,8 @@ use crate::model::Theme;
 use crate::model::run::*;
 use crate::model::{ActMsg, Model, Notice};
 use kraftscope_core::beats::Subject;
+use kraftscope_core::mode::Mode;
+use kraftscope_core::release::Release;
 
 #[test]
 fn starting_over_keeps_the_scene_if_the_new_cluster_has_it() {
@@ -28,7 +30,7 @@ fn a_run_that_depends_on_a_gap_says_so() {
     let mut model = Model::sample();
     let notice = |model: &Model| model.notice().map(|notice| notice.key);
     model.send(OpenMsg::Text(
-        "release 3.5\nlimit brokers log-dirs 2\ntopic orders\n----\nuntil ready\n".into(),
+        "format 4\nrelease 3.5\nlimit brokers log-dirs 2\ntopic orders\n----\nuntil ready\n".into(),
     ));
     assert_eq!(notice(&model), Some("gap.log-dirs"));
     model.send(ActMsg::Line("config orders message.timestamp.after.max.ms 1000".into()));
@@ -38,8 +40,28 @@ fn a_run_that_depends_on_a_gap_says_so() {
 }
 
 #[test]
+fn a_change_of_mode_or_release_that_is_not_simulated_is_refused() {
+    let mut model =
+        Model::after(OpenMsg::Text("limit brokers log-dirs 2\ntopic orders\n----\nuntil ready\n".into()));
+    let cluster = model.session.genesis().clone();
+    for change in [RunMsg::Mode(Mode::ZooKeeper), RunMsg::Release(Release::V3_5)] {
+        model.send(change);
+        assert_eq!(model.notice().map(|notice| (notice.key, notice.bad)), Some(("gap.log-dirs", true)));
+        assert_eq!(*model.session.genesis(), cluster);
+    }
+}
+
+#[test]
+fn a_release_without_kraft_switches_to_zookeeper() {
+    let mut model = Model::sample();
+    model.send(RunMsg::Release(Release::V2_3));
+    let genesis = model.session.genesis();
+    assert_eq!((genesis.mode, genesis.settings.release), (Mode::ZooKeeper, Release::V2_3));
+}
+
+#[test]
 fn a_link_that_opens_over_the_users_run_keeps_its_warning() {
-    let text = "release 3.5\nlimit brokers log-dirs 2\n";
+    let text = "format 4\nrelease 3.5\nlimit brokers log-dirs 2\n";
     let mut model = Model::reading(text.into(), Lang::English, Theme::Auto).expect("a run");
     model.keep_own_run(Model::sample().text());
     assert_eq!(model.notice().cloned(), Some(Notice::good("gap.log-dirs", Vec::new()).with_way_back()));

@@ -37,6 +37,8 @@ pub struct Position {
     pub reset_to: Option<OffsetReset>,
     /// The out-of-range position, kept while a new one is looked up.
     pub reset_from: Option<Offset>,
+    /// Whether it began at an offset that was committed without a leader epoch, which it could not validate.
+    pub resumed_without_epoch: bool,
     /// Whether the application paused the partition after an exception.
     pub paused: bool,
     /// A response showed that the metadata is stale, so fetching waits for the next update.

@@ -184,7 +184,6 @@ impl ClientGhost {
     /// Checks a consumer after it has handled an input.
     pub(super) fn observe_consumer(
         &mut self,
-        world: &World,
         partitions: &mut Partitions,
         slot: &Slot,
         consumer: &Consumer,
@@ -208,7 +207,7 @@ impl ClientGhost {
                 if ghost.void.is_none() && !is_deleted {
                     let subject = Subject::copy(partition, slot.id).at(to);
                     let resumes_without_epoch = self.place(slot, partition).next == UNKNOWN_OFFSET
-                        && !*world.genesis.settings.commit_leader_epoch;
+                        && consumer.positions.get(&partition).is_some_and(|at| at.resumed_without_epoch);
                     let is_excused =
                         resumes_without_epoch && refused_in.is_some_and(|epoch| ghost.predates(epoch, from));
                     findings.check(InvariantId::S14, to >= from || is_excused, subject);

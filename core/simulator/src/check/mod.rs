@@ -288,7 +288,7 @@ impl Checker {
             }
             Some(Process::Consumer(consumer)) => {
                 let Checker { findings, truth, partitions, clients, groups, .. } = self;
-                clients.observe_consumer(world, partitions, slot, consumer, &step.notes, findings);
+                clients.observe_consumer(partitions, slot, consumer, &step.notes, findings);
                 groups.observe(truth, partitions, (slot.id, consumer), &step.notes, findings);
             }
             Some(Process::Broker(_) | Process::Controller(_) | Process::ZooKeeper(_)) | None => {

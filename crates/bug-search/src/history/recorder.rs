@@ -150,9 +150,8 @@ impl History {
                 world.of_kind(NodeKind::Broker).filter_map(|slot| slot.logs().replicas.get(&partition));
             replicas.any(|replica| replica.log.get(Offset(from.0 - 1)).is_some_and(|last| epoch < last.epoch))
         };
-        let resumes_without_epoch = consumer.membership.is_some()
-            && !*world.genesis.settings.commit_leader_epoch
-            && consumer.positions.get(&partition).is_some_and(|position| position.consumed == 0);
+        let position = consumer.positions.get(&partition);
+        let resumes_without_epoch = position.is_some_and(|it| it.resumed_without_epoch && it.consumed == 0);
         let is_excused = to < from && resumes_without_epoch && was_deposed();
         (!is_excused).then_some(HistoryEvent::Reset { consumer: consumer.id, partition, from, to })
     }

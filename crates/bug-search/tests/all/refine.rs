@@ -33,12 +33,12 @@ const ANY_EPOCH: (&str, &str) = ("fetch_checks_leader_epoch", "off");
 
 #[test]
 fn every_step_of_a_correct_run_is_allowed_by_the_model() {
-    let runs: Vec<Run> = (0..44).map(|seed| run(seed, &[])).collect();
+    let runs: Vec<Run> = (0..52).map(|seed| run(seed, &[])).collect();
     assert!(runs.iter().all(|run| run.mismatch().is_none()));
     let steps: u64 = runs.iter().filter_map(Run::refinement).map(|model| model.steps()).sum();
     assert!(steps > 100_000, "{steps} steps of the model");
     let within = runs.iter().filter_map(Run::refinement).filter(|model| !model.is_outside()).count();
-    assert!(within > 22, "only {within} of 44 runs stayed within the model's scope");
+    assert!(within > 26, "only {within} of 52 runs stayed within the model's scope");
 }
 
 /// Source: KIP-101: a follower keeps the records that it shares with its leader.

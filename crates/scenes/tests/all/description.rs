@@ -313,7 +313,7 @@ fn a_record_that_a_beat_removes_is_described_where_it_is_still_drawn() {
     runs::play(
         &mut history,
         "cut broker-1 broker-2; cut broker-1 broker-3; send producer-1 orders-0 - value milk; run 1s; \
-            crash producer-1; crash broker-1; heal all; run 15s",
+            crash producer-1; crash broker-1; run 15s; heal all",
     );
     let beats = runs::story(&mut history, "partition orders-0", "start broker-1; run 5s");
     let beat = beats.iter().find(|beat| beat.kind == beats::Kind::Truncate).unwrap();

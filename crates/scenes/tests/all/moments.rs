@@ -17,7 +17,7 @@ const FRAMES: u32 = 100;
 const WRITE: &str = "send producer-1 orders-0; run 1s";
 /// Broker 1 acknowledges a record that only it has, and then crashes.
 const LOSS: &str = "acks producer-1 1; cut broker-1 broker-2; cut broker-1 broker-3; send producer-1 orders-0; \
-    run 1s; crash broker-1; heal all; run 15s";
+    run 1s; crash broker-1; run 15s; heal all";
 
 fn after(script: &str) -> History {
     let mut history = cluster(Mode::KRaft, 1, SMALL);

@@ -140,8 +140,8 @@ impl Draft<'_> {
     /// The first reason for a refusal in the vote that `ballot` belongs to. Sets `reason`, and `m` to how many give it.
     fn refusal(&mut self, ballot: Ballot) -> Option<VoteRefusal> {
         let mut answers = self.answers(false);
-        answers
-            .retain(|(answer, _)| answer.candidate == ballot.candidate && answer.pre_vote == ballot.pre_vote);
+        let round = |ballot: &Ballot| (ballot.candidate, ballot.epoch, ballot.pre_vote);
+        answers.retain(|(answer, _)| round(answer) == round(&ballot));
         let refusal = answers.iter().find_map(|(answer, _)| answer.refusal);
         let voters = distinct(
             answers.iter().filter(|(answer, _)| answer.refusal == refusal).map(|(answer, _)| answer.voter),

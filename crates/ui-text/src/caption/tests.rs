@@ -45,8 +45,8 @@ fn narration_in(cluster: &str, scene: &str, script: &str) -> String {
 #[test]
 fn a_truncation_after_a_fetch_is_explained_by_epochs() {
     let text = narration(
-        "cut broker-1 broker-2; cut broker-1 broker-3; send producer-1 orders-0; run 1s; crash broker-1; heal all; \
-         run 12s; start broker-1; until note LogTruncated",
+        "cut broker-1 broker-2; cut broker-1 broker-3; send producer-1 orders-0; run 1s; crash broker-1; run 12s; \
+         heal all; start broker-1; until note LogTruncated",
     );
     assert!(text.contains("In the leader's log, epoch 0 ends before offset 3."), "{text}");
 }

@@ -158,7 +158,7 @@ mod tests {
             Some(true),
             "the text needs a valid checksum, or its link counts as truncated"
         );
-        assert!(text.starts_with("level 1\ntiming exact\n"), "{text}");
+        assert!(text.starts_with("level 2\n"), "{text}");
         let definition = Level::read(text).expect("a challenge");
         assert_eq!((definition.par, definition.review()), (1, Vec::new()));
     }

@@ -301,7 +301,7 @@ fn a_result_that_is_held_back_is_preceded_by_what_is_happening() {
     let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
     let seen = watch(&mut model, 20);
     let commit = seen.iter().position(|caption| caption.contains("is committed")).expect("a commit");
-    assert_eq!(seen[commit - 1].trim(), "Broker 1 checks which replicas have the records…");
+    assert_eq!(seen[commit - 1].trim(), "Fetch request is on its way from broker 3 to broker 1…");
     assert!(seen.iter().all(|caption| !caption.trim().is_empty()));
 }
 

@@ -147,6 +147,7 @@ impl Consumer {
                 Some(offset) => {
                     membership.committed.insert(partition, offset);
                     position.seek(offset, fetched.epochs.get(&partition).copied());
+                    position.resumed_without_epoch = position.offset_epoch.is_none();
                     if let Some(epoch) = position.offset_epoch {
                         self.network.metadata.require_epoch(partition, epoch, out);
                     }

@@ -17,6 +17,8 @@ pub(super) fn rules(of: &'static str, field: &'static str) -> FieldRule {
         (_, "settings") | ("Quorum", "connections" | "voters" | "bootstrap") => FieldRule::Skip,
         // Only the checker reads this.
         ("Log", "truncations") => FieldRule::Skip,
+        // Records do not age here.
+        ("ReplicaLog", "page_cache") => FieldRule::Skip,
         // The part that still matters is hashed separately below.
         ("QuorumDisk", "log" | "epochs") => FieldRule::Skip,
         // All timestamps are long past, so lag depends only on the log end offset. Records are never deleted.

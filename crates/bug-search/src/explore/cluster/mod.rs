@@ -34,7 +34,7 @@ use super::world::{
     Prelude, RECORDS, World,
 };
 use kraftscope_core::check::InvariantId;
-use kraftscope_core::config::{Acks, EnableIdempotence, Settings};
+use kraftscope_core::config::{Acks, EnableIdempotence, Semantics, Settings};
 use kraftscope_core::id::{DirectoryId, LeaderEpoch, NodeId, PartitionEpoch, ReplicaKey};
 use kraftscope_core::metadata::image::Image;
 use kraftscope_core::node::{Loss, Out, Timer};
@@ -156,6 +156,8 @@ impl ClusterWorld {
             ..*settings
         };
         settings.features.kraft_version_1 = false;
+        // A path has no real times, so no record may reach the disk merely by ageing while it is replayed.
+        settings.set_semantics(Semantics::V0_1);
         if !bounds.known_holes {
             for name in KNOWN_BUGS {
                 let known = settings.features.set(name, "off");

@@ -112,7 +112,7 @@ fn losses_are_marked_without_an_acknowledgement_and_without_a_controller() {
     assert_run_tells(&history, PARTITION, &["elects broker 2", "the leader lacks 2 records"]);
 
     let script = format!(
-        "{WRITE}; {WRITE}; crash c1; crash b1 unflushed; crash b2 unflushed; run 5s; start down; run 30s"
+        "{WRITE}; run 35s; {WRITE}; crash c1; crash b1 unflushed; crash b2 unflushed; run 5s; start down; run 30s"
     );
     let history = run(Mode::KRaft, 1, &format!("controllers 1; {TWO_REPLICAS}"), &script);
     let text = assert_run_tells(&history, PARTITION, &["record is lost", "controller1: starts"]);

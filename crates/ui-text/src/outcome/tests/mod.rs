@@ -116,7 +116,8 @@ fn only_a_run_that_differs_has_a_headline_of_its_own() {
 #[test]
 fn the_verdict_on_two_runs_is_their_first_difference() {
     let [one, all] = &["1", "all"].map(|acks| {
-        let faults = "cut broker-1 broker-2; cut broker-1 broker-3; write; run 1s; crash broker-1; heal all";
+        let faults =
+            "cut broker-1 broker-2; cut broker-1 broker-3; write; run 1s; crash broker-1; run 15s; heal all";
         scripted(&format!("acks {acks} | | {faults}")).expect("a run")
     });
     let [stronger, weaker] = [[all, one], [one, all]].map(|runs| {

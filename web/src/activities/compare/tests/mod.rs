@@ -393,7 +393,7 @@ fn a_stand_in_release_is_reported_for_any_file_without_hiding_another_warning() 
         let notice = model.notice().expect("a notice");
         crate::i18n::t(Lang::English, notice.key, &notice.args)
     };
-    let run = "release 3.2.1\nset retry.backoff.max.ms 2000\n----\n";
+    let run = "format 4\nrelease 3.2.1\nset retry.backoff.max.ms 2000\n----\n";
     for text in [
         run,
         "# compare releases 3.2.1 4.0\ntopic t\n----\n",

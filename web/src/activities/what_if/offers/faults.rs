@@ -134,7 +134,7 @@ impl Situation<'_> {
         let Some(leader) = leader else { return assumptions };
         let write = self.prompt_write(row, leader);
         if let Some(write) = &write {
-            assumptions.extend(self.crash_before_copy(leader, &followers, write));
+            assumptions.extend(self.crash_before_copy(row, &followers, write));
         }
         if running.iter().all(|node| row.isr.contains(*node)) {
             assumptions.extend(self.stale_survivor(row, &followers, write));
@@ -172,14 +172,33 @@ impl Situation<'_> {
         assumptions
     }
 
-    /// Followers have a Fetch waiting, so a copy leaves with the append unless their links fail first.
-    fn crash_before_copy(&self, leader: NodeId, followers: &[NodeId], write: &str) -> Option<Assumption> {
+    /// Followers have a Fetch waiting, so a copy leaves with the append unless their links fail first. The links hold
+    /// that copy, so they heal only once the followers have a new leader.
+    fn crash_before_copy(
+        &self,
+        row: &PartitionView,
+        followers: &[NodeId],
+        write: &str,
+    ) -> Option<Assumption> {
+        let leader = row.leader?;
         let linked = followers.iter().filter(|follower| self.is_linked(leader, **follower));
         linked.clone().next()?;
         let links =
             |verb: &str| Vec::from_iter(linked.clone().map(|follower| format!("{verb} {leader} {follower}")));
         let wait = format!("run {}ms", WRITE_TIME.as_millis());
-        let lines = [links("cut"), vec![write.to_owned(), wait, format!("crash {leader}")], links("heal")];
+        let mut lines = vec![links("cut"), vec![write.to_owned(), wait.clone(), format!("crash {leader}")]];
+        let can_fail_over = match self.view.mode.replication() {
+            ReplicationPlane::Raft => 2 * followers.len() > row.replicas.len() as usize,
+            ReplicationPlane::Isr => {
+                working_controller(self.history.sim()).is_some()
+                    && followers.iter().any(|node| row.isr.contains(*node))
+            }
+        };
+        if can_fail_over {
+            let name = self.history.names().show(row.partition);
+            let failover = format!("until leader {name} != {leader} and leader {name} exists");
+            lines.extend([vec![failover, wait], links("heal")]);
+        }
         Some(Assumption::new("crash-uncopied", &[], Change::Lines(lines.concat())))
     }
 
