@@ -5,7 +5,7 @@
 //!
 //! Left out: encryption, and methods other than stored and DEFLATE.
 
-use super::file_names;
+use super::encoding::decode;
 use std::io::{Cursor, Read};
 use zip::read::{ArchiveOffset, Config, ZipFileEntry, ZipReadOptions};
 use zip::unstable::read::ZipIterable;
@@ -69,7 +69,7 @@ impl Archive<'_> {
         // `ZipArchive` keeps only one file of each name, which would lose an answer.
         let mut directory = ZipIterable::try_new(Cursor::new(bytes), config).ok()?;
         let entries = directory.files().ok()?.collect::<Result<Vec<_>, _>>().ok()?;
-        let names = file_names::decode(&entries.iter().map(ZipFileEntry::name_raw).collect::<Vec<_>>());
+        let names = file_names(&entries);
         let files =
             names.into_iter().zip(entries).map(|(name, entry)| PackedFile { name, archive: bytes, entry });
         Some(Archive { files: files.filter(|file| !file.name.ends_with(['/', '\\'])).collect() })
@@ -79,6 +79,21 @@ impl Archive<'_> {
     pub(super) fn is_document(&self) -> bool {
         self.files.iter().any(|file| DOCUMENT_PARTS.contains(&file.name.as_str()))
     }
+}
+
+/// The name of each entry. The ZIP format knows UTF-8 and code page 437, but Windows Explorer in East Asia writes the
+/// system's multi-byte encoding. One name is too short to identify it, so all names are decoded together.
+fn file_names(entries: &[ZipFileEntry<'_>]) -> Vec<String> {
+    let is_legacy = |name: &&[u8]| str::from_utf8(name).is_err();
+    let legacy: Vec<&[u8]> = entries.iter().map(ZipFileEntry::name_raw).filter(is_legacy).collect();
+    let encoding = decode(&legacy.join(&b'\n')).encoding;
+    let name = |entry: &ZipFileEntry<'_>| {
+        if is_legacy(&entry.name_raw()) && !encoding.is_single_byte() {
+            return encoding.decode_without_bom_handling(entry.name_raw()).0.into_owned();
+        }
+        entry.name().unwrap_or_default().into_owned()
+    };
+    entries.iter().map(name).collect()
 }
 
 impl PackedFile<'_> {
@@ -115,10 +130,11 @@ pub(super) mod tests {
     use miniz_oxide::deflate::compress_to_vec;
 
     /// Builds an archive of these files, compressing every other one.
-    pub(in super::super) fn archive(files: &[(&str, &[u8])]) -> Vec<u8> {
+    pub(in super::super) fn archive(files: &[(impl AsRef<[u8]>, &[u8])]) -> Vec<u8> {
         let mut all = Vec::new();
         let mut directory = Vec::new();
         for (place, (name, bytes)) in files.iter().enumerate() {
+            let name = name.as_ref();
             let method = if place % 2 == 0 { 8_u16 } else { 0 };
             let packed = if method == 8 { compress_to_vec(bytes, 6) } else { bytes.to_vec() };
             // Version, flags, method, time, date, checksum, sizes, and the lengths of the name and extra field.
@@ -129,8 +145,8 @@ pub(super) mod tests {
             head.extend([0, 0]);
             directory.extend([b"PK\x01\x02\x14\x00".as_slice(), &head, &[0; 10]].concat());
             directory.extend((all.len() as u32).to_le_bytes());
-            directory.extend(name.as_bytes());
-            all.extend([b"PK\x03\x04".as_slice(), &head, name.as_bytes(), &packed].concat());
+            directory.extend(name);
+            all.extend([b"PK\x03\x04".as_slice(), &head, name, &packed].concat());
         }
         let begins = (all.len() as u32).to_le_bytes();
         let count = (files.len() as u16).to_le_bytes();
@@ -166,6 +182,16 @@ pub(super) mod tests {
         let all = archive(&[("王芳.txt", b"one"), ("王芳.txt", b"two")]);
         assert_eq!(names(&all), ["王芳.txt"; 2]);
         assert_eq!(contents(&all, 6), [Ok(b"one".to_vec()), Ok(b"two".to_vec())]);
+    }
+
+    #[test]
+    fn names_from_windows_explorer_are_readable_beside_names_in_utf8() {
+        let read = |raw: &[&[u8]]| names(&archive(&Vec::from_iter(raw.iter().map(|name| (name, &b""[..])))));
+        let chinese: [&[u8]; 4] =
+            [b"\xcd\xf5\xb7\xbc/a.txt", b"\xd5\xc5\xce\xb0/a.txt", b"\xcd\xf5\xabh/a.txt", "李娜".as_bytes()];
+        assert_eq!(read(&chinese), ["王芳/a.txt", "张伟/a.txt", "王玥/a.txt", "李娜"]);
+        let western: [&[u8]; 3] = [b"M\x81ller", b"Jos\x82 Pe\xa4a", "Иван".as_bytes()];
+        assert_eq!(read(&western), ["Müller", "José Peña", "Иван"]);
     }
 
     #[test]

@@ -9,10 +9,10 @@
 //! both Moodle's download and its worksheet is listed once.
 
 use super::archive::{Archive, MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, SkipReason, is_archive, is_media};
-use super::{Answer, Task, moodle, plain_spaces};
+use super::encoding::decode;
+use super::{Answer, Task, cells, moodle, plain_spaces};
 use crate::packed::{Broken, unpack};
-use csv_core::ReadFieldResult;
-use kraftscope_core::scenario::{decode, is_whole};
+use kraftscope_core::scenario::is_whole;
 use std::collections::{HashMap, HashSet};
 
 /// One submission.
@@ -142,7 +142,7 @@ fn look_in_document(name: &str, document: Archive<'_>, budget: &mut usize, found
         document.files.into_iter().filter(|part| part.name.ends_with(".xml") || part.name.ends_with(".rels"));
     for part in parts {
         let xml = match part.unpack(budget) {
-            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            Ok(bytes) => decode(&bytes).text,
             Err(SkipReason::TooLarge) => {
                 texts.push(Err(Some(Broken::Bomb)));
                 continue;
@@ -208,13 +208,8 @@ fn numbered(name: &str, texts: Vec<Result<String, Option<Broken>>>) -> impl Iter
 
 /// Searches one file.
 fn search_file(name: &str, bytes: &[u8], found: &mut Found) {
-    let contains = |word: &str| memchr::memmem::find(bytes, word.as_bytes()).is_some();
-    let text = &match decode(bytes) {
-        Ok(text) => text,
-        // Links are found even in files that are not valid text, such as PDFs, but converting those is slow.
-        Err(_) if contains("answer") || contains("task") => String::from_utf8_lossy(bytes).into_owned(),
-        Err(_) => return found.add_unread(name, None),
-    };
+    let text = decode(bytes).text;
+    let text = &if text.contains('\n') { text } else { text.replace('\r', "\n") };
     let clean = text.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
     if Task::is_task(&clean) {
         found.tasks.push(clean);
@@ -257,7 +252,8 @@ fn table(name: &str, text: &str) -> Option<Vec<Vec<String>>> {
         text.strip_prefix("sep=").and_then(|rest| rest.split_once('\n')).map_or(text, |(_, rest)| rest);
     let text = text.trim_start_matches('\u{feff}');
     [b',', b';', b'\t'].into_iter().find_map(|delimiter| {
-        let mut rows = rows(text, delimiter);
+        let texts = |row: Vec<cells::Cell>| row.into_iter().map(|cell| cell.text).collect();
+        let mut rows: Vec<Vec<String>> = cells::split(text, delimiter).into_iter().map(texts).collect();
         let width = rows.iter().map(Vec::len).max().unwrap_or(0);
         let narrow = rows.iter().filter(|row| row.len() < width).count();
         // Reports may have a title above the table and blank lines within it.
@@ -266,31 +262,6 @@ fn table(name: &str, text: &str) -> Option<Vec<Vec<String>>> {
         rows.retain(|row| row.len() == width && row.iter().any(|cell| !cell.trim().is_empty()));
         is_table.then_some(rows)
     })
-}
-
-/// The cells of each row.
-fn rows(text: &str, delimiter: u8) -> Vec<Vec<String>> {
-    let mut reader = csv_core::ReaderBuilder::new().delimiter(delimiter).build();
-    let mut rows = Vec::new();
-    let mut row = Vec::new();
-    let mut cell = Vec::new();
-    let mut rest = text.as_bytes();
-    let mut letters = [0; 4096];
-    loop {
-        let (result, read, wrote) = reader.read_field(rest, &mut letters);
-        rest = &rest[read..];
-        cell.extend_from_slice(&letters[..wrote]);
-        match result {
-            ReadFieldResult::InputEmpty | ReadFieldResult::OutputFull => {}
-            ReadFieldResult::Field { record_end } => {
-                row.push(String::from_utf8_lossy(&std::mem::take(&mut cell)).into_owned());
-                if record_end {
-                    rows.push(std::mem::take(&mut row));
-                }
-            }
-            ReadFieldResult::End => return rows,
-        }
-    }
 }
 
 /// The answers in a table, one per row. A row without an answer is a missing submission.

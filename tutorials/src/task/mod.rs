@@ -31,9 +31,10 @@
 
 mod answer;
 mod archive;
+mod cells;
 #[cfg(test)]
 mod drill_tests;
-mod file_names;
+mod encoding;
 mod gather;
 mod grade;
 mod gradebook;

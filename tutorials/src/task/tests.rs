@@ -200,6 +200,20 @@ fn a_column_of_the_course_system_says_who_has_handed_in_nothing() {
 }
 
 #[test]
+fn a_table_of_answers_keeps_its_names_in_the_code_page_of_excel() {
+    let link = link(&answer("", &["run 1s"]));
+    for (names, encoding) in [
+        (["王芳", "张伟", "李娜"], encoding_rs::GBK),
+        (["Zoë Müller", "José Núñez", "João Conceição"], encoding_rs::WINDOWS_1252),
+    ] {
+        let table = format!("Name,Answer\r\n{}", names.map(|name| format!("{name},{link}\r\n")).concat());
+        let mut found = Found::default();
+        gather("answers.csv", &encoding.encode(&table).0, &mut found);
+        assert_eq!(found.answers.iter().map(|handed| handed.who.as_str()).collect::<Vec<_>>(), names);
+    }
+}
+
+#[test]
 fn files_come_as_editors_save_them_and_among_others() {
     let text = answer("Anna", &SOLUTION);
     let utf16: Vec<u8> =

@@ -26,13 +26,14 @@ pub use maximum::UnknownMaximum;
 pub use note::Note;
 pub use recipients::{Recipients, Remark};
 
+use super::encoding::decode;
 use super::name::fold;
 use super::{Mark, Say};
 use headings::Role;
 use roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
 use std::fmt;
-use table::{Source, Table};
+use table::Table;
 
 /// The maximum number of rows below the headings. The message `gradebook.too-large` states this limit and the next.
 const MAX_ROWS: usize = 50_000;
@@ -136,7 +137,11 @@ impl Gradebook {
         if bytes.len() > Gradebook::MAX_BYTES {
             return Err(GradebookError::TooLarge);
         }
-        let source = Source::decode(bytes).ok_or(GradebookError::NotText)?;
+        let source = decode(bytes);
+        // Only a file that can be written back byte for byte is filled in.
+        if source.text.contains('\0') || source.encode(&source.text) != bytes {
+            return Err(GradebookError::NotText);
+        }
         let books =
             [b'\t', b';', b','].into_iter().filter_map(|sign| Gradebook::of(Table::split(&source, sign)));
         let book = books.max_by_key(|book| book.roles.len()).ok_or(GradebookError::NoStudents)?;
