@@ -151,3 +151,48 @@ fn the_csv_ends_with_the_maximum_only_on_request() {
     let csv = std::fs::read_to_string(path).expect("it is written");
     assert!(csv.contains(",Remark,From,Maximum points\r\n") && csv.ends_with("answer-4.txt,30\r\n"), "{csv}");
 }
+
+/// Grades an answer with 17 points and a free-text reply into a sheet that has the grade `old`. Returns the new grade
+/// unless the command fails, and the standard error.
+fn regrade(name: &str, task: &str, old: &str, options: &[&str]) -> (Option<String>, String) {
+    let [task_file, sheet, out] = ["task.txt", "sheet.csv", "out.csv"]
+        .map(|file| format!("{}/{name}-{file}", env!("CARGO_TARGET_TMPDIR")));
+    std::fs::write(&task_file, task).expect("it can be written");
+    std::fs::write(&sheet, format!("Name,Replication\nAnna,{old}\n")).expect("it can be written");
+    let mut command = crate::kraftscope();
+    command.args(["grade", &task_file, "tests/tasks/answer-free-text.txt", "--out-of", "100"]);
+    let output = command.args(["--sheet", &sheet, "--out", &out]).args(options).output().expect("it starts");
+    let filled = output.status.success().then(|| std::fs::read_to_string(&out).expect("it is written"));
+    let grade = filled.map(|text| text.trim().rsplit(',').next().unwrap_or_default().to_owned());
+    (grade, String::from_utf8(output.stderr).expect("text"))
+}
+
+const FREE_TEXT_TASK: &str = include_str!("../tasks/task-free-text.txt");
+
+#[test]
+fn a_higher_grade_stays_unless_lowering_is_allowed() {
+    let (grade, error) = regrade("lower", FREE_TEXT_TASK, "100", &["--omit-free-text"]);
+    assert!(grade.as_deref() == Some("100") && error.contains("--allow-lower"), "{error}");
+    let (grade, error) = regrade("lower", FREE_TEXT_TASK, "100", &["--omit-free-text", "--allow-lower"]);
+    assert_eq!(grade.as_deref(), Some("85"), "{error}");
+}
+
+#[test]
+fn an_answer_with_free_text_gets_its_grade_once_it_is_scored() {
+    let (grade, error) = regrade("score", FREE_TEXT_TASK, "", &[]);
+    assert!(grade.as_deref() == Some("") && error.contains("--score"), "{error}");
+    let (grade, error) = regrade("score", FREE_TEXT_TASK, "", &["--score", "Anna:1=0.5"]);
+    assert_eq!(grade.as_deref(), Some("83.33"), "{error}");
+    for score in ["Anna:2=1", "Ben:1=1", "Anna:0=1", "Anna:1=2", "Anna=1"] {
+        assert_eq!(regrade("score", FREE_TEXT_TASK, "", &["--score", score]).0, None, "{score}");
+    }
+}
+
+#[test]
+fn an_old_task_file_that_was_corrected_keeps_its_answers_with_the_suggested_origin() {
+    let corrected = FREE_TEXT_TASK.replace("the leader wait", "a leader wait");
+    let (_, error) = regrade("origin", &corrected, "", &["--omit-free-text"]);
+    let origin = error.split('\'').find(|part| part.starts_with("origin ")).expect(&error);
+    let (grade, error) = regrade("origin", &format!("{corrected}{origin}\n"), "", &["--omit-free-text"]);
+    assert_eq!(grade.as_deref(), Some("85"), "{error}");
+}

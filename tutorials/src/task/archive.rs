@@ -190,6 +190,8 @@ pub(super) mod tests {
         let chinese: [&[u8]; 4] =
             [b"\xcd\xf5\xb7\xbc/a.txt", b"\xd5\xc5\xce\xb0/a.txt", b"\xcd\xf5\xabh/a.txt", "李娜".as_bytes()];
         assert_eq!(read(&chinese), ["王芳/a.txt", "张伟/a.txt", "王玥/a.txt", "李娜"]);
+        let single = encoding_rs::GBK.encode("王芳_7_assignsubmission_file/第一次作业答案.txt").0;
+        assert_eq!(read(&[&single]), ["王芳_7_assignsubmission_file/第一次作业答案.txt"]);
         let western: [&[u8]; 3] = [b"M\x81ller", b"Jos\x82 Pe\xa4a", "Иван".as_bytes()];
         assert_eq!(read(&western), ["Müller", "José Peña", "Иван"]);
     }

@@ -10,6 +10,7 @@
 
 use super::archive::{Archive, MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, SkipReason, is_archive, is_media};
 use super::encoding::decode;
+use super::headings::{self, Role};
 use super::{Answer, Task, cells, moodle, plain_spaces};
 use crate::packed::{Broken, unpack};
 use kraftscope_core::scenario::is_whole;
@@ -38,8 +39,10 @@ impl Submission {
 /// The tasks and submissions found so far.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
-    /// The texts of the tasks.
+    /// The texts of the tasks in files without submissions.
     pub tasks: Vec<String>,
+    /// The texts of the tasks among the submissions, which a student may have changed.
+    pub quoted_tasks: Vec<String>,
     /// The submissions, in input order.
     pub answers: Vec<Submission>,
 }
@@ -48,7 +51,12 @@ impl Found {
     /// Searches one of many files, like [`gather`]. Call [`Found::finish`] after the last one.
     pub fn search(&mut self, name: &str, bytes: &[u8]) {
         let mut budget = MAX_UNPACKED_BYTES;
+        let tasks_before = self.tasks.len();
+        let answers_before = self.answers.len();
         search_nested(name, bytes, MAX_ARCHIVE_DEPTH, &mut budget, self);
+        if self.answers.len() > answers_before || moodle::participant(name).is_some() {
+            self.quoted_tasks.extend(self.tasks.drain(tasks_before..));
+        }
     }
 
     /// Lists a file that is too large to search, so that it is not mistaken for one without an answer.
@@ -70,16 +78,25 @@ impl Found {
     }
 
     /// The task that most answers refer to, among the tasks found and those in `known`. A single challenge or
-    /// incident also counts [as homework](Task::as_homework), which is its form in a SCORM package.
+    /// incident also counts [as homework](Task::as_homework), which is its form in a SCORM package. Of a corrected
+    /// task, it is the instructor's latest revision.
     pub fn task(&self, known: &[String]) -> Option<Task> {
         let mut counts: HashMap<String, usize> = HashMap::new();
         for answer in self.answers.iter().filter_map(|handed| Answer::read(handed.text.as_ref().ok()?).ok()) {
             *counts.entry(answer.task).or_default() += 1;
         }
-        let tasks = self.tasks.iter().chain(known).filter_map(|text| Task::read(text).ok());
-        let tasks = tasks.flat_map(|task| task.as_homework().into_iter().chain([task]));
-        let counted = tasks.filter_map(|task| Some((*counts.get(&task.id())?, task)));
-        counted.max_by_key(|(count, _)| *count).map(|(_, task)| task)
+        let quoted = self.quoted_tasks.iter().map(|text| (text, false));
+        // Of equal tasks the last one is chosen, and `known` has the newest first.
+        let own = self.tasks.iter().chain(known.iter().rev()).map(|text| (text, true));
+        let mut ranked = Vec::new();
+        for (text, is_own) in quoted.chain(own) {
+            let Ok(task) = Task::read(text) else { continue };
+            for task in task.as_homework().into_iter().chain([task]) {
+                let Some(count) = counts.get(&task.id()) else { continue };
+                ranked.push(((*count, is_own, task.revision()), task));
+            }
+        }
+        ranked.into_iter().max_by_key(|(rank, _)| *rank).map(|(_, task)| task)
     }
 }
 
@@ -208,6 +225,11 @@ fn numbered(name: &str, texts: Vec<Result<String, Option<Broken>>>) -> impl Iter
 
 /// Searches one file.
 fn search_file(name: &str, bytes: &[u8], found: &mut Found) {
+    // Most PDF files and other binaries have no link, and decoding them is slow. Half of these words are in UTF-16.
+    let words = ["answer", "task", "a\0n\0s\0w\0e\0r", "t\0a\0s\0k"];
+    if words.iter().all(|word| memchr::memmem::find(bytes, word.as_bytes()).is_none()) {
+        return found.add_unread(name, None);
+    }
     let text = decode(bytes).text;
     let text = &if text.contains('\n') { text } else { text.replace('\r', "\n") };
     let clean = text.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
@@ -271,18 +293,32 @@ fn of_rows(rows: &[Vec<String>]) -> Vec<Submission> {
     // A row above the first answer may be a header.
     let is_said = |row: &Vec<String>| !row[column].trim().is_empty();
     let first = rows.iter().position(|row| holds(&row[column])).unwrap_or(0);
-    let begins = rows[..first].iter().position(is_said).map_or(0, |head| head + 1);
+    let head = rows[..first].iter().position(is_said);
+    let begins = head.map_or(0, |head| head + 1);
+    let roles: Vec<Option<Role>> =
+        head.iter().flat_map(|head| &rows[*head]).map(|cell| headings::role(cell)).collect();
     let mut handed = Vec::new();
     for row in &rows[begins..] {
         let mut cells =
             row.iter().enumerate().filter(|(place, cell)| *place != column && !cell.trim().is_empty());
         let mut next = || cells.next().map(|(_, cell)| cell.trim().to_owned()).unwrap_or_default();
-        let from = next();
+        let leading = next();
         let second = next();
         let is_name = |cell: &&String| {
             !cell.is_empty() && !cell.contains(|letter: char| letter == '@' || letter.is_numeric())
         };
-        let who = [&second, &from].into_iter().find(is_name).unwrap_or(&from).clone();
+        let cell_for = |role: Role| {
+            let mut cells = row.iter().zip(&roles);
+            cells
+                .find(|(cell, known)| **known == Some(role) && !cell.is_empty())
+                .map(|(cell, _)| cell.as_str())
+        };
+        let mut who = headings::full_name(cell_for);
+        // Without a known heading, the name is probably in one of the first two columns.
+        if who.is_empty() {
+            who.clone_from([&second, &leading].into_iter().find(is_name).unwrap_or(&leading));
+        }
+        let from = cell_for(Role::Participant).map_or(leading, str::to_owned);
         let cell = row.get(column).map(String::as_str).unwrap_or_default();
         let text = match links(cell, "answer").into_iter().next() {
             Some(link) => link.map_err(Some),

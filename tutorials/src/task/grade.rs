@@ -62,6 +62,16 @@ pub struct GradedReply {
     /// The instructor's score for a free-text reply, in percent of a point; `None` until it is scored.
     #[serde(default)]
     pub percent: Option<u8>,
+    /// Whether this is a free-text question that the instructor leaves out of the grades.
+    #[serde(default)]
+    pub is_omitted: bool,
+}
+
+impl GradedReply {
+    /// Whether the instructor still has to score this reply. An empty one earns no point.
+    pub const fn awaits_score(&self) -> bool {
+        self.right.is_none() && self.percent.is_none() && !self.is_omitted && !self.text.is_empty()
+    }
 }
 
 /// The grading result for one answer.
@@ -164,6 +174,25 @@ impl Mark {
     /// Whether the submission is a readable answer to the task, and so gets a grade.
     pub const fn is_graded(&self) -> bool {
         !matches!(self.verdict, Verdict::Other | Verdict::Cut | Verdict::Unreadable | Verdict::Missing)
+    }
+
+    /// Whether a free-text reply has no score yet, so that the [points](Mark::points) are not final.
+    pub fn awaits_score(&self) -> bool {
+        self.replies.iter().any(GradedReply::awaits_score)
+    }
+
+    /// Leaves the free-text questions out of the points and the maximum.
+    pub fn omit_free_text(&mut self) {
+        for reply in self.replies.iter_mut().filter(|reply| reply.right.is_none()) {
+            reply.percent = None;
+            reply.is_omitted = true;
+        }
+    }
+
+    /// The points available to this answer, whatever else is graded with it.
+    pub fn max_points(&self) -> u32 {
+        let questions = self.replies.iter().filter(|reply| !reply.is_omitted).count();
+        questions as u32 + self.max_item_points().max(1)
     }
 
     /// The points for the questions, including scores given by hand, and for the items. The challenge or incident of a
@@ -308,7 +337,7 @@ impl Grader {
 
     fn replies(&self, answer: &Answer) -> Vec<GradedReply> {
         let replies = answer.replies.iter().chain(std::iter::repeat(&Reply::Nothing));
-        let graded = |text, right| GradedReply { text, right, percent: None };
+        let graded = |text, right| GradedReply { text, right, percent: None, is_omitted: false };
         let replied = |(question, reply): (&super::Question, &Reply)| {
             let right = (!question.choices.is_empty()).then_some(false);
             match reply {

@@ -118,9 +118,11 @@ fn one_answer_covers_every_kind_of_item_in_any_order() {
     let mut mark = grade(&grader(), "Anna Schmidt", all_work().into_iter().rev().collect());
     let points: Vec<u32> = mark.items.iter().map(|item| item.points).collect();
     assert_eq!((mark.verdict, points), (Verdict::Solved, vec![5, 5, 5, 5]), "{mark:?}");
-    assert_eq!((mark.points(), max_points(&task(), std::slice::from_ref(&mark))), (20.0, 20));
+    assert_eq!((mark.points(), mark.max_points()), (20.0, 21));
     mark.replies[0].percent = Some(50);
-    assert_eq!((mark.points(), max_points(&task(), &[mark])), (20.5, 21));
+    assert_eq!((mark.points(), mark.max_points()), (20.5, 21));
+    mark.omit_free_text();
+    assert_eq!((mark.points(), mark.max_points()), (20.0, 20));
 }
 
 #[test]
@@ -162,8 +164,8 @@ fn the_table_flags_another_name_and_a_copied_item() {
     let marks = [grade(&grader, "Cem", all_work()), copy];
     let rows = table(&task(), &marks, &|key, _| key.to_owned());
     assert_eq!((rows[0][5].as_str(), rows[1][0].as_str()), ("lesson 04-isr", "Anna Schmidt"));
-    assert_eq!(rows[1][5..10], ["5", "5", "5", "5", "grade.typed; grade.same"]);
-    assert_eq!(rows[2][5..10], ["0", "0", "0", "5", "grade.same; grade.unfinished"]);
+    assert_eq!(rows[1][5..10], ["5", "5", "5", "5", "grade.typed; grade.same; grade.unscored"]);
+    assert_eq!(rows[2][5..10], ["0", "0", "0", "5", "grade.same; grade.unfinished; grade.unscored"]);
 }
 
 #[test]

@@ -23,8 +23,8 @@
 //!
 //! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Format 3 is *homework*: in place
 //! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. Format 4 adds drills, as in
-//! `item drill vote-2`. A task is written in the oldest format that can hold it, so that earlier versions open as many
-//! tasks as possible.
+//! `item drill vote-2`. Format 5 adds the [`Origin`], as in `origin 5f2c91ab 0`, which lets answers outlast a correction.
+//! A task is written in the oldest format that can hold it.
 //!
 //! `enter` is `name`, `number` or `nothing`. An item is a `lesson`, `challenge`, `lab`, `incident` or `drill`, with
 //! the name that links use.
@@ -38,6 +38,7 @@ mod encoding;
 mod gather;
 mod grade;
 mod gradebook;
+mod headings;
 #[cfg(test)]
 mod homework_tests;
 #[cfg(test)]
@@ -48,6 +49,7 @@ mod missed;
 mod moments;
 mod moodle;
 mod name;
+mod origin;
 mod quiz;
 mod replay;
 mod round;
@@ -57,19 +59,19 @@ mod similarity;
 #[cfg(test)]
 mod tests;
 
-pub use crate::prose::line;
 pub use answer::{Answer, Reply};
 pub use archive::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, is_archive};
 pub use gather::{Found, Submission, gather};
 pub use grade::{GradedReply, Grader, ItemMark, JudgeRule, Mark, Replay, ReplayedShift, Verdict};
 pub use gradebook::{
-    Column, Filled, Gradebook, GradebookError, Note, Recipients, Remark, Target, UnknownColumn,
+    Column, FillOptions, Filled, Gradebook, GradebookError, Note, Recipients, Remark, Target, UnknownColumn,
     UnknownMaximum,
 };
 pub use item::{Category, Item, ItemKind, Work};
 #[doc(hidden)]
 pub use lesson_rubric::LessonRubric;
 pub use missed::{missed, missed_with_answers};
+pub use origin::Origin;
 pub use replay::INCIDENT_SEEDS;
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
@@ -78,9 +80,7 @@ pub use similarity::{Sign, resembles};
 
 use crate::level::Level;
 use crate::parse::LessonError;
-use kraftscope_core::digest::Digest;
 use kraftscope_core::history::seal;
-use std::hash::Hasher;
 
 #[allow(deprecated)]
 pub use crate::deprecated::task::{Handed, Replied};
@@ -91,9 +91,11 @@ const CHALLENGE_FORMAT: &str = "1";
 const INCIDENT_FORMAT: &str = "2";
 /// The version of both formats for homework.
 const HOMEWORK_FORMAT: &str = "3";
-/// The version of both formats for homework with a drill, and the latest one for tasks.
+/// The version of both formats for homework with a drill.
 const DRILL_FORMAT: &str = "4";
-/// The versions that are read.
+/// The version of a task with an [`Origin`], which is the latest one.
+const ORIGIN_FORMAT: &str = "5";
+/// The versions that tasks and answers have in common.
 const FORMATS: [&str; 4] = [CHALLENGE_FORMAT, INCIDENT_FORMAT, HOMEWORK_FORMAT, DRILL_FORMAT];
 
 /// A task.
@@ -113,6 +115,8 @@ pub struct Task {
     pub level: Level,
     /// The items of homework, each listed once; empty if the task is a single challenge or incident.
     pub items: Vec<Item>,
+    /// What the task's corrections have in common. Without it, the [id](Task::id) depends on the wording.
+    pub origin: Option<Origin>,
 }
 
 /// How students identify themselves when they submit.
@@ -170,7 +174,7 @@ impl Question {
 
 impl Choice {
     /// Parses `- [x] right :: why`.
-    fn read(line: &str) -> Option<Choice> {
+    pub fn read(line: &str) -> Option<Choice> {
         let right = line.strip_prefix("- [x] ").or_else(|| line.strip_prefix("- [X] "));
         let rest = right.or_else(|| line.strip_prefix("- [ ] "))?;
         let (text, why) = rest.split_once(" :: ").unwrap_or((rest, ""));
@@ -258,14 +262,15 @@ impl Task {
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let (key, value) = line.split_once(' ').unwrap_or((line, ""));
         match key {
-            "task" if FORMATS.contains(&value) => {}
+            "task" if FORMATS.contains(&value) || value == ORIGIN_FORMAT => {}
             "task" => {
                 return Err(format!(
                     "task format '{value}' needs a newer kraftscope: this version supports format \
-                     {DRILL_FORMAT}"
+                     {ORIGIN_FORMAT}"
                 ));
             }
             "title" => self.title = value.to_owned(),
+            "origin" => self.origin = Some(value.parse()?),
             "say" => self.say.push(value.to_owned()),
             "enter" => {
                 let known = Enter::ALL.into_iter().find(|enter| enter.name() == value);
@@ -301,7 +306,10 @@ impl Task {
     /// Serializes the task in the format that [`Task::read`] parses. The last line is a checksum that detects a
     /// truncated link.
     pub fn text(&self) -> String {
-        let format = format_version(self.items.iter(), self.incident().is_some());
+        let format = match self.origin {
+            Some(_) => ORIGIN_FORMAT,
+            None => format_version(self.items.iter(), self.incident().is_some()),
+        };
         let mut text = format!("task {format}\n");
         let mut line = |key: &str, value: &str| {
             if !value.trim().is_empty() {
@@ -309,6 +317,7 @@ impl Task {
             }
         };
         line("title", &self.title);
+        self.origin.iter().for_each(|origin| line("origin", &origin.to_string()));
         self.say.iter().for_each(|paragraph| line("say", paragraph));
         line("enter", if self.enter == Enter::Nothing { "" } else { self.enter.name() });
         for question in &self.questions {
@@ -326,29 +335,6 @@ impl Task {
             text += unsealed(&self.level.text());
         }
         seal(text)
-    }
-
-    /// The id by which an answer refers to the task. It changes only when something that answers depend on changes.
-    pub fn id(&self) -> String {
-        let mut digest = Digest::default();
-        let mut part = |text: &str| {
-            digest.write(text.trim().as_bytes());
-            digest.write_u8(b'\n');
-        };
-        for question in &self.questions {
-            part(&question.text);
-            question.choices.iter().for_each(|choice| part(&choice.text));
-        }
-        self.incident().into_iter().for_each(&mut part);
-        self.level.goals.iter().chain(&self.level.without).for_each(|text| part(text));
-        unsealed(&self.level.scenario).lines().for_each(part);
-        // Answers name their items, so the order does not matter.
-        let items = self.items.iter().fold(0, |sum, item| {
-            let mut digest = Digest::default();
-            digest.write(item.to_string().as_bytes());
-            digest.finish().wrapping_add(sum)
-        });
-        format!("{:08x}", digest.finish().wrapping_add(items) as u32)
     }
 }
 
@@ -445,7 +431,8 @@ mod text_tests {
     #[test]
     fn errors_name_the_line_and_the_remedy() {
         for (from, to, line, said) in [
-            ("task 1", "task 5", 1, "needs a newer kraftscope"),
+            ("task 1", "task 6", 1, "needs a newer kraftscope"),
+            ("enter name", "origin today", 5, "expected eight hexadecimal digits"),
             ("enter name", "enter shoe size", 5, "expected name, number or nothing"),
             ("say Make", "tell Make", 3, "'tell Make another broker lead.' is not a valid line"),
             ("? Who chooses", "say Who chooses", 7, "must follow its '? question'"),

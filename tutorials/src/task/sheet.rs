@@ -7,18 +7,13 @@ use super::{Mark, Sign, Task, Verdict, resembles};
 /// Translates a key, filling in its placeholders.
 pub type Say<'a> = dyn Fn(&str, &[(&str, String)]) -> String + 'a;
 
-/// The points available. A free-text question counts once the instructor has scored a reply to it.
-pub fn max_points(task: &Task, marks: &[Mark]) -> u32 {
-    let is_scored = |place: usize| {
-        marks.iter().any(|mark| mark.replies.get(place).is_some_and(|reply| reply.percent.is_some()))
-    };
-    let questions = task.questions.iter().enumerate();
-    let questions = questions.filter(|(place, question)| !question.choices.is_empty() || is_scored(*place));
-    let items = marks.iter().map(Mark::max_item_points).max();
-    questions.count() as u32 + items.unwrap_or_default().max(1)
+/// The most points that any answer could earn.
+pub fn max_points(marks: &[Mark]) -> u32 {
+    marks.iter().filter(|mark| mark.is_graded()).map(Mark::max_points).max().unwrap_or_default()
 }
 
-/// Builds the table: a header row, then one row per answer. Homework has a column with the points for each item.
+/// Builds the table: a header row, then one row per answer. Homework has a column with the points for each item. An
+/// answer that is not graded, or still awaits a score, has no total.
 pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String>> {
     let word = |key: &str| translate(key, &[]);
     let questions = (1..=task.questions.len()).map(|n| translate("grade.question", &[("n", n.to_string())]));
@@ -33,7 +28,7 @@ pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String
         let mut cells = vec![
             mark.who.clone(),
             word(if solved { "grade.yes" } else { "grade.no" }),
-            mark.points().to_string(),
+            if mark.is_graded() && !mark.awaits_score() { mark.points().to_string() } else { String::new() },
             if mark.is_graded() { mark.actions.to_string() } else { String::new() },
         ];
         let replies = mark.replies.iter().map(|reply| match reply.right {
@@ -52,7 +47,7 @@ pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String
     [head].into_iter().chain(marks.iter().zip(&like).map(row)).collect()
 }
 
-/// Reports a name that differs from the roster, a similar answer, unconfirmed drills, and why the answer failed.
+/// Reports a name that differs from the roster, a similar answer, unconfirmed drills, missing scores, and why the answer failed.
 fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, translate: &Say<'_>) -> String {
     let verdict = match mark.verdict {
         Verdict::Solved => String::new(),
@@ -81,11 +76,14 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, translate: &Say<'_>) -> Stri
     let unconfirmed = mark.items.iter().filter(|item| item.unconfirmed() > 0).map(|item| {
         translate("grade.unconfirmed", &[("item", item.item.clone()), ("n", item.unconfirmed().to_string())])
     });
+    let unscored =
+        mark.awaits_score().then(|| translate("grade.unscored", &[("points", mark.points().to_string())]));
     typed
         .into_iter()
         .chain(like)
         .chain(unconfirmed)
         .chain(Some(verdict).filter(|text| !text.is_empty()))
+        .chain(unscored)
         .collect::<Vec<_>>()
         .join("; ")
 }
@@ -109,12 +107,14 @@ pub fn csv<'a>(rows: impl IntoIterator<Item = &'a Vec<String>>) -> String {
     text
 }
 
-/// Writes the result of [`table`] as CSV, with the points available in a last column.
+/// Writes the result of [`table`] as CSV, with the points available to each answer in a last column.
 #[doc(hidden)]
-pub fn csv_with_maximum(table: &[Vec<String>], max_points: u32, translate: &Say<'_>) -> String {
+pub fn csv_with_maximum(table: &[Vec<String>], marks: &[Mark], translate: &Say<'_>) -> String {
     let mut rows = table.to_vec();
-    for (index, row) in rows.iter_mut().enumerate() {
-        row.push(if index == 0 { translate("grade.max", &[]) } else { max_points.to_string() });
+    let maximum = |mark: &Mark| if mark.is_graded() { mark.max_points().to_string() } else { String::new() };
+    let column = [translate("grade.max", &[])].into_iter().chain(marks.iter().map(maximum));
+    for (row, cell) in rows.iter_mut().zip(column) {
+        row.push(cell);
     }
     csv(&rows)
 }

@@ -129,7 +129,7 @@ mod tests {
         Mark {
             deeds: deeds.iter().map(|deed| (*deed).to_owned()).collect(),
             moments,
-            replies: vec![GradedReply { text: words.into(), right: None, percent: None }],
+            replies: vec![GradedReply { text: words.into(), right: None, percent: None, is_omitted: false }],
             ..Mark::of(&handed, Verdict::Solved, "")
         }
     }

@@ -66,7 +66,10 @@ fn an_answer_is_solved_when_its_run_reaches_the_goal() {
     let mark = grade(&answer("Anna", &SOLUTION));
     assert_eq!((mark.who.as_str(), mark.verdict, mark.actions), ("Anna", Verdict::Solved, 1));
     assert_eq!((mark.reached.as_slice(), mark.right()), ([true].as_slice(), 1));
-    assert_eq!(mark.replies[1], GradedReply { text: String::new(), right: None, percent: None });
+    assert_eq!(
+        mark.replies[1],
+        GradedReply { text: String::new(), right: None, percent: None, is_omitted: false }
+    );
     assert!(mark.run.contains(" crash broker-1\n"), "{}", mark.run);
 }
 
@@ -196,6 +199,19 @@ fn a_column_of_the_course_system_says_who_has_handed_in_nothing() {
         assert_eq!(graded("grades.csv", &table.replace(',', part)), expected, "parted by '{part}'");
         let report = format!("Week 3\r\n\r\n,,\r\n{}", &table[3..]).replace(',', part);
         assert_eq!(graded("grades.csv", &report), expected, "below a title, parted by '{part}'");
+    }
+}
+
+#[test]
+fn the_name_in_a_table_of_answers_is_found_by_its_heading() {
+    let link = link(&answer("", &["run 1s"]));
+    for table in [
+        format!("Answer,Submitted,Email,Name\n{link},2026-12-26,a@example.edu,Anna Schmidt\n"),
+        format!("Last name,First name,Answer\nSchmidt,Anna,{link}\n"),
+        format!("Name,Status,Answer\nAnna Schmidt,Submitted,{link}\n"),
+        format!("Zeit,Wer?,Link\n12:00,Anna Schmidt,{link}\n"),
+    ] {
+        assert_eq!(graded("answers.csv", &table), [("Anna Schmidt".to_owned(), Verdict::Open)], "{table}");
     }
 }
 

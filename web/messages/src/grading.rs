@@ -54,6 +54,8 @@ pub struct SheetQuery {
     pub target: Option<Target>,
     /// The highest grade, if the sheet does not state it.
     pub out_of: Option<f64>,
+    /// Whether a new grade may replace a higher one.
+    pub may_lower: bool,
     /// For each answer, the names of the students that the instructor assigned it to.
     pub assigned: Vec<Vec<String>>,
 }
@@ -86,6 +88,8 @@ pub struct GradebookState {
     /// The grade for full points. While it is `None`, there are no notes and no file, so nothing can be saved.
     pub out_of: Option<f64>,
     pub graded: usize,
+    /// Whether a student keeps a grade because the new one is lower.
+    pub keeps_grades: bool,
     /// Each note, with the index of its answer if the instructor can assign that answer to a student.
     pub notes: Vec<(String, Option<usize>)>,
     /// For each answer, the names of the students who get its grade.

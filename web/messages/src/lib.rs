@@ -65,8 +65,8 @@ pub enum Request {
     CompleteCommand(incident::Attempt, String),
     /// List the commands that lead to this many seconds after the alert.
     Branch(incident::Attempt, u64),
-    /// Check a task, and create its link, which starts with this URL.
-    Publish { task: String, base: String },
+    /// Check a task, and create its link, which starts with the URL `base`. It may correct an earlier task.
+    Publish { task: String, corrects: Option<String>, base: String },
     /// Grade the answers in these files. They identify which of the tasks they belong to.
     Grade { tasks: Vec<String>, files: Vec<Rc<files::File>> },
     /// Build the table of grades, and fill in the gradebook.

@@ -18,8 +18,14 @@ fn grader(task: Task) -> Result<Grader, String> {
     Ok(Grader::with_incidents(task, Shift::grade)?.with_labs(kraftscope_labs::passes))
 }
 
-pub(crate) fn publish(text: &str, base: &str) -> Result<Published, String> {
-    let task = oldest_format(read(text)?)?;
+pub(crate) fn publish(text: &str, corrects: Option<&str>, base: &str) -> Result<Published, String> {
+    // The text comes from a form, so its line numbers would mean nothing.
+    let task = Task::read(text).map_err(|error| error.message)?;
+    let task = match corrects.map(read).transpose()? {
+        Some(earlier) if !earlier.items.is_empty() => task.as_correction_of(&earlier),
+        Some(earlier) => single_form(task)?.as_correction_of(&earlier),
+        None => single_form(task)?,
+    };
     grader(task.clone())?;
     let text = task.text();
     let homework = task.as_homework().map(|homework| homework.text());
@@ -27,8 +33,8 @@ pub(crate) fn publish(text: &str, base: &str) -> Result<Published, String> {
     Ok(Published { code: crate::qr_code(&link), text, homework, link })
 }
 
-/// A single challenge or incident has a format of its own, which earlier versions also open.
-fn oldest_format(mut task: Task) -> Result<Task, String> {
+/// A single challenge or incident opens at once, without the list of items.
+fn single_form(mut task: Task) -> Result<Task, String> {
     let [item] = &task.items[..] else { return Ok(task) };
     match (item.kind, level(&item.name)) {
         (ItemKind::Challenge, Some(text)) => {

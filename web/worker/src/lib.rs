@@ -76,7 +76,9 @@ impl Worker {
             Request::Branch(attempt, seconds) => {
                 Reply::Commands(self.shifts.play(attempt)?.commands_until(seconds))
             }
-            Request::Publish { task, base } => Reply::Published(Box::new(grading::publish(&task, &base)?)),
+            Request::Publish { task, corrects, base } => {
+                Reply::Published(Box::new(grading::publish(&task, corrects.as_deref(), &base)?))
+            }
             Request::Grade { tasks, files } => match grading::Grading::begin(&tasks, &files)? {
                 Ok(grading) => return Ok(Work::Grading(Box::new(grading))),
                 Err(nothing) => Reply::Graded(nothing),

@@ -3,7 +3,8 @@
 
 use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
 use kraftscope_tutorials::task::{
-    Gradebook, Mark, Say, Target, Task, csv_with_maximum, max_points, missed_with_answers, table,
+    FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv_with_maximum, max_points, missed_with_answers,
+    table,
 };
 use std::collections::{HashMap, HashSet};
 
@@ -13,10 +14,10 @@ pub(crate) fn report(
     let lang = crate::learn(&texts)?;
     let task = &crate::grading::read(&task)?;
     let translate = |key: &str, args: &[(&str, String)]| kraftscope_words::t(lang, key, args);
-    let max = max_points(task, &marks);
+    let max = max_points(&marks);
     let sheet = sheet.map(|sheet| fill(task, &mut marks, sheet, &translate));
     let table = table(task, &marks, &translate);
-    let csv = csv_with_maximum(&table, max, &translate);
+    let csv = csv_with_maximum(&table, &marks, &translate);
     let missed = missed_with_answers(task, &marks, &answers, lang, &translate);
     Ok(Report { csv, table, missed, max, sheet })
 }
@@ -64,7 +65,9 @@ fn fill(
             return Ok(sheet);
         }
     };
-    let (filled, remarks) = recipients.fill(&target, (max_points(task, marks), out_of), translate);
+    let (filled, remarks) =
+        recipients.fill(&target, FillOptions { out_of, may_lower: request.may_lower }, translate);
+    sheet.keeps_grades = filled.notes.iter().any(|note| matches!(note, Note::Kept { .. }));
     let mut offered = HashSet::new();
     for remark in remarks {
         let answer = remark.answer.filter(|answer| remark.is_uncertain || !assigned(*answer).is_empty());
@@ -81,7 +84,13 @@ mod tests {
     fn there_is_nothing_to_save_until_the_maximum_is_known() {
         let task = Task::read("task 3\ntitle Week 1\nitem lab vote\n").expect("a task");
         let sheet = |letters: &str, out_of| {
-            let request = SheetQuery { bytes: letters.into(), target: None, out_of, assigned: Vec::new() };
+            let request = SheetQuery {
+                bytes: letters.into(),
+                target: None,
+                out_of,
+                may_lower: false,
+                assigned: Vec::new(),
+            };
             let sheet = fill(&task, &mut [], request, &|key, _| key.to_owned()).expect("a gradebook");
             (sheet.question.is_some(), sheet.out_of, sheet.bytes.is_empty())
         };

@@ -12,9 +12,9 @@
 
 use super::numbers::is_number;
 use super::roster::Student;
-use super::{Column, Gradebook, Say, Target, headings};
-use crate::task::abridge;
+use super::{Column, Gradebook, Say, Target};
 use crate::task::name::fold;
+use crate::task::{abridge, headings};
 
 /// What an LMS writes in place of a grade.
 const PLACEHOLDERS: [&str; 6] = ["-", "ex", "n/a", "needs grading", "in progress", "exempt"];

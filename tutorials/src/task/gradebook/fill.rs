@@ -1,24 +1,33 @@
 //! Writes the grades into the sheet, and collects the notes about them.
 
-use super::headings::{self, Role};
-use super::numbers::{moodle_maximum, number};
+use super::numbers::{moodle_maximum, number, number_up_to};
 use super::{Filled, Gradebook, Note, Target};
+use crate::task::headings::{self, Role};
 use crate::task::name::fold;
 use crate::task::{Mark, one_line, sheet};
 
 /// The values of *Grade can be changed* that lock a row of Moodle's worksheet.
 const NO: [&str; 5] = ["no", "否", "não", "non", "nein"];
 
+/// How grades are written.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct FillOptions {
+    /// The grade for full points: the column's [maximum](Gradebook::maximum), or else the one that the instructor
+    /// supplied.
+    pub out_of: f64,
+    /// Whether the instructor allows a new grade to replace a higher one, or a remark such as `EX`.
+    pub may_lower: bool,
+}
+
 impl Gradebook {
-    /// Writes each student's best grade. `students` is the result of [`Gradebook::identify`]. `max_points` is the
-    /// task's maximum, which becomes the grade `out_of`: the column's [maximum](Gradebook::maximum), or else the one
-    /// that the instructor supplied.
+    /// Writes each student's best grade, unless one of their answers awaits a score. `students` is the result of
+    /// [`Gradebook::identify`].
     pub fn fill(
         &self,
         marks: &[Mark],
         students: &[Option<usize>],
         target: &Target,
-        (max_points, out_of): (u32, f64),
+        FillOptions { out_of, may_lower }: FillOptions,
     ) -> Filled {
         let mut notes = Vec::new();
         let mut answers = vec![Vec::new(); self.students.len()];
@@ -32,16 +41,11 @@ impl Gradebook {
         let column = if let Target::Column(index) = target { width.min(*index) } else { width };
         let has_decimal_comma = self.has_decimal_comma();
         let write = |grade: f64| {
-            let text = ((grade * 100.0).round() / 100.0).to_string();
+            let text = round(grade).to_string();
             if has_decimal_comma { text.replace('.', ",") } else { text }
         };
         let lock = if self.worksheet_column() == Some(column) { self.lock_column() } else { None };
-        let scored = scored_questions(marks);
-        let most = marks.iter().map(Mark::max_item_points).max().unwrap_or_default();
-        // A student who had a shorter version of a lesson could not earn the additional points.
-        let share = |mark: &Mark| {
-            mark.points() / f64::from(max_points.saturating_sub(most - mark.max_item_points()).max(1))
-        };
+        let share = |mark: &Mark| mark.points() / f64::from(mark.max_points());
         let mut cells = Vec::new();
         for (student, own) in self.students.iter().zip(&answers) {
             let own = || own.iter().copied();
@@ -51,18 +55,24 @@ impl Gradebook {
                 notes.push(Note::Locked(best));
                 continue;
             }
-            let grade = write(share(&marks[best]) * out_of);
-            let old = self.table.cell(student.row, column);
-            let is_replaced =
-                !["", "-", "needs grading"].contains(&&*fold(old)) && number(old) != number(&grade);
             notes.extend(own().filter(|index| student.is_foreign(&marks[*index].from)).map(Note::Group));
             notes.extend(own().filter(|index| !marks[*index].typed.is_empty()).map(Note::Differs));
+            if let Some(unscored) = own().find(|index| marks[*index].awaits_score()) {
+                notes.push(Note::Unscored(unscored));
+                continue;
+            }
             notes.extend((own().count() > 1).then_some(Note::Best(best)));
-            notes.extend(is_replaced.then(|| Note::Replaces(best, old.to_owned())));
-            notes.extend(has_unscored_reply(&marks[best], &scored).then_some(Note::Unscored(best)));
-            cells.push((student.row, grade));
+            let grade = round(share(&marks[best]) * out_of);
+            let old = self.table.cell(student.row, column);
+            if !may_lower && !is_no_loss(old, grade, out_of) {
+                notes.push(Note::Kept { answer: best, old: old.to_owned(), new: write(grade) });
+                continue;
+            }
+            if !is_ungraded(old) && number_up_to(old, out_of) != Some(grade) {
+                notes.push(Note::Replaces(best, old.to_owned()));
+            }
+            cells.push((student.row, write(grade)));
         }
-        notes.extend(uncounted_questions(marks, &scored).map(Note::Uncounted));
         let graded = cells.len();
         if let Target::New(heading) = target {
             let mut column = vec![String::new(); self.table.rows.len()];
@@ -123,23 +133,17 @@ impl Gradebook {
     }
 }
 
-/// For each question, whether the instructor has scored any reply to it.
-fn scored_questions(marks: &[Mark]) -> Vec<bool> {
-    let questions = marks.iter().map(|mark| mark.replies.len()).max().unwrap_or_default();
-    let replies = |question: usize| marks.iter().filter_map(move |mark| mark.replies.get(question));
-    (0..questions).map(|question| replies(question).any(|reply| reply.percent.is_some())).collect()
+/// Whether writing `grade` takes nothing from a student whose cell has `old`. Any text that is not clearly a grade, such
+/// as Canvas's `EX` for an excused student, may be worth more.
+fn is_no_loss(old: &str, grade: f64, out_of: f64) -> bool {
+    is_ungraded(old) || number_up_to(old, out_of).is_some_and(|old| old <= grade)
 }
 
-/// The free-text questions that have replies but no scores.
-fn uncounted_questions(marks: &[Mark], scored: &[bool]) -> impl Iterator<Item = usize> {
-    (0..scored.len()).filter(move |&question| {
-        let mut replies = marks.iter().filter_map(|mark| mark.replies.get(question));
-        !scored[question] && replies.any(|reply| reply.right.is_none() && !reply.text.is_empty())
-    })
+fn is_ungraded(cell: &str) -> bool {
+    ["", "-", "needs grading", "in progress"].contains(&&*fold(cell))
 }
 
-/// Whether the mark lacks a score for a free-text question that was scored in another answer.
-fn has_unscored_reply(mark: &Mark, scored: &[bool]) -> bool {
-    let mut replies = mark.replies.iter().zip(scored);
-    replies.any(|(reply, is_scored)| *is_scored && !reply.text.is_empty() && reply.percent.is_none())
+/// Rounds to two decimals.
+fn round(grade: f64) -> f64 {
+    (grade * 100.0).round() / 100.0
 }

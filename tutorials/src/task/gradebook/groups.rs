@@ -7,8 +7,8 @@
 //! Left out: Canvas's and Blackboard's group submissions.
 
 use super::Gradebook;
-use super::headings::{Role, normalize};
 use super::roster::Roster;
+use crate::task::headings::{Role, normalize};
 use crate::task::{Mark, moodle};
 use std::collections::{BTreeSet, HashMap};
 

@@ -7,10 +7,10 @@
 //! - Blackboard displays the column as *Percentage* or with a custom schema. It is not known whether Blackboard reads
 //!   an uploaded number as points there, so set the column's primary display to *Score* and download the sheet again.
 
-use super::headings::{self, Role};
 use super::numbers::{moodle_maximum, number};
 use super::{Gradebook, Say, Target};
 use crate::task::abridge;
+use crate::task::headings::{self, Role};
 
 /// The words for points in the heading of a Blackboard column, as opposed to percentages, letters and other schemas.
 const SCORE: [&str; 7] = ["", "score", "分数", "得分", "pontuação", "puntuación", "punktzahl"];

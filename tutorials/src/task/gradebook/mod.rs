@@ -10,7 +10,6 @@
 mod column;
 mod fill;
 mod groups;
-mod headings;
 mod maximum;
 mod note;
 mod numbers;
@@ -22,14 +21,15 @@ mod tests;
 mod totals;
 
 pub use column::UnknownColumn;
+pub use fill::FillOptions;
 pub use maximum::UnknownMaximum;
 pub use note::Note;
 pub use recipients::{Recipients, Remark};
 
 use super::encoding::decode;
+use super::headings::{self, Role};
 use super::name::fold;
 use super::{Mark, Say};
-use headings::Role;
 use roster::{Roster, Student};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -219,22 +219,15 @@ impl Gradebook {
 
     fn student(&self, row: usize, is_worksheet: bool) -> Option<Student> {
         let first = |role| self.cells(row, role).next();
-        let parts = match (first(Role::GivenName), first(Role::FamilyName), first(Role::Name)) {
-            (Some(given), Some(family), _) => [Some(given), Some(family)],
-            (given, family, name) => [given, name.or(family)],
-        };
-        let name = parts.into_iter().flatten().collect::<Vec<_>>().join(" ");
+        let name = headings::full_name(first);
         let ids: Vec<String> =
             self.cells(row, Role::Participant).chain(self.cells(row, Role::Id)).map(fold).collect();
         // In German, the participant's heading is "ID".
         let participant = if is_worksheet || first(Role::Participant).is_some() { ids.first() } else { None };
         let participant = participant.map(|cell| cell.chars().filter(char::is_ascii_digit).collect());
-        (!name.is_empty() || !ids.is_empty()).then(|| Student {
-            row,
-            name,
-            participant: participant.unwrap_or_default(),
-            ids,
-        })
+        // A row may also be a rule, such as `-----`.
+        let has_identity = ids.iter().chain([&name]).any(|text| text.contains(char::is_alphanumeric));
+        has_identity.then(|| Student { row, name, participant: participant.unwrap_or_default(), ids })
     }
 
     fn is_worksheet(&self) -> bool {

@@ -13,10 +13,17 @@ pub enum Note {
     Best(usize),
     /// The grade of the answer with this index replaces this one.
     Replaces(usize, String),
-    /// The answer with this index has a free-text reply that counts but has no score.
+    /// The student keeps the grade in the sheet, because the new one would be lower.
+    Kept {
+        /// The index of the student's best answer.
+        answer: usize,
+        /// The grade in the sheet.
+        old: String,
+        /// The grade of the answer.
+        new: String,
+    },
+    /// The student gets no grade, because the answer with this index has a free-text reply without a score.
     Unscored(usize),
-    /// The free-text question with this index has replies, but does not count because none has a score.
-    Uncounted(usize),
     /// The answer with this index gets no grade, because Moodle does not let the worksheet change its student's grade.
     Locked(usize),
     /// The answer with this index is in a Moodle folder that is not named after its student, but probably after a group.
@@ -39,12 +46,10 @@ impl Note {
             Note::Differs(mark) => ("gradebook.differs", mark, ""),
             Note::Best(mark) => ("gradebook.best", mark, ""),
             Note::Replaces(mark, old) => ("gradebook.replaces", mark, old.as_str()),
+            Note::Kept { answer, old, .. } => ("gradebook.kept", answer, old.as_str()),
             Note::Unscored(mark) => ("gradebook.unscored", mark, ""),
             Note::Locked(mark) => ("gradebook.locked", mark, ""),
             Note::Group(mark) => ("gradebook.group", mark, ""),
-            Note::Uncounted(question) => {
-                return translate("gradebook.uncounted", &[("n", (question + 1).to_string())]);
-            }
             Note::NewColumn => return translate("gradebook.new-column", &[]),
             Note::TextColumn => return translate("gradebook.text-column", &[]),
             Note::IgnoredColumn => return translate("gradebook.ignored-column", &[]),
@@ -53,7 +58,8 @@ impl Note {
         let Mark { who, from, typed, .. } = &marks[*mark];
         let who = if who.is_empty() { from } else { who };
         let (folder, _) = moodle::participant(from).unwrap_or_default();
-        let args = [("old", old), ("folder", folder), ("who", who), ("typed", typed)];
+        let new = if let Note::Kept { new, .. } = self { new.as_str() } else { "" };
+        let args = [("old", old), ("new", new), ("folder", folder), ("who", who), ("typed", typed)];
         translate(key, &args.map(|(name, value)| (name, value.to_owned())))
     }
 }

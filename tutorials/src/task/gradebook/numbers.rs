@@ -15,11 +15,15 @@ pub(super) fn is_number(text: &str) -> bool {
     decimal(text).is_some()
 }
 
+/// Parses a grade in a column with this maximum. `85.000` out of 100 is 85, because 85,000 is not a possible grade.
+pub(super) fn number_up_to(text: &str, max: f64) -> Option<f64> {
+    number(text).or_else(|| decimal(text).filter(|value| *value == 0.0 || value * 1000.0 > max))
+}
+
 /// Parses *Maximum grade* in Moodle's worksheet, which has as many decimals as the course displays. `100.000` is 100,
 /// because a hundred thousand is not a possible maximum; `1.000` is still ambiguous.
 pub(super) fn moodle_maximum(text: &str) -> Option<f64> {
-    let unambiguous = || decimal(text).filter(|value| value * 1000.0 > MAX_MOODLE_GRADE);
-    number(text).or_else(unambiguous).filter(|value| *value <= MAX_MOODLE_GRADE)
+    number_up_to(text, MAX_MOODLE_GRADE).filter(|value| *value <= MAX_MOODLE_GRADE)
 }
 
 /// The value if the last point or comma is the decimal separator. The other sign may separate thousands.

@@ -2,7 +2,7 @@
 
 use super::groups::Groups;
 use super::roster::Roster;
-use super::{Filled, Gradebook, Note, Target};
+use super::{FillOptions, Filled, Gradebook, Note, Target};
 use crate::task::{Mark, Say, moodle};
 use std::collections::BTreeSet;
 
@@ -92,13 +92,13 @@ impl Recipients<'_> {
         self.answers.partition_point(|other| *other < answer)
     }
 
-    /// Writes each student's best grade; see [`Gradebook::fill`]. The result's notes are returned as remarks instead,
+    /// Writes each student's best grade; see [`Gradebook::fill`]. Also returns its notes as remarks,
     /// followed by the members of each group and the rows that are not students.
-    pub fn fill(&self, target: &Target, scale: (u32, f64), translate: &Say<'_>) -> (Filled, Vec<Remark>) {
-        let mut filled = self.book.fill(&self.marks, &self.students, target, scale);
+    pub fn fill(&self, target: &Target, options: FillOptions, translate: &Say<'_>) -> (Filled, Vec<Remark>) {
+        let filled = self.book.fill(&self.marks, &self.students, target, options);
         let mut remarks = Vec::new();
-        for note in filled.notes.drain(..) {
-            let (copy, is_uncertain) = match note {
+        for note in &filled.notes {
+            let (copy, is_uncertain) = match *note {
                 Note::Group(copy) if self.groups[self.answers[copy]].is_some() => continue,
                 Note::Unlisted(copy) | Note::Group(copy) | Note::Differs(copy) => (Some(copy), true),
                 Note::Locked(copy) => (Some(copy), false),

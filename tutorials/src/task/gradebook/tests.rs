@@ -25,15 +25,25 @@ const BLACKBOARD: &str = "\"Last Name\"\t\"First Name\"\t\"Username\"\t\"Student
 /// An answer with this many of four points.
 fn mark(from: &str, who: &str, points: usize) -> Mark {
     let handed = Submission { from: from.into(), who: who.into(), text: Err(None) };
-    let replies = vec![GradedReply { text: "a".into(), right: Some(true), percent: None }; points];
-    Mark { typed: who.into(), replies, ..Mark::of(&handed, Verdict::Open, "") }
+    let reply = |index| GradedReply {
+        text: "a".into(),
+        right: Some(index < points),
+        percent: None,
+        is_omitted: false,
+    };
+    let verdict = if points == 4 { Verdict::Solved } else { Verdict::Open };
+    Mark { typed: who.into(), replies: (0..3).map(reply).collect(), ..Mark::of(&handed, verdict, "") }
+}
+
+fn out_of(out_of: f64) -> FillOptions {
+    FillOptions { out_of, may_lower: false }
 }
 
 fn fill(sheet: &[u8], title: &str, mut marks: Vec<Mark>) -> Filled {
     let book = Gradebook::read(sheet).expect("a gradebook");
     let column = book.column_for(title).expect("a column");
     let students = book.identify(&mut marks, &|_| None);
-    book.fill(&marks, &students, &Target::Column(column.index), (4, column.max.unwrap_or(4.0)))
+    book.fill(&marks, &students, &Target::Column(column.index), out_of(column.max.unwrap_or(4.0)))
 }
 
 fn text(filled: &Filled) -> &str {
@@ -113,7 +123,7 @@ fn a_new_column_is_added_to_every_row_and_is_no_formula() {
     let mut marks =
         vec![mark("a.txt", "Benny", 2), Mark { verdict: Verdict::Cut, ..mark("b.txt", "anna", 0) }];
     let students = book.identify(&mut marks, &|answer| (answer == 0).then_some(1));
-    let filled = book.fill(&marks, &students, &Target::New("=A1, \"x\"".into()), (4, 4.0));
+    let filled = book.fill(&marks, &students, &Target::New("=A1, \"x\"".into()), out_of(4.0));
     let ends = ["\"'=A1, \"\"x\"\"\"", "", "4", "", "2"];
     let expected: String = CANVAS.lines().zip(ends).map(|(line, end)| format!("{line},{end}\r\n")).collect();
     assert_eq!((text(&filled), marks[0].who.as_str()), (expected.as_str(), "Ito, Ben"));
@@ -121,13 +131,39 @@ fn a_new_column_is_added_to_every_row_and_is_no_formula() {
 }
 
 #[test]
-fn a_free_text_question_without_scores_is_reported_as_left_out() {
-    let notes = |percent| {
-        let mut anna = mark("a.txt", "Anna", 1);
-        anna.replies.push(GradedReply { text: "Because.".into(), right: None, percent });
-        fill(b"Name,Week 1\nAnna,\n", "Week 1", vec![anna]).notes
+fn no_grade_is_written_while_a_reply_awaits_its_score_and_the_maximum_stays_the_same() {
+    let with = |who: &str, text: &str, percent| {
+        let mut mark = mark("a.txt", who, 1);
+        mark.replies.push(GradedReply { text: text.into(), right: None, percent, is_omitted: false });
+        mark
     };
-    assert_eq!((notes(None), notes(Some(50))), (vec![Note::Uncounted(1)], vec![]));
+    let sheet = "Name,Week 1\nAnna,A\nBen,B\n";
+    let grades = |anna: &str, ben: &str| sheet.replace(",A", anna).replace(",B", ben);
+    let fill = |marks| fill(grades(",", ",").as_bytes(), "Week 1", marks);
+    let waiting = fill(vec![with("Anna", "Because.", None), with("Ben", "", None)]);
+    assert_eq!((text(&waiting), &waiting.notes[..]), (&*grades(",", ",0.8"), &[Note::Unscored(0)][..]));
+    let scored = fill(vec![with("Anna", "Because.", Some(50)), with("Ben", "", None)]);
+    assert_eq!((text(&scored), scored.notes.len()), (&*grades(",1.2", ",0.8"), 0));
+    let resubmitted = fill(vec![with("Anna", "Because.", Some(50)), with("Anna", "Since.", None)]);
+    assert_eq!((resubmitted.graded, resubmitted.notes), (0, vec![Note::Unscored(1)]));
+}
+
+#[test]
+fn an_existing_grade_is_lowered_only_on_request() {
+    let sheet = |grade: &str| format!("Name;Grade;Maximum grade\nAnna;{grade};100.00\n");
+    let filled = |old: &str, may_lower| {
+        let options = FillOptions { out_of: 100.0, may_lower };
+        book(&sheet(old)).fill(&[mark("a.txt", "Anna", 3)], &[Some(0)], &Target::Column(1), options)
+    };
+    for old in ["100", "75.01", "75,5", "80.000", "EX", "A-", "80%"] {
+        let kept = filled(old, false);
+        assert_eq!((text(&kept), kept.graded), (&*sheet(old), 0));
+        assert_eq!(kept.notes.last(), Some(&Note::Kept { answer: 0, old: old.into(), new: "75".into() }));
+        assert_eq!(text(&filled(old, true)), sheet("75"));
+    }
+    for old in ["", "-", "Needs Grading", "0", "0.000", "74.99", "70.000", "75.00"] {
+        assert_eq!(text(&filled(old, false)), sheet("75"), "{old}");
+    }
 }
 
 #[test]
@@ -178,7 +214,7 @@ fn the_number_of_a_moodle_folder_counts_only_if_the_name_fits() {
         let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
         let mut marks = [mark(&format!("{folder}_assignsubmission_file/a.txt"), typed, 4)];
         let students = book.identify(&mut marks, &|_| None);
-        (students[0], book.fill(&marks, &students, &Target::Column(4), (4, 10.0)).notes)
+        (students[0], book.fill(&marks, &students, &Target::Column(4), out_of(10.0)).notes)
     };
     assert_eq!(grade(WORKSHEET, "Team A_8", "Anna Schmidt"), (Some(0), vec![Note::Group(0)]));
     assert_eq!(grade(WORKSHEET, "Team A_8", ""), (None, vec![Note::Unlisted(0)]));
@@ -210,7 +246,7 @@ fn a_new_column_comes_with_what_the_course_system_will_make_of_it() {
     ] {
         let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
         let target = Target::New(heading.into());
-        let filled = book.fill(&[], &[], &target, (4, 4.0));
+        let filled = book.fill(&[], &[], &target, out_of(4.0));
         assert!(text(&filled).lines().next().is_some_and(|line| line.ends_with(written)), "{heading}");
         assert_eq!((filled.notes, book.maximum(&target)), (notes, Err(UnknownMaximum::Missing)));
     }
@@ -242,7 +278,8 @@ fn other_files_are_rejected_and_no_truncation_panics() {
             let mut marks = vec![mark("a", "Anna Schmidt", 1)];
             let students = book.identify(&mut marks, &|_| Some(book.students.len() - 1));
             for target in [Target::Column(4), Target::New("New".into())] {
-                assert_eq!(book.fill(&marks, &students, &target, (4, 4.0)).graded, 1);
+                let options = FillOptions { out_of: 4.0, may_lower: true };
+                assert_eq!(book.fill(&marks, &students, &target, options).graded, 1);
             }
         }
     }
@@ -260,6 +297,7 @@ fn a_totals_row_is_no_student_and_does_not_change_the_column() {
         let filled = fill(sheet.as_bytes(), "Week 1", vec![mark("a.txt", "Anna", 3)]);
         assert_eq!(text(&filled), sheet.replace("Anna,,", "Anna,3,"));
     }
+    assert_eq!(book("Name,Quiz\n-----,-----\nAnna,7\n```\n").students(), ["Anna"]);
     assert_eq!(book("Quiz,Name\n7,Anna\n7,Average\n").totals, ["Average"]);
     let worksheet = format!("{WORKSHEET}Total,,,,0,30.00,,,\n");
     assert_eq!((book(&worksheet).students().len(), maximum(&worksheet)), (3, Ok(10.0)));
@@ -308,7 +346,7 @@ fn every_member_of_a_group_is_graded_or_named_with_the_reason() {
         None => "+".to_owned(),
     };
     let recipients = book.recipients(&mut [upload("Ramp;D 1_4")], &|_| Vec::new());
-    let (filled, remarks) = recipients.fill(&Target::Column(3), (4, 4.0), &translate);
+    let (filled, remarks) = recipients.fill(&Target::Column(3), out_of(4.0), &translate);
     assert_eq!(text(&filled), GROUPS.replacen("_1,,", "_1,3,", 1).replace("_1,1,", "_1,3,"));
     let remarks: Vec<_> = remarks.into_iter().map(|remark| remark.text).collect();
     assert_eq!(remarks, ["gradebook.replaces Ben", "gradebook.locked Cem", "gradebook.members Anna+Ben+Cem"]);
@@ -335,7 +373,7 @@ fn full_points_in_a_shorter_version_of_a_lesson_are_a_full_grade() {
     let with = |who: &str, max: u32| {
         let lesson =
             crate::task::ItemMark { points: 3, max, ..crate::task::ItemMark::of(Verdict::Solved, "") };
-        Mark { items: vec![lesson], ..mark("a.txt", who, 0) }
+        Mark { items: vec![lesson], replies: Vec::new(), ..mark("a.txt", who, 0) }
     };
     let filled = fill(CANVAS.as_bytes(), "Replication", vec![with("Anna Schmidt", 3), with("Ben Ito", 4)]);
     assert_eq!(text(&filled), CANVAS.replace("9.00,,", "9.00,20,").replace("EX,3.00", "EX,15"));

@@ -2,9 +2,9 @@
 //!
 //! A label that is also a name, such as *Max*, needs a formula in its row or a totals row directly above.
 
-use super::headings::normalize;
 use super::numbers::is_number;
 use super::roster::Student;
+use crate::task::headings::normalize;
 
 /// The labels of such rows, separated by `|`.
 const LABELS: &str = "total|totals|subtotal|grand total|average|averages|avg|class average|overall average|\

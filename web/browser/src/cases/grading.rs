@@ -12,8 +12,9 @@ pub(super) const CASES: &[Case] = &[Case {
 }];
 
 const PHOTO_BYTES: u32 = 25_000_000;
-/// 王芳's folder in GBK, as Explorer names it on Chinese Windows.
-const ANSWER_PATH: &[u8] = b"\xcd\xf5\xb7\xbc_7_assignsubmission_file/answer.txt";
+/// 王芳's folder and the file 第一次作业答案.txt in GBK, as Explorer names it on Chinese Windows.
+const ANSWER_PATH: &[u8] =
+    b"\xcd\xf5\xb7\xbc_7_assignsubmission_file/\xb5\xda\xd2\xbb\xb4\xce\xd7\xf7\xd2\xb5\xb4\xf0\xb0\xb8.txt";
 
 /// Writes an uncompressed archive with this many photos, followed by the answer. The file is sparse.
 fn archive(photos: usize, answer: &[u8]) -> Result<PathBuf> {

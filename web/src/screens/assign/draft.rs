@@ -1,23 +1,14 @@
 //! The form's contents, and their conversion to and from a task.
 
-use crate::platform::storage;
+use super::question::{DraftQuestion, lines};
+use crate::platform::{self, storage};
 use crate::screens::json::{self, object};
 use kraftscope_tutorials::Level;
-use kraftscope_tutorials::task::{Choice, Enter, Item, Question, Task};
+use kraftscope_tutorials::task::{Enter, Item, Origin, Question, Task};
 use serde_json::Value;
 
 /// The storage key of the form's contents.
 pub(in crate::screens) const KEY: &str = "setting";
-
-/// A question as it is entered.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct DraftQuestion {
-    pub(super) asked: String,
-    /// One answer per line, the correct one first.
-    pub(super) answers: String,
-    /// The answers' lines in the task that it came from, until they are edited: another order would be another task.
-    pub(super) source: String,
-}
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Draft {
@@ -31,47 +22,29 @@ pub(super) struct Draft {
     pub(super) instructions: String,
     pub(super) enter: Enter,
     pub(super) questions: Vec<DraftQuestion>,
+    /// The task that the form was opened with or last published, unless one of its questions was removed.
+    pub(super) earlier: Option<Task>,
+    /// Whether the instructor wants to keep its answers; `None` until they choose.
+    pub(super) keeps_answers: Option<bool>,
 }
 
-fn lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines().map(str::trim).filter(|line| !line.is_empty())
+/// How the draft relates to the task that it came from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Relation {
+    /// There is no such task.
+    New,
+    /// That task's answers do not fit the draft.
+    Restructured,
+    /// Its answers fit, but are not accepted.
+    Resit,
+    /// Its answers are accepted.
+    Correction,
 }
 
-impl DraftQuestion {
-    fn of(Question { text, choices }: &Question) -> DraftQuestion {
-        let line = |Choice { text, why, .. }: &Choice| {
-            if why.is_empty() { text.clone() } else { format!("{text} :: {why}") }
-        };
-        let marked: Vec<_> = choices
-            .iter()
-            .map(|it| format!("- [{}] {}", if it.right { 'x' } else { ' ' }, line(it)))
-            .collect();
-        let ordered = choices.iter().filter(|it| it.right).chain(choices.iter().filter(|it| !it.right));
-        DraftQuestion {
-            asked: text.clone(),
-            answers: ordered.map(line).collect::<Vec<_>>().join("\n"),
-            source: marked.join("\n"),
-        }
-    }
-
-    /// The answers are shuffled by a hash, so that everyone sees the same order and the correct one is not always first.
-    fn text(&self) -> String {
-        let hash = |line: &String| {
-            line.chars()
-                .fold(7, |sum, letter| (sum * 31 + letter.encode_utf16(&mut [0; 2])[0] as u32) % 65_521)
-        };
-        let mut shuffled: Vec<String> = Vec::new();
-        for (index, answer) in lines(&self.answers).enumerate() {
-            let line = format!("- [{}] {answer}", if index == 0 { 'x' } else { ' ' });
-            shuffled.insert(shuffled.partition_point(|other| hash(other) <= hash(&line)), line);
-        }
-        let asked: Vec<_> = self.asked.split_whitespace().collect();
-        format!(
-            "? {}\n{}\n",
-            asked.join(" "),
-            if self.source.is_empty() { shuffled.join("\n") } else { self.source.clone() }
-        )
-    }
+/// Whether a multiple-choice question has nothing in common with the one in its place.
+fn is_replaced((new, old): (&Question, &Question)) -> bool {
+    let mut choices = new.choices.iter().zip(&old.choices);
+    !new.choices.is_empty() && new.text != old.text && choices.all(|(new, old)| new.text != old.text)
 }
 
 impl Draft {
@@ -89,7 +62,45 @@ impl Draft {
             instructions: task.say.join("\n"),
             enter: task.enter,
             questions: task.questions.iter().map(DraftQuestion::of).collect(),
+            earlier: Some(task.clone()),
+            keeps_answers: None,
         }
+    }
+
+    /// Makes further edits refer to the task that was just published.
+    pub(super) fn on_published(&mut self, task: Task) {
+        for (draft, published) in self.questions.iter_mut().zip(&task.questions) {
+            draft.source = DraftQuestion::of(published).source;
+        }
+        self.earlier = Some(task);
+        self.keeps_answers = None;
+    }
+
+    pub(super) fn remove_question(&mut self, index: usize) {
+        if index < self.questions.len() {
+            self.questions.remove(index);
+            // A question that is added later would get the replies to this one, or to those after it.
+            self.earlier.take_if(|earlier| index < earlier.questions.len());
+        }
+    }
+
+    /// Unless the instructor has chosen, a new title or a replaced question means other homework, such as a resit.
+    pub(super) fn relation(&self, title: &str) -> Relation {
+        let (Some(earlier), Ok(task)) = (&self.earlier, Task::read(&self.text(title))) else {
+            return Relation::New;
+        };
+        if !task.has_structure_of(earlier) {
+            return Relation::Restructured;
+        }
+        let has_same_title = task.title.split_whitespace().eq(earlier.title.split_whitespace());
+        let is_same = has_same_title && !task.questions.iter().zip(&earlier.questions).any(is_replaced);
+        if self.keeps_answers.unwrap_or(is_same) { Relation::Correction } else { Relation::Resit }
+    }
+
+    /// The task's text with a random origin.
+    pub(super) fn text_with_new_origin(&self, title: &str) -> String {
+        let origin = Origin { number: platform::random(u32::MAX), revision: 0 };
+        format!("origin {origin}\n{}", self.text(title))
     }
 
     pub(super) fn own_title(&self) -> String {
@@ -97,8 +108,8 @@ impl Draft {
     }
 
     /// The task's text.
-    pub(super) fn text(&self, title: &str) -> String {
-        let mut text = format!("task {}\ntitle {title}\n", if self.own.is_empty() { 3 } else { 1 });
+    fn text(&self, title: &str) -> String {
+        let mut text = format!("task {}\ntitle {}\n", if self.own.is_empty() { 3 } else { 1 }, title.trim());
         text.extend(lines(&self.instructions).map(|line| format!("say {line}\n")));
         text += &format!("enter {}\n", self.enter.name());
         text.extend(self.questions.iter().map(DraftQuestion::text));
@@ -132,6 +143,8 @@ impl Draft {
             instructions: text("say"),
             enter: super::enter_named(&text("enter")),
             questions: json::items(&stored["questions"]).iter().map(question).collect(),
+            earlier: Task::read(&text("earlier")).ok(),
+            keeps_answers: stored["keepsAnswers"].as_bool(),
         }
     }
 
@@ -152,6 +165,8 @@ impl Draft {
             ("say", text(&self.instructions)),
             ("enter", text(self.enter.name())),
             ("questions", self.questions.iter().map(question).collect()),
+            ("earlier", self.earlier.as_ref().map(Task::text).into()),
+            ("keepsAnswers", self.keeps_answers.into()),
         ];
         storage::save(KEY, &object(fields).to_string());
     }

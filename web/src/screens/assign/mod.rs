@@ -1,6 +1,7 @@
 //! Setting homework: the form, and then the task's link and QR code.
 
 mod draft;
+mod question;
 mod tasks;
 #[cfg(test)]
 mod tests;
@@ -16,10 +17,11 @@ use crate::i18n::tr;
 use crate::model::Model;
 use crate::model::coursework::homework::Start;
 use crate::platform::files;
-use draft::{Draft, DraftQuestion};
+use draft::{Draft, Relation};
 use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::task::{Category, Enter, Item, Task};
+use question::DraftQuestion;
 
 /// Messages for the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,6 +48,8 @@ pub enum AssignMsg {
     DropQuestion(usize),
     /// Offer the questions of the named lesson.
     Lesson(String),
+    /// Whether the new link accepts the answers to the earlier one.
+    KeepAnswers(bool),
     /// Empty the form.
     Clear,
     /// Create the link.
@@ -141,10 +145,7 @@ impl Assign {
         };
         match msg {
             AssignMsg::Asked(index, text) => edit_question(index, &|it| it.asked.clone_from(&text)),
-            AssignMsg::Answers(index, text) => edit_question(index, &|it| {
-                it.answers = text.clone();
-                it.source = String::new();
-            }),
+            AssignMsg::Answers(index, text) => edit_question(index, &|it| it.answers.clone_from(&text)),
             AssignMsg::Kind(kind) => self.kind = Some(kind),
             AssignMsg::Toggle(item) if draft.items.contains(&item) => {
                 draft.items.retain(|other| *other != item)
@@ -160,9 +161,8 @@ impl Assign {
                 }
                 draft.questions.push(DraftQuestion { asked, answers, source: String::new() });
             }
-            AssignMsg::DropQuestion(index) => {
-                drop((index < draft.questions.len()).then(|| draft.questions.remove(index)))
-            }
+            AssignMsg::DropQuestion(index) => draft.remove_question(index),
+            AssignMsg::KeepAnswers(keeps) => draft.keeps_answers = Some(keeps),
             AssignMsg::Lesson(name) if name.is_empty() => self.offers = Default::default(),
             AssignMsg::Lesson(name) => {
                 cx.ask(Client::Questions, Request::Questions(name.clone(), cx.model.lang));
@@ -222,9 +222,12 @@ impl Assign {
         }
         self.error.clear();
         let base = files::shared_link("").trim_end_matches('#').to_owned();
+        let title = self.title(cx.model);
+        let is_correction = self.draft.relation(&title) == Relation::Correction;
+        let corrects = self.draft.earlier.as_ref().filter(|_| is_correction).map(Task::text);
         cx.ask(
             Client::Publish,
-            Request::Publish { task: self.draft.text(self.title(cx.model).trim()), base },
+            Request::Publish { task: self.draft.text_with_new_origin(&title), corrects, base },
         );
     }
 
@@ -233,6 +236,8 @@ impl Assign {
             Ok(Reply::Questions(questions)) => self.offers.1 = questions,
             Ok(Reply::Published(published)) => {
                 remember(&published.text);
+                self.draft.on_published(Task::read(&published.text).unwrap_or_default());
+                self.draft.save();
                 self.published = Some(published);
                 cx.run(super::Command::Scroll("main", false));
                 cx.focus("set-copy");

@@ -51,3 +51,70 @@ fn an_open_task_is_published_unchanged_in_its_own_format() {
         assert_eq!(publish(&mut page).text(), task.text());
     }
 }
+
+/// A form whose task has just been published, and that task.
+fn published() -> (TestPage, Task) {
+    let mut page = TestPage::open("assign");
+    page.send(AssignMsg::Toggle(item("lab vote")));
+    page.send(AssignMsg::AddQuestion(
+        "Who elcts?".into(),
+        "The controller\nA brokr\nA client\nNobody".into(),
+    ));
+    let task = publish(&mut page);
+    (page, task)
+}
+
+fn choices(task: &Task) -> Vec<(String, bool)> {
+    task.questions[0].choices.iter().map(|choice| (choice.text.clone(), choice.right)).collect()
+}
+
+#[test]
+fn a_correction_keeps_the_id_and_the_place_of_every_choice_even_after_a_reload() {
+    let (_, first) = published();
+    let mut page = TestPage::open("assign");
+    page.send(AssignMsg::Asked(0, "Who elects?".into()));
+    page.send(AssignMsg::Answers(0, "The controller\nA broker\nA client\nNobody".into()));
+    let second = publish(&mut page);
+    let mut expected = choices(&first);
+    expected.iter_mut().for_each(|(text, _)| *text = text.replace("brokr", "broker"));
+    assert_eq!((second.id(), choices(&second)), (first.id(), expected.clone()));
+
+    page.send(AssignMsg::Answers(0, "A client\nThe controller\nA broker\nNobody".into()));
+    let third = publish(&mut page);
+    expected.iter_mut().for_each(|(text, right)| *right = text == "A client");
+    assert_eq!((third.id(), choices(&third)), (first.id(), expected));
+}
+
+#[test]
+fn a_task_of_an_earlier_release_keeps_its_id_when_it_is_corrected() {
+    for work in ["item lab vote", "item incident 09-flapping", "incident 09-flapping"] {
+        let task = Task::read(&format!("task 3\ntitle T\n? Wy?\n{work}\n")).expect("a task");
+        let mut page = TestPage::open(&crate::address::Place::Task(task.text()).to_string());
+        page.send(TaskMsg::Set);
+        page.send(AssignMsg::Asked(0, "Why?".into()));
+        assert_eq!(publish(&mut page).id(), task.id(), "{work}");
+    }
+}
+
+#[test]
+fn a_resit_or_another_question_accepts_no_earlier_answers_unless_the_instructor_says_so() {
+    crate::platform::TEST_RNG.set(Some(kraftscope_core::rng::Rng::new(1)));
+    let keeps_id = |edits: Vec<AssignMsg>| {
+        crate::platform::storage::forget(DRAFT);
+        let (mut page, first) = published();
+        edits.into_iter().for_each(|edit| page.send(edit));
+        publish(&mut page).id() == first.id()
+    };
+    let title = || AssignMsg::Title("Resit".into());
+    let other = || "a\nb\nc\nd".to_owned();
+    assert!(keeps_id(Vec::new()));
+    assert!(keeps_id(vec![title(), AssignMsg::KeepAnswers(true)]));
+    assert!(!keeps_id(vec![title()]));
+    assert!(!keeps_id(vec![AssignMsg::KeepAnswers(false)]));
+    assert!(!keeps_id(vec![AssignMsg::Asked(0, "Why?".into()), AssignMsg::Answers(0, other())]));
+    assert!(!keeps_id(vec![
+        AssignMsg::DropQuestion(0),
+        AssignMsg::AddQuestion("Who elcts?".into(), other())
+    ]));
+    assert!(!keeps_id(vec![AssignMsg::KeepAnswers(true), AssignMsg::Answers(0, "a\nb".into())]));
+}

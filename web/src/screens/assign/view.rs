@@ -1,6 +1,7 @@
 //! The form, and the task that it produces.
 
-use super::draft::DraftQuestion;
+use super::draft::Relation;
+use super::question::DraftQuestion;
 use super::{Assign, AssignMsg, enter_named};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
@@ -63,6 +64,7 @@ fn form(assign: &Assign, model: &Model, link: &Link) -> Html {
         labelled(tr(lang, "task.set.enter"), enter),
         questions.collect(),
         offers(assign, model, link),
+        earlier_answers(draft.relation(&assign.title(model)), lang, link),
         parent(
             "div",
             "row page-actions",
@@ -74,6 +76,22 @@ fn form(assign: &Assign, model: &Model, link: &Link) -> Html {
         ),
     ];
     widgets::form("set-form", "stack", link.on(AssignMsg::Publish.into()), parts)
+}
+
+/// What happens to the answers to the task that is being edited.
+fn earlier_answers(relation: Relation, lang: Lang, link: &Link) -> Html {
+    let keeps = match relation {
+        Relation::New => return Html::default(),
+        Relation::Restructured => return note(tr(lang, "task.set.restructured")),
+        Relation::Resit => false,
+        Relation::Correction => true,
+    };
+    html! {
+        <label class="inline">
+            <input type="checkbox" data-testid="set-keep" checked={keeps} onchange={link.on(AssignMsg::KeepAnswers(!keeps).into())} />
+            { tr(lang, "task.set.keep") }
+        </label>
+    }
 }
 
 /// A checkbox for every built-in item of one kind.

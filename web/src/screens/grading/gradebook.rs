@@ -29,6 +29,7 @@ pub(super) fn view(grading: &Grading, marks: &Marks, report: &Report, lang: Lang
                 .iter()
                 .map(|it| message("alert", "warning", "gradebook-question", it.clone()))
                 .collect(),
+            lowering(sheet, book.may_lower, lang, link),
             notes(grading, marks, sheet, lang, link),
         ],
     };
@@ -89,19 +90,29 @@ fn controls(
     ])
 }
 
+/// The permission to lower grades, which is offered once it would make a difference.
+fn lowering(sheet: &GradebookState, may_lower: bool, lang: Lang, link: &Link) -> Html {
+    html! {
+        if sheet.keeps_grades || may_lower {
+            <label class="inline">
+                <input type="checkbox" data-testid="gradebook-lower" checked={may_lower} onchange={link.on(GradingMsg::ToggleLowering.into())} />
+                { tr(lang, "gradebook.lower") }
+            </label>
+        }
+    }
+}
+
 fn notes(grading: &Grading, marks: &Marks, sheet: &GradebookState, lang: Lang, link: &Link) -> Html {
     let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
-        let choice =
-            answer.and_then(|answer| Some((answer, marks.all.get(answer)?))).map(|(answer, mark)| {
-                let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
-                let choice =
-                    StudentChoice { answer, assigned: marks.assigned(mark), label: words, is_filled };
-                let select = choice.view(sheet, lang, link);
-                let offer = GradingMsg::OfferStudents(answer);
-                let onpointerover = (!is_filled).then(|| link.on(offer.clone().into()));
-                let onfocusin = (!is_filled).then(|| link.on(offer.into()));
-                html! { <span class="hw-students" {onpointerover} {onfocusin}>{ select }</span> }
-            });
+        let choice = answer.filter(|answer| *answer < marks.all.len()).map(|answer| {
+            let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
+            let choice = StudentChoice { answer, assigned: marks.assigned(answer), label: words, is_filled };
+            let select = choice.view(sheet, lang, link);
+            let offer = GradingMsg::OfferStudents(answer);
+            let onpointerover = (!is_filled).then(|| link.on(offer.clone().into()));
+            let onfocusin = (!is_filled).then(|| link.on(offer.into()));
+            html! { <span class="hw-students" {onpointerover} {onfocusin}>{ select }</span> }
+        });
         tagged(
             "li",
             "warning",

@@ -18,6 +18,8 @@ pub(super) struct Gradebook {
     pub(super) target: Option<Target>,
     /// The grade for full points, as typed.
     pub(super) out_of: String,
+    /// Whether new grades may replace higher ones. It is not stored, so a reload returns to the safe choice.
+    pub(super) may_lower: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -78,7 +80,12 @@ impl Inputs {
         Inputs {
             files: json::items(&stored["pieces"]).iter().map(file).map(Rc::new).collect(),
             task: json::text(&stored["opened"]),
-            gradebook: book.is_object().then(|| Gradebook { file: file(&book["file"]), target, out_of }),
+            gradebook: book.is_object().then(|| Gradebook {
+                file: file(&book["file"]),
+                target,
+                out_of,
+                may_lower: false,
+            }),
             is_chosen: stored["isChosen"] == true,
         }
     }

@@ -5,6 +5,7 @@
 mod decisions;
 mod gradebook;
 mod inputs;
+mod marks;
 mod results;
 #[cfg(test)]
 mod tests;
@@ -14,7 +15,7 @@ pub(super) use decisions::Decisions;
 pub use view::{back_button, view};
 
 use super::files::refuse;
-use super::{Client, Command, Context, assign, json};
+use super::{Client, Command, Context, assign};
 use crate::activities::open::OpenMsg;
 use crate::address::Page;
 use crate::i18n::{t, tr};
@@ -23,10 +24,10 @@ use crate::widgets::share;
 use inputs::{Gradebook, Inputs};
 use kraftscope_core::keyboard::fold;
 use kraftscope_messages::files::File;
-use kraftscope_messages::grading::{Graded, Report, ReportQuery, SheetQuery};
+use kraftscope_messages::grading::{Graded, ReportQuery, SheetQuery};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict};
-use serde_json::Value;
+use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, Mark, Target};
+use marks::Marks;
 use std::rc::Rc;
 
 /// Messages for grading.
@@ -54,6 +55,10 @@ pub enum GradingMsg {
     Look(String),
     /// Give an answer's reply to a question this percentage of a point.
     Score(usize, usize, Option<u8>),
+    /// Leave the free-text questions out of the grades, or count them again.
+    ToggleFreeText,
+    /// Allow or forbid new grades to replace higher ones.
+    ToggleLowering,
     /// Assign an answer to the named students. Empty names are ignored.
     Assign(usize, Vec<String>),
     /// Offer every student for this answer.
@@ -64,19 +69,6 @@ pub enum GradingMsg {
     OutOf(String),
     /// Save the table, or with `true` the gradebook.
     Save(bool),
-}
-
-/// The replayed answers.
-#[derive(Debug)]
-struct Marks {
-    text: String,
-    task: Task,
-    all: Vec<Mark>,
-    /// The text of each answer.
-    answers: Vec<String>,
-    /// The instructor's scores and assigned names.
-    decisions: Value,
-    report: Option<Box<Report>>,
 }
 
 /// The page's state.
@@ -100,50 +92,6 @@ pub struct Grading {
     offered: Vec<usize>,
     /// A student's run is on the stage.
     is_looking: bool,
-}
-
-impl Marks {
-    fn key(&self) -> String {
-        format!("grades.{}", self.task.id())
-    }
-
-    fn solved(&self) -> usize {
-        self.all.iter().filter(|mark| mark.verdict == Verdict::Solved).count()
-    }
-
-    /// Identifies a reply by its author and text, so that its score applies when the answers are loaded again.
-    fn reply_key(mark: &Mark, question: usize) -> String {
-        let who = if mark.who.is_empty() { &mark.from } else { &mark.who };
-        Value::Array(vec![who.clone().into(), question.into(), mark.replies[question].text.clone().into()])
-            .to_string()
-    }
-
-    fn name_key(mark: &Mark) -> String {
-        Value::Array(vec![mark.who.clone().into(), mark.from.clone().into()]).to_string()
-    }
-
-    /// One student is stored as a name, and several as a list.
-    fn assigned(&self, mark: &Mark) -> Vec<String> {
-        match &self.decisions[Marks::name_key(mark)] {
-            Value::String(name) => vec![name.clone()],
-            names => json::texts(names).unwrap_or_default(),
-        }
-    }
-
-    fn load_decisions(&mut self) {
-        self.decisions = Decisions::load(&self.key());
-        for mark in &mut self.all {
-            for question in 0..mark.replies.len() {
-                let percent = json::index(&self.decisions[Marks::reply_key(mark, question)]);
-                mark.replies[question].percent = percent.filter(|it| *it <= 100).map(|it| it as u8);
-            }
-        }
-    }
-
-    fn decide(&mut self, key: &str, value: Value) {
-        Decisions::decide(&self.key(), key, value);
-        self.load_decisions();
-    }
 }
 
 impl Grading {
@@ -220,18 +168,17 @@ impl Grading {
                 self.is_looking = true;
             }
             GradingMsg::Score(answer, question, percent) => {
-                self.decide(answer, &|mark| Marks::reply_key(mark, question), percent.into(), cx)
+                self.decide(|marks| marks.score(answer, question, percent), cx)
             }
-            GradingMsg::Assign(answer, mut names) => {
-                names.retain(|name| !name.is_empty());
-                let value = if names.len() > 1 { names.into() } else { names.pop().into() };
-                self.decide(answer, &Marks::name_key, value, cx)
-            }
+            GradingMsg::ToggleFreeText => self.decide(Marks::toggle_free_text, cx),
+            GradingMsg::Assign(answer, names) => self.decide(|marks| marks.assign(answer, names), cx),
+            GradingMsg::ToggleLowering => self.choose(&|book| book.may_lower = !book.may_lower, cx),
             // Another column may have another maximum.
             GradingMsg::Column(target) => self.choose(
                 &|book| {
                     book.target = target.clone();
                     book.out_of = String::new();
+                    book.may_lower = false;
                 },
                 cx,
             ),
@@ -243,9 +190,9 @@ impl Grading {
         }
     }
 
-    fn decide(&mut self, answer: usize, key: &dyn Fn(&Mark) -> String, value: Value, cx: &mut Context<'_>) {
-        if let Some(marks) = self.marks.as_mut().filter(|marks| answer < marks.all.len()) {
-            marks.decide(&key(&marks.all[answer]), value);
+    fn decide(&mut self, decision: impl FnOnce(&mut Marks), cx: &mut Context<'_>) {
+        if let Some(marks) = &mut self.marks {
+            decision(marks);
             self.request_report(cx);
         }
     }
@@ -300,13 +247,17 @@ impl Grading {
             bytes: book.file.bytes.clone(),
             target: book.target.clone(),
             out_of: fold(book.out_of.trim()).parse().ok().filter(|grade: &f64| grade.is_finite()),
-            assigned: marks.all.iter().map(|mark| marks.assigned(mark)).collect(),
+            may_lower: book.may_lower,
+            assigned: (0..marks.all.len()).map(|answer| marks.assigned(answer)).collect(),
         });
         let mut brief = marks.all.clone();
         // The runs are long, and the report does not need them.
         for mark in &mut brief {
             mark.run.clear();
             mark.items.iter_mut().for_each(|item| item.run.clear());
+        }
+        if marks.omits_free_text() {
+            brief.iter_mut().for_each(Mark::omit_free_text);
         }
         self.is_stale = true;
         cx.ask(
@@ -369,10 +320,7 @@ impl Grading {
         {
             inputs.gradebook = Some(Gradebook { file: File::clone(file), ..Gradebook::default() });
         }
-        let task = Task::read(&text).unwrap_or_default();
-        let marks =
-            self.marks.insert(Marks { text, task, all, answers, decisions: Value::Null, report: None });
-        marks.load_decisions();
+        let marks = self.marks.insert(Marks::new(text, all, answers));
         let solved = share(cx.model.lang, "answers.solved", marks.solved(), marks.all.len());
         self.status =
             if marks.task.title.is_empty() { solved } else { format!("{}: {solved}", marks.task.title) };

@@ -1,7 +1,7 @@
 use super::*;
 use crate::address::Place;
 use crate::screens::test_page::TestPage;
-use kraftscope_tutorials::task::{Answer, Item, MAX_FILE_BYTES, Reply as Written, Work};
+use kraftscope_tutorials::task::{Answer, Item, MAX_FILE_BYTES, Reply as Written, Task, Work};
 
 fn task() -> Task {
     Task::read("task 3\ntitle Week 1\nenter name\n? Why?\nitem challenge 02-another-leader\n")
@@ -28,6 +28,7 @@ fn graded() -> TestPage {
 fn a_score_reaches_the_gradebook_and_survives_a_reload() {
     let mut page = graded();
     page.send(GradingMsg::Score(0, 0, Some(100)));
+    page.send(GradingMsg::Score(1, 0, Some(0)));
     page.send(GradingMsg::Gradebook(vec![file("class.csv", "Name,Week 1\nAnna,\nBen,\n")]));
     page.send(GradingMsg::OutOf("60".into()));
     let mut later = TestPage::open("grade");
@@ -37,6 +38,92 @@ fn a_score_reaches_the_gradebook_and_survives_a_reload() {
         name == "class-graded.csv" && sheet.contains("Anna,10") && sheet.contains("Ben,0"),
         "{name}: {sheet}"
     );
+}
+
+/// Fills in this sheet out of 60, which makes a point worth 10.
+fn saved(page: &mut TestPage, sheet: &str) -> String {
+    page.send(GradingMsg::Gradebook(vec![file("class.csv", sheet)]));
+    page.send(GradingMsg::OutOf("60".into()));
+    page.send(GradingMsg::Save(true));
+    page.download().1
+}
+
+const SHEET: &str = "Name,Week 1\nAnna,\nBen,\n";
+
+fn scores(page: &TestPage) -> Vec<Option<u8>> {
+    page.screens
+        .grading
+        .marks
+        .iter()
+        .flat_map(|marks| &marks.all)
+        .map(|mark| mark.replies[0].percent)
+        .collect()
+}
+
+#[test]
+fn an_unscored_reply_leaves_the_grade_and_the_total_empty_unless_free_text_is_omitted() {
+    let mut page = graded();
+    page.send(GradingMsg::Score(0, 0, Some(50)));
+    assert_eq!(saved(&mut page, SHEET), "Name,Week 1\nAnna,5\nBen,\n");
+    page.send(GradingMsg::Save(false));
+    let (_, csv) = page.download();
+    assert!(csv.contains("Anna,no,0.5,") && csv.contains("Ben,no,,"), "{csv}");
+    page.send(GradingMsg::ToggleFreeText);
+    assert_eq!(saved(&mut page, SHEET), "Name,Week 1\nAnna,0\nBen,0\n");
+}
+
+#[test]
+fn a_higher_grade_stays_until_the_instructor_allows_lowering_for_that_sheet() {
+    let mut page = graded();
+    page.send(GradingMsg::Score(0, 0, Some(100)));
+    let sheet = "Name,Week 1\nAnna,55\n";
+    assert_eq!(saved(&mut page, sheet), sheet);
+    page.send(GradingMsg::ToggleLowering);
+    page.send(GradingMsg::Save(true));
+    assert_eq!(page.download().1, "Name,Week 1\nAnna,10\n");
+    assert_eq!(saved(&mut page, sheet), sheet);
+}
+
+#[test]
+fn a_score_stays_with_its_answer_under_any_name_and_a_copy_can_get_another() {
+    let upload =
+        |folder: &str| File { name: format!("{folder}_assignsubmission_file/a.txt"), ..answer("Anna") };
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(vec![upload("Anna Schmidt_1"), file("task.txt", &task().text())]));
+    page.send(GradingMsg::Score(0, 0, Some(100)));
+    page.send(GradingMsg::Add(vec![upload("Anna Schmidt_7"), upload("Schmidt, A._1"), upload("Ben_2")]));
+    assert_eq!(scores(&page), [Some(100); 4]);
+    page.send(GradingMsg::Score(3, 0, Some(0)));
+    assert_eq!(scores(&page), [Some(100), Some(100), Some(100), Some(0)]);
+    page.send(GradingMsg::Score(1, 0, None));
+    assert_eq!(scores(&page), [Some(100), None, Some(100), Some(0)]);
+}
+
+#[test]
+fn scores_and_names_from_an_earlier_release_still_apply() {
+    let decisions = r#"{"[\"Anna\",0,\"Because.\"]":50,"[\"Anna\",\"Anna.txt\"]":"Dora"}"#;
+    let stored = format!(r#"{{"format":1,"decisions":{decisions}}}"#);
+    crate::platform::storage::testing::plant(&format!("grades.{}", task().id()), &stored);
+    let mut page = graded();
+    assert_eq!(saved(&mut page, "Name,Week 1\nDora,\n"), "Name,Week 1\nDora,5\n");
+    page.send(GradingMsg::Add(vec![File {
+        name: "A. S._1_assignsubmission_file/a".into(),
+        ..answer("Anna")
+    }]));
+    assert_eq!(scores(&page), [Some(50), None, Some(50)]);
+}
+
+#[test]
+fn answers_under_one_name_are_assigned_separately() {
+    let link = |who| String::from_utf8(answer(who).bytes).expect("a link");
+    let table = format!("Name,Answer\n??,{}\n??,{}\n", link("1"), link("2"));
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(vec![file("answers.csv", &table), file("task.txt", &task().text())]));
+    page.send(GradingMsg::Score(0, 0, Some(100)));
+    page.send(GradingMsg::Score(1, 0, Some(0)));
+    page.send(GradingMsg::Assign(0, vec!["Anna".into()]));
+    page.send(GradingMsg::Assign(1, vec!["Ben".into()]));
+    assert_eq!(saved(&mut page, SHEET), "Name,Week 1\nAnna,10\nBen,0\n");
 }
 
 #[test]
@@ -79,7 +166,7 @@ fn files_above_the_limits_are_reported_and_the_other_answers_keep_their_grades()
     let (_, csv) = page.download();
     let rows: Vec<&str> = csv.lines().collect();
     assert!(rows.len() == 4 && rows[3].contains("too large to read"), "{csv}");
-    assert!(rows[0].ends_with(",Remark,From,Maximum points") && rows[1].ends_with(",Anna.txt,5"), "{csv}");
+    assert!(rows[0].ends_with(",Remark,From,Maximum points") && rows[1].ends_with(",Anna.txt,6"), "{csv}");
 }
 
 #[test]

@@ -79,11 +79,19 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
             { tr(lang, "answers.open") }
         </label>
     };
+    let omit = html! {
+        if marks.task.questions.iter().any(|question| question.choices.is_empty()) {
+            <label class="inline">
+                <input type="checkbox" data-testid="answers-omit" checked={marks.omits_free_text()} onchange={link.on(GradingMsg::ToggleFreeText.into())} />
+                { tr(lang, "answers.omit") }
+            </label>
+        }
+    };
     let save = button("answers-csv", "", tr(lang, "answers.csv"), link.on_click(GradingMsg::Save(false)));
     html! {
         <>
             { gradebook::view(grading, marks, report, lang, link) }
-            { row(vec![if replies.is_empty() { Html::default() } else { tabs }, unsolved, save]) }
+            { row(vec![if replies.is_empty() { Html::default() } else { tabs }, unsolved, omit, save]) }
             <div class="scroll" tabindex="0" hidden={grading.shows_replies}>{ results::table(grading, marks, report, model, link) }</div>
             <div class="scroll hw-replies" data-testid="answers-replies" hidden={!grading.shows_replies}>{ for replies }</div>
             { results::missed(report, lang) }

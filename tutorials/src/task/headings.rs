@@ -1,9 +1,9 @@
-//! Recognises the columns of a gradebook by their headings.
+//! Recognises the columns of a gradebook or a table of answers by their headings.
 //!
 //! The headings are those of Moodle's, Canvas's and Blackboard's exports. Left out: languages other than English,
 //! Chinese, Portuguese, Spanish, French and German.
 
-use super::super::name::fold;
+use super::name::fold;
 
 /// What a column contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,6 +91,15 @@ pub(super) fn role(heading: &str) -> Option<Role> {
     known
         .map(|(role, _)| *role)
         .or(NOT_POINTS.iter().any(|part| heading.contains(part)).then_some(Role::Other))
+}
+
+/// A student's name, from the first non-empty cell with each role; empty if there is none.
+pub(super) fn full_name<'a>(cell: impl Fn(Role) -> Option<&'a str>) -> String {
+    let parts = match (cell(Role::GivenName), cell(Role::FamilyName), cell(Role::Name)) {
+        (Some(given), Some(family), _) => [Some(given), Some(family)],
+        (given, family, name) => [given, name.or(family)],
+    };
+    parts.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
 
 /// The text [folded](fold), with single spaces and plain apostrophes.

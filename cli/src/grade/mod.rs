@@ -1,14 +1,17 @@
 //! `kraftscope grade`: replays the answers to a task and reports who solved it.
 
+mod score;
+
 use crate::arguments::write;
 use crate::progress;
 use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
-    Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Target, Task, Verdict, csv, csv_with_maximum,
-    max_points, missed_with_answers, table,
+    Answer, FillOptions, Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Note, Target, Task, Verdict, csv,
+    csv_with_maximum, max_points, missed_with_answers, table,
 };
-use std::collections::BTreeMap;
+use score::Score;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -37,6 +40,12 @@ pub(crate) struct Options {
     /// Also prints the questions and rules that the class got wrong, with its most common mistakes
     #[arg(long, conflicts_with = "json")]
     missed: bool,
+    /// Scores a free-text reply from 0 to 1; 'Anna:2=0.5' is for Anna's reply to question 2. Repeat it for each reply
+    #[arg(long, value_name = "NAME:QUESTION=POINTS")]
+    score: Vec<Score>,
+    /// Leaves the free-text questions out of the points and the maximum
+    #[arg(long, conflicts_with = "score")]
+    omit_free_text: bool,
     #[command(flatten)]
     sheet: SheetOptions,
 }
@@ -62,6 +71,9 @@ struct SheetOptions {
     /// Gives the answers under one name to a student in the sheet, as in 'Benny=Ito, Ben'; repeat it for each name or group member
     #[arg(long, value_name = "NAME=STUDENT", requires = "sheet")]
     assign: Vec<String>,
+    /// Lets a new grade replace a higher one in the sheet
+    #[arg(long, requires = "sheet")]
+    allow_lower: bool,
 }
 
 fn positive(text: &str) -> Result<f64, &'static str> {
@@ -96,6 +108,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     // The answers may come from the task's SCORM package. Tasks among the students' files do not count.
     found.tasks.clear();
+    found.quoted_tasks.clear();
     if let Some(packaged) =
         found.task(&[grader.task().text()]).filter(|task| task.items != grader.task().items)
     {
@@ -103,6 +116,14 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     let grader = grader.with_labs(kraftscope_labs::passes);
     let mut marks = grade(&grader, &found);
+    options.score.iter().try_for_each(|score| score.apply(&mut marks))?;
+    if options.omit_free_text {
+        marks.iter_mut().for_each(Mark::omit_free_text);
+    }
+    if marks.iter().any(Mark::awaits_score) {
+        errln!("check: answers with unscored free text get no grade: use --score, or --omit-free-text");
+    }
+    suggest_origins(grader.task(), &found, &marks);
     if let SheetOptions { sheet: Some(sheet), out: Some(out), .. } = &options.sheet {
         let bytes = fill(sheet, &options.sheet, grader.task(), &mut marks);
         let bytes = bytes.map_err(|error| format!("{}: {error}", sheet.display()))?;
@@ -113,11 +134,8 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     }
     let table = table(grader.task(), &marks, &english);
     if let Some(path) = &options.csv {
-        let text = if options.with_maximum {
-            csv_with_maximum(&table, max_points(grader.task(), &marks), &english)
-        } else {
-            csv(&table)
-        };
+        let text =
+            if options.with_maximum { csv_with_maximum(&table, &marks, &english) } else { csv(&table) };
         write(path, &text)?;
     }
     if !options.json {
@@ -137,6 +155,23 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Prints how a task file without an origin, which was corrected in an editor, can accept its earlier answers.
+fn suggest_origins(task: &Task, found: &Found, marks: &[Mark]) {
+    if task.origin.is_some() || task.questions.is_empty() {
+        return;
+    }
+    let has_same_title = |mark: &Mark| mark.verdict == Verdict::Other && mark.detail == task.title;
+    let others = found.answers.iter().zip(marks).filter(|(_, mark)| has_same_title(mark));
+    let ids: BTreeSet<String> =
+        others.filter_map(|(handed, _)| Some(Answer::read(handed.text.as_ref().ok()?).ok()?.task)).collect();
+    for origin in ids.iter().filter_map(|id| task.origin_for(id)) {
+        errln!(
+            "check: some answers are for another task with this title. If you have only corrected its wording, add the \
+             line 'origin {origin}' below the title"
+        );
+    }
 }
 
 /// Fills in the sheet, gives the marks the names on its roster, and prints what to check to standard error.
@@ -168,9 +203,13 @@ fn fill(path: &Path, options: &SheetOptions, task: &Task, marks: &mut [Mark]) ->
         answers.into_iter().for_each(|answer| assigned[answer].extend(student));
     }
     let recipients = book.recipients(marks, &|answer| assigned[answer].clone());
-    let max = max_points(task, marks);
-    let (filled, remarks) = recipients.fill(&target, (max, out_of), &english);
+    let max = max_points(marks);
+    let (filled, remarks) =
+        recipients.fill(&target, FillOptions { out_of, may_lower: options.allow_lower }, &english);
     remarks.iter().for_each(|remark| errln!("check: {}", remark.text));
+    if filled.notes.iter().any(|note| matches!(note, Note::Kept { .. })) {
+        errln!("check: to replace the grades that were kept, use --allow-lower");
+    }
     errln!("{} of {} students graded; {max} points give the grade {out_of}", filled.graded, students.len());
     Ok(filled.bytes)
 }
@@ -208,7 +247,7 @@ fn task(given: &str, source: &str) -> Result<Task, String> {
     } else {
         look(Path::new(given), Path::new(given), &mut found)?;
     }
-    let text = found.tasks.first().ok_or_else(|| {
+    let text = found.tasks.first().or(found.quoted_tasks.first()).ok_or_else(|| {
         let remedy =
             if is_link { "copy the whole link" } else { "the file must contain the task's link or text" };
         format!("{source}: no task found: {remedy}")
