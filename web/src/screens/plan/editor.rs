@@ -166,7 +166,7 @@ fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
         if plans.is_too_long() {
             button("plan-save-instead", "", tr(lang, "plan.save"), link.on_click(PlanEditorMsg::Download))
         } else {
-            button("plan-copy", "", tr(lang, "task.set.copy"), link.on_click(PlanEditorMsg::Copy(false)))
+            button("plan-copy", "", tr(lang, "plan.copy"), link.on_click(PlanEditorMsg::Copy(false)))
         },
         if is_edited {
             button("plan-reset", "quiet", tr(lang, discard), link.on_click(PlanEditorMsg::Reset))
