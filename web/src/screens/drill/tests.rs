@@ -339,3 +339,25 @@ fn no_control_shows_a_decision_before_its_answer() {
     assert_eq!(shown(&page.model), before);
     assert!(page.model.why_contents().is_none());
 }
+
+#[test]
+fn a_drill_of_the_open_homework_is_graded_only_if_it_is_opened_from_the_list() {
+    use crate::screens::homework::HomeworkMsg;
+    let task = kraftscope_tutorials::task::Task::read("task 4\nitem drill vote-2\n").expect("a task");
+    let is_graded = |page: &TestPage| page.screens.drill.active_round.as_ref().expect("a round").is_homework;
+    let reload = |page: &mut TestPage| {
+        let bookmark = page.model.bookmark().expect("an open round");
+        page.send(crate::activities::open::OpenMsg::Resume(bookmark));
+    };
+    let mut page = TestPage::open(&Place::Task(task.text()).to_string());
+    for _ in 0..2 {
+        page.go("drill=vote-2");
+        assert!(!is_graded(&page) && page.model.homework_item().is_none());
+        reload(&mut page);
+        assert!(!is_graded(&page));
+        page.send(HomeworkMsg::Open(task.items[0].clone()));
+        assert!(is_graded(&page));
+        reload(&mut page);
+        assert!(is_graded(&page));
+    }
+}
