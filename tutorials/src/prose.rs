@@ -84,7 +84,7 @@ type Style = fn(String) -> Run;
 const MARKS: [(&str, Style); 3] = [("`", Run::Code), ("**", Run::Strong), ("*", Run::Emphasis)];
 
 /// Parses one line into runs. An unmatched delimiter is plain text.
-pub fn line(markdown: &str) -> Vec<Run> {
+pub(crate) fn line(markdown: &str) -> Vec<Run> {
     let mut runs = Vec::new();
     let mut plain = String::new();
     let mut rest = markdown;

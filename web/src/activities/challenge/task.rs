@@ -110,7 +110,8 @@ impl TaskState {
 
     fn recall(bookmark: &str) -> Option<TaskState> {
         let (step, rest) = bookmark.split_once('\n')?;
-        let (answer, task) = rest.split_at(rest.find("\ntask 1\n")? + 1);
+        let (answer, checksum) = rest.split_once("\nend ")?;
+        let (_, task) = checksum.split_once('\n')?;
         let answer = Answer::read(answer).ok()?;
         let mut homework = TaskState::of(Task::read(task).ok()?);
         homework.step = step.parse().ok()?;
@@ -301,7 +302,11 @@ fn open_item(model: &mut Model, item: &str) -> Vec<Effect> {
     let record = words.next().map(|progress| record_of(name, progress));
     record.iter().for_each(|record| model.add_record(record.clone()));
     let opened = match Item::read(&format!("{kind} {name}")) {
-        Ok(item) => model.update(Place::from(item).open()),
+        Ok(item) => {
+            let opened = model.update(Place::from(item).open());
+            model.coursework.is_practice_round = false;
+            opened
+        }
         Err(_) => model.report_unknown(item),
     };
     record.map(Effect::Progress).into_iter().chain(opened).collect()

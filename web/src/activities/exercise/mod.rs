@@ -168,7 +168,11 @@ impl Activity for ExerciseState {
 impl ActivityMsg for ExerciseMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
         match (self, model.activity.get_mut::<ExerciseState>()) {
-            (ExerciseMsg::Open(place), _) => return open_named_exercise(model, place),
+            (ExerciseMsg::Open(place), _) => {
+                let effects = open_named_exercise(model, place);
+                model.coursework.is_practice_round = true;
+                return effects;
+            }
             // The worker may respond after the user has left.
             (_, None) => return Vec::new(),
             (ExerciseMsg::Cover, _) => replace_recording(model, placeholder(), true),
@@ -324,6 +328,7 @@ fn open_round(model: &mut Model, name: &str, seed: Option<u32>) -> Vec<Effect> {
     };
     open_exercise(model, Place::Drill(kind.to_string(), seed));
     model.coursework.rounds_opened += 1;
+    model.coursework.is_practice_round = false;
     vec![Effect::Save]
 }
 

@@ -7,10 +7,8 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::platform::later;
 use crate::screens::{AppMsg, Link, backup, practice};
-use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{self, button, count, note, parent, row, share, tagged, text};
-use kraftscope_tutorials::read_prose;
-use kraftscope_tutorials::task::{DRILL_QUESTIONS, Item, ItemKind, Question, Rubric, Task, line};
+use kraftscope_tutorials::task::{DRILL_QUESTIONS, Item, ItemKind, Question, Rubric, Task};
 use yew::prelude::*;
 
 fn wrap(msg: FormMsg) -> AppMsg {
@@ -24,7 +22,8 @@ pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
         return waiting;
     }
     let title = if task.title.is_empty() { tr(lang, "homework") } else { task.title.clone() };
-    let words = tagged("div", "hw-prose", "task-words", blocks(&read_prose(&task.say.join("\n\n"))));
+    let words =
+        tagged("div", "hw-prose", "task-words", task.say.iter().map(|words| text("p", "", words)).collect());
     let items = task.items.iter().enumerate().map(|(index, it)| item(homework, it, index, model, link));
     let progress = homework.progress(model);
     let (advice, look) = if progress.done == progress.total {
@@ -135,7 +134,7 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
         html! {
             <button class="answer" data-testid={format!("answer-{at}")} aria-pressed={(chosen == Some(at)).to_string()} aria-disabled={chosen.is_some().to_string()}
                 data-verdict={verdict} onclick={link.on(wrap(FormMsg::Choose(number, at)))}>
-                { runs(&line(&choices[at].text)) }
+                { &choices[at].text }
             </button>
         }
     };
@@ -143,7 +142,7 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
         Some(choice) => [
             text("b", "", tr(lang, if choice.right { "lesson.right" } else { "lesson.wrong" })),
             " ".into(),
-            runs(&line(&choice.why)),
+            choice.why.clone().into(),
         ]
         .into_iter()
         .collect(),
@@ -166,7 +165,7 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
     };
     let parts = [
         text("h3", "caps", share(lang, "task.question", number + 1, task.questions.len())),
-        tagged("p", "question", "", runs(&line(asked))),
+        text("p", "question", asked),
         body,
     ];
     tagged("section", "predict", "task-question", parts.into_iter().collect())

@@ -10,10 +10,8 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::run::same::Same;
 use crate::screens::Link;
-use crate::widgets::prose::blocks;
 use crate::widgets::{self, button, count, markup, note, parent, row, share, tagged, text};
 use kraftscope_messages::incident::{Goal, Screen};
-use kraftscope_tutorials::read_prose;
 use yew::prelude::*;
 
 /// The time left turns red below this many seconds.
@@ -145,7 +143,8 @@ fn briefing(incident: &Incident, screen: &Screen) -> Vec<Html> {
     let when = caps(format!("{} · {}", tr(lang, "oncall.alert"), clock(screen.alerted)));
     let alert = [when, tagged("b", "", "", breakable(headline)), text("p", "", details)];
     let task = incident.task.as_ref().map(|task| {
-        let words = tagged("div", "oc-prose", "", blocks(&read_prose(&task.say.join("\n\n"))));
+        let words =
+            tagged("div", "oc-prose", "", task.say.iter().map(|words| text("p", "", words)).collect());
         let parts = [
             caps(tr(lang, "task.caps")),
             text("b", "", &task.title),

@@ -132,6 +132,9 @@ impl Model {
         }
         let homework = self.coursework.homework.as_ref()?;
         let item = self.place_of_activity()?.item()?;
+        if self.coursework.is_practice_round && item.drill().is_some() {
+            return None;
+        }
         homework.task.items.iter().find(|listed| **listed == item)
     }
 

@@ -59,6 +59,8 @@ pub struct Coursework {
     pub is_in_course_system: bool,
     /// How often a round of questions has been opened. Opening the same address again counts too.
     pub rounds_opened: u32,
+    /// Whether the latest round was opened from anywhere but the homework's list, and is therefore not graded.
+    pub is_practice_round: bool,
 }
 
 /// The user's progress in a lesson.

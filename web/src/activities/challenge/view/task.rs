@@ -3,14 +3,13 @@
 use crate::activities::challenge::task::{TaskMsg, TaskState};
 use crate::i18n::{Lang, t, tr};
 use crate::view::props::Dispatcher;
-use crate::widgets::prose::runs;
 use crate::widgets::{choice, on_submit};
-use kraftscope_tutorials::task::{Choice, Enter, Question, Reply, line};
+use kraftscope_tutorials::task::{Choice, Enter, Question, Reply};
 use yew::prelude::*;
 
 /// The instructor's text.
 pub(crate) fn words(homework: &TaskState) -> Html {
-    let paragraph = |text: &String| html! { <p>{ runs(&line(text)) }</p> };
+    let paragraph = |text: &String| html! { <p>{ text }</p> };
     html! {
         <>
             if !homework.task.title.is_empty() { <h2 data-testid="task-title">{ &homework.task.title }</h2> }
@@ -40,7 +39,7 @@ pub(super) fn question(
             if homework.step == 0 { { words(homework) } }
             <section class="predict" data-testid="task-question" data-answered={is_answered.to_string()}>
                 <h3 class="caps">{ t(lang, "task.question", &place) }</h3>
-                <p class="question">{ runs(&line(&question.text)) }</p>
+                <p class="question">{ &question.text }</p>
                 if question.choices.is_empty() {
                     <textarea class="field wide-field" rows="5" data-testid="task-words-field" placeholder={label.clone()} aria-label={label} value={written} {oninput} />
                 } else {
@@ -72,8 +71,8 @@ fn answer(lang: Lang, number: usize, given: &Choice, chosen: Option<usize>, send
     };
     let shown = choice::Choice {
         number,
-        text: runs(&line(&given.text)),
-        why: Some(runs(&line(&given.why))),
+        text: given.text.clone().into(),
+        why: Some(given.why.clone().into()),
         is_chosen,
         verdict,
         is_settled: chosen.is_some(),
