@@ -154,12 +154,67 @@ scenario('short breaks never interrupt saving', async (student) => {
   }
 });
 
-scenario('a break costs Moodle one request, and only if work follows', async (student) => {
-  await student.play('right, read, lookUp, nap, lookAway');
+scenario("only an answer, or typing after a break, loads Moodle's player", async (student) => {
+  await student.play('open, read, lookUp, nap, lookAway');
   const { frame } = student.browser.tabs[0];
   assert.deepEqual([frame.state, frame.banner, student.moodle.requests], ['saved', '', 0]);
-  await student.play('right, type, right');
-  assert.deepEqual([frame.state, student.stored.score, student.moodle.requests], ['saved', 3, 1]);
+  await student.play('type, pause, type, pause, right, type, pause, right');
+  assert.deepEqual([frame.state, student.stored.score, student.moodle.requests], ['saved', 2, 3]);
+});
+
+for (const kind of ['right', 'wrong', 'type']) {
+  scenario(`in Moodle, "${kind}" overwrites nothing from a device that is in use at once`, (student) =>
+    student.play(`right, phone, ${kind}, pause, phone, ${kind}, pause`),
+  );
+}
+
+scenario('unsent work is kept until it is delivered', async (student) => {
+  await student.play('right, serverFails, right, exit');
+  student.clock.now += 400 * 24 * 3600 * 1000;
+  await student.play('login');
+});
+
+scenario("Moodle stores work beyond SCORM's limit unless it is in standards mode", async (student) => {
+  await student.play('right, essay, pause');
+  assert.equal(student.browser.tabs[0].frame.warning, '');
+});
+
+for (const system of SYSTEMS) {
+  test(`work beyond the limit stays in the browser across visits and logins, in ${system}`, async () => {
+    const student = new Student(system);
+    student.moodle.isStrict = true;
+    await student.play('right, essay, exit, login, open, right, essay, pause, exit, login, open');
+    const { frame } = student.browser.tabs[0];
+    assert.deepEqual([frame.answers.size, frame.warning, student.stored.score], [4, 'overflow', 2]);
+  });
+}
+
+test('without a database, the page asks before it loses work beyond the limit', async () => {
+  const student = new Student();
+  student.moodle.isStrict = true;
+  student.profile.databaseState = 'blocked';
+  await student.play('right, essay, pause');
+  const { frame } = student.browser.tabs[0];
+  let asks = false;
+  frame.dispatch('beforeunload', { preventDefault: () => (asks = true) });
+  assert.deepEqual([frame.banner, asks], ['file-only', true]);
+});
+
+test('an unfinished item is kept for its student and attempt only', async () => {
+  const student = new Student();
+  const storage = () => student.browser.tabs[0].frame.globals.kraftscopeStorage;
+  const read = () => ['unfinished.a', 'session'].map((name) => storage().getItem(`kraftscope.${name}`));
+  await student.play('open');
+  for (const name of ['unfinished.a', 'session']) storage().setItem(`kraftscope.${name}`, 'run');
+  await student.play('exit');
+  student.moodle.logIn(student.profile, 'ben');
+  await student.play('open');
+  assert.deepEqual(read(), [null, null]);
+  await student.play('exit, login, open');
+  assert.deepEqual(read(), ['run', null]);
+  student.moodle.settings.forceNewAttempt = 'always';
+  await student.play('open');
+  assert.deepEqual(read(), [null, null]);
 });
 
 scenario('text that is typed after a break arrives even if the student leaves at once', async (student) => {
@@ -170,7 +225,7 @@ scenario('text that is typed after a break arrives even if the student leaves at
 scenario('a browser that wrongly believes that it is offline completes the attempt', async (student) => {
   await student.play('toggleVpn, right');
   student.browser.tabs[0].frame.answer('last1');
-  const attempt = student.moodle.attempts.anna;
+  const attempt = student.moodle.attempts.anna[0];
   assert.deepEqual([attempt[SCORE], attempt[STATUS]], ['1', 'completed']);
 });
 
@@ -210,21 +265,29 @@ for (const system of SYSTEMS) {
     student.assertGraded();
   });
 
-  inSystem('after the closing date, the page keeps the work and sends it on request', async (student) => {
+  inSystem('a player that cannot be loaded again costs no points', async (student) => {
     await student.play('right, read');
     student.moodle.isClosed = true;
     await student.play('right, wait');
+    student.assertGraded();
+    student.moodle.isClosed = false;
+  });
+
+  inSystem('while the server fails, the page keeps the work and sends it on request', async (student) => {
+    await student.play('right, read, serverFails, right, wait');
     const { frame } = student.browser.tabs[0];
     assert.deepEqual([frame.banner, frame.answers.size, student.stored.score], ['unsaved', 2, 1]);
     await student.play('read');
-    const { requests } = student.moodle;
+    const count = () => student.moodle.requests + student.moodle.directRequests;
+    const requests = count();
     await student.play('read');
-    assert.equal(student.moodle.requests, requests, 'the page keeps asking while the student is away');
+    assert.equal(count(), requests, 'the page keeps asking while the student is away');
     frame.lms.send();
-    assert.equal(frame.banner, 'sending');
+    // Moodle's answer is immediate.
+    assert.equal(frame.banner, system === 'moodle' ? 'unsaved' : 'sending');
     await student.play('wait');
     assert.equal(frame.banner, 'unsaved');
-    student.moodle.isClosed = false;
+    student.events.recover();
     frame.lms.send();
     await student.play('pause');
     assert.deepEqual([frame.state, frame.banner, student.stored.score], ['saved', '', 2]);
@@ -242,7 +305,10 @@ for (const system of SYSTEMS) {
     await student.play('open, read');
     student.moodle.logIn(student.profile, 'ben');
     await student.play('right, wait');
-    assert.deepEqual([student.browser.tabs[0].frame.banner, student.moodle.attempts.ben], ['unsaved', {}]);
+    assert.deepEqual(
+      [student.browser.tabs[0].frame.banner, student.moodle.attempts.ben.flatMap(Object.keys)],
+      ['unsaved', []],
+    );
     await student.play('login');
   });
 }
@@ -251,33 +317,37 @@ test('an attempt that another device has completed is left alone, and the page s
   const student = new Student();
   await student.play('right, read');
   const completed = { [STATUS]: 'completed', [SCORE]: '2', [DATA]: 'last8,right0,right9' };
-  student.moodle.attempts.anna = { ...completed };
+  student.moodle.attempts.anna[0] = { ...completed };
   await student.play('right, pause, right, wait');
   assert.equal(student.browser.tabs[0].frame.banner, 'closed');
   await student.play('exit');
-  assert.deepEqual(student.moodle.attempts.anna, completed);
+  assert.deepEqual(student.moodle.attempts.anna[0], completed);
 });
 
 test('a waking page leaves alone newer work that it cannot read', async () => {
   const student = new Student();
   await student.play('right, read');
-  student.moodle.attempts.anna[DATA] = 'right0,damaged';
+  student.moodle.attempts.anna[0][DATA] = 'right0,damaged';
   await student.play('right, wait');
   assert.deepEqual([student.browser.tabs[0].frame.banner, student.stored.score], ['stale', 1]);
 });
 
-scenario('only unsent work makes the browser ask before leaving', async (student) => {
-  const prompts = [];
-  for (const event of ['right', 'type', 'idle', 'wrong', 'pause']) {
-    await student.play(event);
-    student.browser.tabs[0].frame.dispatch('beforeunload', { preventDefault: () => prompts.push(event) });
-  }
-  assert.deepEqual(prompts, ['wrong']);
-});
+scenario(
+  'only unsent work makes the browser ask before leaving',
+  async (student) => {
+    const prompts = [];
+    for (const event of ['right', 'type', 'idle', 'wrong', 'pause']) {
+      await student.play(event);
+      student.browser.tabs[0].frame.dispatch('beforeunload', { preventDefault: () => prompts.push(event) });
+    }
+    assert.deepEqual(prompts, ['wrong']);
+  },
+  'another system',
+);
 
 scenario('an attempt that is deleted and then completed in an open tab has its grade', async (student) => {
   await student.play('right');
-  student.moodle.attempts.anna = {};
+  student.moodle.attempts.anna[0] = {};
   student.browser.tabs[0].frame.answer('last1');
 });
 
@@ -291,7 +361,7 @@ scenario('a server that fails between the two final commits leaves the attempt o
     return result;
   };
   frame.answer('last1');
-  const attempt = student.moodle.attempts.anna;
+  const attempt = student.moodle.attempts.anna[0];
   assert.deepEqual([frame.banner, student.stored.score, attempt[STATUS]], ['unsaved', 1, 'incomplete']);
   await student.play('recover, open');
   assert.deepEqual([attempt[SCORE], attempt[STATUS]], ['1', 'completed']);
@@ -331,7 +401,7 @@ for (const [change, data] of [
 ]) {
   scenario(`a journal of format 1 is delivered by the package ${JSON.stringify(change)}`, async (student) => {
     await student.play('login, wait');
-    student.moodle.attempts.anna = { [STATUS]: 'incomplete', [SCORE]: '1', [DATA]: data };
+    student.moodle.attempts.anna[0] = { [STATUS]: 'incomplete', [SCORE]: '1', [DATA]: data };
     student.profile.local.set(...FORMAT_1);
     student.browser.given.push('right1');
     Object.assign(student.moodle, change);

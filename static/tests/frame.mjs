@@ -1,14 +1,15 @@
 /**
  * A package's frame, with the real `later/scorm/lms.js` and a stand-in for the app. Its work is a set of answers such as
- * `right3`, and each right answer earns 1%. `web/src/screens/saving_tests` covers how the app merges real work.
+ * `right3`, and each right answer earns 1%. An answer such as `essay4` exceeds SCORM's limit.
+ * `web/src/screens/saving_tests` covers how the app merges real work.
  */
 import assert from 'node:assert/strict';
 import { load } from './realm.mjs';
-import { HiddenFrame, requestsOf } from './requests.mjs';
+import { beaconsOf, fetchOf, HiddenFrame, requestsOf } from './requests.mjs';
 
 const MAX_START_MS = 30_000;
 
-export const answersIn = (text = '') => text.match(/(right|wrong|last)\d+/g) ?? [];
+export const answersIn = (text = '') => text.match(/(right|wrong|last|essay)\d+/g) ?? [];
 export const pointsOf = (answers) => [...answers].filter((answer) => answer.startsWith('right')).length;
 
 class FrameElement {
@@ -23,6 +24,9 @@ export class Frame {
   /** What the answer file would contain. */
   answers = new Set();
   banner = '';
+  /** The score that the banner names. */
+  bannerScore = 0;
+  warning = '';
   /** It gets no storage events, as if the browser had frozen it. */
   missesEvents = false;
   hiddenFrames = new Set();
@@ -66,8 +70,8 @@ export class Frame {
     const { clock } = profile;
     const addEventListener = (...given) => this.#events.addEventListener(...given);
     const task = { getAttribute: () => JSON.stringify(['', `#task=${moodle.title}`]) };
-    this.window = { parent: this.player, frameElement: new FrameElement(moodle.frameUrl) };
-    this.lms = await load('later/scorm/lms.js', {
+    this.window = { parent: this.player, frameElement: new FrameElement(moodle.frameUrl(this.player.html)) };
+    this.globals = {
       window: this.window,
       document: Object.assign(this.#document, {
         addEventListener,
@@ -75,9 +79,14 @@ export class Frame {
         createElement: () => new HiddenFrame(this, (player) => new Frame(player).load()),
         body: { append: (frame) => frame.navigate() },
       }),
-      location: { pathname: moodle.path },
+      location: {
+        pathname: moodle.path,
+        href: `https://lms.example${moodle.path}`,
+        replace: (url) => this.onNavigate(url),
+      },
       history: { replaceState() {} },
       navigator: {
+        sendBeacon: beaconsOf(this),
         get onLine() {
           return profile.isOnLine;
         },
@@ -93,9 +102,12 @@ export class Frame {
       addEventListener,
       TextEncoder,
       URL,
+      URLSearchParams,
+      fetch: fetchOf(this),
       kraftscope: { ready: true },
       kraftscopeHost: { tell: (event, given) => this.#hear(event, given) },
-    });
+    };
+    this.lms = await load('later/scorm/lms.js', this.globals);
     this.lms.start();
   }
 
@@ -105,17 +117,20 @@ export class Frame {
   }
 
   #hear(event, given) {
-    if (event === 'banner') [this.banner] = given;
+    if (event === 'banner') Object.assign(this, { banner: given[0], bannerScore: Number(given[1]) });
+    if (event === 'warning') [this.warning] = given;
     if (event !== 'student') return;
     this.answers = new Set([...this.answers, ...answersIn(given.join(' '))]);
     this.#report(false, !given[2].includes('damaged'));
   }
 
   #report(isTyping, isRestored = true) {
-    const data = [...this.answers].sort().join();
+    const answers = [...this.answers].sort();
+    const work = answers.map((answer) => answer.padEnd(answer.startsWith('essay') ? 5000 : 0, '.')).join();
+    const data = answers.filter((answer) => !answer.startsWith('essay')).join();
     const progress = { points: pointsOf(this.answers), max: 100, done: Number(data.includes('last')), total: 1 };
-    const flags = { isStarted: data !== '', isComplete: progress.done === 1, isWhole: true, isRestored };
-    const detail = { ...progress, ...flags, data, isTyping };
+    const flags = { isStarted: work !== '', isComplete: progress.done === 1, isPartial: false, isRestored };
+    const detail = { ...progress, ...flags, data, work, isTyping };
     this.dispatch('kraftscope-course', { detail });
   }
 

@@ -1,5 +1,5 @@
-/** The two ways in which a package asks for the course system's player: a synchronous request, and a hidden frame. */
-import { markupOf, Player } from './moodle.mjs';
+/** The ways in which a package reaches the course system beside its API: requests, beacons and a hidden frame. */
+import { Player } from './moodle.mjs';
 
 /** How long the server takes to send a player, and then the player to start its package. */
 const PLAYER_MS = 300;
@@ -12,12 +12,30 @@ export const requestsOf = (owner) =>
       this.address = address;
     }
 
-    send() {
+    send(form) {
       const { moodle, profile } = owner.player;
+      moodle.directRequests += 1;
       if (owner.isClosing || moodle.outageOf(profile) === 'network') throw new Error('NetworkError');
-      this.responseText = markupOf(moodle.get(profile, this.address));
+      this.status = moodle.outageOf(profile) ? 503 : 200;
+      this.responseText = this.status === 200 ? moodle.respond(profile, this.address, form) : '';
     }
   };
+
+/** Its `fetch`. */
+export const fetchOf = (owner) => async (address) => {
+  const { moodle, profile } = owner.player;
+  if (moodle.outageOf(profile)) throw new Error('NetworkError');
+  const text = address.includes('/mod/scorm/') ? moodle.respond(profile, address) : '';
+  return { ok: true, redirected: !profile.login, text: async () => text };
+};
+
+/** Its `navigator.sendBeacon`. */
+export const beaconsOf = (owner) => (address, form) => {
+  const { moodle, profile } = owner.player;
+  const { login } = profile;
+  if (!moodle.outageOf(profile)) moodle.beacons.push(() => moodle.respond({ login }, address, form));
+  return true;
+};
 
 /** An `iframe` element in a package's frame. */
 export class HiddenFrame {

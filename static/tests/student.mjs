@@ -44,7 +44,7 @@ export class Student {
   }
 
   get stored() {
-    const attempt = this.moodle.attempts.anna;
+    const [attempt = {}] = this.moodle.attempts.anna;
     return { score: Math.round(attempt[SCORE] ?? 0), answers: answersIn(attempt[DATA]) };
   }
 
@@ -52,7 +52,7 @@ export class Student {
   async play(events) {
     for (const event of events.split(', ')) {
       const [name, tab = 0] = event.split(' ');
-      await this.events[name](this.browser.tabs[tab]);
+      await (this.events[name] ?? this.#plannedEvents[name])(this.browser.tabs[tab]);
       this.moodle.deliverBeacons();
       await this.clock.advance(100);
       this.#check();
@@ -83,7 +83,7 @@ export class Student {
     this.#previous = this.stored;
     for (const frame of this.profile.frames) {
       if (frame.state === 'saved') assertHasAll('the page says "saved", but the server', answers, frame.answers);
-      if (frame.state === 'unsaved') assert.match(frame.banner, /^(unsaved|file-only|sending)$/);
+      if (frame.state === 'unsaved') assert.match(frame.banner, /^(unsaved|file-only|last-visit|sending)$/);
     }
   }
 
@@ -135,6 +135,12 @@ export class Student {
     await meanwhile();
     for (const frame of this.profile.frames) frame.setHidden(false);
   }
+
+  /** Events that random sequences leave out, because they need Moodle or change what the server can have. */
+  #plannedEvents = {
+    phone: () => this.#usePhone(),
+    essay: (tab) => this.#answer(tab, 'essay', true),
+  };
 
   events = {
     right: (tab) => this.#answer(tab, 'right'),
@@ -258,12 +264,17 @@ export class Student {
 }
 
 /** A sequence that uses a random half of the kinds of events, so that rare combinations occur. */
-export function randomEvents(seed, count, kinds = Object.keys(new Student().events)) {
+export function randomEvents(
+  seed,
+  count,
+  kinds = Object.keys(new Student().events),
+  always = ['right', 'right', 'exit', 'recover'],
+) {
   let state = Math.imul(seed + 1, 0x9e3779b1);
   const random = (limit) => {
     state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
     return Math.floor((state / 2 ** 32) * limit);
   };
-  const names = ['right', 'right', 'exit', 'recover', ...kinds.filter(() => random(2))];
+  const names = [...always, ...kinds.filter(() => random(2))];
   return Array.from({ length: count }, () => `${names[random(names.length)]} ${random(2)}`).join(', ');
 }

@@ -20,11 +20,12 @@
  * @typedef {Record<'LMSInitialize' | 'LMSFinish' | 'LMSCommit' | 'LMSGetValue', (argument: string) => unknown>
  *   & { LMSSetValue: (name: string, value: string) => unknown }} Api
  */
+/** What a commit needs. @typedef {{ API: Api, navigator: Pick<Navigator, 'sendBeacon'> }} Connection */
 /** The course system's window. @typedef {Window & { API: Api }} Player */
 
 /**
  * Calls `LMSCommit`. The player's `sendBeacon` is replaced only during that call.
- * @param {Player} player
+ * @param {Connection} player
  * @param {{ allowsBeacon: boolean }} options Beacons arrive in any order, so values that are not final must not use one.
  * @returns {'stored' | 'refused' | 'unknown'}
  */

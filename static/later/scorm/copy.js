@@ -3,7 +3,7 @@
  * system has not confirmed. It sends only values that differ from the API's, and only through `gate.js`.
  */
 
-/** @typedef {import('./commit.js').Player} Player */
+/** @typedef {import('./commit.js').Connection} Connection */
 
 /**
  * A property of the API with the names of the unconfirmed values; a package of release 0.1.0 sets it to `true` for all.
@@ -14,6 +14,8 @@ export const STATUS = 'cmi.core.lesson_status';
 export const SCORE = 'cmi.core.score.raw';
 export const DATA = 'cmi.suspend_data';
 export const LOCATION = 'cmi.core.lesson_location';
+/** Scores that differ by less are the same, like those of a `nearCopy`. */
+export const SCORE_TOLERANCE = 0.005;
 
 /** Milliseconds as a `CMITimespan`: `HHHH:MM:SS`. @param {number} ms */
 function timespan(ms) {
@@ -40,7 +42,7 @@ export class Copy {
   #expected;
   #api;
 
-  /** @param {Player} player Its API is initialized. @param {import('./gate.js').Gate} gate */
+  /** @param {Connection} player Its API is initialized. @param {import('./gate.js').Gate} gate */
   constructor(player, gate) {
     this.#api = player.API;
     this.gate = gate;
@@ -54,6 +56,19 @@ export class Copy {
     this.student = { name: this.get('cmi.core.student_name'), id: this.get('cmi.core.student_id') };
     this.launchData = this.get(DATA);
     this.#expected = new Set([this.launchData.trim()]);
+  }
+
+  /** Continues through another connection to the same attempt. @param {Connection} connection @param {import('./gate.js').Gate} gate */
+  reconnect(connection, gate) {
+    this.gate.lock();
+    this.#api = connection.API;
+    this.gate = gate;
+  }
+
+  /** Reads the values of its present connection, even after `reconnect`. */
+  reader() {
+    const api = this.#api;
+    return (/** @type {string} */ name) => api.LMSGetValue(name);
   }
 
   /** A value as it will be after the next commit. @param {string} name */

@@ -1,15 +1,15 @@
 /**
- * The only way to write to the course system. Its rule: a copy of the attempt that may be out of date is never written.
+ * The only way to write to the course system. Its rule: a copy of the attempt that may be out of date is not written
+ * before the server has been asked.
  *
  * A commit overwrites the server's values without comparing them. During a break (`presence.js`), the student may have
- * changed those on another device. So a break shuts the gate, until the server's values have been read again and are
- * unchanged. If they have changed, a commit fails, or another tab has newer work, the gate is locked for good, and only
- * a new player can write.
+ * changed those on another device. So a break shuts the gate, until the server has answered and shows no change. If it
+ * shows one, a commit fails, or another tab has newer work, the gate is locked for good, and only a new connection can
+ * write.
  *
  * Values are set and committed in one step, because a course system may commit what has been set at any later time.
  *
  * Source: the setting *Auto-commit* in Moodle's `mod/scorm/datamodels/scorm_12.js`.
- * Left out: a change of devices without a break, which SCORM 1.2 gives no way to notice.
  */
 import { commit } from './commit.js';
 import { isStale, loadTime, markStale } from './player.js';
@@ -37,6 +37,14 @@ export function succeeds(call) {
 /** Whether the package has run in this player before. @param {import('./commit.js').Player} player */
 export const wasVisited = (player) => Reflect.has(player.API, CURRENT_AT);
 
+/** The gate of a player, which may have loaded long ago. @param {import('./commit.js').Player} player @param {import('./presence.js').Presence} presence @param {() => boolean} isOutdated */
+export function gateOf(player, presence, isOutdated) {
+  const gate = new Gate(player, presence, isOutdated);
+  if (isStale(player)) gate.lock();
+  if (!wasVisited(player)) gate.markCurrent(isOlder(loadTime(player), MAX_LOAD_MS) ? -1 : presence.breaks);
+  return gate;
+}
+
 export class Gate {
   isLocked = false;
   #player;
@@ -45,7 +53,7 @@ export class Gate {
   #isOutdated;
 
   /**
-   * @param {import('./commit.js').Player} player
+   * @param {import('./commit.js').Connection} player
    * @param {import('./presence.js').Presence} presence
    * @param {() => boolean} isOutdated Whether another tab has newer work.
    */
@@ -54,8 +62,6 @@ export class Gate {
     this.#api = player.API;
     this.#presence = presence;
     this.#isOutdated = isOutdated;
-    if (isStale(player)) this.lock();
-    if (!wasVisited(player)) this.markCurrent(isOlder(loadTime(player), MAX_LOAD_MS) ? -1 : presence.breaks);
   }
 
   isOpen() {

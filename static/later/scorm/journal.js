@@ -6,20 +6,24 @@
  *
  * - A **claim** announces the revision. A tab that finds a claim that it does not know is outdated, and must never
  *   commit again. A missing entry means nothing.
- * - A **draft** has the work. No tab overwrites it. It is removed when the course system confirms it, or by a visit that
- *   has restored it and writes a draft that includes it.
+ * - A **draft** has the whole work. No tab overwrites it. It is removed by a visit that has restored it and writes a draft
+ *   that includes it, or when the course system has all of it and can return it.
  *
  * Format 1 had a single entry in local storage, which is read as both a claim and a draft.
  * Left out: other browsers and devices, which `gate.js` guards against.
  */
+import { DATA } from './copy.js';
 
 /**
  * @typedef {object} Entry
  * @property {number} format
  * @property {number} time When it was written, in milliseconds since 1970.
+ * @property {number} [attempt] The attempt's number, in Moodle.
  * @property {number} [revision] In a claim.
  * @property {string} [latest] In a claim, the digest of the work.
  * @property {string} [unsent] In a draft, the work.
+ * @property {Record<string, string>} [values] In a draft, the result that the course system has not confirmed.
+ * @property {boolean} [isStored] In a draft, whether the course system has all of the work.
  * @property {string} [confirmed] In a draft, the digest of the work that the course system was known to have.
  * @property {boolean} [hasAttempt] In a draft, whether the course system was known to have recorded the attempt.
  */
@@ -29,6 +33,7 @@
  * @property {string} student The student's id.
  * @property {string} path The path of the package's page.
  * @property {string} task The homework's fragment.
+ * @property {number} [attempt] The attempt's number, in Moodle.
  * @property {string} data The suspend data.
  * @property {number} time When the API's page loaded; 0 if that is unknown.
  * @property {boolean} isNew Whether this is the attempt's first visit.
@@ -36,6 +41,7 @@
  */
 
 const FORMAT = 2;
+/** Entries expire unless they have work that the course system lacks. */
 const MAX_AGE_MS = 30 * 24 * 3600 * 1000;
 /** The number in Moodle's path that grows when a package is replaced (`scorm_get_sco_and_launch_url`). */
 const PACKAGE_VERSION = /(\/mod_scorm\/\w+\/)(\d+)\//;
@@ -71,6 +77,8 @@ export class Journal {
   #own = {};
   /** The revision of its claim. */
   #revision = 0;
+  /** The whole work of that revision. */
+  #work = '';
   /** @type {Promise<void> | undefined} */
   #recovery;
 
@@ -79,6 +87,7 @@ export class Journal {
     const student = `${digest(launch.student)}.`;
     const data = digest(launch.data);
     this.store = store;
+    this.attempt = launch.attempt;
     this.prefix = `${student}${digest(launch.path.replace(PACKAGE_VERSION, '$1'))}.`;
     /** Without an id, the next student could get this one's work. */
     this.mayKeepWork = launch.student !== '';
@@ -88,8 +97,10 @@ export class Journal {
     /** A time in the future means that the clock was set back. @param {Entry} entry */
     const precedesLaunch = ({ time }) => launch.time > 0 && (time <= launch.time || time > Date.now());
     const obsolete = this.#keys((key, entry) => {
-      const isOldAttempt = this.#covers(key) && launch.isNew && entry.hasAttempt && precedesLaunch(entry);
-      return isOldAttempt || Date.now() - entry.time > MAX_AGE_MS || (!key.startsWith(student) && !entry.unsent);
+      const isDeleted = this.#covers(key) && (entry.attempt ?? Infinity) >= (launch.attempt ?? 0) && launch.isNew;
+      const isExpired = Date.now() - entry.time > MAX_AGE_MS && (!entry.unsent || entry.isStored === true);
+      const isOthers = !key.startsWith(student) && !entry.unsent;
+      return (isDeleted && entry.hasAttempt === true && precedesLaunch(entry)) || isExpired || isOthers;
     });
     store.write({}, obsolete);
 
@@ -109,6 +120,8 @@ export class Journal {
     this.unsent = drafts.map((draft) => draft.unsent ?? '');
     /** Whether the first of them continues the API's copy, so the two need no merging. */
     this.isAhead = drafts[0]?.confirmed === data;
+    /** Whether this browser has done work that neither the API's copy nor a draft has. */
+    this.lacksWork = drafts.length === 0 && this.latest !== undefined && this.latest !== data;
     /** Whether another tab worked between the loading of the API's page and this visit. */
     this.isLate = claims.slice(-1).some((claim) => claim.latest !== data && !precedesLaunch(claim));
   }
@@ -135,26 +148,33 @@ export class Journal {
     return this.#recovery;
   }
 
-  /** Records work that is about to be committed, and includes everything in `unsent`. @param {string} data */
-  record(data) {
-    const latest = digest(data);
+  /**
+   * Records work that is about to be committed, and includes everything in `unsent`.
+   * @param {string} work @param {Record<string, string>} values The result, whose suspend data may be abridged.
+   */
+  record(work, values) {
+    const latest = digest(values[DATA]);
     // A tab that only looks at the work does not stop the others.
-    if (latest === this.latest && latest === this.confirmed && this.unsent.length === 0) return;
+    if (latest === this.latest && latest === this.confirmed && this.unsent.length === 0 && work === values[DATA])
+      return;
     this.latest = latest;
+    this.#work = work;
     this.#revision = Math.random();
     this.known.add(this.#revision);
-    const { confirmed, hasAttempt } = this;
-    const draft = { format: FORMAT, time: Date.now(), unsent: data, confirmed, hasAttempt };
     // The claim comes first, because full storage may still have room for it.
-    this.#replace({ ...this.#claim(), ...(this.mayKeepWork && { [`${this.prefix}${this.#revision}.draft`]: draft }) });
+    this.#replace({ ...this.#claim(), ...this.#draft({ values }) });
   }
 
-  /** Records that the course system has this work. @param {string} data */
-  confirm(data) {
+  /** Records that the course system has this suspend data. @param {string} data @param {boolean} isReadable Whether it can return it. */
+  confirm(data, isReadable) {
     this.hasAttempt = true;
     this.confirmed = digest(data);
+    const isStored = this.#work === data.trim();
     // The claim gets a new time, because a player that has loaded until now lacks the work.
-    if (this.#revision && this.latest === this.confirmed) this.#replace(this.#claim());
+    if (this.#revision && this.latest === this.confirmed) {
+      this.#replace({ ...this.#claim(), ...(isStored && isReadable ? {} : this.#draft({ isStored })) });
+    }
+    if (!isReadable) return;
     const delivered = this.#entries().filter(([, entry]) => entry.unsent === data.trim() && !entry.latest);
     this.store.write(
       {},
@@ -162,10 +182,35 @@ export class Journal {
     );
   }
 
+  /**
+   * Offers the unsent results of attempts that no visit will continue.
+   * @param {boolean} isClosed Whether this attempt is one of them. Its drafts stay, for the student to review.
+   * @param {(attempt: number, values: Record<string, string>) => boolean} deliver Returns whether a result is settled.
+   */
+  settle(isClosed, deliver) {
+    for (const [key, { values, ...draft }] of this.#readable()) {
+      const { attempt } = draft;
+      if (!this.#covers(key) || !values || attempt === undefined) continue;
+      if (attempt < (this.attempt ?? 0)) this.store.write({}, deliver(attempt, values) ? [key] : []);
+      else if (isClosed && attempt === this.attempt && deliver(attempt, values)) this.store.write({ [key]: draft }, []);
+    }
+  }
+
   /** @returns {Record<string, Entry>} */
   #claim() {
-    const claim = { format: FORMAT, time: Date.now(), revision: this.#revision, latest: this.latest };
+    const claim = { ...this.#header(), revision: this.#revision, latest: this.latest };
     return { [`${this.prefix}${this.#revision}.claim`]: claim };
+  }
+
+  /** @param {Partial<Entry>} state @returns {Record<string, Entry>} */
+  #draft(state) {
+    const { confirmed, hasAttempt } = this;
+    const draft = { ...this.#header(), unsent: this.#work, confirmed, hasAttempt, ...state };
+    return this.mayKeepWork ? { [`${this.prefix}${this.#revision}.draft`]: draft } : {};
+  }
+
+  #header() {
+    return { format: FORMAT, time: Date.now(), attempt: this.attempt };
   }
 
   /** @param {Record<string, Entry>} entries */
@@ -187,7 +232,9 @@ export class Journal {
   }
 
   #entries() {
-    return this.#readable().filter(([key]) => this.#covers(key));
+    return this.#readable().filter(
+      ([key, { attempt = this.attempt }]) => this.#covers(key) && attempt === this.attempt,
+    );
   }
 
   /** @param {(key: string, entry: Entry) => boolean} isWanted */

@@ -2,11 +2,11 @@
  * Runs homework inside a course system, as a SCORM 1.2 content object. The page in a package (`package.js`) calls
  * `start` before the app loads.
  *
- * Work is stored in the course system (`session.js`). The browser keeps it only until a commit is confirmed
- * (`journal.js`), and never shows it to another student. Without a course system, the page is ordinary homework.
+ * Work is stored in the course system (`session.js`). The browser keeps what that lacks (`journal.js`, `scratch.js`), and
+ * never shows it to another student. Without a course system, the page is ordinary homework.
  *
- * The page stops altogether if it comes from the browser's history (`player.js`) or another tab has newer work. In both
- * cases it asks for a reload, and offers the answer file.
+ * The page stops altogether if another tab has newer work, or if it comes from the browser's history (`player.js`) and
+ * cannot ask the server. In both cases it asks for a reload, and offers the answer file.
  *
  * Source: the SCORM 1.2 Run-Time Environment. Left out: interactions, objectives and a mastery score.
  */
@@ -14,8 +14,10 @@ import { drawn } from '../page.js';
 import { DurableStore } from './durable.js';
 import { revealFrame } from './frame.js';
 import { succeeds, wasVisited } from './gate.js';
+import { findMoodle } from './moodle.js';
 import { announce, setState, warn } from './notices.js';
 import { findPlayer, isStale } from './player.js';
+import { scratchStorage } from './scratch.js';
 import { maybeHandOver } from './server.js';
 import { onReport, Session } from './session.js';
 
@@ -40,9 +42,12 @@ export async function start() {
   }
 }
 
-/** Reloads the course system's page, which gets the latest copy of the attempt. */
+/** Gets the latest copy of the attempt. Reloading Moodle's player may start an attempt, so there only the frame reloads. */
 export function reload() {
-  (findPlayer() ?? window).location.reload();
+  const player = findPlayer();
+  const moodle = player && findMoodle(player);
+  if (moodle) location.replace(moodle.frameUrl);
+  else (player ?? window).location.reload();
 }
 
 /** Tries at once to send the work that the course system lacks. */
@@ -52,10 +57,14 @@ export function send() {
 
 /** Restores the work, and reports every change if the visit is graded. @param {Session} session */
 async function connect(session) {
-  const { journal } = session;
+  const { journal, moodle, isNew } = session;
   const restore = () =>
     session.restore(journal.isAhead ? journal.unsent : [session.copy.launchData, ...journal.unsent]);
-  if (isStale(session.player)) session.stop('stale');
+  if (journal.mayKeepWork && !session.whyUngraded) {
+    const { store, prefix, attempt } = journal;
+    globalThis.kraftscopeStorage = scratchStorage(store, { prefix, attempt, isNew });
+  }
+  if (session.isStale) session.stop('stale');
   if (!session.continues()) {
     await restore();
     return;
@@ -66,8 +75,9 @@ async function connect(session) {
     if (session.isOpen && journal.isOutdated()) session.stop('stale');
     graded?.showState();
   };
+  if (moodle) journal.settle(session.whyUngraded === 'closed', (attempt, values) => moodle.deliver(attempt, values));
   // This cannot wait for the homework to load.
-  session.copy.keepOpen();
+  if (!session.isClosed) session.copy.keepOpen();
   addEventListener('pagehide', () => session.finish());
   // A page that the browser kept in memory has finished its session.
   addEventListener('pageshow', ({ persisted }) => {
@@ -77,7 +87,7 @@ async function connect(session) {
   revealFrame();
   if (!session.continues()) return;
   if (!progress.isRestored) warn('lost');
-  if (session.copy.whyUngraded) return session.showUngraded(progress);
+  if (session.whyUngraded) return session.showUngraded(progress);
   graded = session;
   listen(session);
   // An earlier visit may have saved the work but not its score. Work that could not be read is not replaced yet.
@@ -100,6 +110,6 @@ function listen(session) {
   addEventListener('beforeunload', (event) => {
     // Until the student has used the page, a browser logs an error instead of asking.
     if (navigator.userActivation?.hasBeenActive === false) return;
-    if (session.isBehind) event.preventDefault();
+    if (session.isAtRisk) event.preventDefault();
   });
 }

@@ -2,7 +2,7 @@
 import { drawn, page } from '../page.js';
 
 /** The keys of the warning and the banner that were last shown. */
-const shown = { warning: '', banner: '' };
+const shown = { warning: '', banner: '', score: 0 };
 
 /** Shows a problem until it is dismissed or over. An empty key removes it. @param {string} key */
 export function warn(key) {
@@ -11,14 +11,15 @@ export function warn(key) {
   kraftscopeHost.tell('warning', [key]);
 }
 
-/** Explains why work is not being graded. An empty key removes the banner. @param {string} key */
+/** Explains why the course system lacks the work, or has another grade. An empty key removes the banner. @param {string} key */
 export function announce(key, score = 0) {
-  if (key === shown.banner) return;
+  if (key === shown.banner && score === shown.score) return;
   shown.banner = key;
+  shown.score = score;
   kraftscopeHost.tell('banner', [key, String(score)]);
 }
 
-/** Tells `homework.css` what to show, and the page not to use storage. @param {'loading' | 'saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished' | 'outdated'} state */
+/** Tells `homework.css` what to show, and the page not to use storage. @param {'loading' | 'saved' | 'partly-saved' | 'saving' | 'unsaved' | 'ungraded' | 'finished' | 'outdated'} state */
 export function setState(state) {
   document.documentElement.dataset.lms = state;
 }

@@ -5,7 +5,7 @@
  * question checks the wall clock first, because a computer can sleep and wake without any event.
  *
  * Left out: scrolling and changes of focus, which the page also causes itself. Reading with a screen reader therefore
- * counts as a break, which costs one request.
+ * counts as a break, which costs nothing but a check.
  */
 
 /** How long the page may be hidden or asleep. */

@@ -1,13 +1,8 @@
 /**
- * Reads the attempt from the course system's server again, without leaving the page.
+ * Reads the attempt again from a course system other than Moodle (`moodle.js`), without leaving the page.
  *
  * SCORM 1.2 has no call for this: only a new player gets a new copy. So the player is loaded in a hidden frame. It starts
- * a second instance of the package, which hands over the player and does nothing else. That takes seconds, in which a
- * student could answer and leave. Moodle's player has the attempt in its markup, so there one synchronous request, like
- * those of its commits, tells whether anything has changed.
- *
- * Source: Moodle's `mod/scorm/player.php`, `module.js` and `datamodels/scorm_12.php`, and `scorm_check_mode` in `lib.php`.
- * Left out: course systems whose player cannot be framed or loaded twice. Work then waits for the next visit.
+ * a second instance of the package, which hands over the player and does nothing else.
  */
 import { findPlayer } from './player.js';
 
@@ -21,8 +16,6 @@ const SANDBOX = 'allow-scripts allow-same-origin allow-forms';
 const MAX_FRAMELESS_MS = 3000;
 /** This allows for downloading the package again. */
 const MAX_LOAD_MS = 120_000;
-const MOODLE_FRAME = /\/mod\/scorm\/loadSCO\.php\?/;
-const MOODLE_DATA = /"cmi\.suspend_data":("(?:[^"\\]|\\.)*")/g;
 
 /** An address that no cache has, and that a browser does not refuse as a frame inside itself. @param {string} address */
 function unique(address) {
@@ -31,36 +24,10 @@ function unique(address) {
   return url.href;
 }
 
-/**
- * The address of Moodle's player; `null` in other systems. The player's own location lacks the activity, because
- * *Enter* posts a form.
- * @param {'normal' | 'browse'} mode
- */
-function moodleAddress(mode) {
-  const source = /** @type {HTMLIFrameElement | null} */ (window.frameElement)?.src ?? '';
-  if (!MOODLE_FRAME.test(source)) return null;
-  const url = new URL(source.replace(MOODLE_FRAME, '/mod/scorm/player.php?'));
-  url.searchParams.set('mode', mode);
-  // Otherwise an activity that opens in a new window has no frame.
-  url.searchParams.set('display', 'popup');
-  return url.href;
-}
-
-/** The suspend data that Moodle has now; `null` in other systems, or if it does not say. @returns {string | null} */
-export function readFromMoodle() {
-  // A preview starts no attempt, whatever the activity's settings.
-  const address = moodleAddress('browse');
-  if (!address) return null;
-  try {
-    const request = new XMLHttpRequest();
-    request.open('GET', unique(address), false);
-    request.send();
-    // The package's table of contents has an entry too, which is empty.
-    const values = [...request.responseText.matchAll(MOODLE_DATA)].map(([, json]) => String(JSON.parse(json)));
-    return values.length > 0 ? values.join('') : null;
-  } catch {
-    return null;
-  }
+/** Whether the server still delivers the package's own page. */
+export async function isReachable() {
+  const response = await fetch(unique(location.href), { method: 'HEAD' }).catch(() => null);
+  return Boolean(response?.ok && !response.redirected);
 }
 
 /**
@@ -77,7 +44,7 @@ export async function loadPlayer(visible) {
     setTimeout(() => resolve(null), MAX_LOAD_MS);
     frame.hidden = true;
     frame.setAttribute('sandbox', SANDBOX);
-    frame.src = unique(moodleAddress('normal') ?? visible.location.href);
+    frame.src = unique(visible.location.href);
     document.body.append(frame);
   });
   // The visible player's window may have gone to another origin.

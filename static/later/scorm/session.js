@@ -1,26 +1,30 @@
 /**
- * One visit of a student. It sends each change, and keeps two properties: the course system gets every point that the
- * page shows, and no commit overwrites work from another device.
+ * One visit of a student. It sends each change, and keeps three properties, of which the earlier one wins a conflict: it
+ * starts no attempt in Moodle, the course system gets every point that the page shows, and no commit overwrites work from
+ * another device.
  *
- * Work that finds the gate shut makes the visit read the server's values again (`server.js`). If they are unchanged, it
- * continues with the same player. Otherwise it merges them into the page, and continues with the hidden player that has
- * them. The page is never reloaded, so the student keeps their place. If the server cannot be reached, the work waits in
- * the journal, and the visit tries again while the student is there.
+ * Moodle is asked for its values before each commit (`moodle.js`), and other systems after a break (`server.js`). If they
+ * have changed, the visit merges them into the page, and continues with a new connection. If only the score can be read,
+ * it commits unless that is higher than its own. The page is never reloaded, so the student keeps their place. If the
+ * server cannot be reached, the work waits in the journal, and the visit tries again while the student is there.
  */
 import { drawn } from '../page.js';
-import { Copy, DATA, LOCATION, SCORE, STATUS } from './copy.js';
-import { Gate, succeeds } from './gate.js';
+import { Copy, DATA, LOCATION, SCORE, SCORE_TOLERANCE, STATUS } from './copy.js';
+import { directCopy, reconnect } from './direct.js';
+import { Gate, gateOf, succeeds } from './gate.js';
+import { Gradebook } from './gradebook.js';
 import { Journal } from './journal.js';
+import { findMoodle } from './moodle.js';
 import { announce, setState, showOutdated, warn } from './notices.js';
 import { isStale, loadTime } from './player.js';
 import { Presence } from './presence.js';
-import { loadPlayer, readFromMoodle } from './server.js';
+import { isReachable, loadPlayer } from './server.js';
 
 /** @typedef {import('./commit.js').Player} Player */
 /**
  * What the page reports after every change: `CourseReport` in `web/src/screens/homework/mod.rs`.
- * @typedef {{ points: number, max: number, done: number, total: number, data: string, isStarted: boolean,
- *   isComplete: boolean, isWhole: boolean, isRestored: boolean, isTyping: boolean }} Report
+ * @typedef {{ points: number, max: number, done: number, total: number, data: string, work: string,
+ *   isStarted: boolean, isComplete: boolean, isPartial: boolean, isRestored: boolean, isTyping: boolean }} Report
  */
 
 /** How long typing must pause before it is committed. Any other change is committed at once. */
@@ -28,6 +32,8 @@ const TYPING_PAUSE_MS = 1000;
 /** The wait before another try grows by this much with each failure. */
 const RETRY_STEP_MS = 2000;
 const MAX_RETRY_MS = 30_000;
+/** A working server that sends no hidden player this often in a row will never send one. */
+const MAX_REFUSALS = 2;
 
 /** The share of the points, to two decimals. @param {Report} report */
 const percentOf = ({ points, max, done, total }) => Math.round((max > 0 ? points / max : done / total) * 10_000) / 100;
@@ -47,12 +53,17 @@ export class Session {
   #timer;
   /** How often in a row the work could not be sent. */
   #failures = 0;
-  /** A hidden player is loading. */
+  /** How often in a row a working server has sent no hidden player. */
+  #refusals = 0;
+  /** A hidden player is loading, or another device's work is being merged. */
   #isRenewing = false;
   /** The student is waiting for the result of a try that they asked for. */
   #isRequested = false;
   /** The frame of the player that has `copy`, unless that is the visible one. @type {HTMLIFrameElement | undefined} */
   #frame;
+  /** The score of another device's work, while that cannot be read and is better. @type {number | null} */
+  #betterScore = null;
+  #gradebook = new Gradebook();
 
   /**
    * @param {Player} player The visible player. Its API is initialized.
@@ -62,17 +73,37 @@ export class Session {
   constructor(player, task, store) {
     this.player = player;
     this.presence = new Presence(player.API);
+    this.moodle = findMoodle(player);
     this.copy = this.#copyOf(player);
+    const reading = isStale(player) ? this.#refresh() : null;
+    if (!reading) this.moodle?.enquire();
     const { student, launchData, isNew, isInDoubt } = this.copy;
+    /** Whether this is the attempt's first visit. */
+    this.isNew = isNew && !launchData && !(reading && !reading.values);
+    /** Whether the page has come from the browser's history, and nothing tells how old its copy is. */
+    this.isStale = isStale(player) && !reading;
     this.journal = new Journal(store, {
       student: student.id,
       path: location.pathname,
       task,
+      attempt: this.moodle?.attempt,
       data: launchData,
-      time: loadTime(player),
-      isNew: isNew && !launchData,
+      time: reading ? Date.now() : loadTime(player),
+      isNew: this.isNew,
       isInDoubt,
     });
+    // The browser keeps the work for as long as Moodle cannot return it, unless the attempt has ended since.
+    this.isClosed = reading?.values === null && this.journal.lacksWork;
+  }
+
+  /** Why the course system does not grade this visit; empty if it does. */
+  get whyUngraded() {
+    return this.copy.whyUngraded || (this.isClosed ? 'closed' : '');
+  }
+
+  /** Whether leaving now may lose work. */
+  get isAtRisk() {
+    return (this.isBehind && this.#betterScore === null) || (this.#isAbridged() && !this.journal.isDurable());
   }
 
   /** Whether there is work that cannot be sent until the server's values have been read again. */
@@ -114,17 +145,16 @@ export class Session {
   /** @param {Report} report */
   report(report) {
     if (!this.continues()) return;
-    this.journal.record(report.data);
-    if (this.#failures === 0) setState('saving');
+    this.journal.record(report.work, this.#resultOf(report));
+    if (this.#failures === 0 && this.#betterScore === null) setState('saving');
     this.ifLatest(() => {
       this.#report = report;
       this.#setResult(report);
+      const isWaiting = this.#failures > 0 || this.#betterScore !== null;
       // Typed text may have to be sent as the page closes, which is too late to ask the server.
-      if (report.isTyping && (this.#failures > 0 || this.#maybeOpenGate())) {
-        this.#schedule(() => this.save(), TYPING_PAUSE_MS);
-      } else {
-        this.save();
-      }
+      if (report.isTyping && !isWaiting && this.isBehind) this.#askMoodle();
+      if (report.isTyping && (isWaiting || this.#mayCommit())) this.#schedule(() => this.save(), TYPING_PAUSE_MS);
+      else this.save();
     });
   }
 
@@ -132,15 +162,21 @@ export class Session {
   save() {
     this.ifLatest(() => {
       clearTimeout(this.#timer);
-      if (this.#maybeOpenGate()) {
+      if (this.#mayHaveChanged()) this.#askMoodle();
+      if (this.#mayCommit()) {
         this.#send(document.hidden);
         if (this.isBehind) this.#retryLater();
         else this.#clearFailures();
-      } else if (this.isBehind) {
-        void this.#renew();
+      } else if (this.isBehind && !this.#isRenewing) {
+        if (!this.moodle) void this.#renew();
+        else if (this.#betterScore === null) this.#retryLater();
+      }
+      if (this.moodle && !this.copy.hasUnsentWork) {
+        void this.#gradebook.update(this.moodle, this.copy).then(() => this.showState());
       }
       this.showState();
-      if (this.#report) warn(!this.copy.hasUnsentWork && !this.#report.isWhole ? 'overflow' : '');
+      if (this.#isAbridged()) warn(this.journal.isDurable() ? 'overflow' : '');
+      else if (this.#report) warn(this.#report.isPartial ? 'partial' : '');
     });
   }
 
@@ -153,22 +189,27 @@ export class Session {
   /** Shows where the work is, and what the student has to do about it. */
   showState() {
     if (!this.isOpen) return;
-    if (this.#failures === 0) {
-      setState(this.copy.hasUnsentWork ? 'saving' : 'saved');
-      announce('');
-      return;
+    if (this.#betterScore !== null) {
+      setState('ungraded');
+      announce('elsewhere', this.#betterScore);
+    } else if (this.#failures > 0) {
+      setState('unsaved');
+      announce(this.#isRequested ? 'sending' : this.#adviceOnUnsentWork());
+    } else {
+      if (this.copy.hasUnsentWork) setState('saving');
+      else setState(this.#isAbridged() ? 'partly-saved' : 'saved');
+      const grade = this.#gradebook.otherGrade;
+      if (this.#isAbridged() && !this.journal.isDurable()) announce('file-only');
+      else announce(grade === null ? '' : 'other-grade', grade ?? 0);
     }
-    setState('unsaved');
-    const isKept = this.journal.isDurable() && this.#report?.isWhole !== false;
-    if (this.#isRequested) announce('sending');
-    else announce(isKept ? 'unsaved' : 'file-only');
   }
 
   /** Shows that the course system does not grade `copy`. @param {Report} progress */
   showUngraded(progress) {
-    const { whyUngraded, score } = this.copy;
+    const { whyUngraded } = this;
+    const { score } = this.copy;
     // The last closing beacon may have completed the attempt.
-    this.journal.confirm(this.copy.launchData);
+    if (!this.isClosed) this.journal.confirm(this.copy.launchData, true);
     const isFinished = whyUngraded === 'closed' && progress.done === progress.total && score >= percentOf(progress);
     setState(isFinished ? 'finished' : 'ungraded');
     announce(isFinished ? 'finished' : whyUngraded, score);
@@ -186,53 +227,129 @@ export class Session {
 
   /** @param {Player} player Its API is initialized. */
   #copyOf(player) {
-    return new Copy(player, new Gate(player, this.presence, () => this.journal.isOutdated()));
+    return new Copy(
+      player,
+      gateOf(player, this.presence, () => this.journal.isOutdated()),
+    );
   }
 
-  /** Sets the work, the score and the status. The last two never go down, even if earlier work could not be restored. @param {Report} report */
-  #setResult(report) {
+  /** The work, the score and the status. The last two never go down, even if earlier work could not be restored. @param {Report} report */
+  #resultOf(report) {
     const status = this.copy.get(STATUS);
-    this.copy.set({
-      'cmi.core.score.min': 0,
-      'cmi.core.score.max': 100,
-      [SCORE]: Math.max(percentOf(report), this.copy.score),
+    return {
+      'cmi.core.score.min': '0',
+      'cmi.core.score.max': '100',
+      [SCORE]: String(Math.max(percentOf(report), this.copy.score)),
       [LOCATION]: `${report.done}/${report.total}`,
       [STATUS]: ['completed', 'passed'].includes(status) ? status : report.isComplete ? 'completed' : 'incomplete',
-      [DATA]: report.data,
-    });
+      [DATA]: report.work.length < (this.moodle?.maxDataChars ?? 0) ? report.work : report.data,
+    };
   }
 
-  /** Asks Moodle for its values if work is waiting for that, and returns whether the gate is open. */
-  #maybeOpenGate() {
-    // A commit would make the copy of a player that is loading out of date.
-    if (this.#isRenewing) return false;
-    if (this.isBehind && !this.copy.gate.isLocked) {
-      const { breaks } = this.presence;
-      const data = readFromMoodle();
-      if (data !== null) this.copy.verify(data, breaks);
-    }
-    return this.copy.gate.isOpen();
+  /** @param {Report} report */
+  #setResult(report) {
+    this.copy.set(this.#resultOf(report));
+  }
+
+  /** Whether only this browser has the whole work. */
+  #isAbridged() {
+    return this.#report !== null && this.#resultOf(this.#report)[DATA] !== this.#report.work;
+  }
+
+  #adviceOnUnsentWork() {
+    if (this.moodle?.allowsReturn === false) return 'last-visit';
+    return this.journal.isDurable() ? 'unsaved' : 'file-only';
+  }
+
+  /** A commit would make the copy of a player that is loading out of date. */
+  #mayCommit() {
+    return !this.#isRenewing && this.copy.gate.isOpen();
   }
 
   /** @param {boolean} isLeaving */
   #send(isLeaving) {
-    if (this.copy.send(isLeaving)) this.journal.confirm(this.copy.get(DATA));
+    if (this.copy.send(isLeaving)) this.journal.confirm(this.copy.get(DATA), this.moodle?.isReadable ?? true);
+  }
+
+  /** Whether Moodle has to be asked before a commit. Its pages are too slow for every pause in typing. */
+  #mayHaveChanged() {
+    if (!this.moodle || !this.copy.hasUnsentWork) return false;
+    if (this.isBehind) return true;
+    if (document.hidden) return false;
+    return !this.#report?.isTyping || this.#isBetter(this.moodle.readScore());
+  }
+
+  /** @param {number | null} score */
+  #isBetter(score) {
+    return (score ?? 0) > this.copy.score + SCORE_TOLERANCE;
+  }
+
+  /** Opens the gate, unless Moodle does not answer, or has work that must not be overwritten. */
+  #askMoodle() {
+    const { moodle, copy } = this;
+    if (!moodle || this.#isRenewing) return;
+    const { breaks } = this.presence;
+    const reading = moodle.read(copy);
+    if (!reading) return;
+    const { values, score, isNewLogin } = reading;
+    this.#betterScore = !values && this.#isBetter(score) ? score : null;
+    if (values && !copy.expects(values[DATA])) {
+      copy.gate.lock();
+      void this.#merge(directCopy(moodle, values, this.#openGate));
+    } else if (this.#betterScore !== null) {
+      copy.gate.lock();
+    } else if (copy.gate.isLocked || isNewLogin) {
+      reconnect(moodle, copy, this.#openGate);
+    } else {
+      copy.gate.markCurrent(breaks);
+    }
+  }
+
+  /** Replaces the copy of a stale player with as much as Moodle reveals. */
+  #refresh() {
+    const { moodle, copy } = this;
+    const reading = moodle?.read(copy);
+    if (!moodle || !reading || copy.whyUngraded) return reading;
+    if (reading.values) {
+      this.copy = directCopy(moodle, reading.values, this.#openGate);
+    } else {
+      copy.isNew &&= reading.score === null;
+      reconnect(moodle, copy, this.#openGate);
+    }
+    return reading;
+  }
+
+  /** @type {import('./direct.js').OpenGate} */
+  #openGate = (connection) => {
+    const gate = new Gate(connection, this.presence, () => this.journal.isOutdated());
+    gate.markCurrent(this.presence.breaks);
+    return gate;
+  };
+
+  /** @param {Copy} fresh */
+  async #merge(fresh) {
+    this.#isRenewing = true;
+    await this.#switchTo(fresh);
+    this.#isRenewing = false;
+    this.save();
   }
 
   /** Reads the attempt through a hidden player, and then saves. */
   async #renew() {
-    if (this.#isRenewing) return;
     this.#isRenewing = true;
     const { breaks } = this.presence;
+    const wasReachable = isReachable();
     const hidden = await loadPlayer(this.player);
     const fresh = hidden && this.#open(hidden.player, breaks);
+    this.#refusals = !hidden && (await wasReachable) && (await isReachable()) ? this.#refusals + 1 : 0;
     if (fresh) this.copy.verify(fresh.launchData, breaks);
+    else if (this.#refusals >= MAX_REFUSALS) this.copy.gate.markCurrent(breaks);
     // An intact player stays in use, because a course system may commit the visible one's copy when it closes.
     if (fresh && this.copy.gate.isLocked) await this.#switchTo(fresh, hidden.frame);
     else hidden?.frame.remove();
     this.#isRenewing = false;
     // A break during the load is no failure: the server only has to be asked again.
-    if (fresh && (this.copy.gate.isOpen() || !this.presence.isAway)) this.save();
+    if (this.copy.gate.isOpen() || (fresh && !this.presence.isAway)) this.save();
     else this.#retryLater();
     this.showState();
   }
@@ -246,10 +363,11 @@ export class Session {
     return fresh.student.id === id && fresh.student.name === name ? fresh : null;
   }
 
-  /** Continues with a hidden player, and with any work that it adds. @param {Copy} fresh @param {HTMLIFrameElement} frame */
+  /** Continues with a new copy, and with any work that it adds. @param {Copy} fresh @param {HTMLIFrameElement} [frame] */
   async #switchTo(fresh, frame) {
     // Merging the page's own, older work would bring back text that the student has deleted.
-    const merged = this.copy.expects(fresh.launchData) ? null : await this.restore([fresh.launchData]);
+    const merged =
+      fresh.launchData === '' || this.copy.expects(fresh.launchData) ? null : await this.restore([fresh.launchData]);
     const report = merged ?? this.#report;
     // The teacher may have replaced the homework, whose new work this page must not overwrite.
     if (!report || merged?.isRestored === false) return this.stop('stale');

@@ -1,8 +1,10 @@
 //! The browser's two storage areas. Nothing outside `storage` can write to them directly.
 
+use crate::platform::js::global;
 use crate::platform::{dom, window};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use wasm_bindgen::JsCast;
 use web_sys::Storage;
 
 const PREFIX: &str = "kraftscope.";
@@ -20,18 +22,21 @@ pub(super) enum Area {
     Shared,
 }
 
-/// Whether nothing may be read from or written to the browser's storage.
+/// Whether the page must neither read nor write what other pages have stored.
 pub(super) fn is_private() -> bool {
     window().is_some() && (dom::is_embedded() || dom::root_value("data-lms").is_some())
 }
 
-fn uses_memory() -> bool {
-    window().is_none() || is_private()
+/// What replaces local storage in a course system: `static/later/mirror.js` or `static/later/scorm/scratch.js`.
+fn stand_in() -> Option<Storage> {
+    window()?;
+    let storage = global("kraftscopeStorage");
+    storage.is_object().then(|| storage.unchecked_into())
 }
 
 impl Area {
     pub(super) fn get(self, name: &str) -> Option<String> {
-        if uses_memory() {
+        if self.uses_memory() {
             return MEMORY.with_borrow(|areas| areas[self as usize].get(name).cloned());
         }
         self.storage()?.get_item(&format!("{PREFIX}{name}")).ok()?
@@ -43,7 +48,7 @@ impl Area {
         if super::testing::refuses(self, name, text) {
             return false;
         }
-        if uses_memory() {
+        if self.uses_memory() {
             MEMORY.with_borrow_mut(|areas| match text {
                 Some(text) => areas[self as usize].insert(name.to_owned(), text.to_owned()),
                 None => areas[self as usize].remove(name),
@@ -58,7 +63,7 @@ impl Area {
     }
 
     pub(super) fn names(self) -> Vec<String> {
-        if uses_memory() {
+        if self.uses_memory() {
             return MEMORY.with_borrow(|areas| areas[self as usize].keys().cloned().collect());
         }
         let Some(storage) = self.storage() else { return Vec::new() };
@@ -66,10 +71,14 @@ impl Area {
         keys.filter_map(|key| Some(key.strip_prefix(PREFIX)?.to_owned())).collect()
     }
 
+    fn uses_memory(self) -> bool {
+        window().is_none() || (is_private() && (self == Area::Tab || stand_in().is_none()))
+    }
+
     fn storage(self) -> Option<Storage> {
         match self {
             Area::Tab => window()?.session_storage().ok()?,
-            Area::Shared => window()?.local_storage().ok()?,
+            Area::Shared => stand_in().or_else(|| window()?.local_storage().ok()?),
         }
     }
 }

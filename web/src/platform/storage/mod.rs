@@ -4,7 +4,8 @@
 //! - A tab's run is copied for the next tab, unless that would replace a newer run: see [`RunSlot`].
 //! - [`save`] writes a preference, or else a value that no other tab can see, such as a draft.
 //!
-//! A page that is embedded or runs in a course system starts with empty storage and keeps its values only in memory.
+//! An embedded page starts with empty storage and keeps its values only in memory. So does a SCORM package, apart from
+//! the student's unfinished items.
 
 mod area;
 pub mod run;

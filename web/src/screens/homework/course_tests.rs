@@ -80,3 +80,49 @@ fn work_from_another_device_is_merged_without_leaving_an_unfinished_challenge() 
     page.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
     assert_eq!((report(&page).progress.done, report(&page).progress.points), (2, 5));
 }
+
+/// English prose of this length in characters.
+fn essay(length: usize) -> String {
+    include_str!("../../../../static/LICENSES.txt")
+        .split_whitespace()
+        .flat_map(|word| word.chars().chain([' ']))
+        .take(length)
+        .collect()
+}
+
+#[test]
+fn a_long_written_answer_is_never_lost() {
+    for text in [essay(30_000), ('\u{4e00}'..'\u{6000}').collect()] {
+        let mut page = visit(WRITTEN, "", "");
+        solve(&mut page);
+        let saved = fill_in(&mut page, FormMsg::Write(0, text.clone()));
+        let whole = page.screens.homework.attempt.state.clone();
+        assert!(saved.suspend_data.len() < 4096 && saved.work.len() > 4096);
+
+        let same_browser = visit(WRITTEN, &saved.suspend_data, &saved.work);
+        assert_eq!(same_browser.screens.homework.attempt.state, whole);
+        assert!(!report(&same_browser).is_partial);
+
+        let elsewhere = visit(WRITTEN, &saved.suspend_data, "");
+        let (_, start) = elsewhere.screens.homework.form().reply(0);
+        assert!(text.starts_with(start) && start.len() > 3000, "{} bytes are left", start.len());
+        assert!(report(&elsewhere).is_partial && report(&elsewhere).progress == saved.progress);
+    }
+}
+
+#[test]
+fn an_unfinished_challenge_continues_on_the_next_visit() {
+    const KEY: &str = "unfinished.02-another-leader";
+    let open = TaskMsg::Item("challenge 02-another-leader".into());
+    let mut page = visit(PLAIN, "", "");
+    page.send(open.clone());
+    page.send(ActMsg::Line("crash broker-1".into()));
+    let stored = storage::load(KEY).expect("a run");
+
+    let mut next = visit(PLAIN, "", "");
+    storage::testing::plant(KEY, &stored);
+    next.send(open);
+    assert_eq!(next.model.session.interventions(), page.model.session.interventions());
+    next.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
+    assert_eq!((report(&next).progress.points, storage::load(KEY)), (5, Some(String::new())));
+}

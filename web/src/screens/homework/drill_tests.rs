@@ -87,7 +87,7 @@ fn all_drills_fit_a_course_system_and_keep_their_points_beside_every_other_item(
         state.record(&drill.into(), Work { seed: Some(seed), decided: decided.collect(), ..Work::default() });
         drills.items.push(drill.into());
     }
-    assert!(state.suspend(&drills).1);
+    assert_eq!(state.suspend(&drills), state.pack(&drills));
     for entry in catalog.iter().filter(|entry| entry.item.drill().is_none()) {
         let work = match &entry.rubric {
             Rubric::Cards { questions, .. } => {
@@ -99,6 +99,6 @@ fn all_drills_fit_a_course_system_and_keep_their_points_beside_every_other_item(
         };
         state.record(&entry.item, work);
     }
-    let resumed = State::resume(&state.suspend(&drills).0, &drills).expect("the work fits");
+    let resumed = State::resume(&state.suspend(&drills), &drills).expect("the work fits");
     assert_eq!((resumed.progress(&drills, &catalog).points, grade(&resumed, &drills).points()), (90, 90.0));
 }

@@ -2,6 +2,7 @@
 //!
 //! The points shown here and reported to a course system trust the student's browser. Grading replays the work instead.
 
+mod abridge;
 mod attempt;
 mod challenge;
 #[cfg(test)]
@@ -13,6 +14,7 @@ mod form;
 mod state;
 #[cfg(test)]
 mod tests;
+mod unfinished;
 mod view;
 
 pub(super) use attempt::{import, names_differ};
@@ -37,6 +39,7 @@ use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::task::{Category, Enter, Item, ItemKind, Task};
 use state::State;
 use std::rc::Rc;
+use unfinished::Unfinished;
 
 /// Messages for homework.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,7 +54,7 @@ pub enum HomeworkMsg {
     Confirm(bool),
     /// The page runs in a course system, which has this student. A later message adds work from another device.
     Connect(Student),
-    /// The key of the banner that explains why work is not graded, and the stored score. An empty key removes it.
+    /// The key of the banner about a course system, and the score that it names. An empty key removes it.
     Banner(String, String),
 }
 
@@ -77,10 +80,12 @@ pub struct CourseReport {
     pub is_started: bool,
     /// Whether the attempt can be closed: everything is done, and any written answers are handed in.
     pub is_complete: bool,
-    /// The work to store.
+    /// The work, abridged if it exceeds SCORM's limit.
     pub suspend_data: String,
-    /// Whether all of the work fits.
-    pub is_whole: bool,
+    /// The whole work, in the same format.
+    pub work: String,
+    /// Whether earlier work was abridged, and the rest is in another browser.
+    pub is_partial: bool,
     /// Whether the work of earlier visits could be read.
     pub is_restored: bool,
     /// Whether the change is a keystroke, whose commit can wait for a pause.
@@ -95,7 +100,7 @@ impl CourseReport {
         let flags = [
             ("isStarted", self.is_started),
             ("isComplete", self.is_complete),
-            ("isWhole", self.is_whole),
+            ("isPartial", self.is_partial),
             ("isRestored", self.is_restored),
             ("isTyping", self.is_typing),
         ];
@@ -103,7 +108,8 @@ impl CourseReport {
             .map(|(name, it)| (name, it.into()))
             .into_iter()
             .chain(flags.map(|(name, it)| (name, it.into())));
-        super::json::object(fields.chain([("data", self.suspend_data.into())]).collect()).to_string()
+        let texts = [("data", self.suspend_data.into()), ("work", self.work.into())];
+        super::json::object(fields.chain(texts).collect()).to_string()
     }
 }
 
@@ -124,6 +130,9 @@ pub struct Homework {
     connecting: Option<Student>,
     /// In a course system, whether its stored work could be read.
     course: Option<bool>,
+    /// That work was abridged, and this browser lacks the rest.
+    is_partial: bool,
+    unfinished: Unfinished,
     banner: Option<(String, String)>,
 }
 
@@ -180,6 +189,9 @@ impl Homework {
         if let Some(student) = self.connecting.take() {
             self.connect(&task, &student, cx);
         }
+        if self.course.is_some() {
+            self.unfinished.sync(cx);
+        }
         if cx.model.shows_checklist() && !self.is_listed {
             cx.focus(&self.last_item.as_ref().map_or(HEADING.to_owned(), item_id));
         }
@@ -190,6 +202,7 @@ impl Homework {
         let data = student.suspend_data.trim();
         let restored = if data.is_empty() { Some(State::default()) } else { State::resume(data, task) };
         self.course = Some(restored.is_some());
+        self.is_partial = state::is_abridged(data) && student.unsent_data.is_empty();
         let mut restored = restored.unwrap_or_default();
         for copy in student.unsent_data.split_whitespace() {
             restored.merge(State::resume(copy, task).unwrap_or_default());
@@ -246,15 +259,15 @@ impl Homework {
         cx.run(Command::Render);
         let Some(is_restored) = self.course else { return };
         let progress = self.progress(cx.model);
-        let (suspend_data, is_whole) = self.attempt.state.suspend(task);
         let is_started = progress.done > 0 || !self.attempt.state.work.is_empty();
         let awaits_hand_in = has_written_questions(task) && !self.attempt.state.is_handed_in;
         cx.run(Command::ReportToCourse(CourseReport {
             progress,
             is_started,
             is_complete: progress.done == progress.total && !awaits_hand_in,
-            suspend_data,
-            is_whole,
+            suspend_data: self.attempt.state.suspend(task),
+            work: self.attempt.state.pack(task),
+            is_partial: self.is_partial,
             is_restored,
             is_typing,
         }));

@@ -1,5 +1,6 @@
 //! A student's work on homework, as it is stored in the browser and in a course system.
 
+use super::abridge::{abridge, complete};
 use super::form::{Form, read_form, to_replies, write_form};
 use crate::model::coursework::homework::{DrillAnswer, Work};
 use crate::screens::json::{self, object};
@@ -11,7 +12,7 @@ use serde_json::Value;
 
 /// The highest result of [`State::format`].
 pub(super) const NEWEST_FORMAT: u64 = 3;
-/// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `lms.js` may append.
+/// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `copy.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
 /// The most that suspend data may expand to.
 const MAX_STATE_BYTES: usize = 4_000_000;
@@ -146,7 +147,10 @@ impl State {
         self.is_handed_in |= copy.is_handed_in && self.form.replies == copy.form.replies;
         for (name, work) in copy.work {
             match self.work.iter_mut().find(|(known, _)| *known == name) {
-                Some((_, own)) => own.merge(work),
+                Some((_, own)) => {
+                    complete(own, &work);
+                    own.merge(work);
+                }
                 None => self.work.push((name, work)),
             }
         }
@@ -248,54 +252,43 @@ impl State {
         )
     }
 
-    /// The state as a course system's suspend data, and whether all of it fits. Otherwise failed attempts and then the
-    /// longest runs, rules, texts and situations are left out, which never changes the score.
-    pub(super) fn suspend(&self, task: &Task) -> (String, bool) {
-        let mut state = self.clone();
-        let mut is_whole = true;
-        loop {
-            let json =
-                Value::Array(vec![state.format(task).into(), task.id().into(), state.write()]).to_string();
-            let data = STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9));
-            if data.len() <= MAX_SUSPEND_CHARS {
-                return (data, is_whole);
-            }
-            let items = state.work.len();
-            state.work.retain(|(_, work)| work.solved != Some(false));
-            if state.work.len() == items {
-                is_whole = false;
-                if !state.drop_longest() {
-                    return (String::new(), false);
-                }
-            }
-        }
+    /// The whole state in the format of suspend data, at any length.
+    pub(super) fn pack(&self, task: &Task) -> String {
+        self.encode(task, false)
     }
 
-    /// Returns whether there was anything left to drop.
-    fn drop_longest(&mut self) -> bool {
-        let mut texts: Vec<&mut String> = self.form.replies.iter_mut().map(|(_, written)| written).collect();
-        let mut shifts = Vec::new();
-        for (_, Work { goals, script, rule, shift, decided, .. }) in &mut self.work {
-            texts.extend(decided.iter_mut().map(|answer| &mut answer.situation));
-            texts.extend(goals.iter_mut().map(|(_, run)| run).chain(script).chain(rule));
-            shifts.push((shift.as_ref().map_or(0, |(_, commands)| commands.concat().len()), shift));
+    /// The state as suspend data that every course system accepts. It differs from [`State::pack`] if it is abridged.
+    pub(super) fn suspend(&self, task: &Task) -> String {
+        let whole = self.pack(task);
+        if whole.len() <= MAX_SUSPEND_CHARS {
+            return whole;
         }
-        let text = texts.into_iter().max_by_key(|text| text.len());
-        let length = text.as_ref().map_or(0, |text| text.len());
-        match shifts.into_iter().max_by_key(|(size, _)| *size).filter(|(size, _)| *size > length) {
-            Some((_, shift)) => shift.take().is_some(),
-            None => text.is_some_and(|text| !std::mem::take(text).is_empty()),
-        }
+        let fits = |copy: &State| copy.encode(task, true).len() <= MAX_SUSPEND_CHARS;
+        abridge(self, fits).map(|copy| copy.encode(task, true)).unwrap_or_default()
     }
 
     /// Reads suspend data. `None` if it is damaged or belongs to another task.
     pub(super) fn resume(data: &str, task: &Task) -> Option<State> {
-        let bytes = miniz_oxide::inflate::decompress_to_vec_zlib_with_limit(
-            &STANDARD.decode(data).ok()?,
-            MAX_STATE_BYTES,
-        );
-        let saved = json::parse(String::from_utf8(bytes.ok()?).ok());
+        let saved = decode(data)?;
         let is_known = matches!(saved[0].as_u64(), Some(1..=NEWEST_FORMAT));
         if is_known && saved[1] == task.id() { State::read(&saved[2]) } else { None }
     }
+
+    fn encode(&self, task: &Task, is_abridged: bool) -> String {
+        let mut parts = vec![self.format(task).into(), task.id().into(), self.write()];
+        parts.extend(is_abridged.then_some(Value::Bool(true)));
+        let json = Value::Array(parts).to_string();
+        STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9))
+    }
+}
+
+/// Whether suspend data lacks a part of the work that it was made from.
+pub(super) fn is_abridged(data: &str) -> bool {
+    decode(data).is_some_and(|saved| saved[3] == true)
+}
+
+fn decode(data: &str) -> Option<Value> {
+    let compressed = STANDARD.decode(data).ok()?;
+    let bytes = miniz_oxide::inflate::decompress_to_vec_zlib_with_limit(&compressed, MAX_STATE_BYTES).ok()?;
+    Some(json::parse(String::from_utf8(bytes).ok()))
 }

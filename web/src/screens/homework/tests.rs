@@ -103,8 +103,8 @@ fn a_course_system_restores_the_work_and_gets_the_score_even_if_a_text_does_not_
         .collect();
     let mut state = State::default();
     state.record(&task().items[1], Work { script: Some(noise), solved: Some(true), ..Work::default() });
-    let (suspend_data, is_whole) = state.suspend(&task());
-    assert!(!is_whole && State::resume(&suspend_data, &Task::default()).is_none());
+    let suspend_data = state.suspend(&task());
+    assert!(state::is_abridged(&suspend_data) && State::resume(&suspend_data, &Task::default()).is_none());
     for (name, who) in [("Schmidt, Anna", "Anna Schmidt"), ("张, 伟", "张伟")] {
         let mut page = student();
         page.send(HomeworkMsg::Connect(Student {
@@ -133,7 +133,7 @@ fn work_on_numbered_cards_keeps_its_score_in_the_list_a_course_system_and_the_gr
     let page = TestPage::open(&Place::Task(task.text()).to_string());
     let homework = &page.screens.homework;
     assert_eq!(homework.progress(&page.model), Progress { points: 4, max: 5, done: 1, total: 1 });
-    let state = State::resume(&homework.attempt.state.suspend(&task).0, &task).expect("suspend data");
+    let state = State::resume(&homework.attempt.state.suspend(&task), &task).expect("suspend data");
     assert_eq!((&state, state.format(&task)), (&homework.attempt.state, 1));
     let text = Ok(state.answer(&task).text());
     let handed = Submission { from: String::new(), who: String::new(), text };

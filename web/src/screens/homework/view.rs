@@ -171,7 +171,7 @@ fn question(homework: &Homework, task: &Task, number: usize, lang: Lang, link: &
     tagged("section", "predict", "task-question", parts.into_iter().collect())
 }
 
-/// Whether the course system has the grade of the finished homework. The style sheet shows the sentence that is true.
+/// Whether the course system has the score of the finished homework. The style sheet shows the sentence that is true.
 fn grade(homework: &Homework, progress: Progress, lang: Lang) -> Html {
     if homework.course.is_none() || progress.done < progress.total {
         return Html::default();
@@ -229,15 +229,17 @@ pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
     }
 }
 
-/// The explanation of why a course system does not grade this visit. It cannot be dismissed.
+/// Explains why a course system lacks the work, or has another grade than the page shows. It cannot be dismissed.
 pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
-    let may_have_unsent_work = homework.course.is_some() && key != "finished";
-    let can_send = matches!(key.as_str(), "unsaved" | "file-only" | "sending");
+    let may_have_unsent_work =
+        homework.course.is_some() && !matches!(key.as_str(), "finished" | "other-grade");
+    let is_ungraded = matches!(key.as_str(), "absent" | "preview" | "closed" | "finished" | "no-credit");
+    let can_send = matches!(key.as_str(), "unsaved" | "file-only" | "last-visit" | "sending");
     let reload = Callback::from(|_| later::start("scorm/lms.reload"));
     html! {
         <p class="hw-banner" role="alert" data-testid="lms-banner" data-key={key.clone()}>
-            if !can_send && !homework.is_outdated() { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
+            if is_ungraded { { text("b", "", tr(lang, "scorm.ungraded")) }{ " " } }
             { t(lang, &format!("scorm.{key}"), &[("score", score.clone())]) }
             if homework.is_outdated() { { " " }{ button("lms-reload", "small primary", tr(lang, "newer.load"), reload) } }
             if can_send { { " " }{ send_button("lms-send", "small primary", lang) } }
