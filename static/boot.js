@@ -74,6 +74,18 @@ export function initializer() {
     boot.setAttribute('role', 'alert');
   };
 
+  /** Whether Moodle serves the page, as a file in a course. */
+  const isInMoodle = /pluginfile\.php/.test(location.pathname);
+
+  /** An embedding page can set the appearance, and a link can set the language. */
+  const chooseAppearance = () => {
+    const asked = new URLSearchParams(location.search);
+    const linked = /&lang=(\w+)/.exec(location.hash)?.[1] ?? asked.get('lang');
+    const wanted = (linked ?? kept('lang') ?? navigator.language).toLowerCase();
+    root.lang = languages.find((tag) => wanted.startsWith(tag)) ?? languages[0];
+    root.dataset.theme = asked.get('theme') ?? kept('theme') ?? '';
+  };
+
   const absolute = (/** @type {string} */ file) => new URL(file, document.baseURI).href;
 
   /** URLs of the modules bundled in the single-file build. @type {Record<string, string>} */
@@ -206,14 +218,15 @@ export function initializer() {
      * @param {Partial<Build>} [build]
      */
     onStart({ keyframes, prerendered } = {}) {
-      // An embedding page can set the appearance, and a link can set the language.
       const asked = new URLSearchParams(location.search);
-      if (asked.has('embed') || 'embed' in root.dataset) root.dataset.embed = asked.get('controls') ?? 'transport';
-      const linked = /&lang=(\w+)/.exec(location.hash)?.[1] ?? asked.get('lang');
-      const wanted = (linked ?? kept('lang') ?? navigator.language).toLowerCase();
-      const lang = languages.find((tag) => wanted.startsWith(tag)) ?? languages[0];
-      root.lang = lang;
-      root.dataset.theme = asked.get('theme') ?? kept('theme') ?? '';
+      // Moodle adds `embed=1` to any file that it shows in a frame.
+      if (isInMoodle && asked.get('embed') === '1' && !location.pathname.endsWith('/embed.html')) {
+        delete root.dataset.embed;
+      } else if (asked.has('embed') || 'embed' in root.dataset) {
+        root.dataset.embed = asked.get('controls') ?? 'transport';
+      }
+      chooseAppearance();
+      const { lang } = root;
       // Only a first visit without a link begins with the first screen.
       root.dataset.boot = location.hash || kept('session') || root.dataset.embed ? '' : 'welcome';
       // The single-file build bundles its texts; other builds serve them from a folder.
@@ -224,6 +237,12 @@ export function initializer() {
       else if (typeof texts === 'string') text(`${texts}/i18n/${lang}.json`).then(label);
       if (prerendered && !root.dataset.embed) preview(`${prerendered}/${lang}`);
       globalThis.kraftscopeFailed = fail;
+    },
+    /** Puts back what Moodle has erased at a login. The page must not start before this has finished. */
+    async restoreStorage() {
+      if (!isInMoodle || root.dataset.embed || root.dataset.lms) return;
+      await globalThis.kraftscopeLater('mirror.start');
+      chooseAppearance();
     },
     onSuccess() {
       // Once the user has picked an option, Firefox ignores changes to the `selected` attribute.
@@ -244,6 +263,7 @@ export function initializer() {
           script(absolute(build.bindings)),
           loadModule(build),
           style(build.sheet),
+          this.restoreStorage(),
         ]);
         await bindings.default({ module_or_path: module });
         this.onSuccess();
