@@ -20,8 +20,6 @@ var stored = {};
 var accepts = Infinity;
 /** Requests end in a network error, although the browser believes that it is online. */
 var isCut = false;
-/** The closing date has passed, so the player no longer loads. */
-var isClosed = false;
 /** The student who entered last. */
 var visitor;
 /** The package's page is closing, so the browser forbids synchronous requests. */
@@ -110,6 +108,23 @@ function launch(student, button = 'Enter') {
   page = document.body.appendChild(frame).contentWindow;
 }
 
+/** Gives the package's frame the address by which it recognises Moodle. */
+function poseAsMoodle() {
+  window.M = { cfg: { sesskey: 'aCwBRdy09Q', userId: 3 } };
+  Object.defineProperty(page.frameElement, 'src', { value: `${origin}/mod/scorm/loadSCO.php?a=1&scoid=2&attempt=1` });
+}
+
+/** The forms that the package has posted since `watchForms`. */
+const forms = [];
+
+function watchForms() {
+  const { send } = page.XMLHttpRequest.prototype;
+  page.XMLHttpRequest.prototype.send = function (form) {
+    if (form) forms.push(form);
+    send.call(this, form);
+  };
+}
+
 /** Closes the package as soon as it has started its session, which is long before it has loaded. */
 function leaveWhileLoading() {
   const { LMSInitialize } = API;
@@ -149,4 +164,4 @@ const isShown = (id) => Boolean(find(id)?.checkVisibility({ visibilityProperty: 
 const enter = (id, value) => Object.assign(find(id), { value }).dispatchEvent(new Event('input', { bubbles: true }));
 
 // The package has loaded this page in a hidden frame, to read the attempt again.
-if (frameElement?.hidden && isConnected() && top.accepts > 0 && !top.isClosed) launch(parent.parent.visitor);
+if (frameElement?.hidden && isConnected() && top.accepts > 0) launch(parent.parent.visitor);

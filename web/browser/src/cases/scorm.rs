@@ -30,6 +30,9 @@ pub(super) const CASES: &[Case] = &[
         name: "the finished page says whether the course system has the grade, and sends it",
         run: concludes,
     },
+    Case { name: "in a locked attempt, Moodle's own pages take the work and show the grade", run: bypasses },
+    Case { name: "an unfinished challenge continues after a login", run: continues },
+    Case { name: "a course file is a whole page, and keeps its progress across logins", run: mirrors },
     Case { name: "the playback controls are in view in Moodle's default frame", run: fits },
     Case { name: "a preview or an early exit costs no grade, and an ungraded visit says so", run: ungraded },
     Case { name: "the single file exports a plan's homework, which also works alone", run: stands_alone },
@@ -193,7 +196,7 @@ fn reports(page: &mut Page) -> Result<()> {
     page.wait_long_until("stored[SCORE] === '100' && stored[STATUS] === 'completed'")?;
     leave(page)?;
     launch(page, &anna, "3 of 3 done")?;
-    shows(page, "lms-banner", "the course system has your score of 100%")
+    shows(page, "lms-banner", "the course system has a score of 100% for this attempt")
 }
 
 fn drills(page: &mut Page) -> Result<()> {
@@ -262,10 +265,23 @@ fn warns(page: &mut Page) -> Result<()> {
     reload(page, "1 of 3 done")?;
     let essay = "enter('task-words-field', crypto.getRandomValues(new Uint32Array(2000)).join(' '))";
     page.run(essay, &[])?;
-    shows(page, "lms-warning", "too large")?;
-    page.wait_until("stored[SCORE] === '50' && isShown('lms-saved') && !find('lms-banner')")?;
+    let text = page.js("find('task-words-field').value")?;
+    shows(page, "lms-warning", "too long")?;
+    page.wait_until(
+        "stored[SCORE] === '50' && page.document.documentElement.dataset.lms === 'partly-saved'",
+    )?;
+    ensure!(page.js("isShown('lms-saved')")? == false, "all of the work is said to be saved");
     leave(page)?;
-    launch(page, &anna, "1 of 3 done5 of 10 points")?;
+    page.run("localStorage.clear()", &[])?;
+    launch(page, &anna, "2 of 3 done5 of 10 points")?;
+    let text_after = page.js("find('task-words-field').value")?;
+    ensure!(text_after == text, "the written answer has changed");
+    let attempt = leave(page)?;
+
+    let _elsewhere = course(page, &files)?;
+    set_attempt(page, &attempt)?;
+    launch(page, &anna, "2 of 3 done5 of 10 points")?;
+    shows(page, "lms-warning", "may be cut short here")?;
     leave(page)?;
 
     page.run("stored.suspend_data = 'damaged'", &[])?;
@@ -360,15 +376,15 @@ fn concludes(page: &mut Page) -> Result<()> {
     let _host = course(page, &files)?;
     launch(page, &student("11", "Schmidt, Anna"), "0 of 2 done")?;
     solve_challenge(page)?;
-    page.run("isClosed = true; sleep(); find('answer-0').click()", &[])?;
+    page.run("accepts = 0; sleep(); find('answer-0').click()", &[])?;
     let shown = "['grade-saved', 'grade-saving', 'grade-unsaved', 'grade-send', 'task-hand-in'].filter(isShown).join()";
     page.wait_until(&format!("{shown} === 'grade-saving'"))?;
     page.wait_long_until(&format!("{shown} === 'grade-unsaved,grade-send' && stored[SCORE] === '83.33'"))?;
     // Another break stops the automatic tries.
-    page.run("sleep(); isClosed = false", &[])?;
+    page.run("sleep(); accepts = Infinity", &[])?;
     click(page, "grade-send")?;
     page.wait_long_until(&format!("{shown} === 'grade-saved' && stored[SCORE] === '100'"))?;
-    shows(page, "grade-saved", "The course system has your grade: 6 of 6 points")
+    shows(page, "grade-saved", "The course system has your score for this attempt: 6 of 6 points")
 }
 
 fn exits(page: &mut Page) -> Result<()> {
@@ -405,6 +421,83 @@ fn exits(page: &mut Page) -> Result<()> {
     page.wait_until(
         "document.querySelector('[data-testid=answers-row]').textContent.includes('Anna Schmidtyes10')",
     )
+}
+
+/// Parts of the pages that Moodle 5.0dev sent during a locked attempt. The entry page has no form.
+const MOODLE_PAGES: [(&str, &str); 4] = [
+    (
+        "view",
+        r#"<script>M.cfg = {"sesskey":"aCwBRdy09Q","siteId":1,"userId":3};</script>
+        <body  id="page-mod-scorm-view" class="pagelayout-incourse course-2 context-13 cmid-1 cm-type-scorm">"#,
+    ),
+    (
+        "prereqs",
+        r#"<a data-scoid="2" title="a=1&amp;scoid=2&amp;attempt=1">&nbsp;Week 1&nbsp;(Score:&nbsp;6.25)</a>"#,
+    ),
+    (
+        "index",
+        r#"<td class="cell c1" style="text-align:left;"><a href="view.php?id=1">Week 1</a></td>
+        <td class="cell c3 lastcol" style="text-align:left;">Score: 6.25</td>"#,
+    ),
+    ("datamodel", "true\n0"),
+];
+
+fn bypasses(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
+    let host = course(page, &files)?;
+    for (script, text) in MOODLE_PAGES {
+        host.add(&format!("mod/scorm/{script}.php"), text);
+    }
+    page.run("launch(arguments[0]); poseAsMoodle()", &[student("11", "Schmidt, Anna")])?;
+    shows(page, "lms-banner", "Your grade in the course system is currently 6.25")?;
+    page.run("accepts = 0; watchForms()", &[])?;
+    solve_challenge(page)?;
+    page.wait_long_until("isShown('lms-saved') && forms.at(-1)?.get('cmi__core__score__raw') === '50'")?;
+    let state = page.js("[forms.at(-1).get('attempt'), forms.at(-1).get('sesskey'), page.length]")?;
+    ensure!(state == json!(["1", "aCwBRdy09Q", 0]), "the work was sent with {state}");
+    Ok(())
+}
+
+fn continues(page: &mut Page) -> Result<()> {
+    let Some(files) = package(page, TASK)? else { return Ok(()) };
+    let _host = course(page, &files)?;
+    begin(page)?;
+    click(page, "item-challenge-02-another-leader")?;
+    page.wait_long_until("find('level')")?;
+    page.run("page.kraftscope.act('crash broker-1')", &[])?;
+    page.wait_until("Object.keys(localStorage).some((key) => key.includes('unfinished'))")?;
+    click(page, "to-homework")?;
+    shows(page, "homework-progress", "0 of 3 done")?;
+    leave(page)?;
+    page.run("localStorage.clear()", &[])?;
+    launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
+    click(page, "item-challenge-02-another-leader")?;
+    page.wait_long_until("find('level') && page.kraftscope.text().includes('crash broker-1')")?;
+    page.run("page.kraftscope.until('leader orders-0 = broker-2')", &[])?;
+    page.wait_long_until("stored[SCORE] === '50'")
+}
+
+fn mirrors(page: &mut Page) -> Result<()> {
+    const FILE: &str = "pluginfile.php/14/mod_resource/content/1/kraftscope.html";
+    let host = page.host(0)?;
+    host.clear();
+    host.add(FILE, &std::fs::read_to_string(page.single_file())?);
+    host.add(
+        "login.html",
+        "<link rel=icon href=data:,><script>localStorage.clear(); sessionStorage.clear()</script>",
+    );
+    let task = super::tasks::fragment("task 3\n? Which?\n- [x] This\n- [ ] That\nitem lesson 04-isr\n");
+    let address = format!("{}{FILE}?embed=1{task}", host.url());
+    let has_point =
+        "document.querySelector('[data-testid=homework-progress]')?.textContent.includes('1 of 2 done')";
+    page.open_url(&address)?;
+    appears(page, "answer-0")?;
+    page.click("answer-0")?;
+    page.wait_until(has_point)?;
+    ensure!(page.sees("palette")?, "the page has no navigation");
+    page.visit_url(&format!("{}login.html", host.url()))?;
+    page.open_url(&address)?;
+    page.wait_long_until(has_point)
 }
 
 fn fits(page: &mut Page) -> Result<()> {
