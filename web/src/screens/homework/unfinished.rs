@@ -2,6 +2,7 @@
 
 use crate::activities::challenge::ChallengeState;
 use crate::activities::open::OpenMsg;
+use crate::model::Model;
 use crate::platform::storage::{self, ReadError, Work};
 use crate::run::session::Session;
 use crate::screens::json::{self, object};
@@ -34,10 +35,13 @@ impl Unfinished {
         };
         let key = format!("unfinished.{}", item.name);
         let is_over = challenge.solved.is_some() || challenge.shown;
-        let actions = if is_over { 0 } else { challenge.begins.own(model.session.history()).len() };
+        let actions = if is_over { 0 } else { count_actions(model) };
         let previous = self.stored.replace((key.clone(), actions)).filter(|(known, _)| *known == key);
         match previous {
-            None if actions == 0 && !is_over => resume(storage::read(&key), cx),
+            None if actions == 0 && !is_over => {
+                resume(storage::read(&key), cx);
+                self.stored = Some((key, count_actions(cx.model)));
+            }
             Some((_, stored)) if stored == actions => {}
             _ => {
                 let bookmark = model.bookmark().filter(|_| actions > 0);
@@ -46,6 +50,11 @@ impl Unfinished {
             }
         }
     }
+}
+
+fn count_actions(model: &Model) -> usize {
+    let challenge = model.activity.get::<ChallengeState>();
+    challenge.map_or(0, |challenge| challenge.begins.own(model.session.history()).len())
 }
 
 fn resume(run: SavedRun, cx: &mut Context<'_>) {
