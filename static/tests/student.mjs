@@ -117,6 +117,8 @@ export class Student {
     const frame = new Frame(new Player(moodle, phone, moodle.render(phone), 'navigate'));
     await frame.start();
     frame.answer(`right${this.#count++}`);
+    // The phone may first have to merge what the browser has just sent.
+    await this.clock.advance(0);
     assert.equal(frame.state, 'saved');
     frame.close();
     this.#check();

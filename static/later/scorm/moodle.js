@@ -54,9 +54,9 @@ export function findMoodle(player) {
 
 export class Moodle {
   /** Whether the student could enter again, when the entry page was last read. */
-  allowsReturn = true;
-  /** Whether the work could be read then. If not, a page that loses it cannot get it back from the server. */
-  isReadable = false;
+  allowsEntry = true;
+  /** Whether the work could be read then. */
+  #isReadable = false;
   #sessionKey;
   #user;
   #activity;
@@ -93,8 +93,8 @@ export class Moodle {
     this.#course = COURSE.exec(page)?.slice(1) ?? [];
     if (PREVIEW_BUTTON.test(form)) this.#safeMode = 'browse';
     else this.#safeMode = form && !FORCED_ATTEMPT.test(form) ? 'normal' : '';
-    this.allowsReturn = form !== '';
-    this.isReadable = this.#safeMode !== '';
+    this.allowsEntry = form !== '';
+    this.#isReadable = this.#safeMode !== '';
     return true;
   }
 
@@ -110,9 +110,15 @@ export class Moodle {
     const mayComplete = copy.isInDoubt && copy.get(STATUS) === 'completed';
     const isSafe = this.#safeMode === 'browse' || (this.#safeMode === 'normal' && !mayComplete);
     const values = isSafe ? this.#readPlayer() : null;
-    this.isReadable = values !== null;
+    this.#isReadable = values !== null;
     const score = values ? numberOf(values[SCORE]) : this.readScore();
     return { values, score, isNewLogin: previousKey !== this.#sessionKey };
+  }
+
+  /** Whether a page that loses this work can get it back from the server. @param {import('./copy.js').Copy} copy */
+  canReadBack(copy) {
+    // Entering a completed attempt may start another.
+    return this.#isReadable && (this.#safeMode === 'browse' || copy.get(STATUS) !== 'completed');
   }
 
   /** An attempt's score; `null` if it has none, or the server does not say. This request is cheap. */

@@ -257,7 +257,7 @@ export class Session {
   }
 
   #adviceOnUnsentWork() {
-    if (this.moodle?.allowsReturn === false) return 'last-visit';
+    if (this.moodle?.allowsEntry === false) return 'last-visit';
     return this.journal.isDurable() ? 'unsaved' : 'file-only';
   }
 
@@ -268,7 +268,8 @@ export class Session {
 
   /** @param {boolean} isLeaving */
   #send(isLeaving) {
-    if (this.copy.send(isLeaving)) this.journal.confirm(this.copy.get(DATA), this.moodle?.isReadable ?? true);
+    if (this.copy.send(isLeaving))
+      this.journal.confirm(this.copy.get(DATA), this.moodle?.canReadBack(this.copy) ?? true);
   }
 
   /** Whether Moodle has to be asked before a commit. Its pages are too slow for every pause in typing. */
