@@ -1,7 +1,7 @@
 //! Packages homework for a course system as SCORM 1.2: a manifest and one page, which reports the score itself
 //! (`static/later/scorm/lms.js`).
 //!
-//! The page commits each result immediately, and typed text after a pause of one second. After a break, it first reads
+//! The page commits each result immediately, and typed text after a pause of one second. Where it can, it first reads
 //! the server's values again (`static/later/scorm/session.js`). It sets:
 //!
 //! - `cmi.core.score.raw`: The percentage of the points; `min` is 0 and `max` is 100. It never goes down within an
@@ -13,9 +13,9 @@
 //! - `cmi.core.exit`: Always `suspend`, so that the next visit resumes.
 //! - `cmi.suspend_data`: The student's work, compressed.
 //!
-//! If the work is too long, failed attempts are left out first, then the longest runs, rules and written answers, with
-//! a warning. A drill keeps its seed and choices, and loses at most its recorded situations. If the stored work is
-//! damaged or belongs to another task, the student is warned and starts over; the reported score stays.
+//! If the work is too long, the browser keeps all of it, and the course system gets an abridged copy with the same
+//! score (`web/src/screens/homework/abridge.rs`). If the stored work is damaged or belongs to another task, the student
+//! is warned and starts over; the reported score stays.
 //!
 //! A preview, a review, a visit without credit and a frame without a course system report no score or work. Neither a
 //! preview nor leaving while the page loads completes the attempt.

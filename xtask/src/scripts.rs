@@ -13,7 +13,12 @@ const BIOME: &str = "@biomejs/biome@2.6.11";
 
 /// The directories with a `tsconfig.json`. The service worker has its own, because its globals differ from a page's.
 const PROJECTS: [&str; 2] = ["static", "static/offline"];
-const TESTS: [&str; 2] = ["static/tests/course.test.mjs", "static/tests/download.test.mjs"];
+const TESTS: [&str; 4] = [
+    "static/tests/attempts.test.mjs",
+    "static/tests/course.test.mjs",
+    "static/tests/download.test.mjs",
+    "static/tests/mirror.test.mjs",
+];
 
 pub(crate) fn run(write: bool) -> Result<()> {
     let biome = || xtask::install::npm("biome", BIOME, "@biomejs/biome/bin/biome");

@@ -120,6 +120,7 @@ fn script(parts: &Parts) -> Result<String> {
          try {{\n  \
            globalThis.kraftscopeTexts = await bootUnpack('{texts}').json();\n  \
            if (document.querySelector('meta[name=kraftscope-task]')) await kraftscopeLater('scorm/lms.start');\n  \
+           await bootHooks.restoreStorage();\n  \
            await {init}({{ module_or_path: await bootUnpack('{module}').arrayBuffer() }});\n  \
            bootHooks.onSuccess();\n\
          }} catch (error) {{\n  \
