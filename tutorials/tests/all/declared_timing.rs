@@ -84,7 +84,7 @@ fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
 #[test]
 fn a_file_in_format_1_keeps_the_semantics_that_it_was_written_for() {
     let cluster = "release 2.3\ntopic t\nproducer topics t\n----\nuntil ready\nsend producer-1 t\nrun 10s\n\
-                   crash brokers unflushed\nstart down\nrun 40s";
+                   crash brokers unflushed\nrun 15s\nstart down\nrun 40s";
     let outcome = |run: History| (run.genesis().mode, Count::Lost.of(run.sim()));
     let old = (Mode::KRaft, Some(0));
     let current = (Mode::ZooKeeper, Some(1));

@@ -63,8 +63,8 @@ const ADDED: [(Release, &str); 14] = [
 pub enum Gap {
     /// A setting, the run's release, and the first release that has the setting.
     Setting(String, Release, Release),
-    /// A setting for replication throttles, in kafkaraft mode.
-    Throttle(String),
+    /// A setting for replication throttles or tiered storage, which kafkaraft mode lacks.
+    KafkaRaft(String),
     /// Several log directories, where a broker cannot survive the failure of one.
     LogDirs,
     /// An answer that replaces Kafka's.
@@ -99,7 +99,7 @@ impl fmt::Display for Gap {
                 "Kafka {release} has no setting {key}, so a real cluster would ignore or reject it; remove \
                  it, or use release {first} or later"
             ),
-            Gap::Throttle(key) => {
+            Gap::KafkaRaft(key) => {
                 write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft")
             }
             Gap::WhatIf(WhatIf { node, case, answer, .. }) => write!(
@@ -152,7 +152,7 @@ impl Gap {
     /// The setting or limit that causes it, as a scenario names it. Empty if there is no single one.
     pub fn key(&self) -> &str {
         match self {
-            Gap::Setting(key, ..) | Gap::Throttle(key) => key,
+            Gap::Setting(key, ..) | Gap::KafkaRaft(key) => key,
             Gap::LogDirs | Gap::TieredLogDirs => "log-dirs",
             Gap::PartialRacks => "broker.rack",
             Gap::SlowHeartbeat => "broker.heartbeat.interval.ms",
@@ -220,8 +220,9 @@ impl Genesis {
 }
 
 fn of_setting(genesis: &Genesis, key: &str) -> Option<Gap> {
-    if genesis.mode == Mode::KafkaRaft && key.contains(".replication.throttled.") {
-        return Some(Gap::Throttle(key.into()));
+    let needs_isr = key.contains(".replication.throttled.") || key == "remote.log.storage.system.enable";
+    if genesis.mode == Mode::KafkaRaft && needs_isr {
+        return Some(Gap::KafkaRaft(key.into()));
     }
     let broker_key = TopicConfig::of_log(key).map_or(key, |config| config.names().1);
     let (first, _) = ADDED.iter().find(|(_, keys)| keys.split(' ').any(|added| added == broker_key))?;

@@ -47,6 +47,10 @@ fn a_handwritten_scenario_is_refused_at_the_line_that_is_not_simulated() {
             "line 7: 'start consumer-1': heartbeat.interval.ms (",
         ),
         (
+            "mode kafkaraft\nset remote.log.storage.system.enable true\n----\n",
+            "line 2: remote.log.storage.system.enable has no effect",
+        ),
+        (
             "mode kafkaraft\n----\nuntil ready\nset brokers leader.replication.throttled.rate 10\n",
             "line 4: 'set brokers leader.replication.throttled.rate 10': leader.replication.throttled.rate has no effect",
         ),

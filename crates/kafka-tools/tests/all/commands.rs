@@ -335,7 +335,7 @@ fn flags_match_the_release() {
         ("2.6", "unregister broker-3"),
         ("3.7", "remove-voter controller-1"),
     ] {
-        let history = run(&format!("release {release}"), action);
+        let history = run(&format!("release {release}\nmode kraft"), action);
         assert_eq!((calls(&history), caveats(&history)), (vec![], vec![Caveat::NotInRelease]), "{action}");
         assert!(commands(&history).contains(action), "{action} is listed");
     }
@@ -343,7 +343,7 @@ fn flags_match_the_release() {
 
 #[test]
 fn the_script_stops_at_a_failure_and_without_an_address() {
-    let script = commands(&run("release 2.4", "create-topic mails 1 1 / min-isr carts 2"));
+    let script = commands(&run("release 2.4\nmode zookeeper", "create-topic mails 1 1 / min-isr carts 2"));
     for only in ["KAFKA", "ZOOKEEPER"] {
         assert_eq!(execute("sh", &script, &[(only, "A")]), (vec![], false));
     }

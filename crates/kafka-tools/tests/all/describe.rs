@@ -293,7 +293,9 @@ fn members_of_the_new_protocol_have_short_ids() {
 
 #[test]
 fn a_group_without_members_is_reported_as_empty() {
-    let history = play(&format!("release 2.3\n{READERS}shutdown consumer-1\nshutdown consumer-2\nrun 5s\n"));
+    let history = play(&format!(
+        "release 2.3\nmode kraft\n{READERS}shutdown consumer-1\nshutdown consumer-2\nrun 5s\n"
+    ));
     let output = groups(history.sim(), None).expect("all groups");
     assert_eq!(output[0].warning.as_deref(), Some("Consumer group 'mailers' has no active members."));
     let row = |partition: u16| {

@@ -198,7 +198,7 @@ fn labels_old_cuts(page: &mut Page) -> Result<()> {
         "#{}",
         packed(b"cut-links-keep-latest\nbrokers 3\n----\nuntil ready\nisolate broker-1\nrun 1s\n")
     ))?;
-    ensure!(page.text_of("old-rule")?.contains("a cut link"), "the label is another one");
+    ensure!(page.text_of("old-rule")?.contains("for cut links"), "the label is another one");
     page.click("notice-back")?;
     page.wait_until("!document.querySelector('[data-testid=old-rule]')")
 }

@@ -369,7 +369,7 @@ fn text_of_gap(gap: Gap) -> Option<(&'static str, NoticeArgs)> {
             "gap.setting",
             vec![("key", key), ("release", release.to_string()), ("first", first.to_string())],
         ),
-        Gap::Throttle(key) => ("gap.throttle", vec![("key", key)]),
+        Gap::KafkaRaft(key) => ("gap.kafkaraft", vec![("key", key)]),
         Gap::LogDirs => ("gap.log-dirs", Vec::new()),
         Gap::TieredLogDirs => ("gap.tiered-log-dirs", Vec::new()),
         Gap::LocalRetention => ("gap.local-retention", Vec::new()),

@@ -77,8 +77,9 @@ fn restored(page: &mut TestPage) -> TestPage {
 
 #[test]
 fn a_run_keeps_its_warning() {
-    let mut page =
-        TestPage::open(&Place::Run("format 4\nrelease 3.5\nlimit brokers log-dirs 2\n".into()).to_string());
+    let run =
+        kraftscope_core::history::seal("format 4\nrelease 3.5\nlimit brokers log-dirs 2\n----\n".into());
+    let mut page = TestPage::open(&Place::Run(run).to_string());
     let text = saved(&mut page);
     let mut other = other_browser("sandbox");
     drop_file(&mut other, &text);

@@ -98,8 +98,9 @@ fn happens(route: &Route, assumption: &Assumption) -> Option<bool> {
             let partition = row?.partition;
             let log = log_of(&after, leader?, partition)?;
             let (offset, entry) = log.series(log_of(&before, leader?, partition)?.end(), log.end()).last()?;
-            let has_copy =
-                |node| log_of(&after, node, partition).is_some_and(|it| it.holds(offset, &entry.body));
+            // The producer's retry can put the same record there, but in the next leader's epoch.
+            let epoch_on = |node| Some(log_of(&after, node, partition)?.get(offset)?.epoch);
+            let has_copy = |node| epoch_on(node) == Some(entry.epoch);
             is_down(leader?) && !row?.replicas.without(leader?).iter().any(has_copy)
         }
         "stale-survivor" => {
