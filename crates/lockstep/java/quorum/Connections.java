@@ -22,6 +22,10 @@ final class Connections extends RequestManager {
     private final TreeSet<Long> deadlines = new TreeSet<>(Set.of(Long.MAX_VALUE));
     /** The nodes whose wait ends in this millisecond, but has not been ended yet. */
     private final TreeSet<Integer> held = new TreeSet<>();
+    /** Whether the next request goes to the leader as a bootstrap server, for which Kafka has another connection. */
+    private boolean choseLeader;
+    /** The nodes whose latest request was such a one. */
+    private final Set<Integer> askedAsServer = new HashSet<>();
 
     Connections(QuorumHarness replica, List<Node> servers, int pauseMs) {
         super(servers, RETRY_BACKOFF_MS, QuorumHarness.REQUEST_TIMEOUT_MS, new SimulatorRandom());
@@ -59,6 +63,17 @@ final class Connections extends RequestManager {
     public void onRequestSent(Node node, long correlation, long now) {
         super.onRequestSent(node, correlation, now);
         deadlines.add(now + QuorumHarness.REQUEST_TIMEOUT_MS);
+        if (choseLeader) {
+            askedAsServer.add(node.id());
+        } else {
+            askedAsServer.remove(node.id());
+        }
+        choseLeader = false;
+    }
+
+    @Override
+    public boolean hasRequestTimedOut(Node node, long now) {
+        return !askedAsServer.contains(node.id()) && super.hasRequestTimedOut(node, now);
     }
 
     @Override
@@ -114,7 +129,11 @@ final class Connections extends RequestManager {
         if (isPaused || servers.stream().noneMatch(server -> isReady(server, now))) {
             return Optional.empty();
         }
-        return super.findReadyBootstrapServer(now);
+        Optional<Node> chosen = super.findReadyBootstrapServer(now);
+        QuorumState quorum = replica.client.quorum();
+        boolean isSeparate = quorum.isFollower() && quorum.isObserver() && replica.client.kraftVersion().isReconfigSupported();
+        choseLeader = isSeparate && chosen.filter(server -> server.id() == leader).isPresent();
+        return chosen;
     }
 
     @Override
