@@ -98,7 +98,9 @@ impl Lesson {
     pub fn with_format(source: &str) -> String {
         let mut text = source.to_owned();
         let first = ["\n```", "\n## "].into_iter().filter_map(|start| source.find(start)).min();
-        if let Some(first) = first.filter(|_| Lesson::format_of(source) == FileFormat::Undeclared) {
+        if Lesson::format_of(source) == FileFormat::Undeclared
+            && let Some(first) = first
+        {
             text.insert_str(first, &format!("\n{}\n", Lesson::FORMAT_BLOCK));
         }
         text

@@ -92,5 +92,5 @@ impl DescribedQuorum {
 
 /// The value on which all sources agree.
 fn only<T: Ord>(values: &BTreeSet<T>) -> Option<&T> {
-    values.first().filter(|_| values.len() == 1)
+    if values.len() == 1 { values.first() } else { None }
 }

@@ -139,7 +139,8 @@ impl State {
             }
             ControlCommand::Get(what) => {
                 let found = value(what, &self.history.names(), self.history.sim())?;
-                output = Output::Value(found.filter(|_| what != "lost" || self.undecided_loss().is_none()));
+                let is_undecided = what == "lost" && self.undecided_loss().is_some();
+                output = Output::Value(if is_undecided { None } else { found });
             }
             ControlCommand::Clients => {
                 let clients = self.client_slots.clients();

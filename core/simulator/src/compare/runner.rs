@@ -221,7 +221,7 @@ impl Runner {
     /// The current step's action, on the nodes that have its roles in this run.
     fn aim(&mut self, text: &str) -> Result<String, String> {
         let step = &self.steps[self.next];
-        let recorded_time = step.recorded_time().filter(|_| self.is_original);
+        let recorded_time = if self.is_original { step.recorded_time() } else { None };
         let needs_roles = recorded_time.is_some() && !targets(step, &self.history.names()).is_empty();
         if step.roles.is_empty() && !needs_roles {
             return Ok(text.to_string());

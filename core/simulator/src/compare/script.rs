@@ -76,7 +76,7 @@ impl Script {
     /// # Errors
     /// Fails if the variant is invalid for this cluster, or is not simulated.
     pub fn cluster(&self, variant: &Variant) -> Result<Genesis, String> {
-        let by_release = variant.release.filter(|_| !self.names_mode).map(Release::default_mode);
+        let by_release = if self.names_mode { None } else { variant.release.map(Release::default_mode) };
         let mode = variant.mode.or(by_release.filter(|mode| *mode != self.base.mode));
         let genesis = Variant { mode, ..variant.clone() }.of(&self.base)?;
         genesis.refusal().map_or(Ok(genesis), |gap| Err(gap.to_string()))

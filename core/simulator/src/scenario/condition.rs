@@ -459,7 +459,7 @@ fn destroyed(sim: &Sim) -> Option<u64> {
 /// Whether a node's process has ended. That of a combined node ends with its second role.
 fn has_ended(sim: &Sim, node: NodeId) -> bool {
     let genesis = &sim.world().genesis;
-    let other = genesis.other_role(node).filter(|_| !genesis.settings.semantics.is_old());
+    let other = if genesis.settings.semantics.is_old() { None } else { genesis.other_role(node) };
     other.into_iter().chain([node]).all(|role| sim.world().process(role).is_none())
 }
 

@@ -72,10 +72,10 @@ pub fn genesis_of(case: &Case<'_>, text: &str, newest: Semantics) -> Result<Gene
         }
     })?;
     let is_handwritten = format.is_none() && !text.contains(IMPORT_COMMENT);
-    match genesis.refusal().filter(|_| is_handwritten) {
-        Some(gap) => Err(ScenarioError { line: line_of(case, gap.key()), message: gap.to_string() }),
-        None => Ok(genesis),
+    if is_handwritten && let Some(gap) = genesis.refusal() {
+        return Err(ScenarioError { line: line_of(case, gap.key()), message: gap.to_string() });
     }
+    Ok(genesis)
 }
 
 /// The number of the last cluster line that has this word, or 0.

@@ -83,10 +83,10 @@ impl Sim {
     /// Closes the connection of the message that was held last, if its sender ended while it was travelling. A server's
     /// request whose timeout is not known here will also have timed out before it expires.
     pub(super) fn close_if_abandoned(&mut self) {
-        let Some(held) = self.held.last_mut().filter(|_| !self.world.genesis.settings.semantics.is_old())
-        else {
+        if self.world.genesis.settings.semantics.is_old() {
             return;
-        };
+        }
+        let Some(held) = self.held.last_mut() else { return };
         let packet = &held.packet;
         let Some(sender) = self.world.slot(packet.from) else { return };
         let has_ended = sender.health == Health::Down || packet.sent_at < sender.started_at;

@@ -150,7 +150,7 @@ impl Topics {
         let last = self.records(number, &whole, clues, known);
         let is_read = last.is_some();
         // Anything between a header and its first row is the rest of its configs, wrapped inside a word.
-        if let Some(topic) = header.filter(|_| !is_read) {
+        if !is_read && let Some(topic) = header {
             clues.evidence.topics.entry(topic).or_default().minimums.insert(Minimum::Unreadable);
         }
         clues.is_shortened |= is_read && whole != line;

@@ -203,8 +203,10 @@ pub(super) fn check_support(
     resource: Resource<'_>,
     changes: &[tiering::Change<'_>],
 ) -> Result<Vec<Action>, ApiError> {
-    for &(key, value) in changes.iter().filter(|_| resource.0 == TOPIC) {
-        value.map_or(Ok(()), |value| support::check_topic(key, value))?;
+    if resource.0 == TOPIC {
+        for &(key, value) in changes {
+            value.map_or(Ok(()), |value| support::check_topic(key, value))?;
+        }
     }
     throttles::actions(state, resource, changes)
 }

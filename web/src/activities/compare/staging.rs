@@ -101,7 +101,10 @@ impl Staging {
             self.pending.iter_mut().for_each(|(_, runner)| runner.steps.clone_from(&script.steps));
             return None;
         }
-        let (_, runner) = self.pending.first_mut().filter(|_| self.original.is_none())?;
+        if self.original.is_some() {
+            return None;
+        }
+        let (_, runner) = self.pending.first_mut()?;
         match runner.advance(events) {
             Ok(false) => None,
             Ok(true) => {

@@ -224,7 +224,7 @@ impl Assign {
         let base = files::shared_link("").trim_end_matches('#').to_owned();
         let title = self.title(cx.model);
         let is_correction = self.draft.relation(&title) == Relation::Correction;
-        let corrects = self.draft.earlier.as_ref().filter(|_| is_correction).map(Task::text);
+        let corrects = if is_correction { self.draft.earlier.as_ref().map(Task::text) } else { None };
         cx.ask(
             Client::Publish,
             Request::Publish { task: self.draft.text_with_new_origin(&title), corrects, base },

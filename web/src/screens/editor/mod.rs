@@ -125,7 +125,9 @@ impl Editor {
 
     /// Gives a new lesson its `format` block, without which it would play by the rules of kraftscope 0.1.
     fn add_format(&mut self, cx: &mut Context<'_>) {
-        if let Some(text) = self.text.as_deref().filter(|_| !self.is_old_lesson) {
+        if !self.is_old_lesson
+            && let Some(text) = self.text.as_deref()
+        {
             self.update(EditorMsg::Type(Lesson::with_format(text)), cx);
         }
     }

@@ -57,8 +57,8 @@ impl Marks {
             stored.and_then(json::index).filter(|percent| *percent <= 100).map(|percent| percent as u8);
         self.all[answer].replies[question].percent = percent;
         // An inherited score becomes the answer's own, so that scoring a copy does not change it.
-        for key in keys.iter().filter(|_| percent.is_some()) {
-            if self.decisions[key].is_null() {
+        for key in &keys {
+            if percent.is_some() && self.decisions[key].is_null() {
                 Decisions::decide(&self.storage_key(), key, percent.into());
                 self.decisions[key] = percent.into();
             }

@@ -44,7 +44,7 @@ impl Unfinished {
             }
             Some((_, stored)) if stored == actions => {}
             _ => {
-                let bookmark = model.bookmark().filter(|_| actions > 0);
+                let bookmark = if actions > 0 { model.bookmark() } else { None };
                 let run = bookmark.map(|bookmark| SavedRun { text: model.text(), bookmark });
                 storage::discard(&key, run.unwrap_or_default());
             }

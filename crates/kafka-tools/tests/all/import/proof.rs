@@ -88,7 +88,13 @@ fn reductions(text: &str, dice: &mut Rng) -> BTreeSet<String> {
         all.insert(lines[..at].concat());
     }
     for odds in [2, 4, 8].repeat(10) {
-        all.insert(lines.iter().copied().filter(|_| dice.below(odds) > 0).collect());
+        let mut kept = String::new();
+        for line in &lines {
+            if dice.below(odds) > 0 {
+                kept.push_str(line);
+            }
+        }
+        all.insert(kept);
     }
     // Without any line of a topic, the text is the complete output of another cluster.
     all.retain(|reduced| topics(reduced) == topics(text));
