@@ -108,6 +108,14 @@ const QUICK_RETRIES: &[(&str, &str)] = &[
     ("replica.fetch.wait.max.ms", "500"),
 ];
 
+/// Disks are replaced while a lost proposal waits to be sent again.
+const RESENT_PROPOSALS: SearchProfile = SearchProfile::partition(&[ReplaceDisk, Loss])
+    .brokers(3)
+    .promising(1)
+    .slowly(1000)
+    .hasty()
+    .with(QUICK_RETRIES);
+
 /// Followers learn the high watermark almost at once. One that stops before it does shows b01 instead.
 const SHORT_FETCHES: &[(&str, &str)] = &[("replica.fetch.wait.max.ms", "10")];
 
@@ -170,11 +178,11 @@ pub const BUGS: &[Bug] = &[
     bug("b21", "a fenced replica rejoins the ISR", "KIP-841", V4_2, &[("ineligible_replicas_refused", "off")])
         .breaks(&["P5"]).on(PLAIN).within(20),
     // Both predate KIP-858. Recording a new directory raises the partition epoch, which usually invalidates the stale request.
-    bug("b22", "a restarted broker joins the ISR on a stale fetch", "KIP-903", V4_2, &[("broker_epoch_checked", "off"), ("broker_epoch_read_once", "off"), ("directory_assignment", "off")])
-        .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Delay, Slow, PowerLoss]).brokers(3).promising(2).slowly(1000).hasty()).within(1000),
-    // An unregistered follower would fetch without a broker epoch, which can violate S9 even with the fix.
+    // An unregistered follower would fetch without a broker epoch, which can violate S9 even with the fixes.
+    bug("b22", "a restarted broker joins the ISR on a stale fetch", "KIP-903", V4_2, &[("broker_epoch_checked", "off"), ("directory_assignment", "off"), ("follows_before_registered", "off")])
+        .breaks(&["S9"]).on(RESENT_PROPOSALS).within(1000),
     bug("b23", "a broker epoch is read twice", "KAFKA-15221", V4_2, &[("broker_epoch_read_once", "off"), ("directory_assignment", "off"), ("follows_before_registered", "off")])
-        .breaks(&["S9"]).on(SearchProfile::partition(&[ReplaceDisk, Loss]).brokers(3).promising(1).slowly(1000).hasty().with(QUICK_RETRIES)).within(2000),
+        .breaks(&["S9"]).on(RESENT_PROPOSALS).within(2000),
     bug("b24", "a departing replica holds back the high watermark", "KAFKA-15021", V4_2, &[("ineligible_replicas_ignored_by_hw", "off")])
         .breaks(&["V9"]).on(SearchProfile::partition(&[Shutdown, Fence]).brokers(3).promising(1)).within(40),
     bug("b27", "a replaced controller writes in its next session", "KAFKA-6082", V2_3, &[("zk_multi", "off")])

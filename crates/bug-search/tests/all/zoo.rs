@@ -47,10 +47,10 @@ fn the_same_seeds_find_nothing_in_a_release_without_the_bugs() {
 
 /// Any change to the simulator gives every seed another run, so a search must not depend on one lucky seed. Nor may it
 /// find some other bug that violates the same invariant.
-/// Source: KAFKA-769, KAFKA-15221, KIP-380.
+/// Source: KAFKA-769, KIP-903, KAFKA-15221, KIP-380.
 #[test]
 fn bugs_with_narrow_windows_are_found_from_any_first_seed_and_not_with_their_fix() {
-    for name in test_support::sample(["b14", "b23", "b29"], 1) {
+    for name in test_support::sample(["b14", "b22", "b23", "b29"], 1) {
         let bug = Bug::find(name).unwrap();
         let fixed = Bug { switches: &bug.switches[1..], ..*bug };
         let shows = |bug: &Bug, seed| bug.shows_in(&bug.play(seed).unwrap());
