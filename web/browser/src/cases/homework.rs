@@ -57,14 +57,16 @@ fn sets(page: &mut Page) -> Result<()> {
     let link = made(page)?;
     let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
     let items = "\nitem lab vote\nitem lesson 04-isr\nitem incident 01-missing-copies\n";
-    ensure!(text.starts_with("task 3\n") && text.contains(items), "{text}");
+    ensure!(text.starts_with("task 5\n") && text.contains(items), "{text}");
     page.open_url(&link)?;
     shows(page, "homework-progress", "0 of 3 done")?;
 
     tasks::edit(page, TASK)?;
     made(page)?;
     let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
-    ensure!(text.starts_with(TASK), "the form changed the task: {text}");
+    // The form adds the origin, which needs format 5.
+    let rest: String = text.split_inclusive('\n').filter(|line| !line.starts_with("origin ")).collect();
+    ensure!(rest.starts_with(&TASK.replace("task 3", "task 5")), "the form changed the task: {text}");
     Ok(())
 }
 
