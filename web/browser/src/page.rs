@@ -385,8 +385,10 @@ impl Page {
     /// Fails if an error was logged to the console since the last reset.
     pub(crate) fn fail_on_console_errors(&mut self) -> Result<()> {
         self.listen()?;
+        let severe = self.console.iter().filter(|(level, _)| level == "SEVERE");
+        // Chromium itself logs each request that fails in `without_network`.
         let mut errors =
-            self.console.iter().filter(|(level, _)| level == "SEVERE").map(|(_, text)| text.as_str());
+            severe.map(|(_, text)| text.as_str()).filter(|text| !text.ends_with("ERR_INTERNET_DISCONNECTED"));
         let first = if self.errors_expected { None } else { errors.next() };
         ensure!(first.is_none(), "an error was logged to the console: {}", first.unwrap_or_default());
         Ok(())

@@ -418,9 +418,12 @@ fn exits(page: &mut Page) -> Result<()> {
         kraftscope.open(chosen.files)";
     page.run(open, &[json!(String::from_utf8(answer)?)])?;
     appears(page, "answers-row")?;
-    page.wait_until(
-        "document.querySelector('[data-testid=answers-row]').textContent.includes('Anna Schmidtyes10')",
-    )
+    let row = page.js_text("document.querySelector('[data-testid=answers-row]').textContent")?;
+    ensure!(
+        row.contains("Anna Schmidtyes") && row.contains("points so far: 10"),
+        "the answer's row is: {row}"
+    );
+    Ok(())
 }
 
 /// Parts of the pages that Moodle 5.0dev sent during a locked attempt. The entry page has no form.
