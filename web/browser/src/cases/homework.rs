@@ -64,9 +64,7 @@ fn sets(page: &mut Page) -> Result<()> {
     tasks::edit(page, TASK)?;
     made(page)?;
     let text = page.js_text("JSON.parse(localStorage.getItem('kraftscope.tasks'))[0]")?;
-    // The form adds the origin, which needs format 5.
-    let rest: String = text.split_inclusive('\n').filter(|line| !line.starts_with("origin ")).collect();
-    ensure!(rest.starts_with(&TASK.replace("task 3", "task 5")), "the form changed the task: {text}");
+    ensure!(text.starts_with(TASK), "the form changed the task: {text}");
     Ok(())
 }
 
