@@ -1,6 +1,6 @@
 /**
  * Shows frames that the build has drawn, for the first screen and the articles' figures. It fills numbers into finished
- * markup, and knows nothing about scenes; `crates/scenes/src/film/keyframes` describes the format.
+ * markup, and knows nothing about scenes; `picture/scenes/src/film/keyframes` describes the format.
  */
 
 /** A `viewBox`, the markup of each item, and the CSS pixels per unit. @typedef {[string, string[], number?]} Frame */

@@ -1,6 +1,6 @@
 /**
  * Plays the first screen from keyframes while the simulator downloads, in the placeholder of `index.html`.
- * `crates/articles/src/welcome.rs` writes them, and `web/logic/src/model/welcome.rs` continues where they are.
+ * `teaching/articles/src/welcome.rs` writes them, and `web/logic/src/model/welcome.rs` continues where they are.
  */
 import { frameAt, paint } from './keyframes.js';
 

@@ -3,7 +3,7 @@
 //! Cards must be short, terms must not appear before the lesson that introduces them, claims must be true when they are
 //! read, questions must not be answered by the run in advance, and goals must be reachable but not already met.
 //! `goals` checks that a goal can be worked out and shows its result, `trials` that no unintended action reaches it,
-//! and `picture` that the text agrees with the scene. Captions are checked where they are written, in `ui-text`.
+//! and `picture` that the text agrees with the scene. Captions are checked where they are written, in `picture/words`.
 //!
 //! The checker reports these problems:
 //!

@@ -4,7 +4,7 @@
 //! the course may use everything.
 //!
 //! - A caption's explanation is omitted if it has an untaught term, or if the lesson has already shown it.
-//! - A sentence with an untaught term is replaced by the text `beat.NAME.plain`. Add one in `crates/ui-text/i18n` if
+//! - A sentence with an untaught term is replaced by the text `beat.NAME.plain`. Add one in `picture/words/i18n` if
 //!   the check asks for it.
 //! - A menu has the taught actions and those of the card's solution, labelled `do.NAME.plain` if that text exists.
 

@@ -1,7 +1,7 @@
 //! `cargo xtask clients`: installs the Kafka clients that tests run against a simulated cluster.
 //!
 //! kcat comes from its Debian package. kafka-python and Kafka's Java client and tools are installed in
-//! `target/clients`, at the versions pinned in `crates/live-server/tests/programs`. So are the dependencies of the pytest and JUnit
+//! `target/clients`, at the versions pinned in `operator/live/tests/programs`. So are the dependencies of the pytest and JUnit
 //! examples in `examples`. A client that cannot be installed is an error in CI; elsewhere its tests are skipped.
 use crate::shell::{self, find_program};
 use anyhow::{Context, Result};
@@ -40,7 +40,7 @@ fn kcat(_: &Path) -> Result<()> {
 }
 
 fn kafka_python(folder: &Path) -> Result<()> {
-    virtual_environment(&folder.join("python"), "crates/live-server/tests/programs/requirements.txt")
+    virtual_environment(&folder.join("python"), "operator/live/tests/programs/requirements.txt")
 }
 
 fn pytest(folder: &Path) -> Result<()> {
@@ -61,7 +61,7 @@ fn virtual_environment(folder: &Path, wanted: &str) -> Result<()> {
 }
 
 fn java(folder: &Path) -> Result<()> {
-    let wanted = "crates/live-server/tests/programs/pom.xml";
+    let wanted = "operator/live/tests/programs/pom.xml";
     let folder = folder.join("java");
     once(&folder, wanted, || {
         let mut copy = maven()?;

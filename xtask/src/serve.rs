@@ -10,10 +10,13 @@ use xtask::{Parts, Profile};
 
 const PORT: u16 = 8080;
 /// The page's sources.
-const WATCHED: [&str; 9] = [
+const WATCHED: [&str; 12] = [
     "core",
-    "crates",
+    "picture",
     "tutorials",
+    "operator",
+    "validation",
+    "teaching",
     "web",
     "static",
     "index.html",

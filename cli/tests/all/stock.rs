@@ -4,7 +4,7 @@
 //! `cargo xtask clients` installs their dependencies.
 
 #[allow(dead_code, reason = "the tests of the live crate use the rest")]
-#[path = "../../../crates/live-server/tests/all/stock/program.rs"]
+#[path = "../../../operator/live/tests/all/stock/program.rs"]
 mod program;
 
 use program::Running;

@@ -71,7 +71,7 @@ fn chinese_files(path: &Path) -> Vec<PathBuf> {
 fn chinese_texts_use_one_term_for_each_thing() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let mut files = vec![root.join("README.zh.md")];
-    for folder in ["tutorials", "crates"] {
+    for folder in ["tutorials", "picture", "operator"] {
         files.extend(chinese_files(&root.join(folder)));
     }
     assert!(files.len() > kraftscope_tutorials::CHAPTERS.len());

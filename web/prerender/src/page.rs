@@ -78,7 +78,7 @@ fn texts_of(place: &Place, lang: Lang) -> Vec<String> {
 fn open(place: &Place, lang: Lang, texts: &[String]) -> Result<Rc<Store>, String> {
     let store = Rc::new(Store::open(
         lang,
-        Some(read(&format!("crates/ui-text/i18n/{}.json", lang.tag()))?),
+        Some(read(&format!("picture/words/i18n/{}.json", lang.tag()))?),
         |_, _, _| (),
     ));
     for file in texts {

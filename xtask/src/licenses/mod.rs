@@ -23,7 +23,7 @@ const OTHER_LICENSES: [(&str, &str); 4] = [
     ("kraftscope\nThe Rust standard library, by The Rust Project Developers", "LICENSE"),
     ("Apache Kafka, under the licence above", "NOTICE"),
     ("The Inter typeface", "static/font/LICENSE.txt"),
-    ("Phosphor Icons", "crates/scenes/LICENSE-ICONS.txt"),
+    ("Phosphor Icons", "picture/scenes/LICENSE-ICONS.txt"),
 ];
 
 const INTRODUCTION: &str = "The licences of kraftscope, and of the components in its page and its command.\n\

@@ -224,10 +224,10 @@ mod tests {
     #[test]
     fn a_text_folder_is_recognised_by_its_target_path() {
         let link = |to: &str| {
-            format!("<link data-trunk rel=copy-dir href=crates/ui-text/i18n data-target-path={to}>")
+            format!("<link data-trunk rel=copy-dir href=picture/words/i18n data-target-path={to}>")
         };
         let index = Index::parse(link("texts/i18n")).unwrap();
-        assert_eq!(index.texts().collect::<Vec<_>>(), [("crates/ui-text/i18n", "i18n")]);
+        assert_eq!(index.texts().collect::<Vec<_>>(), [("picture/words/i18n", "i18n")]);
         assert!(Index::parse(link("words")).is_err());
     }
 

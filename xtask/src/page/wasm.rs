@@ -105,7 +105,7 @@ mod tests {
     /// Clippy and the native tests would never see WebAssembly-only code.
     #[test]
     fn no_code_is_specific_to_webassembly() {
-        for folder in ["core", "crates", "tutorials", "web"] {
+        for folder in ["core", "picture", "tutorials", "operator", "validation", "teaching", "web"] {
             for path in shell::files_below(&shell::root().join(folder)) {
                 if path.extension().is_some_and(|extension| extension == "rs") {
                     // Both branches of `cfg!` are compiled everywhere.

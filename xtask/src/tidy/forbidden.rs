@@ -15,7 +15,7 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
     if path.starts_with("web/src/") || path.starts_with("web/logic/src/") {
         no_colours(source, findings);
     }
-    if path.starts_with("crates/scenes/src/motion/") {
+    if path.starts_with("picture/scenes/src/motion/") {
         forbid(source, "Subject", "motion knows no scene, only its `Conventions`", findings);
     }
 }
@@ -117,8 +117,8 @@ mod tests {
     #[test]
     fn motion_never_asks_which_scene_it_animates() {
         let text = "let is_dense = stage.subject == Subject::Cluster;\n";
-        assert_eq!(found(check, "crates/scenes/src/motion/travel.rs", text).len(), 1);
-        assert!(found(check, "crates/scenes/src/scenes/mod.rs", text).is_empty());
+        assert_eq!(found(check, "picture/scenes/src/motion/travel.rs", text).len(), 1);
+        assert!(found(check, "picture/scenes/src/scenes/mod.rs", text).is_empty());
     }
 
     #[test]

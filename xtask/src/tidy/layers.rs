@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 /// The crates whose layering is checked.
 const CRATES: [&str; 5] =
-    ["core/protocol/src/", "core/simulator/src/", "crates/scenes/src/", "web/logic/src/", "web/src/"];
+    ["core/protocol/src/", "core/simulator/src/", "picture/scenes/src/", "web/logic/src/", "web/src/"];
 /// Every layer may re-export its own former names from this one, and serve them.
 const DEPRECATED: &str = "deprecated";
 

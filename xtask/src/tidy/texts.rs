@@ -125,7 +125,7 @@ pub(super) fn style_sheets_are_linked(root: &Path, findings: &mut Findings) -> R
 /// Every key must exist in every language with the same placeholders, and every note must have a translation.
 pub(super) fn languages_agree(root: &Path, findings: &mut Findings) -> Result<()> {
     let mut files = Vec::new();
-    for path in shell::files_below(&root.join("crates/ui-text")) {
+    for path in shell::files_below(&root.join("picture/words")) {
         let folder = path.parent().expect("a file has a parent directory");
         let name = path.file_name().expect("a file has a name");
         if name.to_string_lossy().ends_with(".json") && folder.ends_with("i18n") {

@@ -1,4 +1,4 @@
-//! The articles. Their text and links are checked natively, in `crates/articles/tests`.
+//! The articles. Their text and links are checked natively, in `teaching/articles/tests`.
 use super::{Case, Page, View, downloads};
 use crate::host::Fault;
 use anyhow::{Result, ensure};

@@ -4,7 +4,7 @@ use anyhow::{Result, ensure};
 use serde_json::json;
 
 // Depending on the scenes crate would make every browser command compile the core natively.
-#[path = "../../../../crates/scenes/src/picture/text/widths.rs"]
+#[path = "../../../../picture/scenes/src/picture/text/widths.rs"]
 mod widths;
 
 pub(super) const CASES: &[Case] = &[

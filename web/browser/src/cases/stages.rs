@@ -14,7 +14,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "a reload shows the same scene and the same beat", run: keeps_the_beat },
 ];
 
-const STAGES: &str = include_str!("../../../../crates/scenes/tests/all/stages.txt");
+const STAGES: &str = include_str!("../../../../picture/scenes/tests/all/stages.txt");
 /// In an order in which each can be reached from the one before it.
 const SCREENS: [&str; 9] =
     ["first", "sandbox", "why", "compare", "question", "playing", "task", "lesson-pane", "challenge"];

@@ -1,7 +1,7 @@
 //! The component that shows a scene and receives its input. `projector` draws the frames.
 //!
 //! If a picture is too tall, the stage scrolls to each beat's labels, but an export or a presentation scales it down.
-//! Notices, a card's details and the inspector are outside the stage. `crates/scenes/tests/all/stages.txt` lists the
+//! Notices, a card's details and the inspector are outside the stage. `picture/scenes/tests/all/stages.txt` lists the
 //! sizes of the stage, and a browser case checks them.
 
 mod backdrop;

@@ -30,7 +30,7 @@ fn a_control_is_recognised_with_and_without_quotes() {
 fn every_control_that_the_interface_quotes_has_that_label() {
     let mut unknown = Vec::new();
     for lang in Lang::WRITTEN {
-        let path = format!("{}/../crates/ui-text/i18n/{}.json", env!("CARGO_MANIFEST_DIR"), lang.tag());
+        let path = format!("{}/../picture/words/i18n/{}.json", env!("CARGO_MANIFEST_DIR"), lang.tag());
         let file = std::fs::read_to_string(path).expect("a file");
         let texts: BTreeMap<String, String> = serde_json::from_str(&file).expect("texts");
         // That text describes the import dialog of a course system.

@@ -1,4 +1,4 @@
-//! The UI strings: a flat map from key to text for each language, in `crates/ui-text/i18n/TAG.json`.
+//! The UI strings: a flat map from key to text for each language, in `picture/words/i18n/TAG.json`.
 //!
 //! Start with [`learn`], which loads a language, and [`t`], which looks up a string:
 //!

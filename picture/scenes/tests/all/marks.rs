@@ -146,7 +146,7 @@ fn only_a_yes_has_a_tick() {
         "would.leader-silent",
         "yes",
     ];
-    let ticked = include_str!("../../../ui-text/i18n/en.json").lines().filter(|line| line.contains('✓'));
+    let ticked = include_str!("../../../words/i18n/en.json").lines().filter(|line| line.contains('✓'));
     let found: Vec<&str> = ticked.filter_map(|line| line.split('"').nth(1)?.strip_prefix("scene.")).collect();
     assert_eq!(found, answers);
 }

@@ -1,4 +1,4 @@
-//! Warnings and errors about an import. Each is a message template from `crates/kafka-tools/i18n` with its placeholders filled in.
+//! Warnings and errors about an import. Each is a message template from `operator/tools/i18n` with its placeholders filled in.
 
 use kraftscope_core::sort::Order;
 use std::collections::BTreeMap;

@@ -6,16 +6,16 @@
 //!
 //! To add a request:
 //!
-//! 1. Add a handler in `crates/live-server/src/api`. It decodes the request with `kafka-protocol`, leaves decisions to
+//! 1. Add a handler in `operator/live/src/api`. It decodes the request with `kafka-protocol`, leaves decisions to
 //!    the simulated cluster and encodes the response. State changes must be actions, or the session will not replay. A
 //!    new kind of message also needs a text form in `core/simulator/src/world/action/request`.
-//! 2. Add a row to `crates/live-server/src/api/table.rs` with the API key, newest version, request layouts and
-//!    handler. `crates/live-server/src/shape.rs` explains the layout notation. Add a sample request to the table's
+//! 2. Add a row to `operator/live/src/api/table.rs` with the API key, newest version, request layouts and
+//!    handler. `operator/live/src/shape.rs` explains the layout notation. Add a sample request to the table's
 //!    tests, which check each layout against the library's encoding.
-//! 3. List the versions that each Kafka release supports in `crates/live-server/src/api/releases.rs`.
-//! 4. Add a case to `crates/live-server/tests/all/answers`, and record real Kafka's response.
+//! 3. List the versions that each Kafka release supports in `operator/live/src/api/releases.rs`.
+//! 4. Add a case to `operator/live/tests/all/answers`, and record real Kafka's response.
 //!
-//! `crates/live-server/tests/all/answers` and `crates/live-server/tests/all/stock/tools.txt` contain recordings from Kafka
+//! `operator/live/tests/all/answers` and `operator/live/tests/all/stock/tools.txt` contain recordings from Kafka
 //! 4.2; permitted differences are listed with their reasons. To record more, start an empty local cluster of three
 //! combined nodes and run the test with `KRAFTSCOPE_RECORD=127.0.0.1:19091,127.0.0.1:19092,127.0.0.1:19093`. For the
 //! tools test, give only the first address.

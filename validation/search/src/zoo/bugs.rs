@@ -4,13 +4,13 @@
 //!
 //! 1. Add two cases to `core/tests/scenarios/bugs/`, ending in `-before.txt` and `-after.txt`. The first violates an
 //!    invariant with the old switch; the second passes with the fix.
-//! 2. Add an entry to `crates/bug-search/src/zoo/bugs.rs` with the release, switches, expected violations, and the
+//! 2. Add an entry to `validation/search/src/zoo/bugs.rs` with the release, switches, expected violations, and the
 //!    clusters and faults to search.
 //! 3. Measure how many seeds it takes to find, as in `kraftscope zoo b01 --seeds 20000`. Record that number with a
 //!    margin, or the reason it is not found. A change to the simulator gives every seed another run, so narrow the
 //!    search until `kraftscope fuzz --bug NAME` finds the bug several times within that number. With only this bug's
 //!    switch fixed, the same seeds must show none of those violations.
-//! 4. If `kraftscope explore` can find it, add a row to `crates/bug-search/src/explore/depths.rs`.
+//! 4. If `kraftscope explore` can find it, add a row to `validation/search/src/explore/depths.rs`.
 //!
 //! Two searches overlap with other faults of Kafka:
 //!
