@@ -4,6 +4,7 @@
 //! the page's tests run the same code natively.
 
 mod bug_search;
+mod catalog;
 mod demonstration;
 mod draft;
 mod export;
@@ -16,7 +17,8 @@ mod report;
 mod tools;
 mod whiteboard;
 
-use kraftscope_catalog as catalog;
+pub use catalog::catalog_files;
+
 use kraftscope_messages::{Envelope, QrCode, Reply, Request, Response, Texts};
 use qrcodegen::QrCodeEcc;
 

@@ -1,7 +1,7 @@
 //! Reads teaching plans, and prepares their material.
 
 use crate::{demonstration, draft};
-use kraftscope_catalog::plain;
+use crate::catalog::plain;
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::{History, is_whole, seal};
 use kraftscope_core::scenario::Scenario;

@@ -1,5 +1,5 @@
 use super::*;
-use kraftscope_catalog::plain;
+use crate::catalog::plain;
 use kraftscope_core::decision::{Decision, Value};
 use kraftscope_core::history::History;
 use kraftscope_search::preset::Preset;

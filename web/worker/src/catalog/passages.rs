@@ -2,7 +2,7 @@
 //!
 //! Tasks, wrong options and the texts of challenges, labs and incidents are left out, so no passage has a solution.
 
-use crate::plain;
+use super::plain;
 use kraftscope_messages::catalog::{Passage, PassageKind, PassageRun};
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::passage::{self, Source, markdown_line};
@@ -20,7 +20,7 @@ const STORY: f32 = 0.65;
 const MAX_CITATION_BYTES: usize = 80;
 
 /// Every passage in a language.
-pub fn passages(lang: Lang) -> Result<Vec<Passage>, String> {
+pub(crate) fn passages(lang: Lang) -> Result<Vec<Passage>, String> {
     let terms = glossary(lang).map_err(|error| error.to_string())?;
     let mut all = Vec::new();
     for source in Source::all() {

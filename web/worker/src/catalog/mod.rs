@@ -1,17 +1,18 @@
 //! Lists the built-in material for the page.
 //!
 //! The worker calls these functions when it is asked. For a static host, the build also writes the longer lists as
-//! [`files`], so that a page can show them without downloading the worker.
+//! [`catalog_files`], so that a page can show them without downloading the worker.
 //!
 //! The npm package has those files too, and the single file embeds the passages for search. The page that `cargo
 //! install --git` builds has none, because their generator would take minutes to compile.
 
 mod passages;
 
-pub use passages::passages;
+pub(crate) use passages::passages;
 
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::{Envelope, NO_REQUEST, Reply, Request, Response};
+use kraftscope_oncall::Incident;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::incidents::{self, INCIDENTS};
 use kraftscope_tutorials::plan::{PLANS, Plan};
@@ -23,7 +24,7 @@ use std::collections::BTreeMap;
 ///
 /// # Errors
 /// Fails if a built-in text cannot be parsed.
-pub fn files() -> Result<BTreeMap<String, String>, String> {
+pub fn catalog_files() -> Result<BTreeMap<String, String>, String> {
     let mut replies = Vec::new();
     for lang in Lang::WRITTEN {
         replies.push((Request::Passages(lang), Reply::Passages(passages(lang)?)));
@@ -39,7 +40,7 @@ pub fn files() -> Result<BTreeMap<String, String>, String> {
 }
 
 /// The built-in teaching plans.
-pub fn plans(lang: Lang) -> Result<Vec<Plan>, String> {
+pub(crate) fn plans(lang: Lang) -> Result<Vec<Plan>, String> {
     PLANS.iter().map(|name| Plan::built_in(name, lang)).collect()
 }
 
@@ -61,7 +62,7 @@ fn lesson(name: &str, lang: Lang) -> Result<Lesson, String> {
 }
 
 /// Everything, in the recommended order. The page has the titles of the drills and labs.
-pub fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
+pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
     let mut all = Vec::new();
     for (track, chapter) in
         TRACKS.iter().flat_map(|track| track.chapters().map(move |chapter| (track, chapter)))
@@ -88,24 +89,21 @@ pub fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
     }
     all.extend(labs::NAMES.map(|name| entry(ItemKind::Lab, name, "", "")));
     for name in INCIDENTS {
-        all.push(
-            incident(name, lang).ok_or_else(|| format!("the incident '{name}' needs a level and minutes"))?,
-        );
+        all.push(incident(name, lang)?);
     }
     Ok(all)
 }
 
-/// Reads only an incident's heading, because the build would otherwise have to compile the incident player.
-fn incident(name: &str, lang: Lang) -> Option<Entry> {
-    let (_, settings) = incidents::builtin(name, lang)?.split_once("```incident")?;
-    let value = |key| settings.lines().find_map(|line| line.strip_prefix(key));
-    let incident = entry(ItemKind::Incident, name, incidents::title(name, lang)?, value("level ")?);
-    Some(Entry { minutes: value("minutes ")?.parse().ok()?, ..incident })
+fn incident(name: &str, lang: Lang) -> Result<Entry, String> {
+    let source = incidents::builtin(name, lang).ok_or_else(|| format!("there is no incident '{name}'"))?;
+    let summary = Incident::read(source, 0).map_err(|error| error.to_string())?.summary();
+    let incident = entry(ItemKind::Incident, name, &summary.title, &summary.level.to_string());
+    Ok(Entry { minutes: summary.minutes as u32, ..incident })
 }
 
 /// A lesson's questions with the text before them, and their answers with the correct one first. Those that quote a
 /// figure of the run are left out.
-pub fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, String> {
+pub(crate) fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, String> {
     let question = |step: &Step| {
         let predict = step.predict.as_ref()?;
         let context = step.before.text.iter().map(|block| plain(Block::runs(block)));
@@ -123,30 +121,17 @@ pub fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, S
 }
 
 /// The text without its formatting.
-pub fn plain<'a>(runs: impl IntoIterator<Item = &'a Run>) -> String {
+pub(crate) fn plain<'a>(runs: impl IntoIterator<Item = &'a Run>) -> String {
     runs.into_iter().map(|run| kraftscope_tutorials::without_links(run.text())).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kraftscope_oncall::Incident;
-
-    #[test]
-    fn an_incident_is_listed_as_its_player_reads_it() {
-        for (name, lang) in INCIDENTS.iter().flat_map(|name| Lang::WRITTEN.map(|lang| (name, lang))) {
-            let played = Incident::read(incidents::builtin(name, lang).unwrap(), 0).unwrap().summary();
-            let listed = incident(name, lang).unwrap();
-            assert_eq!(
-                (listed.title, listed.group, u64::from(listed.minutes)),
-                (played.title, played.level.to_string(), played.minutes)
-            );
-        }
-    }
 
     #[test]
     fn a_file_holds_the_reply_that_the_worker_would_give() {
-        let files = files().unwrap();
+        let files = catalog_files().unwrap();
         let reply = |request: Request| {
             Envelope::<Response>::from_text(&files[&request.file().unwrap()]).unwrap().body
         };
