@@ -7,14 +7,14 @@ use cpu_time::ProcessTime;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, StepId, Text};
-use kraftscope_core::net::Latency;
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::{Genesis, TopicSpec};
+use kraftscope_core::world::net::Latency;
 use serde_json::{Value, json};
 use std::time::Duration;
 

@@ -3,9 +3,10 @@
 use crate::progress;
 use crate::{arguments, output};
 use clap::ValueEnum;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::{Condition, MAX_EVENTS_PER_LINE, words};
+use kraftscope_core::scenario::Condition;
+use kraftscope_core::world::words;
 use kraftscope_tools::print::{self, Answer, Filter, Query};
 use std::path::PathBuf;
 

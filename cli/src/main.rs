@@ -36,7 +36,7 @@ mod work;
 mod zoo;
 
 use clap::error::{ContextKind, ContextValue};
-use clap::{ArgMatches, Command, CommandFactory, FromArgMatches, Parser, Subcommand};
+use clap::{ArgMatches, CommandFactory, FromArgMatches, Parser, Subcommand};
 use memory::Reserve;
 use std::error::Error;
 use std::num::ParseIntError;
@@ -73,9 +73,6 @@ enum CliCommand {
         #[command(subcommand)]
         what: measure::Measurement,
     },
-    /// The same subcommands without the `measure` prefix.
-    #[command(flatten)]
-    Alone(measure::Measurement),
     Fuzz(fuzz::Options),
     Zoo(zoo::Options),
     Explore(explore::Options),
@@ -106,8 +103,8 @@ impl CliCommand {
 
 fn main() -> ExitCode {
     // cmd and PowerShell leave wildcards to the program.
-    let arguments = keyboard::fold_arguments(command_line(), wild::args_os().collect());
-    let given = command_line().try_get_matches_from(arguments);
+    let arguments = keyboard::fold_arguments(Cli::command(), wild::args_os().collect());
+    let given = Cli::command().try_get_matches_from(arguments);
     let call = given.and_then(|given| Ok((Cli::from_arg_matches(&given)?, given)));
     match call {
         Ok((call, given)) => dispatch(call.verb, &given).unwrap_or_else(|message| {
@@ -120,12 +117,6 @@ fn main() -> ExitCode {
 
 const fn status(succeeded: bool) -> ExitCode {
     if succeeded { ExitCode::SUCCESS } else { ExitCode::FAILURE }
-}
-
-/// The command-line definition. The help lists the measurements only under `measure`.
-fn command_line() -> Command {
-    let hide = |line: Command, name| line.mut_subcommand(name, |alone| alone.hide(true));
-    ["known", "scale", "survive"].into_iter().fold(Cli::command(), hide)
 }
 
 /// Prints the requested help or a usage error. Returns `true` if help was requested.
@@ -163,7 +154,7 @@ fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
         CliCommand::Lesson(options) => lesson::command(&options),
         CliCommand::Grade(options) => grade::command(&options).map(|()| true),
         CliCommand::Compare(options) => compare::command(&options).map(|()| true),
-        CliCommand::Measure { what } | CliCommand::Alone(what) => measure::command(&what).map(|()| true),
+        CliCommand::Measure { what } => measure::command(&what).map(|()| true),
         CliCommand::Fuzz(options) => fuzz::command(options, given),
         CliCommand::Zoo(options) => zoo::command(&options),
         CliCommand::Explore(options) => explore::command(&options, given),
@@ -171,7 +162,7 @@ fn dispatch(verb: CliCommand, given: &ArgMatches) -> Result<ExitCode, String> {
         CliCommand::Bench(options) => bench::command(&options).map(|()| true),
         CliCommand::Completions { shell } => {
             let mut script = Vec::new();
-            clap_complete::generate(shell, &mut command_line(), "kraftscope", &mut script);
+            clap_complete::generate(shell, &mut Cli::command(), "kraftscope", &mut script);
             outln!("{}", String::from_utf8_lossy(&script).trim_end());
             Ok(true)
         }

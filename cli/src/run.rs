@@ -9,8 +9,9 @@ use kraftscope_core::decision::RuleKind;
 use kraftscope_core::history::{Gap, History, Retention, ScriptRunner};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::case::Case;
-use kraftscope_core::scenario::words::fold_line;
-use kraftscope_core::scenario::{ScenarioError, actions, check, show_note, words::Names};
+use kraftscope_core::scenario::{ScenarioError, check, show_note};
+use kraftscope_core::world::action;
+use kraftscope_core::world::words::{Names, fold_line};
 use kraftscope_tools::advice::placement_warning;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption, story};
@@ -276,7 +277,7 @@ fn print_trace(history: &History) {
                 let kind = if message.request { "request" } else { "response" };
                 format!("{} {kind} from {}", message.api, message.from)
             }
-            None => actions::show(&step.action, &names),
+            None => action::show(&step.action, &names),
         };
         let cause = step.cause.map_or_else(String::new, |cause| format!("  <- {cause}"));
         outln!("{:>12}  {event:>7}  {:<13} {what}{cause}", step.time.to_string(), who(step.node));

@@ -62,7 +62,7 @@ pub use kraftscope_protocol::{
     switches, time, transaction, wire,
 };
 #[cfg(not(doc))]
-pub use kraftscope_simulator::{account, check, explain, history, sim, view, world, world::net};
+pub use kraftscope_simulator::{account, check, explain, history, sim, view, world};
 
 // Rustdoc gets the modules below instead. Each lists its documented items, and a glob exports any others, so a new item
 // is hidden until it is listed.
@@ -93,9 +93,6 @@ pub mod scenario {
     pub use kraftscope_cases::{Checked, Report, check, show_note};
     #[doc(hidden)]
     pub use kraftscope_cases::{command, parts};
-    #[doc(hidden)]
-    #[allow(deprecated)]
-    pub use kraftscope_simulator::history::{MAX_EVENTS_PER_LINE, MOST_EVENTS, is_whole, play_line, print};
     #[doc(hidden)]
     pub use kraftscope_simulator::scenario::*;
     #[doc(inline)]
@@ -374,12 +371,10 @@ pub mod log {
 }
 
 #[doc(hidden)]
-#[allow(deprecated)]
-pub use kraftscope_protocol::dice;
-#[doc(hidden)]
 pub use kraftscope_protocol::{
     alarms, digest, directories, gaps, group, keyboard, kraft, log_config, metadata, quorum, raft,
     replication, rng, rule, segments, sequence, sizes, sort, voters, zk_controller, znode, zookeeper,
 };
+pub use kraftscope_simulator::account::journey;
 #[doc(hidden)]
-pub use kraftscope_simulator::{beats, compare, journey, measure, metrics};
+pub use kraftscope_simulator::{beats, compare, measure, metrics};

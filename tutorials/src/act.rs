@@ -6,7 +6,7 @@ use crate::entries::fail;
 use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
 use crate::{LessonError, Run, Spot, Step, prose};
-use kraftscope_core::scenario::words::{Names, fold_line};
+use kraftscope_core::world::words::{Names, fold_line};
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "act";

@@ -4,8 +4,8 @@
 
 use kraftscope_core::history::{History, Intervention};
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The event at which a challenge starts, and the actions taken before it.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use crate::markdown::{self, Line, Section, Syntax};
 use crate::parse::LessonError;
 use crate::prose::{self, Block, Run};
 use kraftscope_core::beats::Position;
-use kraftscope_core::history::History;
-use kraftscope_core::scenario::{Scenario, play_line};
+use kraftscope_core::history::{History, play_line};
+use kraftscope_core::scenario::Scenario;
 
 /// The comment that marks where a run opens.
 pub const MARK: &str = "# Look here.";

@@ -1,7 +1,7 @@
 //! The second cluster of a card, from the `compare` line of its `scene` block.
 
 use kraftscope_core::compare::{Dimension, Variant};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The setting under which a variant carries the number of partitions of every topic. Only lessons have it.
 const PARTITIONS: &str = "partitions";

@@ -5,8 +5,8 @@
 
 use kraftscope_core::history::{History, is_whole, seal};
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_core::scenario::words;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words;
 
 /// The start of the first line, with the format's version. A text of another version is an ordinary run.
 pub(crate) const HEADER: &str = "# consequence 1: ";

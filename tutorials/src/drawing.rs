@@ -12,7 +12,7 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::FORMAT;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_whiteboard::{Drawing, Solution, Verdict};
 
 pub use kraftscope_whiteboard::{Palette, is_drawn};

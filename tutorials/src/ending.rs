@@ -4,7 +4,7 @@ use crate::entries::fail;
 use crate::keyboard::entry;
 use crate::markdown::Fence;
 use crate::{Block, LessonError, Run, Spot, Step, prose};
-use kraftscope_core::scenario::words::{Names, fold_line};
+use kraftscope_core::world::words::{Names, fold_line};
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "ending";

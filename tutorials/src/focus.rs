@@ -6,7 +6,7 @@
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 use std::collections::BTreeSet;
 
 /// One thing on the stage.

@@ -8,7 +8,8 @@ use crate::level::{is_waiting, verb};
 use crate::syllabus::{action_kind, is_repair};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, StepId};
-use kraftscope_core::scenario::{Condition, actions};
+use kraftscope_core::scenario::Condition;
+use kraftscope_core::world::action;
 
 /// The kind of thing in the picture whose menu has an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,7 +81,7 @@ pub fn actions_since(history: &History, since: StepId) -> Vec<String> {
         .interventions()
         .iter()
         .filter(|intervention| since < intervention.event && intervention.event <= history.event());
-    own.map(|entry| actions::show(&entry.action, &names)).collect()
+    own.map(|entry| action::show(&entry.action, &names)).collect()
 }
 
 impl Goal {

@@ -11,10 +11,10 @@ use crate::prose::{Block, Run};
 use crate::query::Query;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Variant;
-use kraftscope_core::history::{History, ScriptTiming};
+use kraftscope_core::history::{History, ScriptTiming, play_line};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::scenario::words::{Names, fold_line};
-use kraftscope_core::scenario::{Condition, Line, play_line};
+use kraftscope_core::scenario::{Condition, Line};
+use kraftscope_core::world::words::{Names, fold_line};
 
 /// A chapter in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -21,8 +21,8 @@ use crate::parse::LessonError;
 use crate::timing::{self, CURRENT_FORMAT, FileFormat};
 use kraftscope_core::history::{History, ScriptTiming, seal};
 use kraftscope_core::keyboard::{fold, split_once};
-use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Condition, Scenario};
+use kraftscope_core::world::words::fold_line;
 
 /// A challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -117,7 +117,7 @@ impl Level {
         };
         let scenario = Scenario::parse_as(rest, level.format.semantics())
             .map_err(|error| LessonError { line: lines + error.line, message: error.message })?;
-        let names = kraftscope_core::scenario::words::Names(
+        let names = kraftscope_core::world::words::Names(
             scenario.genesis.topics.iter().map(|topic| topic.name).collect(),
         );
         if level.goals.is_empty() {

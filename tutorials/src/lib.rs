@@ -79,8 +79,6 @@ mod timing;
 mod title;
 mod track;
 
-mod deprecated;
-
 #[doc(hidden)]
 pub use act::{CardAct, Target};
 #[doc(hidden)]
@@ -119,11 +117,6 @@ pub use spot::Spot;
 pub use syllabus::{Syllabus, action_kind};
 pub use timing::FileFormat;
 pub use track::{TRACKS, Track, TrackKind, course};
-
-#[allow(deprecated)]
-pub use crate::deprecated::cards::Told;
-#[allow(deprecated)]
-pub use crate::deprecated::glossary::Place;
 
 /// One chapter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

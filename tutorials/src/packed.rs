@@ -5,7 +5,7 @@
 
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use base64::{DecodeError, Engine};
-use kraftscope_core::scenario::is_whole;
+use kraftscope_core::history::is_whole;
 use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use std::fmt;
@@ -89,9 +89,9 @@ mod tests {
     use kraftscope_core::history::History;
     use kraftscope_core::id::NodeId;
     use kraftscope_core::node::Loss;
-    use kraftscope_core::sim::action::Action;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Time;
+    use kraftscope_core::world::action::Action;
+    use kraftscope_core::world::genesis::Genesis;
 
     #[test]
     fn text_round_trips_through_a_link() {

@@ -30,8 +30,8 @@ use crate::premise::{self, ASK};
 use crate::storyboard::{Direction, is_direction};
 use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending, optional, prose, script, spot, takeaway, timing};
-use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
+use kraftscope_core::world::words::fold_line;
 use std::collections::BTreeMap;
 use std::fmt;
 

@@ -2,7 +2,7 @@
 
 use kraftscope_core::decision::{Decision, RuleKind};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 
 /// The word for a query without any part.
 const STEP: &str = "step";

@@ -15,8 +15,8 @@ use crate::{act, answer_story, drawing, ending};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
-use kraftscope_core::scenario::words::fold_line;
-use kraftscope_core::scenario::{Condition, Scenario, ScenarioError, words::Names};
+use kraftscope_core::scenario::{Condition, Scenario, ScenarioError};
+use kraftscope_core::world::words::{Names, fold_line};
 
 /// The separator between a scenario's setup and its script.
 pub(crate) const SEPARATOR: &str = "----";

@@ -5,7 +5,7 @@
 use crate::markdown::Line;
 use crate::{LessonError, Step, Thing};
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
-use kraftscope_core::scenario::words::{Names, fold_line};
+use kraftscope_core::world::words::{Names, fold_line};
 use std::ops::RangeInclusive;
 
 /// Starts an entry of [`Step::staging`]. The index of an option and its spots follow.

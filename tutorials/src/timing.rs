@@ -11,8 +11,8 @@ use crate::level::Level;
 use crate::{Lesson, LessonError, parse};
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptTiming};
-use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{FORMAT, semantics_line};
+use kraftscope_core::world::words::fold_line;
 
 /// The kind of a lesson's block, and the first word of a challenge's line, that declares the timing.
 pub(crate) const KEYWORD: &str = "timing";

@@ -8,8 +8,7 @@ use crate::progress;
 use clap::ArgAction;
 use kraftscope_core::account::Phase;
 use kraftscope_core::compare::{
-    Dimension, Figure, MAX_RUN_EVENTS, Script, Unit, Variant, VariantResult, assign_roles, play,
-    play_with_phases,
+    Dimension, Figure, MAX_RUN_EVENTS, Script, Unit, Variant, VariantResult, assign_roles, longest_wait, play,
 };
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
@@ -119,12 +118,8 @@ fn run(script: &Script, variants: &[Variant], options: &Options) -> Result<Vec<C
         let seeds = (0..options.seeds.max(1)).map(|number| first.wrapping_add(number));
         let outcomes = seeds.map(|seed| {
             script.base.seed = seed;
-            if options.phases {
-                play_with_phases(&script, variant, MAX_RUN_EVENTS)
-                    .map(|(outcome, phases)| Run { outcome, phases: Some(phases) })
-            } else {
-                play(&script, variant, MAX_RUN_EVENTS).map(|outcome| Run { outcome, phases: None })
-            }
+            let (outcome, history) = play(&script, variant, MAX_RUN_EVENTS)?;
+            Ok::<_, String>(Run { outcome, phases: options.phases.then(|| longest_wait(&history)) })
         });
         (name, outcomes.inspect(|_| progress::advance()).collect())
     });

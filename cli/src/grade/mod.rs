@@ -8,7 +8,7 @@ use crate::work::{parallel_for, processors};
 use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
     Answer, FillOptions, Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Note, Target, Task, Verdict, csv,
-    csv_with_maximum, max_points, missed_with_answers, table,
+    max_points, missed, table, with_maximum,
 };
 use score::Score;
 use std::collections::{BTreeMap, BTreeSet};
@@ -135,7 +135,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
     let table = table(grader.task(), &marks, &english);
     if let Some(path) = &options.csv {
         let text =
-            if options.with_maximum { csv_with_maximum(&table, &marks, &english) } else { csv(&table) };
+            if options.with_maximum { csv(&with_maximum(&table, &marks, &english)) } else { csv(&table) };
         write(path, &text)?;
     }
     if !options.json {
@@ -147,9 +147,7 @@ pub(crate) fn command(options: &Options) -> Result<(), String> {
         outln!("");
         let answers: Vec<String> =
             found.answers.into_iter().map(|handed| handed.text.unwrap_or_default()).collect();
-        match &missed_with_answers(grader.task(), &marks, &answers, kraftscope_words::Lang::English, &english)
-            [..]
-        {
+        match &missed(grader.task(), &marks, &answers, kraftscope_words::Lang::English, &english)[..] {
             [_header] => outln!("{}", english("missed.none", &[])),
             rows => print(rows),
         }

@@ -1,6 +1,6 @@
 //! Reads commands from standard input. Every line yields a command or an error, so every line can be answered.
 
-use kraftscope_core::scenario::words::fold_line;
+use kraftscope_core::world::words::fold_line;
 use std::io::{self, BufRead, Read};
 
 /// The maximum length of a line, without its line break. Longer lines are skipped without being stored.

@@ -3,10 +3,10 @@
 use kraftscope_core::compare::Meter;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The maximum time a cluster may take to start.
 const STARTUP_TIMEOUT: Span = Span::secs(300);

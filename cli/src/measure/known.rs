@@ -11,13 +11,13 @@ use crate::progress;
 use kraftscope_core::compare::{Unit, Variant};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
 use kraftscope_core::release::Release;
 use kraftscope_core::scenario::Scenario;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use serde::Serialize;
 use std::path::PathBuf;
 

@@ -15,9 +15,9 @@ use kraftscope_core::compare::Summary;
 use kraftscope_core::id::{NodeId, Offset, TopicId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::Scenario;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::{Action, Change};
 use serde::Serialize;
 use std::cmp::Reverse;
 

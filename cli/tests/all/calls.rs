@@ -52,7 +52,7 @@ pub(crate) fn file(name: &str, text: &str) -> String {
 
 #[test]
 fn every_command_lists_its_options() {
-    const OPTIONS: [(&str, &str); 19] = [
+    const OPTIONS: [(&str, &str); 17] = [
         ("open", "port no-browser"),
         ("live", "log save port no-browser json no-page page exit-on-eof host anybody-can-connect"),
         ("run", "trace json digest beats scene"),
@@ -65,9 +65,7 @@ fn every_command_lists_its_options() {
         ("claims", "json zh"),
         ("grade", "csv json sheet out column add-column out-of assign"),
         ("compare", "modes releases set seeds partitions phases json markdown"),
-        ("known", "seeds json markdown svg"),
-        ("scale", "modes release partitions brokers seeds read json markdown svg"),
-        ("survive", "modes replicas seeds json"),
+        ("measure scale", "modes release partitions brokers seeds read json markdown svg"),
         ("measure known", "seeds json markdown svg"),
         ("measure scale", "modes release partitions brokers seeds read json markdown svg"),
         ("measure survive", "modes replicas seeds json markdown"),
@@ -328,14 +326,14 @@ fn an_isr_survives_all_but_one_failure_and_raft_only_a_minority() {
     ] {
         assert!(table.lines().any(|line| line == row), "{row}\n{table}");
     }
-    let of_raft = data("survive --modes kafkaraft --replicas 3 --seeds 1 --json");
+    let of_raft = data("measure survive --modes kafkaraft --replicas 3 --seeds 1 --json");
     assert_eq!((of_raft.as_array().map(Vec::len), &of_raft[0]["disks"]), (Some(1), &1.into()));
 }
 
 #[test]
 fn measured_recovery_times_are_within_the_known_ranges() {
     let svg = file("known.svg", "");
-    let lines = says(&format!("known --seeds 1 --svg {svg}"));
+    let lines = says(&format!("measure known --seeds 1 --svg {svg}"));
     assert!(
         lines.lines().count() == 8 && lines.lines().all(|line| line.ends_with("1 of 1 in range")),
         "{lines}"
@@ -346,7 +344,8 @@ fn measured_recovery_times_are_within_the_known_ranges() {
 
 #[test]
 fn failover_is_measured_by_cluster_size_and_the_results_can_be_reloaded() {
-    let points = says("scale --modes kraft,kafkaraft --partitions 10,20 --brokers 4 --release 4.2 --json");
+    let points =
+        says("measure scale --modes kraft,kafkaraft --partitions 10,20 --brokers 4 --release 4.2 --json");
     let points = file("points.json", &points);
     let svg = file("scale.svg", "");
     let table = says(&format!("measure scale --read {points} --markdown --svg {svg}"));
@@ -530,9 +529,9 @@ fn a_usage_error_reports_the_location_and_the_remedy() {
         ("run a.txt --jsno", "a similar argument exists: '--json'"),
         ("compare web/compare/leader-crash.txt --seeds many", "'--seeds <N>': invalid digit found in string"),
         ("compare web/compare/leader-crash.txt --seeds many", "use a whole number within range"),
-        ("survive --replicas 3,10", "10 is not in 2..=9"),
-        ("scale --modes raft", "[possible values: zookeeper, kraft, kafkaraft]"),
-        ("known --svg", "a value is required for '--svg <FILE>'"),
+        ("measure survive --replicas 3,10", "10 is not in 2..=9"),
+        ("measure scale --modes raft", "[possible values: zookeeper, kraft, kafkaraft]"),
+        ("measure known --svg", "a value is required for '--svg <FILE>'"),
         ("bench --seconds many", "expected a number of seconds, such as 0.5"),
         ("fuzz --preset model", "use --seeds N, or --seed N for a single seed"),
         ("fuzz --seeds 1 --switch elr", "expected NAME=VALUE, such as elr=off"),

@@ -12,8 +12,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Semantics;
 use kraftscope_simulator::scenario::case::{CLUSTER, Case};
-use kraftscope_simulator::scenario::words::fold_line;
 use kraftscope_simulator::scenario::{ScenarioError, genesis_of, to_current_format};
+use kraftscope_simulator::world::words::fold_line;
 
 /// Placeholder for empty output, so that a block never looks unfinished.
 const EMPTY_OUTPUT: &str = "ok";

@@ -9,7 +9,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NODE_LIST_CAPACITY, NodeId, NodeList};
 use kraftscope_protocol::time::Span;
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 /// A command that an interpreter supports.
 #[derive(Clone, Copy, Debug)]

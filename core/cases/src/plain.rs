@@ -10,7 +10,7 @@ use kraftscope_protocol::id::{NodeId, TopicId};
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::MetadataRecord;
 use kraftscope_protocol::time::Span;
-use kraftscope_simulator::scenario::words::{self, Names};
+use kraftscope_simulator::world::words::{self, Names};
 use serde::Serialize;
 use serde::ser::{self, Impossible};
 

@@ -42,10 +42,7 @@ pub mod explain;
 pub mod metrics;
 
 pub mod account;
-pub use account::journey;
 
 pub mod beats;
 
 pub mod compare;
-
-mod deprecated;

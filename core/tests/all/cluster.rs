@@ -1,19 +1,19 @@
 //! Whole clusters for tests, either driven by scenario lines or monitored event by event.
 
 use kraftscope_core::check::INVARIANTS;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Line, Scenario, play_line};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::scenario::{Line, Scenario};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 use std::ops::RangeInclusive;
 
 /// The genesis that these lines describe.

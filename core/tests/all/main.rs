@@ -12,7 +12,6 @@ mod errors;
 mod explain;
 mod kraft;
 mod metadata;
-mod programs;
 mod raft;
 mod reference;
 mod replication;

@@ -5,7 +5,6 @@
 use expect_test::expect_file;
 use kraftscope_core::config::{IsolationLevel, Kind, Setting, Settings, Strategy, find, settings};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::net::Latency;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::release::Release;
 use kraftscope_core::scenario::parts::SHOWS;
@@ -14,6 +13,7 @@ use kraftscope_core::switches::SWITCHES;
 use kraftscope_core::transaction::TransactionState;
 use kraftscope_core::wire::ServerAssignor;
 use kraftscope_core::world::action::Rate;
+use kraftscope_core::world::net::Latency;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -4,8 +4,8 @@ use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::History;
 use kraftscope_core::keyboard::fold;
 use kraftscope_core::release::{Release, StandIn};
-use kraftscope_core::scenario::words::fold_line;
 use kraftscope_core::scenario::{Scenario, check};
+use kraftscope_core::world::words::fold_line;
 
 /// The text in an input method's full-width mode.
 fn full_width(text: &str) -> String {

@@ -5,8 +5,9 @@ use crate::fault::selector;
 use crate::reply::{Expectations, Failure, FailureKind, Output, Reply};
 use crate::wait::{self, Wait};
 use kraftscope_core::explain;
-use kraftscope_core::scenario::{Condition, parts, value, words};
+use kraftscope_core::scenario::{Condition, parts, value};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words;
 use std::str::FromStr;
 
 /// The timeout of a `wait` that does not specify one, and of an `expect` that is undecided.

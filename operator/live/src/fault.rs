@@ -10,10 +10,11 @@ use crate::reply::{Failure, FailureKind, Output, Reply};
 use kraftscope_core::history;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
+use kraftscope_core::scenario::Line;
 use kraftscope_core::scenario::target::{CLIENT_PREFIX, can_name_clients, with_clients};
-use kraftscope_core::scenario::words::fold_line;
-use kraftscope_core::scenario::{Line, actions};
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::fold_line;
 use std::fmt::Write;
 
 /// Appended to the error for an unknown verb.
@@ -34,7 +35,7 @@ impl State {
         let mut performed = Vec::new();
         let mut rejection = None;
         for action in actions {
-            performed.push(actions::show(&action, &self.history.names()));
+            performed.push(action::show(&action, &self.history.names()));
             self.act(action).map_err(|error| format!("'{line}': {error}"))?;
             rejection = rejection.or(self.rejection());
         }

@@ -61,8 +61,6 @@ mod shape;
 mod undecided;
 mod wait;
 
-mod deprecated;
-
 pub use progress::{Cursor, Progress};
 pub use reply::{Expectations, Failure, FailureKind, Output, Reply};
 pub use request_log::{ClientRequest, CompletedRequest};
@@ -73,16 +71,6 @@ use kraftscope_core::id::NodeId;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::thread::JoinHandle;
-
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::progress::{Known, Look};
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::request_log::{Answered, Asked};
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::root::{Hand, News};
 
 /// A notification from a running session.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,10 +9,11 @@
 use kraftscope_core::id::NodeId;
 use kraftscope_core::id::Text;
 use kraftscope_core::node::Command;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::scenario::{Line, actions};
+use kraftscope_core::scenario::Line;
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::words::Names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The start of each name, and of the keys that simulated producers generate.
@@ -38,7 +39,7 @@ impl RecordKeys {
         let mut keys = RecordKeys { generated, last: generated.saturating_sub(1), ..RecordKeys::default() };
         for (_, line) in script {
             if let Line::Act(text) | Line::At(_, text) = line {
-                let actions = actions::parse(text, names, NodeId::controller(1)).unwrap_or_default();
+                let actions = action::parse(text, names, NodeId::controller(1)).unwrap_or_default();
                 actions.into_iter().for_each(|action| keys.observe(action));
             }
         }

@@ -4,8 +4,8 @@ use crate::incident::Budget;
 use kraftscope_core::account::{HarmKind, LedgerTracker, Position, Reader};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Text, TopicId};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::{Sim, Step};
+use kraftscope_core::world::words::Names;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 

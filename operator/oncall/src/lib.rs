@@ -16,7 +16,6 @@
 //! replay those commands.
 
 mod damage;
-mod deprecated;
 mod incident;
 mod latency;
 mod logs;
@@ -39,5 +38,3 @@ pub use review::review;
 pub use safeguards::Safeguard;
 pub use shift::{Entry, IncidentResult, Shift};
 pub use terminal::is_complete;
-
-pub use deprecated::Outcome;

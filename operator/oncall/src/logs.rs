@@ -7,10 +7,10 @@ use crate::incident::App;
 use crate::metrics::name_of;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::note::{LeaderChoice, Note};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::words::Names;
 use kraftscope_tools::print::{member_identity, timestamp};
 use std::collections::{BTreeMap, VecDeque};
 

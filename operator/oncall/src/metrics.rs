@@ -32,11 +32,11 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::note::{ChangeReason, Note};
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::Count;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::Slot;
 use kraftscope_core::world::limits::Limit;
+use kraftscope_core::world::words::Names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The time between two samples.

@@ -65,7 +65,7 @@ impl Shift {
                 self.logs.write(name, self.now, &text.join(" "));
             }
             ["repeat", count, ref rest @ ..] => {
-                let count: u16 = scenario::words::number(count)?;
+                let count: u16 = kraftscope_core::world::words::number(count)?;
                 let rest = rest.join(" ");
                 (0..count).try_for_each(|_| rest.split(", ").try_for_each(|line| self.script(line)))?;
             }

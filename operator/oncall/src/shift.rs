@@ -10,11 +10,11 @@ use kraftscope_core::account::Position;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeKind, StepId};
 use kraftscope_core::note::Note;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::Names;
 use kraftscope_tutorials::LessonError;
 use serde::Serialize;
 

@@ -7,8 +7,8 @@
 use crate::metrics::{Metric, per_second};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::world::words::Names;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Uploads come in bursts, so their rates are averaged over a minute's samples.

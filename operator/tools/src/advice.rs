@@ -16,10 +16,10 @@ use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole};
 use kraftscope_core::world::World;
+use kraftscope_core::world::action::Action;
 use kraftscope_core::world::adapt::together;
 use kraftscope_core::world::step::Step;
 use serde::Serialize;
@@ -28,8 +28,6 @@ use uncertainty::Uncertainty;
 
 #[doc(hidden)]
 pub use crate::assumption::placement_warning;
-#[allow(deprecated)]
-pub use crate::deprecated::advice::Loses;
 pub use sites::{SiteAdvisor, SiteFault, SiteOutlook};
 
 /// The time allowed for a failover once the broker's session has expired.

@@ -6,9 +6,6 @@ use kraftscope_core::id::LONGEST_NAME;
 use kraftscope_core::release::Release;
 use std::collections::{BTreeMap, BTreeSet};
 
-#[allow(deprecated)]
-pub use crate::deprecated::known::{Known, Left};
-
 /// The largest broker id that the simulator supports.
 pub(crate) const MAX_NODE_ID: u16 = 29_999;
 

@@ -55,8 +55,6 @@ mod sites;
 pub mod state;
 mod tiering;
 
-mod deprecated;
-
 use known::ClusterDescription;
 use remark::{Kind, Remark};
 pub use sites::SitePlan;

@@ -2,9 +2,9 @@
 //! ZooKeeper-based controller, for example, handles one reassignment at a time, and notices a crash only afterwards.
 
 use crate::assumption::{self, Assumption};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, play_line};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::scenario::{Line, MAX_EVENTS_PER_LINE, play_line};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, PartitionView};
 use std::collections::BTreeSet;

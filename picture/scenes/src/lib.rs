@@ -35,8 +35,6 @@ mod scenes;
 
 mod film;
 
-mod deprecated;
-
 pub use film::clip;
 #[doc(hidden)]
 pub use film::{keyframes, welcome};
@@ -51,8 +49,6 @@ pub use script::arrow;
 pub use state::wire;
 pub use state::{belief, choice, guess, packet};
 
-#[allow(deprecated)]
-pub use deprecated::Take;
 pub use motion::Animation;
 pub use parts::canvas::{NARROW_BELOW, WIDE};
 pub use parts::handles::countdown_hit;

@@ -7,13 +7,13 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::node::{Command, Loss, Timer, TransactionCommand};
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::sim::Delivered;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::StoreCondition;
 use kraftscope_core::wire::Api;
 use kraftscope_core::wire::OffsetSpec;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::words::show_timer;
 
 type Args = Vec<(&'static str, String)>;
 
@@ -66,8 +66,9 @@ pub(crate) fn did_to_message(
 
 pub(crate) fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) {
     let node = |node: NodeId| vec![("node", words.node(node))];
-    let link =
-        |link: kraftscope_core::net::Link| vec![("from", words.node(link.from)), ("to", words.node(link.to))];
+    let link = |link: kraftscope_core::world::net::Link| {
+        vec![("from", words.node(link.from)), ("to", words.node(link.to))]
+    };
     match *action {
         Action::Deliver(_) => ("deliver", Vec::new()),
         Action::Drop(_) => ("drop", Vec::new()),
@@ -230,7 +231,6 @@ fn command_parts(words: &Words<'_>, at: NodeId, command: &Command) -> (&'static 
         | Command::Busy(_)
         | Command::CommitOffset { .. }
         | Command::Transaction(_)
-        | Command::Guest(..)
         | Command::Request(..)
         | Command::SetClientId(_)
         | Command::ListOffsets { .. } => client_parts(words, command, &mut args),
@@ -345,12 +345,6 @@ fn client_parts(words: &Words<'_>, command: &Command, args: &mut Args) -> &'stat
         Command::SetClientId(name) => {
             args.push(("name", name.to_string()));
             "client-id"
-        }
-        #[allow(deprecated)]
-        Command::Guest(broker, request) => {
-            args.push(("broker", words.node(broker)));
-            args.push(("api", request.api().to_owned()));
-            "pass"
         }
         Command::ListOffsets { partition, offset } => {
             args.push(("partition", words.partition(partition)));

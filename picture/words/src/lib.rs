@@ -33,16 +33,12 @@ pub mod transcript;
 pub mod what_if;
 pub mod words;
 
-mod deprecated;
-
-#[allow(deprecated)]
-pub use deprecated::doings;
 pub use kraftscope_tutorials::Language as Lang;
 
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 use kraftscope_core::short::ShortMap;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use std::sync::OnceLock;
 
 type Texts = ShortMap<String, String>;

@@ -10,9 +10,6 @@ use kraftscope_core::config::unpack_long;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{LeaderChoice, Note, Value};
 
-#[allow(deprecated)]
-pub use crate::deprecated::sentence::Said;
-
 /// A note's variant name and its arguments by field.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NoteArgs {

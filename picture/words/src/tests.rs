@@ -5,8 +5,8 @@ use super::{Lang, Texts, fill, sentence, t, texts};
 use kraftscope_core::id::{LeaderEpoch, NodeId, NodeList, Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::{KEYS, Note};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words::Names;
 use std::sync::LazyLock;
 
 static EN: LazyLock<&Texts> = LazyLock::new(|| texts(Lang::English).expect("the language loads"));

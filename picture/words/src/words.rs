@@ -10,11 +10,11 @@ use kraftscope_core::id::{
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::{ChangeReason, HaltReason, LeaderChoice, ResignReason, VoteRefusal};
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sequence::{ProducerEpoch, ProducerId, Sequence};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::show_path;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::words::Names;
 use kraftscope_core::znode::{EventType, Path, SessionId, ZooKeeperError};
 
 /// The formatting context: the language, the mode and the run's topic names.

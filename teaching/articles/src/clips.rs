@@ -6,10 +6,9 @@
 use kraftscope_core::beats::{self, Beat, Kind, Position};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::compare::target::here;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::scenario::MAX_EVENTS_PER_LINE;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::ClipSource;
 use kraftscope_scenes::{CELLS, choice};

@@ -4,8 +4,9 @@ use crate::harm::{self, Harm};
 use crate::lab::{Attack, Lab};
 use kraftscope_core::history::{self, History};
 use kraftscope_core::rule::{Rule, RuleCall};
-use kraftscope_core::scenario::{Condition, Line, words};
+use kraftscope_core::scenario::{Condition, Line};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words;
 
 /// Why a rule is refuted.
 #[derive(Clone, Debug)]

@@ -3,7 +3,7 @@
 use crate::catalog::missing;
 use kraftscope_core::rule::{Point, Rule, Scalar, Type, Value};
 use kraftscope_core::scenario::Scenario;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_tutorials::labs;
 
 /// Every way to give the roles `{A}`, `{B}` and `{C}` to three nodes.

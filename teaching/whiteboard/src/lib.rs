@@ -36,7 +36,6 @@
 
 mod answers;
 mod ballot;
-mod deprecated;
 mod drawing;
 mod epoch_plan;
 mod examples;
@@ -64,6 +63,3 @@ pub use rules::{Cell, Rule, Violation};
 pub use step::{Change, Step};
 pub use text::{Advice, FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Remark, Warning};
 pub use verdict::{Hint, Solution, Verdict, solve};
-
-#[allow(deprecated)]
-pub use deprecated::Outcome;

@@ -10,9 +10,10 @@ use crate::observe::{ORDERS, PRODUCER_NAME, is_serving, log_end, node, observe};
 use crate::step::{Change, Step};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
-use kraftscope_core::scenario::{Scenario, actions};
+use kraftscope_core::scenario::Scenario;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::message_description::MessageDescription;
 use kraftscope_core::world::words::{Names, show_span};
@@ -85,12 +86,12 @@ impl<'a> Recorder<'a> {
     /// Performs a line of the scenario language.
     pub(crate) fn act(&mut self, line: &str) -> Option<()> {
         let controller = self.sim.world().active_controller().unwrap_or(NodeId::controller(1));
-        self.record(line, &actions::parse(line, &self.names, controller).ok()?)
+        self.record(line, &action::parse(line, &self.names, controller).ok()?)
     }
 
     /// Performs an action. The script describes its message, because packet numbers differ between releases.
     pub(crate) fn apply(&mut self, action: Action) -> Option<()> {
-        let mut line = actions::show(&action, &self.names);
+        let mut line = action::show(&action, &self.names);
         if let Some(id) = action.message() {
             let description = MessageDescription::numbered(id, self.sim.queue())?;
             line = line.replacen(&id.to_string(), &description.to_string(), 1);

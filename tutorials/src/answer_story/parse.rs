@@ -7,7 +7,7 @@ use crate::markdown::Fence;
 use crate::premise::ASK;
 use crate::script::SEPARATOR;
 use crate::{LessonError, Step, verb};
-use kraftscope_core::scenario::words::fold_line;
+use kraftscope_core::world::words::fold_line;
 
 impl Step {
     pub(crate) fn read_story(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {

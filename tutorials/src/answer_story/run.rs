@@ -4,8 +4,8 @@ use super::AnswerStory;
 use crate::storyboard::BeatStep;
 use crate::{Lesson, Sign};
 use kraftscope_core::beats::{self, Position, Subject};
-use kraftscope_core::history::{History, Intervention};
-use kraftscope_core::scenario::{Condition, MAX_EVENTS_PER_LINE};
+use kraftscope_core::history::{History, Intervention, MAX_EVENTS_PER_LINE};
+use kraftscope_core::scenario::Condition;
 
 /// A story, computed to its end.
 #[derive(Clone, Debug)]

@@ -7,7 +7,7 @@ use super::{Choice, Drill, Series, Situation, observe};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::history::{self, History};
 use kraftscope_core::rule::WhatIf;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 
 /// One decision of a run, for a student to make.
 #[derive(Clone, Debug, PartialEq)]

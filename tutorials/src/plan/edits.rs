@@ -67,17 +67,11 @@ impl Edits {
         text.trim_start().starts_with("plan ")
     }
 
-    /// Parses the text.
+    /// Parses the text into the edits and the lecturer's own words.
     ///
     /// # Errors
     /// If a line is invalid, or the format is newer than this version.
-    pub fn read(text: &str) -> Result<Edits, LessonError> {
-        Edits::read_annotated(text).map(|(edits, _)| edits)
-    }
-
-    /// Like [`Edits::read`], but keeps the lecturer's own words.
-    #[doc(hidden)]
-    pub fn read_annotated(text: &str) -> Result<(Edits, Annotations), LessonError> {
+    pub fn read(text: &str) -> Result<(Edits, Annotations), LessonError> {
         let mut edits = Edits::default();
         let mut annotations = Annotations::default();
         let mut picture = None;
@@ -114,7 +108,7 @@ impl Edits {
         self.annotated_text(&Annotations::default())
     }
 
-    /// The text that [`Edits::read_annotated`] parses.
+    /// The text that [`Edits::read`] parses.
     #[doc(hidden)]
     pub fn annotated_text(&self, annotations: &Annotations) -> String {
         let format = if annotations.has_choices_or_pictures() {

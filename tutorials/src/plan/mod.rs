@@ -196,7 +196,7 @@ impl Plan {
         if !Edits::is_edits(address) {
             return Plan::built_in(address, language);
         }
-        let edits = Edits::read(address).map_err(|error| error.to_string())?;
+        let (edits, _) = Edits::read(address).map_err(|error| error.to_string())?;
         edits.apply(Plan::built_in(&edits.plan, language)?)
     }
 

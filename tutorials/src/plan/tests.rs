@@ -227,26 +227,26 @@ fn the_steps_that_shorter_ones_have_replaced_keep_their_cards_and_questions() {
         let plan = Plan::open(&text, Language::English).unwrap();
         assert!(matches!(&plan.steps[0].kind, StepKind::Lesson(_, found) if *found == cards), "{step}");
         assert!(plan.minutes() == 10 && !plan.steps[0].questions.is_empty(), "{step}");
-        assert_eq!(Edits::read_annotated(&text).unwrap().1, Annotations::default());
+        assert_eq!(Edits::read(&text).unwrap().1, Annotations::default());
     }
 }
 
 #[test]
 fn own_words_survive_a_link_even_if_they_look_like_its_keywords() {
-    let edits = Edits::read("plan 5\nfrom blank\nstep text-1 2\n").unwrap();
+    let (edits, _) = Edits::read("plan 5\nfrom blank\nstep text-1 2\n").unwrap();
     let mut annotations = Annotations::default();
     annotations.set("text-1", Field::Lines, "step isr 5\nend 0\n<b>宕机</b>".into());
     annotations.title = "plan 9".into();
     let text = crate::unpack(&crate::pack(&edits.annotated_text(&annotations))).unwrap();
     assert!(text.starts_with("plan 5\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
-    assert_eq!(Edits::read_annotated(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
+    assert_eq!(Edits::read(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
 }
 
 #[test]
 fn choices_and_single_pictures_need_format_6_and_stay_with_their_step() {
     let text = "plan 6\nfrom blank\nstep text-1 2\nquestion Why?\nchoice step a 1\nchoice <b>\nright 2\n\
         picture 2\ndeleted yes\npicture 10\nquestion Now?\nstep text-2 2\nquestion And?\n";
-    let (edits, mut annotations) = Edits::read_annotated(&text.replace('\n', " \r\n")).unwrap();
+    let (edits, mut annotations) = Edits::read(&text.replace('\n', " \r\n")).unwrap();
     assert_eq!(edits.annotated_text(&annotations), text);
     assert_eq!(annotations.get_at("text-1", Some(9), Field::Question), "Now?");
     assert_eq!(annotations.get("text-2", Field::Question), "And?");

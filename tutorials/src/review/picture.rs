@@ -5,8 +5,8 @@ use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Durations that differ by less are shown as the same number.
 const MAX_ROUNDING: Span = Span::millis(50);

@@ -11,9 +11,9 @@ use crate::{Chapter, Clickable};
 use kraftscope_core::history::{self, History};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::Condition;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::{ClusterView, PartitionView};
+use kraftscope_core::world::action::Action;
 
 /// How long a trial waits at least: longer than a broker's session in any mode.
 const MIN_WAIT: Span = Span::secs(22);

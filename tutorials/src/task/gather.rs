@@ -13,7 +13,7 @@ use super::encoding::decode;
 use super::headings::{self, Role};
 use super::{Answer, Task, cells, moodle, plain_spaces};
 use crate::packed::{Broken, unpack};
-use kraftscope_core::scenario::is_whole;
+use kraftscope_core::history::is_whole;
 use std::collections::{HashMap, HashSet};
 
 /// One submission.

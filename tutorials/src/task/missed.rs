@@ -22,14 +22,9 @@ struct Topic {
 
 /// Builds a header row, then a row for each question or rule with a wrong answer, the highest share first. A student who
 /// submitted several answers counts once, with the best one.
-pub fn missed(task: &Task, marks: &[Mark], language: Language, translate: &Say<'_>) -> Vec<Vec<String>> {
-    missed_with_answers(task, marks, &[], language, translate)
-}
-
-/// Like [`missed`], but also names the wrong options in lessons, which marks do not record. `answers` has the text of
-/// each mark's submission.
-#[doc(hidden)]
-pub fn missed_with_answers(
+///
+/// `answers` has the text of each mark's submission, because marks do not record the wrong options in lessons.
+pub fn missed(
     task: &Task,
     marks: &[Mark],
     answers: &[String],

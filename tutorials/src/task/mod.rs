@@ -70,20 +70,17 @@ pub use gradebook::{
 pub use item::{Category, Item, ItemKind, Work};
 #[doc(hidden)]
 pub use lesson_rubric::LessonRubric;
-pub use missed::{missed, missed_with_answers};
+pub use missed::missed;
 pub use origin::Origin;
 pub use replay::INCIDENT_SEEDS;
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub use rubric::{ITEM_POINTS, Rubric, Score};
-pub use sheet::{Say, cell, csv, csv_with_maximum, max_points, table};
+pub use sheet::{Say, cell, csv, max_points, table, with_maximum};
 pub use similarity::{Sign, resembles};
 
 use crate::level::Level;
 use crate::parse::LessonError;
 use kraftscope_core::history::seal;
-
-#[allow(deprecated)]
-pub use crate::deprecated::task::{Handed, Replied};
 
 /// The version of the task and answer formats for a challenge.
 const CHALLENGE_FORMAT: &str = "1";
@@ -381,7 +378,7 @@ fn unsealed(text: &str) -> &str {
 mod text_tests {
     use super::tests::TEXT;
     use super::*;
-    use kraftscope_core::scenario::is_whole;
+    use kraftscope_core::history::is_whole;
 
     #[test]
     fn a_task_is_one_text() {

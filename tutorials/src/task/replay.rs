@@ -359,7 +359,7 @@ impl Start {
     fn judge(&self, history: &History, reached: &[bool]) -> (Verdict, String) {
         let level = &self.level;
         let names = history.names();
-        let show = |action| kraftscope_core::scenario::actions::show(action, &names);
+        let show = |action| kraftscope_core::world::action::show(action, &names);
         let mut lines = self.begins.own(history).iter().map(|done| show(&done.action));
         if let Some(line) = lines.find(|line| level.forbids(line)) {
             return (Verdict::Forbidden, line);

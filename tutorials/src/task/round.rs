@@ -91,13 +91,11 @@ pub(super) fn grade(drill: Drill, work: &Work) -> ItemMark {
     let mut counted = Work::new(work.item.clone());
     counted.begin_drill(round.seed);
     let mut seen = Vec::new();
-    // A program may have asked the current questions with a seed of its own.
-    let mut editions = [Series::of_homework(round.seed), Series::new(round.seed)];
+    let mut series = Series::of_homework(round.seed);
     for (index, (choice, stored)) in (0..).zip(round.answers) {
         let is_stored =
             |question: &Question| stored.as_ref().is_none_or(|stored| *stored == question.situation);
-        let replayed =
-            editions.iter_mut().find_map(|series| series.question(drill, index).ok().filter(is_stored));
+        let replayed = series.question(drill, index).ok().filter(is_stored);
         mark.reached.push(replayed.is_some() && stored.is_some());
         let (key, situation) = match (replayed, stored) {
             (Some(question), _) => (question.key, question.situation),

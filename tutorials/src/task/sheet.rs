@@ -107,16 +107,15 @@ pub fn csv<'a>(rows: impl IntoIterator<Item = &'a Vec<String>>) -> String {
     text
 }
 
-/// Writes the result of [`table`] as CSV, with the points available to each answer in a last column.
-#[doc(hidden)]
-pub fn csv_with_maximum(table: &[Vec<String>], marks: &[Mark], translate: &Say<'_>) -> String {
+/// The result of [`table`], with the points available to each answer in a last column.
+pub fn with_maximum(table: &[Vec<String>], marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String>> {
     let mut rows = table.to_vec();
     let maximum = |mark: &Mark| if mark.is_graded() { mark.max_points().to_string() } else { String::new() };
     let column = [translate("grade.max", &[])].into_iter().chain(marks.iter().map(maximum));
     for (row, cell) in rows.iter_mut().zip(column) {
         row.push(cell);
     }
-    csv(&rows)
+    rows
 }
 
 /// Escapes text as a CSV cell that no spreadsheet evaluates as a formula.

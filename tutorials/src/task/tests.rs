@@ -137,8 +137,11 @@ fn students_who_act_at_the_same_stops_are_not_flagged() {
         }
         time = beat.to.time;
         let mut own = history.clone();
-        own.act(time, kraftscope_core::sim::action::Action::Isolate(kraftscope_core::id::NodeId::broker(1)))
-            .expect("it runs");
+        own.act(
+            time,
+            kraftscope_core::world::action::Action::Isolate(kraftscope_core::id::NodeId::broker(1)),
+        )
+        .expect("it runs");
         let marks =
             ["Anna", "Ben"].map(|who| grade(&Answer::of(&task, who, Vec::new(), &begins, &own).text()));
         assert_eq!(marks[0].actions, 2);

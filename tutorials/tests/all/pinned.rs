@@ -12,9 +12,10 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::{actions, show_note};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::scenario::show_note;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Language, Lesson};
 use std::hash::Hasher;
 use test_support::parallel;
@@ -86,7 +87,7 @@ fn behaviour(history: &History) -> u64 {
     for (event, step) in history.steps(StepId(1)..history.event().next()) {
         let what = match step.delivered {
             Some(message) => format!("{} {} from {}", message.api, message.request, message.from),
-            None => actions::show(&step.action, &names),
+            None => action::show(&step.action, &names),
         };
         let node = step.node.map(|node| node.to_string()).unwrap_or_default();
         add(format!("{} {node} {what}", step.time.0));

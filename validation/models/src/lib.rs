@@ -47,8 +47,3 @@ pub mod run;
 pub mod seen;
 pub mod spec;
 pub mod words;
-
-mod deprecated;
-
-#[allow(deprecated)]
-pub use crate::deprecated::promise;

@@ -15,13 +15,10 @@ use kraftscope_core::process::Process;
 use kraftscope_core::record::{PartitionRegistration, TopicConfig};
 use kraftscope_core::replication::LeaderState;
 use kraftscope_core::scenario::truth;
-use kraftscope_core::sim::world::World;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::World;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-
-#[allow(deprecated)]
-pub use crate::deprecated::deadlines::Patience;
 
 /// The number of stages in which goals are reached: quorum, brokers, partitions, clients.
 const STAGES: usize = 4;
@@ -278,8 +275,8 @@ mod tests {
     use crate::support::{act, aged, pass};
     use kraftscope_core::node::Loss;
     use kraftscope_core::replication::FollowerState;
-    use kraftscope_core::sim::action::Action;
-    use kraftscope_core::sim::genesis::Genesis;
+    use kraftscope_core::world::action::Action;
+    use kraftscope_core::world::genesis::Genesis;
 
     /// A stable, ten-second-old default cluster whose first partition had brokers 1 to 3 in its ISR.
     fn settled() -> (Sim, TopicPartition, LivenessDeadlines) {

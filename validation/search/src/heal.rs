@@ -19,12 +19,12 @@ use kraftscope_core::process::Process;
 use kraftscope_core::quorum::majority;
 use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::queue::Armed;
-use kraftscope_core::sim::world::Slot;
 use kraftscope_core::switches::CandidateBackoff;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::Slot;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::queue::Armed;
 
 /// The number of elections after which the random part of a candidate's backoff stops doubling (3.9).
 const MAX_BACKOFF_DOUBLINGS: u32 = 20;

@@ -28,7 +28,7 @@ use crate::violation::Violation;
 use kraftscope_core::config::Acks;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use serde::{Deserialize, Serialize};
 
 /// The parameters that stay fixed while everything else is randomized.

@@ -75,9 +75,3 @@ pub mod zoo;
 #[cfg(test)]
 #[path = "../tests/all/support.rs"]
 mod support;
-
-mod deprecated;
-
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::root::{luck, patience};

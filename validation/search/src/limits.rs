@@ -4,8 +4,8 @@ use crate::rng::SearchRng;
 use crate::script::Act;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::limits::Limit;
 
 /// Each limit with its range. Sizes and speeds count records, which `draw` converts to bytes; times are microseconds.

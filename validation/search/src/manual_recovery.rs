@@ -36,7 +36,7 @@ use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::process::{Broker, Process};
 use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_core::zk_controller::context::PartitionStatus;
 use kraftscope_core::znode::Path;
 

@@ -4,8 +4,8 @@ use crate::rng::SearchRng;
 use kraftscope_core::config::{GroupProtocol, Strategy};
 use kraftscope_core::id::Text;
 use kraftscope_core::release::Release;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::wire::ServerAssignor;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Configures the consumers that have a group. Instance ids are unique, and members differ only in the order of their
 /// strategies: after a failover the coordinator rejects a member that lacks the one in use.

@@ -7,10 +7,6 @@ use crate::fault::Fault;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
 
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::preset::Demand;
-
 /// The safety requirement for a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SafetyRequirement {

@@ -3,8 +3,8 @@
 
 use crate::rng::SearchRng;
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Configures short segments that are either deleted after a few seconds or compacted.
 pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {

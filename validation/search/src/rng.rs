@@ -5,9 +5,6 @@
 use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
 
-#[allow(deprecated)]
-pub use crate::deprecated::rng::Luck;
-
 /// A stream of random choices.
 #[derive(Clone, Copy, Debug)]
 pub struct SearchRng(Rng);

@@ -22,11 +22,11 @@ use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::node::Command;
 use kraftscope_core::scenario::moment::Moment;
 use kraftscope_core::scenario::truth;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::{Genesis, GenesisError};
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::{Genesis, GenesisError};
 use kraftscope_core::world::message_description::MessageDescription;
 
 /// The interval between checks of a healed cluster.

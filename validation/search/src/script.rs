@@ -5,12 +5,9 @@
 
 use kraftscope_core::node::Command;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
 use kraftscope_core::world::message_description::MessageDescription;
-
-#[allow(deprecated)]
-pub use crate::deprecated::script::Deed;
 
 /// A symbolic reference to a message.
 pub type PacketRef = MessageDescription<'static>;

@@ -3,8 +3,8 @@
 use crate::rng::SearchRng;
 use kraftscope_core::config::Racks;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 
 const NAMES: [&str; 3] = ["eu-west-1a", "eu-west-1b", "eu-west-1c"];
 

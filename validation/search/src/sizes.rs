@@ -2,8 +2,8 @@
 
 use crate::rng::SearchRng;
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::sizes::BATCH_HEADER_BYTES;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Enough for a record of the largest drawn size.
 const BYTES_PER_RECORD: u32 = 150;

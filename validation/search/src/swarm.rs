@@ -16,13 +16,13 @@ use kraftscope_core::config::{
 };
 use kraftscope_core::id::Text;
 use kraftscope_core::mode::{MetadataPlane, Mode, ReplicationPlane};
-use kraftscope_core::net::Latency;
 use kraftscope_core::rare::Rare;
 use kraftscope_core::release::Release;
 use kraftscope_core::short::ShortMap;
-use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Strategy;
+use kraftscope_core::world::genesis::{Genesis, TopicSpec};
+use kraftscope_core::world::net::Latency;
 
 /// The range of clusters and faults that seeds are drawn from.
 #[derive(Clone, Debug, PartialEq, Eq)]

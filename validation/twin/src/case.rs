@@ -5,8 +5,8 @@ use crate::recording::{Entry, Fact, Recording, partition_of, simulated_segments}
 use anyhow::Result;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::print_genesis;
-use kraftscope_core::scenario::words::show_span;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words::show_span;
 use std::ops::RangeInclusive;
 
 /// The width up to which conditions share an `expect` line.

@@ -7,10 +7,10 @@
 use crate::known::KnownDifference;
 use crate::recording::{Entry, Mismatch, Recording, Stage};
 use anyhow::{Result, ensure};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, play_line};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Condition, Line, MAX_EVENTS_PER_LINE, check, play_line};
+use kraftscope_core::scenario::{Condition, Line, check};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::genesis::Genesis;
 use std::fmt;

@@ -6,10 +6,11 @@
 use anyhow::{Context, Result, ensure};
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
-use kraftscope_core::scenario::words::show_span;
-use kraftscope_core::scenario::{Condition, actions, print_genesis};
+use kraftscope_core::scenario::{Condition, print_genesis};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::show_span;
 use kraftscope_oncall::{Incident, Shift, builtin};
 use kraftscope_tutorials::{Language, MARK};
 
@@ -47,7 +48,7 @@ pub(crate) fn solution(name: &str) -> Result<String> {
     };
     for step in history.interventions().iter().filter(|step| step.action != Action::Baseline) {
         wait_until(&mut text, step.time);
-        text += &format!("{}\n", actions::show(&step.action, &history.names()));
+        text += &format!("{}\n", action::show(&step.action, &history.names()));
     }
     wait_until(&mut text, history.now());
     Ok(format!("{text}{MARK}\nexpect {}\n", outcome(&shift).join(" and ")))

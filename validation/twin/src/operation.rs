@@ -37,15 +37,15 @@
 use crate::kafka::config::{check_key, join};
 use crate::kafka::tiers;
 use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::replication::tiered::StoreCondition;
-use kraftscope_core::scenario::actions;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::limits::Limit;
+use kraftscope_core::world::net::Link;
+use kraftscope_core::world::words::Names;
 
 /// Something that can be done to a real cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -88,7 +88,7 @@ pub(crate) enum Network {
 
 /// The operations of a line without selectors, or the reason why it cannot be played.
 pub(crate) fn of_line(line: &str, names: &Names, genesis: &Genesis) -> Result<Vec<Operation>, String> {
-    let actions = actions::parse(line, names, NodeId::controller(1))?;
+    let actions = action::parse(line, names, NodeId::controller(1))?;
     actions.into_iter().map(|action| of_action(action, names, genesis)).collect()
 }
 
@@ -141,7 +141,7 @@ fn of_action(action: Action, names: &Names, genesis: &Genesis) -> Result<Operati
 
 /// A command as the scenario language writes it.
 fn text(command: Command, names: &Names) -> String {
-    actions::show(&Action::Ask(command), names).trim_start_matches("ask ").to_owned()
+    action::show(&Action::Ask(command), names).trim_start_matches("ask ").to_owned()
 }
 
 fn of_client(command: Command, names: &Names) -> Result<String, String> {

@@ -7,14 +7,14 @@ use crate::kafka::state::State;
 use crate::operation;
 use anyhow::{Result, anyhow, bail};
 use kraftscope_core::digest::Digest;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::Text;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::words::{Names, show_span};
-use kraftscope_core::scenario::{Condition, Line, Scenario, play_line, print_genesis, target};
+use kraftscope_core::scenario::{Condition, Line, Scenario, print_genesis, target};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::words::{Names, show_span};
 use std::hash::Hasher;
 
 /// The longest single wait, because the twin runs in real time.

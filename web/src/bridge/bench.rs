@@ -7,13 +7,13 @@ use crate::store::Store;
 use js_sys::Object;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, StepId};
-use kraftscope_core::net::Latency;
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::net::Latency;
 use std::rc::Rc;
 use wasm_bindgen::JsValue;
 

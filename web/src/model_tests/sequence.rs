@@ -11,7 +11,7 @@ use crate::model::{Effect, Model};
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::decision::RuleKind;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::sequence::Quantity;
 use kraftscope_scenes::sequence::{Options, Sequence, Spot};
 use std::rc::Rc;

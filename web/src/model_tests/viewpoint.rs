@@ -9,7 +9,7 @@ use crate::run::select::Selection;
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::belief::Aspect;
 
 fn cut_off_leader_as(node: NodeId) -> Model {

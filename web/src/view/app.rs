@@ -37,7 +37,7 @@ use crate::widgets::memo::memo;
 use crate::widgets::{DialogError, live_region};
 use kraftscope_core::explain;
 use kraftscope_core::id::StepId;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;

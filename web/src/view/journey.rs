@@ -8,10 +8,10 @@ use crate::model::{Model, PageMsg, TimeMsg};
 use crate::run::select::Selection;
 use crate::widgets::icon::icon;
 use crate::widgets::memo::memo;
+use kraftscope_core::account::journey::{Journey, Moment, Picture, Wait};
 use kraftscope_core::id::StepId;
-use kraftscope_core::journey::{Journey, Moment, Picture, Wait};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -5,8 +5,8 @@ use crate::i18n::caption::ActionGroup;
 use crate::i18n::{actions, capital, tr};
 use crate::model::{Model, TimeMsg};
 use crate::platform::{dom, focus};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
 use std::cell::Cell;
 use yew::prelude::*;
 

@@ -1,7 +1,7 @@
 //! Reads teaching plans, and prepares their material.
 
-use crate::{demonstration, draft};
 use crate::catalog::plain;
+use crate::{demonstration, draft};
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::{History, is_whole, seal};
 use kraftscope_core::scenario::Scenario;
@@ -46,7 +46,7 @@ pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan
         material.push(found);
     }
     // The name of a built-in plan has none.
-    let (_, annotations) = Edits::read_annotated(address).unwrap_or_default();
+    let (_, annotations) = Edits::read(address).unwrap_or_default();
     Ok(OpenPlan { preparation: preparation(&plan.name), plan, material, annotations })
 }
 

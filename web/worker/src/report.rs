@@ -3,8 +3,7 @@
 
 use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
 use kraftscope_tutorials::task::{
-    FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv_with_maximum, max_points, missed_with_answers,
-    table,
+    FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv, max_points, missed, table, with_maximum,
 };
 use std::collections::{HashMap, HashSet};
 
@@ -17,8 +16,8 @@ pub(crate) fn report(
     let max = max_points(&marks);
     let sheet = sheet.map(|sheet| fill(task, &mut marks, sheet, &translate));
     let table = table(task, &marks, &translate);
-    let csv = csv_with_maximum(&table, &marks, &translate);
-    let missed = missed_with_answers(task, &marks, &answers, lang, &translate);
+    let csv = csv(&with_maximum(&table, &marks, &translate));
+    let missed = missed(task, &marks, &answers, lang, &translate);
     Ok(Report { csv, table, missed, max, sheet })
 }
 

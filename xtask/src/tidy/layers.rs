@@ -11,9 +11,6 @@ use std::collections::BTreeSet;
 /// The crates whose layering is checked.
 const CRATES: [&str; 5] =
     ["core/protocol/src/", "core/simulator/src/", "picture/scenes/src/", "web/logic/src/", "web/src/"];
-/// Every layer may re-export its own former names from this one, and serve them.
-const DEPRECATED: &str = "deprecated";
-
 /// A crate's layers in order, each with the names that it has at the crate root.
 #[derive(Debug)]
 struct Layers(Vec<(String, Vec<String>)>);
@@ -57,7 +54,7 @@ fn check_crate(folder: &str, sources: &[Source], findings: &mut Findings) {
         }
         for (at, name, index) in references {
             let later = &layers.0[index].0;
-            if index > layer && later != DEPRECATED {
+            if index > layer {
                 let what = format!(
                     "`{name}` is used here, but the layer `{later}` comes after `{}` in {library}: move the shared \
                         code to the earlier layer",

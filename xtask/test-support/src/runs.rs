@@ -1,11 +1,11 @@
 //! Scenarios for the tests that check the result of a run: every ordinary fault, and random overlapping ones.
 
 use kraftscope_core::account;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::process::Process;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Line, play_line};
+use kraftscope_core::scenario::Line;
 
 const MODES: [&str; 3] = ["kraft", "zookeeper", "kafkaraft"];
 const ACKS: [&str; 3] = ["0", "1", "all"];

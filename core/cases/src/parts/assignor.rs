@@ -11,7 +11,7 @@ use kraftscope_protocol::group::assignors::{
 };
 use kraftscope_protocol::id::Text;
 use kraftscope_protocol::sort::Order;
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 pub(super) const COMPONENT: Component = Component {
     name: "assignor",

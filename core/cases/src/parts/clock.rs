@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::time::{Span, Time};
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 /// Maximum number of timers that may expire during one command.
 const MAX_TIMERS_PER_COMMAND: u32 = 100_000;

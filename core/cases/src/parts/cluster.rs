@@ -19,13 +19,13 @@ use kraftscope_simulator::check::{INVARIANTS, VoidReason};
 use kraftscope_simulator::explain;
 use kraftscope_simulator::history::History;
 use kraftscope_simulator::history::play_line;
-use kraftscope_simulator::scenario::words::{Names, fold_line};
 use kraftscope_simulator::scenario::{Line, ScenarioError, leader_of, truth};
 use kraftscope_simulator::view::{
     CellView, ClusterView, ConsumerView, ControllerView, Health, LogView, ProducerView, RaftRoleView,
     ReplicaRole, ReplicaView,
 };
 use kraftscope_simulator::world::genesis::Genesis;
+use kraftscope_simulator::world::words::{Names, fold_line};
 
 /// The subcommands of `show`.
 pub const SHOWS: &[Verb] = &[

@@ -19,8 +19,8 @@ use kraftscope_protocol::record::{LeaderRecoveryState, MetadataRecord, TopicConf
 use kraftscope_protocol::wire::{
     AlterPartitionRequest, BrokerHeartbeatRequest, BrokerRegistrationRequest, IsrProposal, Message,
 };
-use kraftscope_simulator::scenario::words::{self, Names};
 use kraftscope_simulator::world::genesis::MAX_PARTITIONS;
+use kraftscope_simulator::world::words::{self, Names};
 
 pub(super) const COMPONENT: Component = Component {
     name: "controller",

@@ -18,7 +18,7 @@ use kraftscope_protocol::record::MetadataRecord;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::voters::VoterSet;
 use kraftscope_protocol::wire::{Envelope, IsrAnswer, Message};
-use kraftscope_simulator::scenario::words::Names;
+use kraftscope_simulator::world::words::Names;
 
 const ME: NodeId = NodeId::controller(1);
 

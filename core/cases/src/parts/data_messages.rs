@@ -9,7 +9,7 @@ use kraftscope_protocol::id::{NodeId, NodeKind, Offset};
 use kraftscope_protocol::record::{Entry, Record};
 use kraftscope_protocol::replication::{FetchState, Partition, ReplicaLog, Role};
 use kraftscope_protocol::wire::{Fetched, FetchedPartition, Message};
-use kraftscope_simulator::scenario::words::show_offset_spec;
+use kraftscope_simulator::world::words::show_offset_spec;
 
 /// Formats a broker as its id and any other node as its kind.
 pub(super) fn show_node(node: NodeId) -> String {

@@ -23,7 +23,7 @@ use kraftscope_protocol::zookeeper::client::{Caller, ClientEvent};
 use kraftscope_protocol::zookeeper::database::{ApplyResult, Database};
 use kraftscope_protocol::zookeeper::tree::Tree;
 use kraftscope_protocol::zookeeper::watches::WatchManager;
-use kraftscope_simulator::scenario::words::Names;
+use kraftscope_simulator::world::words::Names;
 
 type Answer = Result<ZkReply, ZooKeeperError>;
 

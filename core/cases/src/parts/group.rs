@@ -21,7 +21,7 @@ use kraftscope_protocol::wire::{
     LeaveGroupRequest, MemberEpoch, Message, OffsetCommitRequest, ServerAssignor, Strategy, Subscription,
     SyncGroupRequest,
 };
-use kraftscope_simulator::scenario::words::{self, Names};
+use kraftscope_simulator::world::words::{self, Names};
 
 pub(super) const COMPONENT: Component = Component {
     name: "group",

@@ -8,7 +8,7 @@ use kraftscope_protocol::group::offsets::Offsets;
 use kraftscope_protocol::group::{ClassicGroup, ConsumerGroup};
 use kraftscope_protocol::id::{Text, TopicPartition};
 use kraftscope_protocol::wire::{GroupMessage, MemberEpoch};
-use kraftscope_simulator::scenario::words::Names;
+use kraftscope_simulator::world::words::Names;
 
 pub(super) fn list(names: &Names, partitions: &[TopicPartition]) -> String {
     let shown: Vec<String> = partitions.iter().map(|at| names.show(*at)).collect();

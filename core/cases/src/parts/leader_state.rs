@@ -14,7 +14,7 @@ use kraftscope_protocol::record::MetadataRecord;
 use kraftscope_protocol::time::Span;
 use kraftscope_protocol::voters::Voter;
 use kraftscope_protocol::wire::{AddRaftVoterRequest, ApiVersionsResponse, ErrorCode, Message};
-use kraftscope_simulator::scenario::words::show_span;
+use kraftscope_simulator::world::words::show_span;
 
 pub(super) const COMPONENT: Component = Component {
     name: "leader-state",

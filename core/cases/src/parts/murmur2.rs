@@ -6,7 +6,7 @@ use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use kraftscope_protocol::client::murmur2::{murmur2, partition_for_key};
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 pub(super) const COMPONENT: Component = Component {
     name: "murmur2",

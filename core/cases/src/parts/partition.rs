@@ -23,8 +23,8 @@ use kraftscope_protocol::wire::{
     FetchedPartition, Fetcher, IsrAnswer, ListOffsetsResponse, Message, OffsetForLeaderEpochRequest,
     OffsetForLeaderEpochResponse, OffsetForLeaderPartition, OffsetSpec, ProduceBatch, ProduceRequest,
 };
-use kraftscope_simulator::scenario::actions::parse_acks;
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::action::parse_acks;
+use kraftscope_simulator::world::words;
 
 const METADATA: Verb = Verb {
     usage: "metadata [leader=ID|none] [isr=LIST] [replicas=LIST]",

@@ -21,7 +21,7 @@ use kraftscope_protocol::record::{Entry, MetadataRecord, PartitionChange, Partit
 use kraftscope_protocol::replication::{Ctx, Partition, ReplicaDisk, ReplicaLog, ReplicaManager};
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{Envelope, Message};
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 /// The partition under test.
 pub(super) const TP: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };

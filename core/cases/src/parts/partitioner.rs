@@ -17,7 +17,7 @@ use kraftscope_protocol::node::Out;
 use kraftscope_protocol::record::Record;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::wire::{MetadataResponse, PartitionMetadata};
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 pub(super) const COMPONENT: Component = Component {
     name: "partitioner",

@@ -21,7 +21,7 @@ use kraftscope_protocol::wire::{
     FetchSnapshotRequest, FetchSnapshotResponse, Fetched, Message, MetadataFetchRequest,
     MetadataFetchResponse, QuorumResponse, RemoveRaftVoterRequest, VoteRequest, VoteResponse,
 };
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 use serde::Deserialize;
 use serde::de::IntoDeserializer;
 use serde::de::value::{Error, StrDeserializer};

@@ -24,7 +24,7 @@ use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{
     Envelope, Fetched, Message, MetadataFetchRequest, QuorumResponse, VoteResponse,
 };
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 /// Maximum number of records that a case may add to one log at once.
 pub(super) const MAX_APPEND_RECORDS: u64 = 1000;

@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::NodeKind;
-use kraftscope_simulator::scenario::words::Names;
 use kraftscope_simulator::sim::Sim;
+use kraftscope_simulator::world::words::Names;
 
 /// Formats one line per log directory.
 pub(super) fn disks(sim: &Sim, names: &Names) -> String {

@@ -4,8 +4,8 @@ use super::group_text::list;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use kraftscope_simulator::scenario::words::Names;
 use kraftscope_simulator::view::{ClusterView, GroupView};
+use kraftscope_simulator::world::words::Names;
 
 /// Formats one line per group and one per member.
 pub(super) fn groups(view: &ClusterView, names: &Names) -> String {

@@ -5,8 +5,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::TopicPartition;
-use kraftscope_simulator::scenario::words::Names;
 use kraftscope_simulator::view::{ClusterView, LogView, ReplicaView, SegmentState, SegmentView};
+use kraftscope_simulator::world::words::Names;
 
 /// Formats each replica of the `wanted` partitions, or of all partitions if `wanted` is empty.
 pub(super) fn replicas(

@@ -4,8 +4,8 @@ use super::group_text::list;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use kraftscope_simulator::scenario::words::Names;
 use kraftscope_simulator::view::{ClusterView, LogView, TransactionFate, TransactionView};
+use kraftscope_simulator::world::words::Names;
 
 /// Formats one line per transactional id, then one per leader log that contains transactions.
 pub(super) fn transactions(view: &ClusterView, names: &Names) -> String {

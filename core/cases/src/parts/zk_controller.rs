@@ -26,8 +26,8 @@ use kraftscope_protocol::wire::{
 use kraftscope_protocol::znode::{
     CreateMode, Data, Op, PartitionState, Path, ReplicaAssignment, TopicAssignment,
 };
-use kraftscope_simulator::scenario::words::{self, Names};
 use kraftscope_simulator::world::genesis::MAX_PARTITIONS;
+use kraftscope_simulator::world::words::{self, Names};
 
 pub(super) const COMPONENT: Component = Component {
     name: "zk-controller",

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::wire::{ControlMessage, ControllerStamp, ErrorCode, Message, PartitionInfo};
-use kraftscope_simulator::scenario::words::Names;
+use kraftscope_simulator::world::words::Names;
 
 /// Formats one message.
 pub(super) fn show(to: NodeId, message: &Message, names: &Names) -> Vec<String> {

@@ -168,7 +168,7 @@ fn sessions(member: &ZooKeeperServer) -> String {
         format!(
             "{session} {} timeout={}",
             is.client,
-            kraftscope_simulator::scenario::words::show_span(is.timeout)
+            kraftscope_simulator::world::words::show_span(is.timeout)
         )
     };
     member.database().sessions().iter().map(line).collect::<Vec<String>>().join("\n")

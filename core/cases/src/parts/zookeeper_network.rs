@@ -15,7 +15,7 @@ use kraftscope_protocol::note::Note;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{Envelope, ZkRequest};
 use kraftscope_protocol::zookeeper::{Caller, ClientEvent, ZooKeeperClient, ZooKeeperDisk, ZooKeeperServer};
-use kraftscope_simulator::scenario::words;
+use kraftscope_simulator::world::words;
 
 /// Maximum number of events processed by one command.
 const MAX_EVENTS_PER_COMMAND: u32 = 200_000;

@@ -27,7 +27,6 @@ use serde::Serialize;
 
 /// The batch queues, and the sticky partitioner of each topic.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RecordAccumulator {
     /// The batches of each partition, in send order.
     pub queues: BTreeMap<TopicPartition, VecDeque<Batch>>,
@@ -42,7 +41,6 @@ pub struct RecordAccumulator {
 
 /// A record to be appended to a partition's queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerRecord {
     /// The destination topic.
     pub topic: TopicId,
@@ -64,19 +62,6 @@ pub struct Ready {
 }
 
 impl RecordAccumulator {
-    /// Appends a record and returns its partition, without using `buffer.memory`.
-    #[deprecated(note = "use try_append, which respects buffer.memory")]
-    pub fn append(
-        &mut self,
-        what: ProducerRecord,
-        metadata: &Metadata,
-        settings: &Settings,
-        now: Time,
-        out: &mut Out,
-    ) -> TopicPartition {
-        self.try_append((what, 0), metadata, settings, now, out).0
-    }
-
     /// Appends as much of a series as fits into one batch, and returns the partition and the number of records. That is
     /// 0 if they need a new batch and there is no room for its `memory`.
     ///
@@ -241,19 +226,6 @@ impl RecordAccumulator {
                 sticky.load = LoadStats::of(lengths.iter().copied(), all);
             }
         }
-    }
-
-    /// [`RecordAccumulator::drain_up_to`] without a size limit.
-    #[deprecated(note = "use drain_up_to, which respects max.request.size")]
-    pub fn drain(
-        &mut self,
-        node: NodeId,
-        metadata: &Metadata,
-        muted: &BTreeSet<TopicPartition>,
-        transactions: Option<&mut TransactionManager>,
-        now: Time,
-    ) -> Vec<Batch> {
-        self.drain_up_to((node, u32::MAX), metadata, muted, transactions, now)
     }
 
     /// Takes the first batch of every partition that `node` leads, unless that batch is backing off. Batches that are

@@ -20,7 +20,6 @@ pub const MAX_BATCH_RECORDS: u32 = 1 << 16;
 
 /// Records that are sent together and appended to the log together.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Batch {
     /// The destination partition.
     pub partition: TopicPartition,

@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// The state of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ConnectionState {
     /// Not connected.
     Disconnected {
@@ -29,7 +28,6 @@ pub enum ConnectionState {
 
 /// The reason a request was sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Purpose {
     /// Opens the connection, and may double as the pending metadata update.
     Connect {
@@ -44,7 +42,6 @@ pub enum Purpose {
 
 /// A request that is awaiting its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InFlightRequest {
     /// The correlation id.
     pub correlation: Correlation,
@@ -56,7 +53,6 @@ pub struct InFlightRequest {
 
 /// A connection to one broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Connection {
     /// The current state.
     pub state: ConnectionState,

@@ -43,7 +43,6 @@ const MAX_IN_FLIGHT: u32 = 100;
 
 /// A consumer's subscription and configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerSpec {
     /// The names of the subscribed topics.
     pub topics: Vec<Text>,
@@ -59,13 +58,11 @@ pub struct ConsumerSpec {
     /// `group.remote.assignor`, for the consumer protocol; `None` leaves the choice to the coordinator.
     pub remote_assignor: Option<ServerAssignor>,
     /// A record value that the application cannot deserialize.
-    #[serde(default)]
     pub fails_on: Option<Text>,
 }
 
 /// A fetch that is awaiting its response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -77,7 +74,6 @@ pub struct FetchInFlight {
 
 /// A consumer client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Consumer {
     /// The consumer's node id.
     pub id: NodeId,
@@ -106,7 +102,6 @@ pub struct Consumer {
     /// Processing that keeps the application from polling.
     pub work: Work,
     /// The application's speed, and the records that wait for it.
-    #[serde(default)]
     pub pace: Pace,
     /// The application's pending requests for beginning and end offsets.
     pub listings: Rare<Vec<Listing>>,

@@ -28,7 +28,6 @@ pub const MAX_REQUEST_RECORDS: u32 = 1_000_000;
 
 /// A batch in a `Produce` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct SentBatch {
     partition: TopicPartition,
     /// The serial number of the first record.
@@ -38,7 +37,6 @@ struct SentBatch {
 
 /// A request that is awaiting its response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct PendingCall {
     call: CallId,
     to: NodeId,
@@ -50,7 +48,6 @@ struct PendingCall {
 
 /// The state of an external client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ExternalClient {
     /// The node id. External clients use producer ids.
     pub id: NodeId,
@@ -69,7 +66,6 @@ pub struct ExternalClient {
     pub last_error: ErrorCode,
     next_correlation: Correlation,
     pending: Vec<PendingCall>,
-    pub(crate) fragments: crate::deprecated::RequestBuilder,
 }
 
 impl ExternalClient {
@@ -113,7 +109,6 @@ impl ExternalClient {
                 self.name = Rare(name);
                 out.reply(call, CommandResult::Done);
             }
-            Input::Call(call, Command::Guest(to, fragment)) => self.on_fragment(now, call, to, fragment, out),
             Input::Call(call, _) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),
             Input::Deliver(envelope) => self.on_response(envelope, out),
             Input::Disconnected(node) => {
@@ -127,14 +122,7 @@ impl ExternalClient {
     }
 
     /// Sends a request, or fails the call if the request is missing or invalid.
-    pub(crate) fn send(
-        &mut self,
-        now: Time,
-        call: CallId,
-        to: NodeId,
-        request: Option<Message>,
-        out: &mut Out,
-    ) {
+    fn send(&mut self, now: Time, call: CallId, to: NodeId, request: Option<Message>, out: &mut Out) {
         let Some(request) = request.filter(|request| self.is_valid(request)) else {
             return self.fail(call, ErrorCode::InvalidRequest, out);
         };

@@ -19,7 +19,6 @@ const API_TIMEOUT: Span = Span::secs(60);
 
 /// A pending offset query from the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Listing {
     call: CallId,
     partition: TopicPartition,

@@ -21,7 +21,6 @@ use serde::Serialize;
 
 /// A partition's leader and leader epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderAndEpoch {
     /// The leader, if there is one.
     pub leader: Option<NodeId>,
@@ -31,7 +30,6 @@ pub struct LeaderAndEpoch {
 
 /// A client's view of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Metadata {
     /// The brokers in the latest response, or the bootstrap servers before the first response.
     pub brokers: NodeVec,

@@ -40,5 +40,3 @@ pub use consumer::{Consumer, ConsumerSpec};
 pub use external::ExternalClient;
 pub use producer::{Producer, ProducerSpec};
 pub use transactional::TransactionalSpec;
-
-pub use crate::deprecated::client::guest;

@@ -37,7 +37,6 @@ pub enum Answer {
 
 /// A client's network layer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct NetworkClient {
     /// The cached cluster metadata.
     pub metadata: Metadata,
@@ -50,16 +49,12 @@ pub struct NetworkClient {
     /// When the current attempt to fetch metadata began.
     update_since: Option<Time>,
     /// Whether the client has rebootstrapped and knows only the bootstrap servers.
-    #[serde(rename = "anew")]
     has_rebootstrapped: bool,
     /// Whether the latest metadata came from a broker that knew no topic yet, and may not have known every broker.
-    #[serde(default)]
     has_early_metadata: bool,
     /// The end of each broker's latest throttle.
-    #[serde(default)]
     throttles: ShortMap<NodeId, Time>,
     /// The requests whose timeout has passed while the client sleeps, at most one per broker.
-    #[serde(default)]
     overdue: ShortMap<NodeId, Correlation>,
 }
 

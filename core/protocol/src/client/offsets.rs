@@ -25,7 +25,6 @@ use serde::Serialize;
 
 /// An in-flight `ListOffsets` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LookupInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -35,7 +34,6 @@ pub struct LookupInFlight {
 
 /// An in-flight `OffsetForLeaderEpoch` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ValidationInFlight {
     /// The correlation id.
     pub correlation: Correlation,

@@ -22,7 +22,6 @@ const RETRY_AFTER: Span = Span::secs(1);
 
 /// The application's speed, and the records that are waiting for it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Pace {
     /// The time that the application needs for each record.
     pub record_time: Span,
@@ -34,7 +33,6 @@ pub struct Pace {
 
 /// The unread part of one partition's fetch response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Buffered {
     partition: TopicPartition,
     offset: Offset,

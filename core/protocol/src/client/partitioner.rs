@@ -12,12 +12,8 @@ use crate::node::Out;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::client::Choice;
-
 /// The weights for choosing the next sticky partition. A partition with a shorter queue is more likely to be chosen.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LoadStats {
     /// The partitions that have a leader.
     pub partitions: Vec<u16>,
@@ -97,7 +93,6 @@ impl PartitionerContext<'_> {
 
 /// The sticky partitioner for one topic's records that have no key.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BuiltInPartitioner {
     /// The current sticky partition.
     pub sticky: Option<u16>,

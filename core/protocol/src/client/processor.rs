@@ -28,7 +28,6 @@ use serde::Serialize;
 
 /// The progress of sending a transaction's offsets.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum OffsetsProgress {
     /// No coordinator knows about the offsets yet.
     #[default]
@@ -41,7 +40,6 @@ pub(super) enum OffsetsProgress {
 
 /// The consuming side of the application.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Processor {
     /// The consumer, which is a group member.
     pub consumer: Consumer,
@@ -53,7 +51,6 @@ pub struct Processor {
     range: ShortMap<TopicPartition, (Offset, Offset)>,
     /// The member id and generation under which the input was consumed.
     member: (Text, u32),
-    #[serde(rename = "told")]
     pub(super) offsets_progress: OffsetsProgress,
 }
 

@@ -10,7 +10,6 @@
 
 use super::accumulator::RecordAccumulator;
 use super::consumer::ConsumerSpec;
-use super::external::ExternalClient;
 use super::network::{Answer, NetworkClient};
 use super::processor::Processor;
 use super::sender::{Delivery, ProduceInFlight};
@@ -30,15 +29,11 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::client::MOST_RECORDS_PER_SEND;
-
 /// The maximum number of records in one [`Command::Send`].
 pub const MAX_RECORDS_PER_SEND: u32 = 10_000;
 
 /// A producer's workload and configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerSpec {
     /// The names of the workload's topics, used round-robin.
     pub topics: Vec<Text>,
@@ -53,7 +48,7 @@ pub struct ProducerSpec {
     /// The input of a consume-transform-produce application, which produces one record per consumed record and commits
     /// the output and the offsets together.
     pub reads: Rare<Option<ConsumerSpec>>,
-    /// Whether the node runs an [`ExternalClient`] instead of a [`Producer`].
+    /// Whether the node runs an [`ExternalClient`](super::ExternalClient) instead of a [`Producer`].
     pub outside: Rare<bool>,
     /// The number of workload records per interval, all with the same key; `None` means one.
     pub burst: Option<u32>,
@@ -72,7 +67,6 @@ impl ProducerSpec {
 
 /// The destination topic of a send.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Target {
     /// By id.
     Id(TopicId),
@@ -82,7 +76,6 @@ pub enum Target {
 
 /// A send that is waiting for metadata or for memory (`KafkaProducer.waitOnMetadata`, `BufferPool.allocate`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BlockedSend {
     /// The destination topic.
     pub target: Target,
@@ -125,7 +118,6 @@ impl BlockedSend {
 
 /// A summary of a batch for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BatchState {
     /// The destination partition.
     pub partition: TopicPartition,
@@ -145,7 +137,6 @@ pub struct BatchState {
 
 /// A producer client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Producer {
     /// The producer's node id.
     pub id: NodeId,
@@ -195,9 +186,6 @@ pub struct Producer {
     pub(super) closing: bool,
     pub(super) settings: Arc<Settings>,
     bootstrap: NodeList,
-    /// Always `None` in a simulation, where an external client is a process of its own.
-    #[deprecated(note = "an external client is a `Process::External`")]
-    pub guest: Rare<Option<Box<ExternalClient>>>,
 }
 
 impl Producer {
@@ -214,8 +202,6 @@ impl Producer {
             processor: Rare(
                 spec.reads.0.clone().map(|reads| Box::new(Processor::new(id, &settings, reads, bootstrap))),
             ),
-            #[allow(deprecated)]
-            guest: Rare(spec.outside.then(|| Box::new(ExternalClient::new(id)))),
             spec,
             network: NetworkClient::new(bootstrap, Vec::new()),
             accumulator: RecordAccumulator::default(),
@@ -259,7 +245,6 @@ impl Producer {
 
     /// Handles one input.
     pub fn on(&mut self, now: Time, input: Input, out: &mut Out) {
-        let Some(input) = self.forward_to_guest(now, input, out) else { return };
         let settings = Arc::clone(&self.settings);
         match input {
             Input::Boot => {
@@ -367,7 +352,6 @@ impl Producer {
             | Command::CommitOffset { .. }
             | Command::ResetOffsets { .. }
             | Command::ListOffsets { .. }
-            | Command::Guest(..)
             | Command::Request(..)
             | Command::SetClientId(_)
             | Command::Append(_) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),

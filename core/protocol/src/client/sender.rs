@@ -27,7 +27,6 @@ const MAX_HISTORY_BATCHES: usize = 16;
 
 /// A produce request that is awaiting its response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceInFlight {
     /// The correlation id.
     pub correlation: Correlation,
@@ -39,7 +38,6 @@ pub struct ProduceInFlight {
 
 /// One batch of an in-flight request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SentBatch {
     /// The partition, which stays muted until the response arrives even if the batch has expired.
     pub partition: TopicPartition,
@@ -52,7 +50,6 @@ pub struct SentBatch {
 
 /// The outcome of a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Delivery {
     /// When the outcome was reported to the application.
     pub at: Time,
@@ -68,7 +65,6 @@ pub struct Delivery {
 
 /// The result of a send, as reported to the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fate {
     /// Acknowledged at this offset.
     Acknowledged(Offset),

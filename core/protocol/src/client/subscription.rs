@@ -21,7 +21,6 @@ use serde::Serialize;
 
 /// A consumer's position in one partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Position {
     /// The next offset to read; `None` while it is being looked up.
     pub offset: Option<Offset>,
@@ -161,7 +160,6 @@ impl Position {
 
 /// A position, the epoch of the preceding record, and the leader to validate them against.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchPosition {
     /// The next offset to read.
     pub offset: Offset,
@@ -173,7 +171,6 @@ pub struct FetchPosition {
 
 /// A record delivered to the application.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Consumed {
     /// The source partition.
     pub partition: TopicPartition,

@@ -20,7 +20,6 @@ use serde::Serialize;
 
 /// The progress of obtaining a producer id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum InitProducerId {
     /// No id is needed at the moment.
     #[default]
@@ -41,7 +40,6 @@ type BatchKey = (ProducerIdAndEpoch, Sequence);
 
 /// The sequence state of one partition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TxnPartitionEntry {
     /// The producer id and epoch that the sequence numbers belong to.
     pub producer: ProducerIdAndEpoch,
@@ -80,7 +78,6 @@ impl TxnPartitionEntry {
 
 /// The id, epoch and sequence state of one producer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionManager {
     /// The id and epoch for new batches.
     pub producer: ProducerIdAndEpoch,

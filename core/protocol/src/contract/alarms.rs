@@ -10,7 +10,6 @@ use serde::Serialize;
 
 /// The armed timers and their due times.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Alarms {
     /// Sorted by timer. There are only a few, and they are looked up on every input.
     armed: Vec<(Timer, Time)>,

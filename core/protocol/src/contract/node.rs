@@ -11,8 +11,6 @@
 //! A lost connection is an input, because Kafka reacts to a reset at once but to silence only after a timeout. A
 //! killed process resets its connections, but a power loss does not.
 
-#![allow(deprecated, reason = "the code that serde derives for `Command` names `GuestRequest`")]
-
 pub use super::request::RequestHandle;
 pub use super::timer::{Subsystem, Timer};
 
@@ -28,12 +26,8 @@ use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 use serde::Serialize;
 
-pub use crate::deprecated::contract::{Outcome, Part};
-pub use crate::deprecated::fragments::{GuestHeartbeat, GuestRecords, GuestRequest, GuestTransaction};
-
 /// An input to a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Input {
     /// The process starts. This is always the first input of an incarnation.
     Boot,
@@ -49,7 +43,6 @@ pub enum Input {
 
 /// A command that a user, a lesson or a search sends to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Command {
     /// Stop gracefully. A broker performs a controlled shutdown, a controller resigns if it is the leader, and a client
     /// calls `close`.
@@ -224,8 +217,6 @@ pub enum Command {
     },
     /// Producer with a transactional id: begin, commit or abort.
     Transaction(TransactionCommand),
-    /// External client: a fragment of a request in an older session. Use [`Command::Request`] instead.
-    Guest(NodeId, GuestRequest),
     /// External client: forward this request to this broker.
     Request(NodeId, RequestHandle),
     /// External client: from now on, it represents the program with this `client.id`.
@@ -242,13 +233,12 @@ pub enum Command {
 impl Command {
     /// Whether the command comes from an external program, and not from the user.
     pub const fn is_external(&self) -> bool {
-        matches!(self, Command::Request(..) | Command::SetClientId(_) | Command::Guest(..))
+        matches!(self, Command::Request(..) | Command::SetClientId(_))
     }
 }
 
 /// The size and timestamp that an application chooses for a record.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SendOptions {
     /// The size of the value in bytes; `None` uses the producer's usual size.
     pub size: Option<u32>,
@@ -258,7 +248,6 @@ pub struct SendOptions {
 
 /// A call that an application makes on a transactional producer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TransactionCommand {
     /// `beginTransaction`.
     Begin,
@@ -270,7 +259,6 @@ pub enum TransactionCommand {
 
 /// The result of a command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum CommandResult {
     /// This node has done its part.
     Done,
@@ -280,7 +268,6 @@ pub enum CommandResult {
 
 /// An action that a node requests from its driver.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Effect {
     /// Send a message.
     Send {
@@ -383,7 +370,6 @@ impl Out {
 
 /// The contents of the `quorum-state` file, which survive a crash of a quorum voter or observer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ElectionState {
     /// `leaderEpoch`.
     pub leader_epoch: LeaderEpoch,
@@ -395,7 +381,6 @@ pub struct ElectionState {
 
 /// How much unflushed data a crash loses.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Loss {
     /// The process dies but the machine stays up, so the page cache survives (F1).
     #[default]

@@ -58,14 +58,6 @@ impl Serialize for RequestHandle {
     }
 }
 
-#[cfg(feature = "deserialize")]
-impl<'de> serde::Deserialize<'de> for RequestHandle {
-    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<RequestHandle, D::Error> {
-        let handle = Option::<Message>::deserialize(deserializer)?.and_then(RequestHandle::new);
-        handle.ok_or_else(|| serde::de::Error::custom("expected a request that a client can send"))
-    }
-}
-
 struct Entry {
     message: Arc<Message>,
     bytes: usize,

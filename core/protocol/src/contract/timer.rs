@@ -35,7 +35,6 @@ macro_rules! timers {
     ($($(#[$doc:meta])* $name:ident $(($argument:ident: $type:ty))? $part:ident $kind:ident;)*) => {
         /// A timer, identified by its purpose. Arming a timer that is already armed reschedules it.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum Timer {
             $($(#[$doc])* $name $(($type))?,)*
         }

@@ -10,9 +10,6 @@ use crate::sort::Order;
 use crate::wire::{ServerAssignor, Strategy, Subscription};
 use alloc::vec::Vec;
 
-#[allow(deprecated)]
-pub use crate::deprecated::group::{Claim, Shares};
-
 /// The name and partition count of each topic. Assignors sort by name.
 pub type Catalogue = ShortMap<TopicId, (Text, u16)>;
 

@@ -28,7 +28,6 @@ use serde::Serialize;
 
 /// The state of a group (`ConsumerGroupState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum GroupState {
     /// No members.
     Empty,
@@ -54,7 +53,6 @@ impl GroupState {
 
 /// A KIP-848 consumer group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroup {
     /// The group id.
     pub id: Text,

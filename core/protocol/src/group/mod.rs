@@ -30,15 +30,8 @@ use crate::node::Out;
 use crate::wire::{GroupMessage, Message};
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::group::Asker;
-
-#[allow(deprecated)]
-pub use crate::deprecated::group::ages;
-
 /// The sender of a request that is waiting for a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Requester {
     /// The sending node.
     pub node: NodeId,

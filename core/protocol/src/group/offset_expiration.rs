@@ -17,12 +17,8 @@ use crate::time::Time;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::group::Ages;
-
 /// The timestamps from which a group's offsets age.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetTimestamps {
     committed: ShortMap<TopicPartition, Time>,
     /// When a classic group became empty.

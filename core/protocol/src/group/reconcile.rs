@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// A member's reconciliation state (`MemberState`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MemberState {
     /// The member has its full target assignment.
     #[default]
@@ -38,7 +37,6 @@ impl MemberState {
 
 /// A member (`ConsumerGroupMember`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Member {
     /// The last epoch sent to the member; 0 initially.
     pub epoch: u32,

@@ -39,12 +39,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::group::Fact;
-
 /// The type and subject of a fact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[allow(missing_docs, reason = "documented in the table above")]
 pub enum Kind {
     Offset(TopicPartition),
@@ -84,7 +80,6 @@ impl Kind {
 
 /// The content of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GroupRecord {
     /// The type and subject.
     pub kind: Kind,

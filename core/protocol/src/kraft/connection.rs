@@ -21,9 +21,6 @@ use crate::wire::Message;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::kraft::USELESS_ANSWER_PAUSE;
-
 /// The backoff after a response that contained no new information.
 pub const NO_PROGRESS_BACKOFF: Span = Span::millis(100);
 
@@ -32,7 +29,6 @@ const RECONNECT_BACKOFF_MAX: Span = Span::millis(500);
 
 /// State of the connection to one node. A node that is not listed is ready.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ConnectionState {
     /// A request may be sent.
     Ready,
@@ -58,7 +54,6 @@ impl ConnectionState {
 
 /// The connections of one replica.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Connections {
     connections: Vec<Connection>,
     last: Correlation,
@@ -66,7 +61,6 @@ pub struct Connections {
 
 /// One connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Connection {
     node: NodeId,
     state: ConnectionState,

@@ -25,7 +25,6 @@ use serde::Serialize;
 
 /// A snapshot that is being fetched.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Download {
     /// The snapshot id.
     pub id: SnapshotId,

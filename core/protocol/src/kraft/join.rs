@@ -49,7 +49,7 @@ impl Quorum {
 
     /// Follower: reloads the voter set after a snapshot has replaced the log.
     pub(super) fn read_voters(&mut self, out: &mut Out) {
-        self.voters = self.voters.read_anew(&self.disk);
+        self.voters = self.voters.reread(&self.disk);
         self.update_voter_status(out);
     }
 

@@ -23,7 +23,6 @@ use serde::Serialize;
 
 /// State of the leader of one epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderState {
     /// Log end offset at the moment of election: the offset of the LeaderChange record.
     pub epoch_start: Offset,
@@ -57,7 +56,6 @@ pub struct LeaderState {
 
 /// The leader's view of one replica (`LeaderState.ReplicaState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaState {
     /// The replica's id and directory id.
     pub key: ReplicaKey,
@@ -75,7 +73,6 @@ pub struct ReplicaState {
 
 /// A fetch that the leader delays until there is something to return.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ParkedFetch {
     /// The fetching node.
     pub from: NodeId,

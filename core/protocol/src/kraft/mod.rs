@@ -26,6 +26,7 @@
 //! exact record).
 
 pub mod connection;
+pub mod corruption;
 pub mod leader;
 pub mod reconfig;
 pub mod role;
@@ -69,12 +70,8 @@ use connection::{Connections, NO_PROGRESS_BACKOFF};
 use serde::Serialize;
 use voters::VoterHistory;
 
-#[allow(deprecated)]
-pub use crate::deprecated::kraft::Asker;
-
 /// The state that survives a crash: the `quorum-state` file and the log directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumDisk {
     /// Epoch, leader and vote. Written before the role changes.
     pub election: ElectionState,
@@ -101,7 +98,6 @@ impl QuorumDisk {
 
 /// One replica of the metadata log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Quorum {
     /// The state that survives a crash.
     pub disk: QuorumDisk,

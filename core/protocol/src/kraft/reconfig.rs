@@ -24,12 +24,8 @@ use crate::wire::{
 };
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::kraft::Asker;
-
 /// The requester of a voter change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum VoterChangeRequester {
     /// A user's command.
     Call(CallId),
@@ -39,7 +35,6 @@ pub enum VoterChangeRequester {
 
 /// A change in progress (`AddVoterHandlerState`, `RemoveVoterHandlerState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterChange {
     /// The voter being added or removed.
     pub voter: Voter,

@@ -18,7 +18,6 @@ use serde::Serialize;
 
 /// The role of one replica.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Role {
     /// Has no leader. A voter waits for its election timer; both voters and observers may query other nodes for the
     /// leader.
@@ -97,7 +96,6 @@ impl Role {
 
 /// The wait before a follower asks the leader to change its entry in the voter set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum UpdatePeriod {
     /// There is nothing to change.
     #[default]
@@ -110,7 +108,6 @@ pub enum UpdatePeriod {
 
 /// The responses to one round of Vote requests (`EpochElection`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Ballots {
     /// Voters that granted their vote, starting with the nominee.
     pub granted: NodeList,

@@ -26,7 +26,6 @@ use serde::Serialize;
 
 /// One frozen snapshot.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Snapshot {
     /// The snapshot id.
     pub id: SnapshotId,
@@ -36,7 +35,6 @@ pub struct Snapshot {
 
 /// The snapshots of a log, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Snapshots(Vec<Arc<Snapshot>>);
 
 impl Snapshots {
@@ -67,7 +65,7 @@ impl Snapshots {
     }
 
     /// Stores a complete, immutable snapshot. An existing snapshot with the same id is kept.
-    pub(super) fn freeze(&mut self, snapshot: Snapshot) {
+    pub fn freeze(&mut self, snapshot: Snapshot) {
         if let Err(place) = self.0.binary_search_by_key(&snapshot.id, |known| known.id) {
             self.0.insert(place, Arc::new(snapshot));
         }

@@ -16,7 +16,6 @@ use serde::Serialize;
 
 /// The voter sets that a replica may still need.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterHistory {
     /// The initial set, from the bootstrap checkpoint or `controller.quorum.voters`.
     bootstrap: VoterSet,
@@ -39,7 +38,7 @@ impl VoterHistory {
 
     /// Rereads the history from `disk`, keeping the bootstrap set.
     #[must_use]
-    pub fn read_anew(&self, disk: &QuorumDisk) -> VoterHistory {
+    pub fn reread(&self, disk: &QuorumDisk) -> VoterHistory {
         VoterHistory::read(self.bootstrap, disk)
     }
 

@@ -12,7 +12,7 @@
 use crate::config::Settings;
 use crate::decision::{Procedure, check, report};
 use crate::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, PartitionEpoch};
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::fencing::{BrokerTransition, builder};
 use crate::metadata::image::Image;
 use crate::note::{ChangeReason, Note};

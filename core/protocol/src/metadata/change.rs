@@ -23,9 +23,6 @@ use crate::rule::RuleCall;
 use crate::switches::Features;
 use alloc::vec::Vec;
 
-#[allow(deprecated)]
-pub use crate::deprecated::metadata::Built;
-
 /// The kind of election that a change may perform (`PartitionChangeBuilder.Election`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Election {

@@ -23,7 +23,6 @@ const RECONNECT_BACKOFF: Span = Span::millis(50);
 
 /// A channel from a broker to the active controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerChannel {
     timer: Timer,
     retry_timeout: Span,
@@ -36,17 +35,14 @@ pub struct ControllerChannel {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Request {
     created: Time,
     message: Message,
-    #[serde(rename = "place")]
     state: RequestState,
 }
 
 /// The state of the request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum RequestState {
     /// Waiting for a controller. The node that just failed is skipped until the backoff ends.
     Queued { failed: Option<NodeId> },

@@ -14,7 +14,7 @@ use crate::decision::{is_reporting, report};
 use crate::hint::Hint;
 use crate::id::{LeaderEpoch, Offset, SnapshotId};
 use crate::kraft::{Quorum, Snapshot};
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::deferred::{DeferredReplies, Reply};
 use crate::metadata::heartbeat::{HeartbeatTable, Session};
 use crate::metadata::image::Image;
@@ -32,7 +32,6 @@ use serde::Serialize;
 
 /// A controller, active or not.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumController {
     pub(crate) settings: Arc<Settings>,
     /// The replay of committed records.
@@ -40,13 +39,11 @@ pub struct QuorumController {
     snapshots: SnapshotGenerator,
     pub(super) active: Option<Active>,
     /// The epoch in which this controller failed. It does not become active again in that epoch.
-    #[serde(rename = "given_up")]
     failed_epoch: Option<LeaderEpoch>,
 }
 
 /// The state of an active controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Active {
     epoch: LeaderEpoch,
     /// The replay of the whole log, including records not yet written.

@@ -15,7 +15,6 @@ use serde::Serialize;
 
 /// A reply and its recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Reply {
     /// No reply; the controller acted on its own.
     Nobody,
@@ -83,7 +82,6 @@ pub fn error_response(message: &Message, error: ErrorCode) -> Message {
 
 /// The queue of deferred replies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DeferredReplies {
     /// Each reply with the last offset it waits for, in non-decreasing order.
     queue: VecDeque<(Offset, Reply)>,

@@ -19,7 +19,7 @@ use crate::directories::DiskNumber;
 use crate::id::{BrokerEpoch, DirectoryId, NodeId, NodeList, TopicPartition};
 use crate::metadata::change::Election;
 use crate::metadata::channel::ControllerChannel;
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::fencing::{BrokerTransition, builder};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
@@ -75,14 +75,12 @@ pub fn assign_replicas_to_dirs(
 
 /// The broker's side.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AssignmentsManager {
     me: NodeId,
     directory: DirectoryId,
     /// The index in `log.dirs` of each replica that is not in the first directory.
     placed: ShortMap<TopicPartition, u8>,
     /// Whether more than one log directory is online.
-    #[serde(default)]
     pub(crate) has_several_dirs: bool,
     /// The metadata named another directory for a replica since the last request was sent.
     outdated: bool,

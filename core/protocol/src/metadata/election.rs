@@ -9,7 +9,7 @@
 use crate::config::Settings;
 use crate::id::TopicPartition;
 use crate::metadata::change::Election;
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::fencing::{BrokerTransition, builder};
 use crate::metadata::image::Image;
 use crate::note::ChangeReason;

@@ -12,7 +12,7 @@ use crate::config::Settings;
 use crate::directories::LogDirSet;
 use crate::id::{NodeId, NodeList, TopicPartition};
 use crate::metadata::change::{Election, PartitionChangeBuilder};
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::heartbeat::Session;
 use crate::metadata::image::Image;
 use crate::metadata::seam::{self, ElectionHooks};
@@ -20,9 +20,6 @@ use crate::mode::ReplicationPlane;
 use crate::note::{ChangeReason, Note};
 use crate::record::{MetadataRecord, PartitionRegistration};
 use crate::time::Time;
-
-#[allow(deprecated)]
-pub use crate::deprecated::metadata::Changing;
 
 /// The broker whose status this decision changes, which the image does not reflect yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,12 +13,8 @@ use crate::wire::BrokerHeartbeatRequest;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::metadata::Circumstances;
-
 /// How the controller sees a broker (`BrokerControlState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum BrokerControlState {
     /// The broker leads nothing and is in no ISR, except as the last member.
     Fenced,
@@ -90,7 +86,6 @@ impl HeartbeatContext {
 
 /// One broker's soft state (`BrokerHeartbeatState`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct BrokerHeartbeat {
     fenced: bool,
     /// The last metadata offset it reported; `None` before its first heartbeat to this controller.
@@ -107,7 +102,6 @@ impl BrokerHeartbeat {
 
 /// One broker incarnation and the time of its last contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Session {
     /// The broker id.
     pub broker: NodeId,
@@ -125,7 +119,6 @@ impl Session {
 
 /// Sessions and heartbeat states of all brokers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeartbeatTable {
     /// Sorted by broker and epoch, without duplicates.
     sessions: Vec<Session>,

@@ -15,12 +15,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::metadata::Touched;
-
 /// A registered broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistration {
     /// The process's own random id.
     pub incarnation: Incarnation,
@@ -35,7 +31,7 @@ pub struct BrokerRegistration {
     /// Its first log directory.
     pub directory: DiskNumber,
     /// The log directories that it has reported as failed.
-    #[serde(default, skip_serializing_if = "LogDirSet::is_empty")]
+    #[serde(skip_serializing_if = "LogDirSet::is_empty")]
     pub offline: LogDirSet,
 }
 
@@ -48,7 +44,6 @@ impl BrokerRegistration {
 
 /// A topic.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicImage {
     /// The topic name.
     pub name: Text,
@@ -100,12 +95,10 @@ impl TopicImage {
 
 /// The ids and names of deleted topics. Kafka gives each topic a random id; here ids are numbers that are never reused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deleted(ShortMap<TopicId, Text>);
 
 /// The full cluster metadata.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Image {
     /// Registered brokers.
     pub brokers: ShortMap<NodeId, BrokerRegistration>,

@@ -43,7 +43,6 @@ const CONTROLLED_SHUTDOWN_TIMEOUT: Span = Span::secs(300);
 
 /// A broker's lifecycle state (`BrokerState`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum BrokerState {
     /// Not started.
     #[default]
@@ -62,7 +61,6 @@ pub enum BrokerState {
 
 /// The lifecycle of one broker process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Lifecycle {
     me: NodeId,
     incarnation: Incarnation,

@@ -10,7 +10,7 @@ pub mod alter_partition;
 pub mod change;
 pub mod channel;
 pub mod controller;
-pub mod decision;
+pub mod controller_result;
 pub mod deferred;
 pub mod directories;
 pub mod election;

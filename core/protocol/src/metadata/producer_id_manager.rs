@@ -36,7 +36,6 @@ pub struct Controller {
 
 /// Hands out producer ids from the broker's current block.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerIdManager {
     me: NodeId,
     current: ProducerIdsBlock,

@@ -3,7 +3,7 @@
 //! Invariant: blocks never overlap, even if brokers fail; the unused part of a block is lost with its broker.
 //! Source: `ProducerIdControlManager`, `ProducerIdsBlock` (KIP-730).
 
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::image::Image;
 use crate::note::Note;
 use crate::record::MetadataRecord;
@@ -16,7 +16,6 @@ pub const PRODUCER_ID_BLOCK_SIZE: u32 = 1000;
 
 /// A range of ids that one broker may hand out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerIdsBlock {
     /// The next id.
     next: ProducerId,

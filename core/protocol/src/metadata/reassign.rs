@@ -13,7 +13,7 @@
 use crate::config::Settings;
 use crate::id::{NODE_LIST_CAPACITY, NodeId, NodeList, TopicPartition};
 use crate::metadata::change::Election;
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::fencing::{BrokerTransition, builder};
 use crate::metadata::image::Image;
 use crate::metadata::reassignment::{Reassignment, Revert};

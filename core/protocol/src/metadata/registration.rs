@@ -13,7 +13,7 @@
 
 use crate::config::Settings;
 use crate::id::{BrokerEpoch, Offset};
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::fencing::clean_up;
 use crate::metadata::heartbeat::HeartbeatTable;
 use crate::metadata::image::Image;

@@ -13,7 +13,6 @@ use serde::Serialize;
 
 /// A replay of the metadata log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Replayed {
     /// Shared with clones until it changes.
     image: Arc<Image>,

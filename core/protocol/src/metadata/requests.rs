@@ -10,7 +10,7 @@ use crate::id::{Correlation, NodeId};
 use crate::kraft::Quorum;
 use crate::metadata::alter_partition::{alter_partitions, report_refusal};
 use crate::metadata::controller::QuorumController;
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::deferred::{Reply, error_response};
 use crate::metadata::directories::assign_replicas_to_dirs;
 use crate::metadata::fencing::{begin_controlled_shutdown, fence, has_leaderships, take_offline, unfence};

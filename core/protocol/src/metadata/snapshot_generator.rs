@@ -13,9 +13,7 @@ use serde::Serialize;
 
 /// Tracks the records and time since the last snapshot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SnapshotGenerator {
-    #[serde(rename = "most")]
     max_records: u32,
     interval: Span,
     records: u64,

@@ -10,7 +10,7 @@
 use crate::id::{CallId, NodeId, TopicPartition};
 use crate::kraft::Quorum;
 use crate::metadata::controller::QuorumController;
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::deferred::Reply;
 use crate::metadata::election::{balance_leaders, elect_leader, elect_unclean_leaders};
 use crate::metadata::fencing::{BrokerTransition, Fencing, builder, decide_fencing, fence, unregister};

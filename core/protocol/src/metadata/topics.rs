@@ -9,7 +9,7 @@
 
 use crate::directories::Directories;
 use crate::id::{NODE_LIST_CAPACITY, NodeId, NodeList, Text, TopicId, TopicPartition};
-use crate::metadata::decision::ControllerResult;
+use crate::metadata::controller_result::ControllerResult;
 use crate::metadata::heartbeat::HeartbeatTable;
 use crate::metadata::image::Image;
 use crate::metadata::placement::StripedReplicaPlacer;

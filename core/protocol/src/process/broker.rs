@@ -25,7 +25,6 @@ use serde::Serialize;
 
 /// A broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Broker {
     /// The broker's node id.
     pub id: NodeId,
@@ -45,7 +44,6 @@ pub struct Broker {
 
 /// A broker's control plane.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Plane {
     /// The controller quorum.
     KRaft(Box<KRaftPlane>),

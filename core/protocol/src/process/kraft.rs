@@ -25,7 +25,6 @@ use serde::Serialize;
 
 /// A broker's link to the controller quorum.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct KRaftPlane {
     /// The observer of the metadata log.
     pub quorum: Quorum,
@@ -35,14 +34,11 @@ pub struct KRaftPlane {
     pub lifecycle: Lifecycle,
     assignments: AssignmentsManager,
     /// Which replicas currently apply metadata changes.
-    #[serde(rename = "acting")]
     active_replicas: ActiveReplicas,
     settings: Arc<Settings>,
     /// The offset up to which the simulated processing time has elapsed.
-    #[serde(rename = "worked")]
     processed_up_to: Offset,
     /// The end offset of the records being processed, if any.
-    #[serde(rename = "working")]
     processing_up_to: Option<Offset>,
     snapshots: SnapshotGenerator,
     known_controller: Option<NodeId>,
@@ -51,7 +47,6 @@ pub struct KRaftPlane {
 
 /// Which of a broker's replicas apply metadata changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum ActiveReplicas {
     None,
     /// Only the replicas that follow another broker.

@@ -33,7 +33,6 @@ use serde::Serialize;
 
 /// The state that survives a process crash.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Disk {
     /// The metadata log and the quorum state.
     pub quorum: QuorumDisk,
@@ -64,7 +63,6 @@ const CONTROLLER_SHUTDOWN_TIMEOUT: Span = Span::secs(5);
 
 /// A dedicated controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Controller {
     /// Voter or observer of the metadata quorum.
     pub quorum: Quorum,
@@ -76,7 +74,6 @@ pub struct Controller {
 
 /// A simulated process of any kind.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Process {
     /// See [`Broker`].
     Broker(Box<Broker>),
@@ -220,7 +217,6 @@ impl Controller {
             | Command::Busy(_)
             | Command::CommitOffset { .. }
             | Command::ListOffsets { .. }
-            | Command::Guest(..)
             | Command::Request(..)
             | Command::SetClientId(_)
             | Command::ResetOffsets { .. } => {

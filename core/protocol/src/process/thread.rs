@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// The controller's event queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ControllerThread {
     /// The queued events. The first is being processed.
     queue: VecDeque<Input>,

@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// A group's configuration, shared by all of its members.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftOptions {
     /// The inclusive range from which each election timeout is drawn at random.
     pub election: (Span, Span),
@@ -61,7 +60,6 @@ impl Default for RaftOptions {
 
 /// A member's role in its epoch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum RaftRole {
     /// Waits for a leader.
     Follower,
@@ -75,7 +73,6 @@ pub enum RaftRole {
 
 /// The volatile state of one group member. Durable state is in its [`RaftStorage`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftGroup {
     pub(super) me: NodeId,
     pub(super) members: NodeList,
@@ -84,7 +81,6 @@ pub struct RaftGroup {
     /// The leader of this epoch, if it is known.
     pub(super) leader: Option<NodeId>,
     /// When the leader was last heard from.
-    #[serde(rename = "heard")]
     pub(super) last_leader_contact: Option<Time>,
     pub(super) hw: Offset,
     /// The end of the election timeout, or a leader's next heartbeat.

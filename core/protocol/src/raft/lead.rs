@@ -21,7 +21,6 @@ use serde::Serialize;
 
 /// State held only by the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftLeader {
     /// One entry per follower.
     pub progress: Vec<Progress>,
@@ -33,7 +32,6 @@ pub struct RaftLeader {
 
 /// What a leader knows of one follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Progress {
     /// The follower's id.
     pub id: NodeId,

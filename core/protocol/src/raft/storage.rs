@@ -82,7 +82,6 @@ pub trait RaftStorage<R: RaftRecord> {
 
 /// A log together with the epoch and vote.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftDisk<R> {
     /// Raft's `currentTerm`.
     pub epoch: LeaderEpoch,

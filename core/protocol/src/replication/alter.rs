@@ -31,7 +31,6 @@ pub const REQUEST_TIMEOUT: Span = Span::millis(30_000);
 
 /// The ISR proposals that are queued or in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionManager {
     pub(super) items: ShortMap<TopicPartition, Item>,
     in_flight: Option<(NodeId, Correlation)>,
@@ -42,7 +41,6 @@ pub struct AlterPartitionManager {
 
 /// One partition's proposal.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Item {
     /// The pending state that the proposal was made for.
     pub(super) state: IsrState,

@@ -38,9 +38,6 @@ use alloc::vec::Vec;
 
 pub use crate::metadata::internal::OFFSETS_TOPIC;
 
-#[allow(deprecated)]
-pub use crate::deprecated::replication::Keyed;
-
 /// How the cleaner treats a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CompactionKey {

@@ -28,18 +28,16 @@ use serde::Serialize;
 
 /// All logs of a broker.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaDisk {
     /// One log per hosted replica.
     pub replicas: BTreeMap<TopicPartition, ReplicaLog>,
     /// The directories in `log.dirs`. Empty means a single directory that is healthy and has no size limit.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub dirs: Vec<LogDir>,
 }
 
 /// One directory in `log.dirs`, on a disk of its own.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogDir {
     /// The capacity in bytes, if it is limited.
     pub size: Option<u64>,
@@ -53,12 +51,10 @@ pub struct LogDir {
 
 /// One replica's log and its associated files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaLog {
     /// The records on this broker's disk.
     pub log: Log<Record>,
     /// The ages of the records, which decide when they reach the disk.
-    #[serde(default)]
     pub page_cache: PageCache,
     /// `leader-epoch-checkpoint`.
     pub epochs: LeaderEpochCache,
@@ -73,16 +69,14 @@ pub struct ReplicaLog {
     /// The segments and cleaner state. `None` until they are needed, which means a single segment.
     pub segments: Rare<Option<Arc<Segments>>>,
     /// The index in `log.dirs` of the directory that holds the log.
-    #[serde(default)]
     pub dir: u8,
     /// The log start offset and the uploads, if the topic is tiered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub tiering: Option<Box<Tiering>>,
 }
 
 /// A disk write fault.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum DiskFault {
     /// No fault.
     #[default]

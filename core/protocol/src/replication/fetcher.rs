@@ -22,7 +22,6 @@ use serde::Serialize;
 
 /// One fetcher thread.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Fetcher {
     /// The partitions that it fetches, including delayed ones, sorted.
     partitions: Vec<TopicPartition>,
@@ -36,7 +35,6 @@ pub struct Fetcher {
 
 /// The response that a fetcher is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Busy {
     /// A Fetch response.
     Fetch(Correlation),

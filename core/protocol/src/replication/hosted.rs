@@ -17,7 +17,6 @@ use serde::Serialize;
 
 /// A map of partitions that records mutable access.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[serde(transparent)]
 pub(super) struct HostedPartitions {
     all: BTreeMap<TopicPartition, Partition>,

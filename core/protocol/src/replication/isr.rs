@@ -17,7 +17,6 @@ use serde::Serialize;
 
 /// The committed ISR and any pending change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum IsrState {
     /// No change is in flight.
     Committed {

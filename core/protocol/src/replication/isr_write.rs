@@ -26,7 +26,6 @@ use serde::Serialize;
 
 /// A state znode that a leader wants to write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrWrite {
     /// The partition.
     pub partition: TopicPartition,

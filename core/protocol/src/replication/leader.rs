@@ -13,7 +13,6 @@ use serde::Serialize;
 
 /// A leader's own state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderState {
     /// `leaderEpochStartOffset`: the log end offset when this epoch began. A replica must reach it to join the ISR.
     pub epoch_start: Offset,
@@ -27,7 +26,6 @@ pub struct LeaderState {
 
 /// The leader's view of one follower (`ReplicaState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FollowerState {
     /// The follower.
     pub id: NodeId,

@@ -27,7 +27,6 @@ use serde::Serialize;
 
 /// A DeleteRecords that waits for the followers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedDelete {
     /// The call to answer.
     pub call: CallId,

@@ -35,7 +35,6 @@ use serde::Serialize;
 
 /// The broker state that replication depends on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Ctx {
     /// The active controller, as far as this broker knows.
     pub controller: Option<NodeId>,
@@ -45,7 +44,6 @@ pub struct Ctx {
 
 /// The replicas of one broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaManager {
     pub(super) me: NodeId,
     pub(crate) settings: Arc<Settings>,
@@ -180,12 +178,6 @@ impl ReplicaManager {
         self.rafts.as_deref()
     }
 
-    /// Mutable access to the Raft groups.
-    #[deprecated(note = "unused; read the groups with `rafts`")]
-    pub fn rafts_mut(&mut self) -> Option<&mut RaftReplicas> {
-        self.rafts.as_deref_mut()
-    }
-
     /// The fetchers by leader.
     pub const fn fetchers(&self) -> &ShortMap<NodeId, Fetcher> {
         &self.fetchers
@@ -199,12 +191,6 @@ impl ReplicaManager {
     /// Produces that wait for the high watermark, with the keys of their timers.
     pub const fn delayed_produces(&self) -> &Purgatory<DelayedProduce> {
         &self.produces
-    }
-
-    /// Deletions that wait for followers, with the keys of their timers.
-    #[deprecated(note = "nothing outside the replica manager needs it")]
-    pub const fn delayed_deletes(&self) -> &Purgatory<DelayedDelete> {
-        &self.deletes
     }
 
     /// The ISR changes that are queued for the controller or in flight.

@@ -19,7 +19,6 @@ const RUNS_TO_EXPIRY: usize = (EXPIRY.0 / WRITEBACK_INTERVAL.0) as usize;
 
 /// The ages of one log's records. It needs no timer, because it catches up with the flusher whenever it is used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PageCache {
     /// When the flusher runs next.
     next_run: Time,

@@ -15,7 +15,6 @@ use serde::Serialize;
 
 /// One hosted partition.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Partition {
     /// The leader epoch of the latest applied registration.
     pub leader_epoch: LeaderEpoch,
@@ -31,7 +30,6 @@ pub struct Partition {
 
 /// A replica's role.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Role {
     /// Accepts produced records and serves fetches.
     Leader(LeaderState),
@@ -41,7 +39,6 @@ pub enum Role {
 
 /// State held only by a follower (`PartitionFetchState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Following {
     /// The leader; `None` while the partition has none.
     pub leader: Option<NodeId>,
@@ -53,7 +50,6 @@ pub struct Following {
 
 /// A follower partition's fetch state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum FetchState {
     /// Not in any fetcher, because there is no leader or the broker is shutting down.
     Idle,

@@ -32,12 +32,11 @@ use serde::Serialize;
 
 /// A produce request that is queued behind an earlier one on the same connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeldProduce {
     pub(super) from: NodeId,
     correlation: Correlation,
     request: ProduceRequest,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     verification: Option<Verification>,
 }
 

@@ -27,7 +27,6 @@ pub const BATCHES_TO_RETAIN: usize = 5;
 
 /// The producers of one partition, as one replica knows them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerStateManager {
     producers: ShortMap<ProducerId, ProducerStateEntry>,
     /// The log end offset of the latest snapshot. A snapshot holds one batch per producer, so after a reload only each
@@ -37,13 +36,12 @@ pub struct ProducerStateManager {
     transactions: Transactions,
     /// The unknown producers whose transaction the leader has begun to verify. This is not derived from the log, and
     /// does not survive a restart.
-    #[serde(default, skip_serializing_if = "ShortMap::is_empty")]
+    #[serde(skip_serializing_if = "ShortMap::is_empty")]
     verifications: ShortMap<ProducerId, VerificationStateEntry>,
 }
 
 /// The earliest batch that a producer has offered in its latest epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct VerificationStateEntry {
     epoch: ProducerEpoch,
     lowest_sequence: Sequence,
@@ -52,7 +50,6 @@ struct VerificationStateEntry {
 
 /// The state of one producer id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProducerStateEntry {
     /// Its latest epoch.
     pub epoch: ProducerEpoch,
@@ -65,7 +62,6 @@ pub struct ProducerStateEntry {
 
 /// The last batches of one epoch, oldest first. Stored inline because every append updates it; unused slots are empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct LastBatches {
     places: [BatchMetadata; BATCHES_TO_RETAIN],
     used: u8,
@@ -73,7 +69,6 @@ struct LastBatches {
 
 /// One appended batch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BatchMetadata {
     /// Sequence number of its last record.
     pub last_sequence: Sequence,

@@ -10,12 +10,8 @@ use crate::wire::{ErrorCode, FetchRequest, ProduceResult};
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::replication::Waiting;
-
 /// A container of waiting requests of one kind.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Purgatory<T> {
     slots: Vec<Option<T>>,
 }
@@ -76,7 +72,6 @@ impl<T> Purgatory<T> {
 
 /// A fetch that is waiting for more records.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedFetch {
     /// The fetching node.
     pub from: NodeId,
@@ -90,7 +85,6 @@ pub struct DelayedFetch {
 
 /// A produce with acks=all that waits for the high watermark.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedProduce {
     /// The producer.
     pub from: NodeId,
@@ -102,7 +96,6 @@ pub struct DelayedProduce {
 
 /// One batch of a waiting produce.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedBatch {
     /// The result, which is final once `required` is `None`.
     pub result: ProduceResult,
@@ -112,7 +105,6 @@ pub struct DelayedBatch {
 
 /// The state of a coordinator's record that waits for the high watermark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum CommitStatus {
     /// Waiting for this high watermark.
     For(Offset),

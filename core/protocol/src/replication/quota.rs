@@ -29,7 +29,6 @@ const EMPTY_RESPONSE_BYTES: u64 = 16;
 
 /// The throughput in one window.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Sample {
     start: Time,
     /// When the sample stops counting (`SampledStat.purgeObsoleteSamples`).
@@ -39,7 +38,6 @@ struct Sample {
 
 /// Recent throughput, oldest first (`SimpleRate`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct WindowedRate(Vec<Sample>);
 
 impl WindowedRate {
@@ -67,7 +65,6 @@ impl WindowedRate {
 
 /// The partitions that the leader's or the follower's quota applies to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Coverage {
     /// `None` covers every partition.
     list: Option<ThrottledPartitions>,
@@ -93,7 +90,6 @@ impl Coverage {
 
 /// A broker's throttle state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Throttle {
     now: Time,
     leader: Coverage,

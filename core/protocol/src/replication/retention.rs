@@ -43,7 +43,6 @@ const LARGE_CLOCK_DIFFERENCE: Span = Span::secs(24 * 3600);
 
 /// The log maintenance tasks that a broker has started. Each starts only once a config needs it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Housekeeping {
     retention: bool,
     cleaner: bool,

@@ -10,7 +10,6 @@ use serde::Serialize;
 
 /// A list such as `orders:0,2,archive:*`, in which a number without a topic belongs to the previous topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ThrottledPartitions(Text);
 
 impl ThrottledPartitions {

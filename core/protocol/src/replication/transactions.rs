@@ -34,7 +34,6 @@ use serde::Serialize;
 
 /// The transactions of one replica's log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transactions {
     /// The first offset of each open transaction (`currentTxnFirstOffset`).
     open: ShortMap<ProducerId, Offset>,
@@ -46,7 +45,6 @@ pub struct Transactions {
 
 /// A transaction that has ended (`CompletedTxn`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndedTransaction {
     /// The producer id.
     pub producer_id: ProducerId,
@@ -60,7 +58,6 @@ pub struct EndedTransaction {
 
 /// The last control record of a producer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LastMarker {
     /// The offset of the marker.
     pub offset: Offset,
@@ -70,7 +67,6 @@ pub struct LastMarker {
 
 /// The outcome of a record's transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TransactionFate {
     /// The transaction has no committed marker yet.
     Open,
@@ -187,7 +183,6 @@ impl ReplicaLog {
 
 /// Control records that wait for the high watermark.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct DelayedMarkers {
     to: NodeId,
     correlation: Correlation,

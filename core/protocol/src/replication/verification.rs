@@ -19,7 +19,6 @@ use serde::Serialize;
 
 /// The state of a write's partitions when its verification started.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(crate) struct Verification {
     producer: ProducerIdAndEpoch,
     /// The partitions that the broker did not lead (`preAppendErrors`).

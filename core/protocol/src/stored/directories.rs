@@ -10,22 +10,16 @@ use serde::Serialize;
 pub const MAX_LOG_DIRS: u8 = 8;
 /// The number of disk replacements that a [`DiskNumber`] tells apart.
 const GENERATIONS: u8 = 12;
-/// The distance between the numbers of two neighbouring directories. Programs rely on it in serialized data.
+/// The distance between the numbers of two neighbouring directories.
 const DIR_STRIDE: u8 = 32;
 /// The bit that marks a directory as reported by its broker.
 const REPORTED: u8 = 16;
-/// [`DIR_STRIDE`] in data that release `51a97000` serialized.
-const NARROW_STRIDE: u8 = 28;
-/// The number of the last directory. With [`NARROW_STRIDE`], it means the first directory, once reported.
-const LAST_DIR: u8 = MAX_LOG_DIRS * NARROW_STRIDE;
-
 /// A log directory: 32 times its index in `log.dirs`, plus the index of the broker's successive disks, modulo 12.
 ///
 /// The controller assumes that a new replica is in the first directory. Once the broker has reported that directory, 16
 /// is added, so that the report changes the partition exactly once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub struct DiskNumber(#[serde(deserialize_with = "deserialize_number")] u8);
+pub struct DiskNumber(u8);
 
 impl DiskNumber {
     /// Whether it is the first directory that the broker started with.
@@ -51,17 +45,6 @@ impl DiskNumber {
     }
 }
 
-/// Also reads the numbers with [`NARROW_STRIDE`] that mean nothing else: those of the first six directories, on a
-/// broker's first four disks.
-#[cfg(feature = "deserialize")]
-fn deserialize_number<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<u8, D::Error> {
-    let number: u8 = serde::Deserialize::deserialize(deserializer)?;
-    Ok(match (number / NARROW_STRIDE, number % NARROW_STRIDE) {
-        (dir @ 1..=5, generation @ 0..=3) => dir * DIR_STRIDE + generation,
-        _ => number,
-    })
-}
-
 impl From<DirectoryId> for DiskNumber {
     fn from(directory: DirectoryId) -> DiskNumber {
         DiskNumber((directory.number() - 1) as u8 % GENERATIONS)
@@ -70,7 +53,6 @@ impl From<DirectoryId> for DiskNumber {
 
 /// A set of indexes in a broker's `log.dirs`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogDirSet(u8);
 
 impl LogDirSet {
@@ -102,10 +84,7 @@ impl LogDirSet {
 
 /// One disk per replica, in the order of a replica list. By default every replica is on its broker's first disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
-pub struct Directories(
-    #[serde(serialize_with = "serialize_list", deserialize_with = "deserialize_list")] DiskList,
-);
+pub struct Directories(DiskList);
 
 type DiskList = [DiskNumber; NODE_LIST_CAPACITY as usize];
 
@@ -126,20 +105,4 @@ impl Directories {
     pub fn get(&self, replicas: &NodeList, replica: NodeId) -> Option<DiskNumber> {
         replicas.iter().zip(self.0).find_map(|(id, disk)| (id == replica).then_some(disk))
     }
-}
-
-/// Marks the last directory as reported, because a plain [`LAST_DIR`] in a list is read as the first directory.
-fn serialize_list<S: serde::Serializer>(disks: &DiskList, serializer: S) -> Result<S::Ok, S::Error> {
-    let mark = |disk: DiskNumber| if disk.0 < LAST_DIR { disk } else { DiskNumber(disk.0 | REPORTED) };
-    disks.map(mark).serialize(serializer)
-}
-
-#[cfg(feature = "deserialize")]
-fn deserialize_list<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<DiskList, D::Error> {
-    let disks: DiskList = serde::Deserialize::deserialize(deserializer)?;
-    Ok(disks.map(|disk| match disk.0 {
-        ..LAST_DIR => disk,
-        number if number & REPORTED == 0 => disk.with_reported_dir(0),
-        number => DiskNumber(number & !REPORTED),
-    }))
 }

@@ -10,14 +10,12 @@ use serde::Serialize;
 
 /// Epochs and their start offsets, in ascending order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderEpochCache {
     entries: Vec<EpochEntry>,
 }
 
 /// One entry in the cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEntry {
     /// The epoch.
     pub epoch: LeaderEpoch,
@@ -27,7 +25,6 @@ pub struct EpochEntry {
 
 /// An epoch and the (exclusive) offset where it ends in some log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEnd {
     /// The largest epoch that is at most the requested one.
     pub epoch: LeaderEpoch,

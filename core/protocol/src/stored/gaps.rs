@@ -10,14 +10,12 @@ use serde::Serialize;
 
 /// A set of offsets whose records were removed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Gaps {
     runs: Vec<Gap>,
 }
 
 /// A run of removed offsets: `from .. to`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Gap {
     /// The first removed offset.
     pub from: Offset,

@@ -21,7 +21,6 @@ const MAX_SPARE_ENTRIES: usize = 16;
 
 /// A log of entries with body `R`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Log<R> {
     /// Contiguous and never empty. The first chunk may begin before `start`.
     chunks: Vec<Arc<Chunk<R>>>,
@@ -33,7 +32,6 @@ pub struct Log<R> {
 
 /// Consecutive entries.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Chunk<R> {
     base: Offset,
     entries: Vec<Entry<R>>,

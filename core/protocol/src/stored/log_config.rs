@@ -21,7 +21,6 @@ const COUNT: usize = 16;
 
 /// A topic's log config overrides. Unset values fall back to the broker defaults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LogOverrides([Option<u32>; COUNT]);
 
 impl LogOverrides {
@@ -63,13 +62,6 @@ impl TopicConfig {
         TopicConfig::LocalRetentionMs,
         TopicConfig::RemoteStorageEnable,
     ];
-
-    /// The log settings for segments, retention and compaction.
-    #[deprecated(note = "use LOG_SETTINGS, which has all of them")]
-    pub const OF_LOGS: [TopicConfig; 9] = {
-        let [first @ .., _, _, _, _, _, _, _] = TopicConfig::LOG_SETTINGS;
-        first
-    };
 
     /// The value that removes a topic's override, restoring the broker default.
     pub const UNSET: u32 = u32::MAX;

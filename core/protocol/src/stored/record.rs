@@ -16,12 +16,8 @@ use crate::time::Timestamp;
 use crate::voters::VoterSet;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::stored::Marks;
-
 /// A log entry: a record and the epoch of the leader that wrote it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Entry<R> {
     /// Epoch of the leader that appended it first.
     pub epoch: LeaderEpoch,
@@ -31,7 +27,6 @@ pub struct Entry<R> {
 
 /// A record of a data partition, or a series of records that differ only in their serial and sequence numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Record {
     /// The key; empty means none.
     pub key: Text,
@@ -42,26 +37,21 @@ pub struct Record {
     /// The fields from its batch header.
     pub stamp: BatchHeader,
     /// The record's attribute flags.
-    #[serde(default, skip_serializing_if = "RecordAttributes::is_plain")]
+    #[serde(skip_serializing_if = "RecordAttributes::is_plain")]
     pub marks: RecordAttributes,
     /// The length of the series, at least 1. `value` and `stamp` describe its first record.
-    #[serde(default = "one", skip_serializing_if = "is_one")]
+    #[serde(skip_serializing_if = "is_one")]
     pub count: u32,
     /// The bytes that each record takes in its batch, after compression. `None` in a run without record sizes, where a
     /// record takes one byte and a batch has no header. See [`Record::bytes`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub size: Option<u32>,
     /// Set by the producer, or by the leader with `message.timestamp.type=LogAppendTime`.
-    #[serde(default, skip_serializing_if = "Timestamp::is_none")]
+    #[serde(skip_serializing_if = "Timestamp::is_none")]
     pub timestamp: Timestamp,
     /// The value that the application sent, if it is a short word. It has no effect on the protocol.
-    #[serde(default, skip_serializing_if = "Text::is_empty")]
+    #[serde(skip_serializing_if = "Text::is_empty")]
     pub payload: Text,
-}
-
-#[cfg(feature = "deserialize")]
-const fn one() -> u32 {
-    1
 }
 
 const fn is_one(count: &u32) -> bool {
@@ -70,7 +60,6 @@ const fn is_one(count: &u32) -> bool {
 
 /// A record's attribute flags.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RecordAttributes(u8);
 
 impl RecordAttributes {
@@ -176,7 +165,6 @@ impl Record {
 
 /// Whether a partition's leader was elected with data known to be complete (KIP-704).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum LeaderRecoveryState {
     /// Normal.
     #[default]
@@ -188,7 +176,6 @@ pub enum LeaderRecoveryState {
 /// A topic-level setting that can change while the cluster runs. Sizes and durations are packed into 32 bits; see
 /// [`crate::config::unpack_long`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum TopicConfig {
     /// `min.insync.replicas`; the value is a count.
     MinInsyncReplicas,
@@ -231,7 +218,6 @@ pub enum TopicConfig {
 /// A record of the metadata log (`metadata/src/main/resources/common/metadata/*.json`), or one of the
 /// quorum's own control records in the same log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MetadataRecord {
     /// Control record: the first record of every epoch (`LeaderChangeMessage`).
     LeaderChange {
@@ -277,10 +263,10 @@ pub enum MetadataRecord {
         /// New registrations start fenced.
         fenced: bool,
         /// Its `broker.rack`.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(skip_serializing_if = "Option::is_none")]
         rack: Option<Rack>,
         /// The disk of its only log directory.
-        #[serde(default, skip_serializing_if = "DiskNumber::is_first")]
+        #[serde(skip_serializing_if = "DiskNumber::is_first")]
         directory: DiskNumber,
     },
     /// Removes a broker permanently.
@@ -372,7 +358,6 @@ impl MetadataRecord {
 
 /// The controller's state for a partition (`PartitionRegistration`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionRegistration {
     /// Assigned replicas; the first is the preferred leader.
     pub replicas: NodeList,
@@ -443,7 +428,6 @@ impl PartitionRegistration {
 
 /// The optional fields of a `PartitionChangeRecord`; `None` leaves the field as it is.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionChange {
     /// New ISR.
     pub isr: Option<NodeList>,

@@ -21,7 +21,6 @@ use serde::Serialize;
 
 /// One file of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Segment {
     /// Its first offset, which is also its file name.
     pub base: Offset,
@@ -35,7 +34,6 @@ pub struct Segment {
 
 /// A summary of the records in a segment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Contents {
     /// The size of the file.
     pub bytes: u64,
@@ -71,7 +69,6 @@ impl Segment {
 
 /// The segments of one replica.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Segments {
     list: Vec<Segment>,
     gaps: Gaps,
@@ -264,19 +261,7 @@ impl Segments {
     }
 }
 
-impl Segments {
-    /// [`Segments::roll_for`] for records of one byte that were written at their append time.
-    #[deprecated(note = "use roll_for, which takes a size and a timestamp")]
-    pub fn maybe_roll(&mut self, end: Offset, count: u64, now: Time, params: RollParams) -> Option<Rolled> {
-        let index = self.list.len() - 1;
-        let first = self.list[index].first_timestamp.map_or(Timestamp::NONE, Timestamp::of);
-        self.set_contents(
-            index,
-            Contents { bytes: self.size(index, end), first, ..self.list[index].contents },
-        );
-        self.roll_for(end, (count, Timestamp::NONE), now, params)
-    }
-}
+impl Segments {}
 
 #[cfg(test)]
 mod tests {

@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// One member of the voter set (`VoterSet.VoterNode`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Voter {
     /// The replica's id and directory id.
     pub key: ReplicaKey,
@@ -24,7 +23,6 @@ pub struct Voter {
 
 /// At most [`NODE_LIST_CAPACITY`] voters, sorted by id.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoterSet {
     ids: NodeList,
     directories: [DirectoryId; NODE_LIST_CAPACITY as usize],

@@ -16,13 +16,11 @@ use serde::Serialize;
 
 /// A ZooKeeper session's 64-bit id; 0 means none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SessionId(pub u64);
 
 /// A ZooKeeper transaction id: a position in the ensemble's total order of writes. A broker's epoch is the zxid that
 /// created its znode (KIP-380).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Zxid(pub u64);
 
 impl fmt::Display for SessionId {
@@ -39,7 +37,6 @@ impl fmt::Display for Zxid {
 
 /// The path of a znode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Path {
     /// `/controller`: ephemeral; identifies the controller.
     Controller,
@@ -192,7 +189,6 @@ impl fmt::Display for Path {
 /// A partition's leader and ISR, as stored in its `state` znode. The znode's version is the partition epoch
 /// ("zkVersion").
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionState {
     /// The leader; `None` is -1.
     pub leader: Option<NodeId>,
@@ -208,7 +204,6 @@ pub struct PartitionState {
 
 /// Replicas of one partition (`PartitionReplicaAssignment`, `ReplicaAssignment`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReplicaAssignment {
     /// All replicas, with the preferred leader first. During a reassignment this includes the ones being added and
     /// removed.
@@ -221,7 +216,6 @@ pub struct ReplicaAssignment {
 
 /// The content of a topic's znode.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicAssignment {
     /// The topic name, which is part of the path in a real ensemble.
     pub name: Text,
@@ -231,7 +225,6 @@ pub struct TopicAssignment {
 
 /// What a znode holds.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Data {
     /// Nothing.
     #[default]
@@ -268,7 +261,6 @@ pub enum Data {
 
 /// A znode's metadata (`Stat`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Stat {
     /// The transaction that created it.
     pub czxid: Zxid,
@@ -286,7 +278,6 @@ pub struct Stat {
 
 /// The kind of znode to create (`CreateMode`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum CreateMode {
     /// The znode exists until it is deleted.
     #[default]
@@ -300,7 +291,6 @@ pub enum CreateMode {
 /// An operation that changes or checks the tree (`Op`). A version of `None` is ZooKeeper's -1, which matches any
 /// version.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Op {
     /// Creates a znode.
     Create(Path, Data, CreateMode),
@@ -323,7 +313,6 @@ impl Op {
 
 /// A ZooKeeper error code (`KeeperException.Code`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ZooKeeperError {
     /// There is no such znode.
     NoNode,
@@ -363,7 +352,6 @@ impl core::error::Error for ZooKeeperError {}
 
 /// The type of a watch event (`Watcher.Event.EventType`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum EventType {
     /// The znode was created.
     NodeCreated,

@@ -36,7 +36,6 @@ pub(super) const RETRY_BACKOFF: Span = Span::millis(100);
 
 /// One broker's coordinator, and its partition leaders' verification requests to other coordinators.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionCoordinator {
     /// The loaded state, by `__transaction_state` partition.
     pub shards: ShortMap<TopicPartition, Shard>,
@@ -52,7 +51,6 @@ pub struct TransactionCoordinator {
 
 /// The transactional ids of one partition that this broker leads.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Shard {
     /// The leader epoch: `CoordinatorEpoch`.
     pub epoch: LeaderEpoch,
@@ -66,7 +64,6 @@ pub struct Shard {
 
 /// One transactional id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transaction {
     /// The committed state.
     pub metadata: TransactionMetadata,
@@ -82,7 +79,6 @@ pub struct Transaction {
 
 /// A state that is waiting to commit (`pendingState`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Pending {
     /// The state.
     pub next: TransactionMetadata,
@@ -95,7 +91,6 @@ pub struct Pending {
 
 /// What happens once a state is committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum OnCommit {
     /// Nothing; no request is waiting.
     Nothing,

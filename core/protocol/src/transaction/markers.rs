@@ -19,7 +19,6 @@ pub(super) const REQUEST_TIMEOUT: Span = Span::secs(30);
 
 /// An outstanding marker request to a leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MarkersInFlight {
     leader: NodeId,
     correlation: Correlation,

@@ -15,7 +15,6 @@ use serde::Serialize;
 
 /// The state of a transaction (`TransactionState`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[allow(missing_docs, reason = "the names are Kafka's own")]
 pub enum TransactionState {
     #[default]
@@ -71,7 +70,6 @@ impl TransactionState {
 
 /// The state of one transactional id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionMetadata {
     /// The id and epoch of its producer.
     pub producer: ProducerIdAndEpoch,

@@ -30,9 +30,6 @@ use crate::group::partition_for;
 use crate::id::{Text, TopicPartition};
 use crate::metadata::image::Image;
 
-#[allow(deprecated)]
-pub use crate::deprecated::transaction::MOST_TRANSACTIONS_PARTITIONS;
-
 /// The maximum number of partitions of `__transaction_state`.
 pub const MAX_TRANSACTIONS_PARTITIONS: u32 = 50;
 

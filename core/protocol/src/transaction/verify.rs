@@ -38,7 +38,6 @@ const RETRY_TIMEOUT: Span = Span::millis(100);
 
 /// A produce request that is waiting for verification, or is queued behind one that is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeldProduce {
     envelope: Envelope,
     /// The coordinator and correlation id of the verification request, once sent.

@@ -4,9 +4,6 @@
 
 use crate::id::{LeaderEpoch, NodeId, Offset};
 
-#[allow(deprecated)]
-pub use crate::deprecated::values::minimum_offset;
-
 /// The smallest number of voters that is a majority of `voters`.
 pub const fn majority(voters: u32) -> u32 {
     voters / 2 + 1

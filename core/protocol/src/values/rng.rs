@@ -8,9 +8,6 @@ use crate::time::Span;
 use core::ops::RangeInclusive;
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated)]
-pub use crate::deprecated::values::Dice;
-
 /// A stream of pseudorandom numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Rng(u64);

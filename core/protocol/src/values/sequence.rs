@@ -11,9 +11,6 @@
 use core::fmt;
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated)]
-pub use crate::deprecated::values::Stamp;
-
 /// A producer id, assigned by a broker.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ProducerId(pub u32);

@@ -29,7 +29,6 @@ use serde::Serialize;
 
 /// A topic to create.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct NewTopic {
     name: Text,
     partitions: u16,
@@ -43,7 +42,6 @@ struct NewTopic {
 
 /// The current stage of a task.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Stage {
     /// Listing brokers and topics.
     List(NewTopic),
@@ -68,7 +66,6 @@ enum Stage {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Task {
     tag: u32,
     call: CallId,
@@ -77,7 +74,6 @@ struct Task {
 
 /// The admin operations in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Administrator {
     tasks: Vec<Task>,
 }

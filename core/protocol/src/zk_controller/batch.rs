@@ -22,7 +22,6 @@ use serde::Serialize;
 
 /// The pending LeaderAndIsr, StopReplica and UpdateMetadata requests, by broker.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerBrokerRequestBatch {
     leader_and_isr: ShortMap<NodeId, ShortMap<TopicPartition, PartitionInfo>>,
     stop_replica: ShortMap<NodeId, ShortMap<TopicPartition, (Option<LeaderEpoch>, bool)>>,

@@ -24,7 +24,6 @@ const SOCKET_TIMEOUT: Span = Span::secs(30);
 
 /// One broker's request queue. Only the first request can be in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Channel {
     queue: VecDeque<ControlMessage>,
     /// The correlation id of the in-flight request, or `None` during a backoff.
@@ -33,7 +32,6 @@ struct Channel {
 
 /// The controller's channels, one per broker.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerChannelManager {
     channels: ShortMap<NodeId, Channel>,
     /// The last correlation id. It is never reset, so a response on a closed channel matches no request.

@@ -20,7 +20,6 @@ use serde::Serialize;
 
 /// A broker whose znode exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LiveBroker {
     /// The id of the transaction that created the broker's znode.
     pub epoch: BrokerEpoch,
@@ -30,7 +29,6 @@ pub struct LiveBroker {
 
 /// A partition's state in the partition state machine.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum PartitionStatus {
     /// The partition is unknown or has been deleted.
     #[default]
@@ -45,7 +43,6 @@ pub enum PartitionStatus {
 
 /// The contents of a partition's znode, as last read or written by the controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Leadership {
     /// The znode's data.
     pub state: PartitionState,
@@ -55,7 +52,6 @@ pub struct Leadership {
 
 /// The controller's view of one partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControlledPartition {
     /// The replica assignment.
     pub assignment: ReplicaAssignment,
@@ -73,7 +69,6 @@ pub struct ControlledPartition {
 
 /// The controller's cached view of brokers, topics and partitions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerContext {
     /// The epoch this controller was elected in, or 0 before its election.
     pub epoch: u32,

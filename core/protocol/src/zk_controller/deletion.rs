@@ -21,7 +21,6 @@ use serde::Serialize;
 
 /// The progress of a topic deletion.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deletion {
     /// Replicas that have been asked to delete their log (`ReplicaDeletionStarted`).
     asked: ShortSet<(TopicPartition, NodeId)>,

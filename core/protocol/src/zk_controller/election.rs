@@ -16,7 +16,6 @@ use serde::Serialize;
 
 /// The reason for an election, which determines the candidates (`PartitionLeaderElectionStrategy`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Strategy {
     /// The leader is offline. `allow_unclean` overrides the topic's config.
     OfflinePartition {
@@ -33,7 +32,6 @@ pub enum Strategy {
 
 /// The result of an election for one partition (`ElectionResult`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Elected {
     /// The state to write to the znode.
     pub state: PartitionState,

@@ -62,7 +62,6 @@ use thread::{Asker, Event, EventThread, Io};
 
 /// The controller hosted in one broker, whether or not it is active.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct KafkaController {
     me: NodeId,
     settings: Arc<Settings>,

@@ -41,7 +41,6 @@ pub(super) struct Io<'a> {
 
 /// A caller waiting for the controller's response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Asker {
     ControlledShutdown(NodeId, Correlation),
     AlterPartition(NodeId, Correlation),
@@ -51,7 +50,6 @@ pub(super) enum Asker {
 
 /// An event for the thread to handle (`ControllerEvent`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Event {
     ControllerChange,
     Reelect,
@@ -94,7 +92,6 @@ impl Event {
 
 /// The target state of a partition transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum PartitionTarget {
     New,
     Online(Strategy),
@@ -103,7 +100,6 @@ pub(super) enum PartitionTarget {
 
 /// The target state of a replica transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum ReplicaTarget {
     New,
     Online,
@@ -114,7 +110,6 @@ pub(super) enum ReplicaTarget {
 
 /// One step of an event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Step {
     // Controller election.
     MaybeResign,
@@ -173,7 +168,6 @@ pub(super) enum Step {
 
 /// A partition's state as read from its znode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Read {
     pub partition: TopicPartition,
     pub known: Leadership,
@@ -181,7 +175,6 @@ pub(super) struct Read {
 
 /// An election result that is being written to a partition's znode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Written {
     pub read: Read,
     pub elected: Elected,
@@ -189,7 +182,6 @@ pub(super) struct Written {
 
 /// The continuation to run when ZooKeeper responds.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Continuation {
     // Controller election.
     MaybeResign,
@@ -229,7 +221,6 @@ pub(super) enum Continuation {
 
 /// A batch of requests that is in flight, or whose responses the thread is processing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct Waiting {
     tag: u32,
     then: Continuation,
@@ -241,7 +232,6 @@ struct Waiting {
 
 /// The event queue and the state of the current event.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct EventThread {
     pub queue: VecDeque<Event>,
     /// The remaining steps, as a stack: the last one runs next.

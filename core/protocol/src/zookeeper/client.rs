@@ -27,9 +27,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::zookeeper::Asker;
-
 /// The maximum delay before a previously connected client reconnects (`ClientCnxn.startConnect`).
 const RECONNECT_PAUSE: Span = Span::secs(1);
 /// The extra delay after every member has been tried without success (`HostProvider.next`).
@@ -37,7 +34,6 @@ const ROUND_PAUSE: Span = Span::secs(1);
 
 /// The caller that a request is sent for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Caller {
     /// The broker.
     Broker,
@@ -47,7 +43,6 @@ pub enum Caller {
 
 /// An event that the client reports to its owner.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ClientEvent {
     /// A member has accepted the session.
     Connected {
@@ -70,7 +65,6 @@ pub enum ClientEvent {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Connection {
     /// The client has not started or has been closed.
     None,
@@ -84,7 +78,6 @@ enum Connection {
 
 /// A broker's ZooKeeper client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperClient {
     /// The ensemble members, in the order they are tried.
     members: NodeList,
@@ -101,7 +94,6 @@ pub struct ZooKeeperClient {
     /// The negotiated session timeout.
     timeout: Span,
     last_zxid: Zxid,
-    #[serde(rename = "asks")]
     pending: PendingRequests,
     watches: WatchSet,
     alarms: Alarms,

@@ -15,7 +15,6 @@ pub(super) type Answer = Result<ZkReply, ZooKeeperError>;
 
 /// One item in a client's queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Item {
     /// A ping, whose response shows that the member is alive.
     Ping,
@@ -29,7 +28,6 @@ pub(super) enum Item {
 
 /// Requests that arrived in one message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Batch {
     pub(super) requests: Vec<ZkRequest>,
     /// The number of requests that are answered or in progress.
@@ -37,7 +35,6 @@ pub(super) struct Batch {
     /// The number of writes in progress.
     pub(super) writing: u32,
     /// The number of responses already sent.
-    #[serde(rename = "told")]
     pub(super) responses_sent: u32,
     /// The responses that are ready but not yet sent.
     pub(super) answers: Vec<Answer>,
@@ -71,7 +68,6 @@ impl Batch {
 
 /// The state of one client connection on a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Connection {
     pub(super) stream: Stream,
     /// The session, or 0 until the ensemble has confirmed it.

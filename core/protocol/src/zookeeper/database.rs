@@ -17,11 +17,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-pub use crate::deprecated::zookeeper::Outcome;
-
 /// The replicated state of a session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Session {
     /// The client that owns the session.
     pub client: NodeId,
@@ -31,7 +28,6 @@ pub struct Session {
 
 /// A member's copy of the znode tree and the sessions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Database {
     /// The znodes. Shared between snapshots of a run until one of them changes.
     tree: Arc<Tree>,

@@ -33,9 +33,6 @@ pub use tree::{Tree, Znode};
 use crate::raft::{RaftDisk, RaftRecord};
 use crate::wire::Txn;
 
-#[allow(deprecated)]
-pub use crate::deprecated::zookeeper::Asker;
-
 /// A member's durable state: its transaction log and its vote.
 pub type ZooKeeperDisk = RaftDisk<Txn>;
 

@@ -14,7 +14,6 @@ use serde::Serialize;
 type Answer = Result<ZkReply, ZooKeeperError>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 struct PendingCall {
     tag: u32,
     requests: Vec<ZkRequest>,
@@ -25,7 +24,6 @@ struct PendingCall {
 
 /// The broker's and the controller's request queues, served alternately.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct PendingRequests {
     broker: VecDeque<PendingCall>,
     controller: VecDeque<PendingCall>,
@@ -142,7 +140,6 @@ impl PendingRequests {
 
 /// A client's watches, which it registers again when it reconnects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct WatchSet {
     watches: BTreeSet<(Path, WatchKind)>,
 }

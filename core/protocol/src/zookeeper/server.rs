@@ -51,7 +51,6 @@ const MAX_TXNS_PER_MESSAGE: u32 = 1000;
 
 /// A member's role in the ensemble.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum ServerState {
     /// The member has not applied the first entry of a current leader.
     Looking,
@@ -63,7 +62,6 @@ pub(super) enum ServerState {
 
 /// One member of a ZooKeeper ensemble.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperServer {
     /// This member's id.
     pub me: NodeId,
@@ -76,12 +74,10 @@ pub struct ZooKeeperServer {
     pub(super) database: Database,
     /// The next entry to apply.
     pub(super) applied: Offset,
-    #[serde(rename = "office")]
     pub(super) state: ServerState,
     pub(super) watches: WatchManager,
     pub(super) clients: ShortMap<NodeId, Connection>,
     /// The numbers of each client's latest connections, oldest first. They are kept after the connections close.
-    #[serde(default)]
     pub(super) opened: ShortMap<NodeId, Vec<u32>>,
     /// The client waiting for each of this member's proposals (a write or a session), by proposal number.
     pub(super) awaiting: ShortMap<u64, NodeId>,

@@ -25,7 +25,6 @@ pub fn negotiated(asked: Span) -> Span {
 
 /// The leader's state for one session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Tracked {
     /// The negotiated session timeout.
     pub timeout: Span,
@@ -39,7 +38,6 @@ pub struct Tracked {
 
 /// Tracks the live sessions in expiry buckets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SessionTracker {
     sessions: ShortMap<SessionId, Tracked>,
     buckets: ShortMap<Time, ShortSet<SessionId>>,

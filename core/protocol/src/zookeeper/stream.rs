@@ -19,7 +19,6 @@ const MASK: u32 = (1 << BITS) - 1;
 
 /// One end of a connection.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Stream {
     number: u32,
     sent: u32,

@@ -21,9 +21,6 @@ use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::zookeeper::Written;
-
 /// The paths that Kafka creates at startup (`ZkData.PersistentZkPaths`).
 const ROOTS: [Path; 7] = [
     Path::BrokerIds,
@@ -37,7 +34,6 @@ const ROOTS: [Path; 7] = [
 
 /// One znode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Znode {
     /// The znode's data.
     pub data: Data,
@@ -51,7 +47,6 @@ pub struct Znode {
 
 /// A transaction's change to one znode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Change {
     /// The path of the znode.
     pub path: Path,
@@ -68,7 +63,6 @@ pub type WriteResult = Result<Vec<(Path, Stat)>, (u32, ZooKeeperError)>;
 
 /// All znodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Tree {
     nodes: BTreeMap<Path, Znode>,
     ephemerals: ShortMap<SessionId, ShortSet<Path>>,

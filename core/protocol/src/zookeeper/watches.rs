@@ -18,7 +18,6 @@ pub type Fired = (NodeId, Path, EventType);
 
 /// The data and child watches on one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct WatchManager {
     /// Watches on a znode's data, including znodes that do not exist yet.
     data: BTreeMap<Path, ShortSet<NodeId>>,

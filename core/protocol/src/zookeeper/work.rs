@@ -16,7 +16,6 @@ use serde::Serialize;
 
 /// An item in the work queue.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Work {
     /// An item from a client.
     Client {

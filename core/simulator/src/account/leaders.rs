@@ -1,10 +1,7 @@
 //! How a partition's leadership has changed, and what keeps it from having a leader.
 
-use super::state::is_up;
-use super::{Account, notes_after, notes_back_from};
-use crate::world::action::Action;
+use super::{Account, notes_back_from};
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, TopicPartition};
-use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::{ChangeReason, LeaderChoice, Note};
 
 /// The elections and ISR changes of one partition.
@@ -78,36 +75,5 @@ impl Account<'_> {
         let candidacy = Note::RaftElectionStarted { partition, epoch, pre_vote: false };
         notes_back_from(self.history, self.history.event())
             .any(|log| log.node == Some(node) && log.note == candidacy)
-    }
-
-    /// A running replica of a leaderless partition that was eligible to lead until it restarted.
-    #[deprecated(note = "use partition_status, whose State::Leaderless lists the replicas that may lead")]
-    pub fn distrusted_replica(&self, own: TopicPartition) -> Option<NodeId> {
-        self.notes().find_map(|log| match log.note {
-            Note::ElrChanged { partition, old, new, isr } if partition == own && isr.is_empty() => {
-                old.iter().find(|node| !new.contains(*node) && is_up(self.history.sim(), *node))
-            }
-            _ => None,
-        })
-    }
-
-    /// Whether the deletion of a topic has been completed.
-    #[deprecated(note = "look for Note::TopicDeleted in notes_after")]
-    pub fn has_deleted_topic(&self) -> bool {
-        self.notes().any(|log| matches!(log.note, Note::TopicDeleted { .. }))
-    }
-
-    /// Whether the deletion of the partition's topic has begun.
-    #[deprecated(note = "use partition_status, which reports State::Deleted")]
-    pub fn is_being_deleted(&self, partition: TopicPartition) -> bool {
-        let deletion = Command::DeleteTopic(partition.topic);
-        let request = self.history.interventions().iter().find(|done| match done.action {
-            Action::Ask(command) | Action::Call(_, command) => command == deletion,
-            _ => false,
-        });
-        request.is_some_and(|done| {
-            notes_after(self.history, done.event)
-                .any(|log| log.note == Note::ReplicaStopped { partition, deleted: true })
-        })
     }
 }

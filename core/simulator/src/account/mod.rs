@@ -28,7 +28,6 @@ mod groups;
 pub mod journey;
 mod leaders;
 mod ledger;
-mod losses;
 mod open_writes;
 mod outages;
 mod phases;
@@ -65,11 +64,10 @@ pub use leaders::Leadership;
 pub use ledger::{
     Harm, HarmCause, HarmKind, Ledger, LedgerTracker, Reader, Reading, RecordClass, RecordFate,
 };
-pub use losses::{LossCause, LossReport};
 pub(crate) use open_writes::open_writes;
 pub use outages::{Outage, outages};
 pub use phases::{Phase, PhaseKind};
-pub use readers::{LateRead, Stall};
+pub use readers::Stall;
 pub use records::{duplicates, is_committed, lost_count, lost_records, missing_records, single_copies};
 pub use repairs::is_repair;
 pub(crate) use repairs::{is_lasting, undoes};
@@ -93,9 +91,6 @@ use core::cell::OnceCell;
 use kraftscope_protocol::id::{StepId, TopicPartition};
 use kraftscope_protocol::time::Span;
 use waits::WaitTracker;
-
-#[allow(deprecated)]
-pub use {losses::explain_loss, records::unnoticed_losses};
 
 /// A shorter delay can be chance, because a Fetch waits for up to 500 ms.
 pub const NOTICEABLE: Span = Span::millis(700);

@@ -2,10 +2,10 @@
 //!
 //! These functions are for views that cannot afford a replay. The result of a run uses its [`Ledger`].
 
+use super::Account;
 use super::state::{leader, log_of};
-use super::{Account, HarmCause, HarmKind, Ledger, Position};
 use crate::check::Acknowledged;
-use crate::history::{History, NoteLog};
+use crate::history::NoteLog;
 use crate::sim::Sim;
 use crate::sim::acked_records::AckedRecords;
 use alloc::collections::BTreeMap;
@@ -62,17 +62,6 @@ pub fn lost_count(sim: &Sim) -> u64 {
         }
     }
     (kept_or_acknowledged.count() - kept.count()).saturating_sub(deleted.values().sum())
-}
-
-/// How many of the records that were sent with `acks=0` are lost.
-#[deprecated(note = "use Ledger::harms of the kind HarmKind::LostUnacknowledged")]
-pub fn unnoticed_losses(history: &History) -> u32 {
-    let harms = Ledger::of(history, Position::default()).harms;
-    let unnoticed = harms.iter().filter(|harm| {
-        harm.kind == HarmKind::LostUnacknowledged
-            && !matches!(harm.cause, Some(HarmCause::ProducerCrashed { .. }))
-    });
-    unnoticed.map(|harm| harm.count as u32).sum()
 }
 
 /// How many of the records that these notes send with `acks=0` the leaders lack, except any that they may have deleted.

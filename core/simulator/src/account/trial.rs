@@ -4,7 +4,6 @@ use super::state::producer;
 use super::{Account, Track, Wait, fate};
 use crate::history::Position;
 use crate::world::action::Action;
-use alloc::vec::Vec;
 use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::{NodeId, Text, TopicPartition};
 use kraftscope_protocol::node::Command;
@@ -17,9 +16,6 @@ const MAX_EVENTS: u64 = 30_000;
 /// How long a trial may take. A producer needs 30 s to give up on a silent leader, and a leader 45 s to give up on a
 /// follower.
 const TRIAL_LIMIT: Span = Span::secs(70);
-/// How many of the latest faults get a trial.
-const MAX_TRIED_FAULTS: usize = 4;
-
 /// What becomes of one more record. With `acks=0`, it is sent with `acks=1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -38,16 +34,6 @@ impl Account<'_> {
     /// Tries a write at the cursor. `None` if the trial cannot be completed.
     pub fn service(&self, producer: NodeId, partition: TopicPartition) -> Option<Trial> {
         self.try_write(Position::of(self.history), producer, partition)
-    }
-
-    /// Tries a write right after each of the latest faults, or at the start if there is none.
-    #[deprecated(note = "use the writes of Account::timeline, or Account::service")]
-    pub fn service_after_faults(&self, producer: NodeId, partition: TopicPartition) -> Vec<Trial> {
-        let faults = self.faults();
-        let latest = faults.iter().skip(faults.len().saturating_sub(MAX_TRIED_FAULTS));
-        let moments = latest.map(|fault| Position { event: fault.last_event(), time: fault.at.time });
-        let moments = moments.chain(faults.is_empty().then_some(self.start));
-        moments.filter_map(|at| self.try_write(at, producer, partition)).collect()
     }
 
     fn try_write(&self, at: Position, id: NodeId, own: TopicPartition) -> Option<Trial> {

@@ -9,9 +9,6 @@ use kraftscope_protocol::id::{NodeId, Offset, StepId, TopicPartition};
 use kraftscope_protocol::note::Note;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::check::{Given, Why};
-
 /// The partition, node and offset that a check applies to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Subject {

@@ -77,9 +77,6 @@ use seen::truth::{Incarnations, PartitionDelta, Truth};
 use t_transactions::TransactionGhost;
 use truth::Event as MetadataEvent;
 
-#[allow(deprecated)]
-pub use crate::deprecated::check::{Rule, Why};
-
 /// Checks the invariants of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Checker {

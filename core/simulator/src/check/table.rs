@@ -11,9 +11,6 @@
 use kraftscope_protocol::mode::{MetadataPlane, Mode, ReplicationPlane};
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::check::Rule;
-
 /// The condition under which an invariant applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Precondition {

@@ -13,13 +13,12 @@
 use super::Step;
 use crate::account::{is_lasting, is_repair, undoes};
 use crate::history::Intervention;
-use crate::scenario::actions;
 use crate::sim::Sim;
 use crate::view::{ClusterView, QuorumRole};
-use crate::world::Health;
 use crate::world::action::Action;
 use crate::world::genesis::Genesis;
 use crate::world::words::Names;
+use crate::world::{Health, action};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -149,7 +148,7 @@ impl Cast {
 /// The servers that a step names, if it is a fault or a repair.
 pub(super) fn targets(step: &Step, names: &Names) -> Vec<NodeId> {
     let text = step.action().unwrap_or_default();
-    let actions = actions::parse(text, names, NodeId::controller(1)).unwrap_or_default();
+    let actions = action::parse(text, names, NodeId::controller(1)).unwrap_or_default();
     if !actions.iter().any(|action| action.is_fault() || is_repair(*action)) {
         return Vec::new();
     }

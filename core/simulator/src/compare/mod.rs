@@ -14,16 +14,8 @@ pub mod variant;
 pub use crate::measure::{Meter, controller_downtime, leaders, producer_stats, size, traffic};
 pub use crate::scenario::target::{self, Inapplicable};
 pub use cast::{Cast, Focus};
-pub use play::{VariantResult, assign_roles, play, play_with_phases};
+pub use play::{VariantResult, assign_roles, longest_wait, play};
 pub use runner::{MAX_RUN_EVENTS, Runner, SkippedLine};
 pub use script::{Script, Step};
 pub use summary::{Figure, Summary, Unit, lost};
 pub use variant::{Dimension, Variant};
-
-#[allow(deprecated)]
-pub use crate::deprecated::measure::{answers, office};
-
-#[allow(deprecated)]
-pub use crate::deprecated::compare::{Differ, Outcome};
-#[allow(deprecated)]
-pub use crate::deprecated::scenario::Nowhere;

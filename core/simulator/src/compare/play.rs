@@ -36,32 +36,20 @@ pub fn assign_roles(script: &mut Script, max_events: u64) -> Result<(), String> 
     Ok(())
 }
 
+/// The phases of the longest wait in a variant's run.
+pub fn longest_wait(history: &History) -> Vec<Phase> {
+    // A write that only waits for the cluster's first election says nothing about a later fault.
+    let fault = history.interventions().iter().find(|done| done.action.is_fault());
+    let start = fault.map(|done| Position { event: StepId(done.event.0 - 1), time: done.time });
+    let slowest = Account::new(history, start.unwrap_or_default()).slowest_write();
+    slowest.map(|wait| wait.phases).unwrap_or_default()
+}
+
 /// Runs the script in a variant, for at most `max_events` events.
 ///
 /// # Errors
 /// Fails if the variant is invalid for this cluster or the script needs more events.
-pub fn play(script: &Script, variant: &Variant, max_events: u64) -> Result<VariantResult, String> {
-    run(script, variant, max_events).map(|(result, _)| result)
-}
-
-/// Like [`play()`], and also returns the phases of the longest wait.
-///
-/// # Errors
-/// The same as for [`play()`].
-pub fn play_with_phases(
-    script: &Script,
-    variant: &Variant,
-    max_events: u64,
-) -> Result<(VariantResult, Vec<Phase>), String> {
-    let (result, history) = run(script, variant, max_events)?;
-    // A write that only waits for the cluster's first election says nothing about a later fault.
-    let fault = history.interventions().iter().find(|done| done.action.is_fault());
-    let start = fault.map(|done| Position { event: StepId(done.event.0 - 1), time: done.time });
-    let slowest = Account::new(&history, start.unwrap_or_default()).slowest_write();
-    Ok((result, slowest.map(|wait| wait.phases).unwrap_or_default()))
-}
-
-fn run(script: &Script, variant: &Variant, max_events: u64) -> Result<(VariantResult, History), String> {
+pub fn play(script: &Script, variant: &Variant, max_events: u64) -> Result<(VariantResult, History), String> {
     let history = History::measured(script.cluster(variant)?).map_err(|error| error.0)?;
     let mut runner = Runner::new(history, script.steps.clone(), max_events);
     runner.advance(u64::MAX)?;

@@ -10,9 +10,10 @@ use super::{Script, Step};
 use crate::history::{self, History, MAX_EVENTS_PER_LINE, Position};
 use crate::scenario::moment::ScriptPosition;
 use crate::scenario::target::{self, Inapplicable};
-use crate::scenario::words::Names;
-use crate::scenario::{Condition, Line, actions};
+use crate::scenario::{Condition, Line};
+use crate::world::action;
 use crate::world::action::Action;
+use crate::world::words::Names;
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -244,7 +245,7 @@ impl Runner {
     fn apply(&mut self, line: &str, has_description: bool) -> Result<(), Inapplicable> {
         // A recording has a line for each half of a combined node, and repeats even what had no effect.
         let actions = match self.steps[self.next].line {
-            Line::At(..) => actions::parse(line, &self.history.names(), NodeId::controller(1)),
+            Line::At(..) => action::parse(line, &self.history.names(), NodeId::controller(1)),
             _ => history::read(&self.history, line),
         };
         let actions = actions.map_err(Inapplicable::NotNow)?.into_iter();

@@ -8,9 +8,9 @@
 
 use super::Variant;
 use crate::scenario::moment::ScriptPosition;
-use crate::scenario::words::{fold_line, show_span};
 use crate::scenario::{Line, Scenario, ScenarioError, print_genesis};
 use crate::world::genesis::Genesis;
+use crate::world::words::{fold_line, show_span};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};

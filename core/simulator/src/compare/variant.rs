@@ -14,9 +14,6 @@ use kraftscope_protocol::mode::{Mode, ReplicationPlane};
 use kraftscope_protocol::release::Release;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::compare::Differ;
-
 /// The dimension to compare. It is written as one line, which a file may contain as a `#` comment.
 ///
 /// `compare modes zookeeper kraft`, `compare releases 0.10.2 4.1`, `compare set min.insync.replicas 1 2`.

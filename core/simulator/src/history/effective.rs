@@ -67,7 +67,6 @@ fn receiver(kind: NodeKind, command: &Command, plane: MetadataPlane) -> (bool, &
             | Command::SetRate { .. }
             | Command::SetAcks(_)
             | Command::Transaction(_)
-            | Command::Guest(..)
             | Command::Request(..)
             | Command::SetClientId(_),
             _,

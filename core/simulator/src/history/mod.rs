@@ -58,9 +58,6 @@ use kraftscope_protocol::wire::Message;
 use serde::Serialize;
 use snapshots::{Distance, SnapshotStage};
 
-#[allow(deprecated)]
-pub use crate::deprecated::history::{Acted, MOST_EVENTS, Reading};
-
 /// Seeking forward by more than this many events starts from a snapshot.
 const NEAR_EVENTS: u64 = 1000;
 /// The number of chunks to restore before a cursor in the past, so that the current state can be explained.

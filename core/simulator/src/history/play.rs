@@ -2,7 +2,8 @@
 
 use super::{History, effective, recording, write};
 use crate::scenario::moment::{Moment, ScriptPosition};
-use crate::scenario::{Condition, Line, Scenario, ScenarioError, actions, stand_ins, target};
+use crate::scenario::{Condition, Line, Scenario, ScenarioError, stand_ins, target};
+use crate::world::action;
 use crate::world::action::Action;
 use crate::world::adapt::{administrator, together};
 use crate::world::step::NotEnabled;
@@ -309,7 +310,7 @@ impl EventDrift {
         for line in
             target::resolve(text, history.sim(), &history.names()).map_err(|nobody| nobody.to_string())?
         {
-            for action in actions::parse(&line, &history.names(), NodeId::controller(1))? {
+            for action in action::parse(&line, &history.names(), NodeId::controller(1))? {
                 if self.0 != 0 && action.message().is_some() {
                     return Err(format!("'{text}': this number now refers to a different message"));
                 }
@@ -508,7 +509,7 @@ pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
     let texts = target::resolve(&addressed(history, text)?, history.sim(), &names);
     let mut actions = Vec::new();
     for text in texts.map_err(|nobody| nobody.to_string())? {
-        let parsed = actions::parse(&text, &names, controller)?.into_iter();
+        let parsed = action::parse(&text, &names, controller)?.into_iter();
         actions.extend(parsed.map(|action| match action {
             Action::Call(NO_CONTROLLER, command) => Action::Ask(command),
             action => action,

@@ -14,25 +14,23 @@
 //! Each moment is a time plus the number of earlier events at the same instant, so a recording stays valid when changes
 //! to the simulation renumber the events. Format 1 uses event numbers (`@572 4007691us send …`, `seek 615`). It remains
 //! supported, and its actions are also replayed by time. The later formats share one syntax, and differ in a few
-//! rules (`scenario/migrate.rs`).
+//! rules (`scenario/migrate`).
 //!
 //! The last line is a checksum of the preceding text. There is no need to update it after editing by hand, because only
 //! links must arrive unmodified.
 
 use super::Intervention;
 use crate::scenario::moment::Moment;
-use crate::scenario::words::Names;
-use crate::scenario::{FORMAT, actions, print_genesis};
+use crate::scenario::{FORMAT, print_genesis};
+use crate::world::action;
 use crate::world::action::Action;
 use crate::world::genesis::Genesis;
 use crate::world::message_description::MessageDescription;
+use crate::world::words::Names;
 use alloc::format;
 use alloc::string::String;
 use core::hash::Hasher;
 use kraftscope_protocol::digest::Digest;
-use kraftscope_protocol::id::NodeId;
-use kraftscope_protocol::node::Command;
-use kraftscope_protocol::time::Time;
 
 /// Formats a run as text.
 pub fn write<'a>(
@@ -42,30 +40,11 @@ pub fn write<'a>(
     cursor: Moment,
 ) -> String {
     let mut text = format!("format {FORMAT}\n{}----\n", print_genesis(genesis));
-    let mut before = None;
     for done in done {
-        let who = asked(done);
-        // The fragments of a request from an older session share a line if nothing happened between them.
-        if who.is_some() && before == Some((who, done.event)) {
-            let line = line(&done.action, done.message, names);
-            let piece = line.splitn(5, ' ').last().unwrap_or_default();
-            text.truncate(text.len() - 1);
-            text.push_str(&format!(" ; {piece}\n"));
-        } else {
-            text.push_str(&one(done, names));
-            text.push('\n');
-        }
-        before = Some((who, done.event.next()));
+        text.push_str(&one(done, names));
+        text.push('\n');
     }
     seal(text + &format!("seek {cursor}\n"))
-}
-
-/// The time, client and broker of a request fragment.
-const fn asked(done: &Intervention) -> Option<(Time, NodeId, NodeId)> {
-    match done.action {
-        Action::Call(client, Command::Guest(broker, _)) => Some((done.time, client, broker)),
-        _ => None,
-    }
 }
 
 /// Formats an intervention as a line, such as `@6180ms crash broker-1`.
@@ -82,7 +61,7 @@ pub fn seal(text: String) -> String {
 
 /// Formats an action, identifying its message by description instead of by number.
 fn line(action: &Action, message: Option<MessageDescription<'static>>, names: &Names) -> String {
-    let line = actions::show(action, names);
+    let line = action::show(action, names);
     match (action.message(), message) {
         (Some(id), Some(message)) => line.replacen(&format!("{id}"), &format!("{message}"), 1),
         _ => line,
@@ -105,41 +84,7 @@ pub fn is_whole(text: &str) -> Option<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::history::{History, read};
-    use kraftscope_protocol::time::Span;
-
-    #[test]
-    fn request_fragments_share_a_line_and_round_trip() {
-        let text = "brokers 1\ntopic orders partitions 1\nproducer from outside\n----\nuntil running producer-1\n\
-            call producer-1 pass broker-1 records orders-0 0 1 a -\ncall producer-1 pass broker-1 produce all 30s\n\
-            call producer-1 pass broker-1 metadata\nrun 1s\n";
-        let history = History::from_text(text).expect("a run");
-        let written = history.to_text();
-        let line = "records orders-0 0 1 a - ; produce all 30s ; metadata\n";
-        assert!(written.contains(line) && written.matches(" pass ").count() == 1, "{written}");
-        let again = History::from_text(&written).expect("a run");
-        assert_eq!((again.digest(), again.interventions().len()), (history.digest(), 3));
-    }
-
-    #[test]
-    fn an_action_between_two_simultaneous_requests_splits_their_line() {
-        let mut history =
-            History::from_text("brokers 1\nproducer from outside\n----\nuntil running producer-1\n")
-                .expect("a run");
-        let ask = |history: &mut History, at: Time| {
-            for action in read(history, "call producer-1 pass broker-1 metadata").expect("a valid action") {
-                history.act(at, action).expect("the action is enabled");
-            }
-        };
-        let at = history.next_due().expect("there is a next event");
-        ask(&mut history, at);
-        history.step();
-        ask(&mut history, at);
-        history.seek_time(at + Span::secs(1), 1000);
-        let written = history.to_text();
-        assert_eq!(written.matches(" pass ").count(), 2, "{written}");
-        assert_eq!(History::from_text(&written).expect("a run").digest(), history.digest());
-    }
+    use kraftscope_protocol::time::Time;
 
     #[test]
     fn the_checksum_detects_an_edit_and_is_optional() {

@@ -12,9 +12,6 @@ use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::note::{Note, NoteLane};
 use kraftscope_protocol::time::{Span, Time};
 
-#[allow(deprecated)]
-pub use crate::deprecated::measure::Office;
-
 /// A period without a working controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]

@@ -15,6 +15,3 @@ pub mod size;
 pub mod traffic;
 
 pub use meter::Meter;
-
-#[allow(deprecated)]
-pub use crate::deprecated::measure::{answers, office};

@@ -11,9 +11,6 @@ use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::ErrorCode;
 
-#[allow(deprecated)]
-pub use crate::deprecated::measure::Answers;
-
 /// Counts of the responses that producers received.
 #[derive(Clone, Debug, Default)]
 pub struct ProducerStats {

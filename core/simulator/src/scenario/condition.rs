@@ -21,12 +21,10 @@ use serde::Serialize;
 
 /// A conjunction of clauses.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Condition(Vec<Clause>);
 
 /// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Compare {
     /// `=`
     Equal,
@@ -44,7 +42,6 @@ pub enum Compare {
 
 /// One part of a [`Condition`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 #[non_exhaustive]
 pub enum Clause {
     /// `leader orders-0 = broker-1`

@@ -1,7 +1,7 @@
 //! The `consumer` line of a genesis. A printed line parses back to the same consumer.
 
 use super::genesis::{field, known, push_topics, topics};
-use super::words;
+use crate::world::words;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;

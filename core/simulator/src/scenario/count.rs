@@ -9,7 +9,6 @@ use serde::Serialize;
 
 /// A numeric quantity of a cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Count {
     /// High watermark of a partition at its leader.
     HighWatermark(TopicPartition),

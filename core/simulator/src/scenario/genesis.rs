@@ -2,11 +2,12 @@
 //! genesis.
 
 use super::migrate::{semantics_line, semantics_of_line};
-use super::{FORMAT, ScenarioError, actions, consumer, producer, words};
+use super::{FORMAT, ScenarioError, consumer, producer};
 use crate::world::genesis::{Genesis, MAX_BROKERS, MAX_CONTROLLERS, TopicSpec};
 use crate::world::limits::{Limit, NodeConfigs, parse_setting};
 use crate::world::net::Latency;
 use crate::world::sites::Sites;
+use crate::world::{action, words};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -199,7 +200,7 @@ fn read(genesis: &mut Genesis, line: &str) -> Result<(), String> {
             })?;
         }
         ["rate", name, parts] => {
-            genesis.rates.insert(actions::rate(name)?, words::number(parts)?);
+            genesis.rates.insert(action::rate(name)?, words::number(parts)?);
         }
         ["checks", state @ ("on" | "off")] => genesis.checks = *state == "on",
         ["switch", name, value] => genesis.settings.features.set(name, value)?,
@@ -433,7 +434,7 @@ fn push_plan(text: &mut String, genesis: &Genesis) {
         text.extend(producer.size.map(|bytes| format!(" size {bytes}")));
         text.extend(producer.compression.map(|ratio| format!(" compression {}", Value::Ratio(ratio))));
         if let Some(acks) = producer.acks {
-            text.push_str(&format!(" acks {}", actions::show_acks(acks)));
+            text.push_str(&format!(" acks {}", action::show_acks(acks)));
         }
         if let Some(TransactionalSpec { id, records }) = *producer.transactional {
             text.push_str(&format!(" transactional.id {id} commit-every {records}"));

@@ -20,8 +20,6 @@ pub mod moment;
 mod producer;
 pub mod target;
 
-pub use crate::world::action::text as actions;
-pub use crate::world::words;
 pub use condition::{Clause, Compare, Condition, figure, leader_of, truth, value};
 pub use count::Count;
 pub use file::decode;
@@ -29,7 +27,9 @@ pub use genesis::{print_genesis, setting_line};
 pub use import_comments::IMPORT_COMMENT;
 pub use migrate::{cuts_links, genesis_of, semantics_line, to_current_format};
 
+use crate::world::action;
 use crate::world::genesis::Genesis;
+use crate::world::words::{self, Names};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -41,14 +41,9 @@ use kraftscope_protocol::release::StandIn;
 use kraftscope_protocol::time::Span;
 use moment::ScriptPosition;
 use serde::Serialize;
-use words::Names;
-
-#[allow(deprecated)]
-pub use crate::deprecated::scenario::MOST_TEXT;
 
 /// An error in a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ScenarioError {
     /// The line number, starting at 1, or 0 if the error applies to the whole text.
     pub line: u32,
@@ -81,7 +76,6 @@ impl core::error::Error for ScenarioError {}
 
 /// One line of a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Line {
     /// Runs for this much virtual time.
     Run(Span),
@@ -105,7 +99,6 @@ pub enum Line {
 
 /// A genesis and a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Scenario {
     /// The initial configuration of the cluster.
     pub genesis: Genesis,
@@ -209,7 +202,7 @@ impl Line {
                 if let Some(hint) = genesis::misplaced(line) {
                     return Err(hint);
                 }
-                actions::parse(&target::placeholder(line, names)?, names, NodeId::controller(1))?;
+                action::parse(&target::placeholder(line, names)?, names, NodeId::controller(1))?;
                 Ok(Line::Act(line.to_string()))
             }
         }

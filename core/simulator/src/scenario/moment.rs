@@ -1,18 +1,14 @@
 //! Positions in a run, as written in scenarios.
 
-use super::words;
+use crate::world::words;
 use alloc::string::String;
 use core::fmt;
 use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::time::{Span, Time};
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::scenario::Place;
-
 /// A moment between two events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Moment {
     /// The virtual time.
     pub time: Time,
@@ -29,7 +25,6 @@ impl fmt::Display for Moment {
 
 /// A position in a run, as written in a scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ScriptPosition {
     /// A moment, such as `12500ms+3`.
     Moment(Moment),

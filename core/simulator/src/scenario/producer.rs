@@ -1,7 +1,7 @@
 //! Parses the `producer` line of a genesis.
 
 use super::genesis::{field, known, topics};
-use super::{actions, words};
+use crate::world::{action, words};
 use alloc::format;
 use alloc::string::String;
 use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
@@ -62,7 +62,7 @@ pub(super) fn parse(rest: &[&str]) -> Result<ProducerSpec, String> {
         topics: topics(field(rest, "topics"))?,
         interval: field(rest, "interval").map_or(Ok(Span::ZERO), words::span)?,
         keys: field(rest, "keys").map_or(Ok(0), words::number)?,
-        acks: field(rest, "acks").map(actions::parse_acks).transpose()?,
+        acks: field(rest, "acks").map(action::parse_acks).transpose()?,
         transactional: Rare(transactional),
         reads: Rare(reads),
         outside: Rare(outside),

@@ -39,9 +39,6 @@ use kraftscope_protocol::process::{Broker, Process};
 use kraftscope_protocol::sort::Order;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::scenario::Nowhere;
-
 /// The reason why an action does not apply.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub enum Inapplicable {

@@ -9,12 +9,8 @@ use kraftscope_protocol::process::Process;
 use kraftscope_protocol::record::Record;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::sim::Promises;
-
 /// The acknowledged serial numbers of each producer, as ascending ranges.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AckedRecords(Vec<(NodeId, Vec<(u32, u32)>)>);
 
 impl AckedRecords {

@@ -25,7 +25,6 @@ mod setup;
 mod skipped;
 
 pub use crate::world::step::{Delivered, NotEnabled, Step};
-pub use crate::world::{self, action, adapt, clock, ensemble, genesis, queue};
 pub use cut_links::MAX_HELD_MESSAGES;
 pub use faults::talks;
 
@@ -46,9 +45,6 @@ use kraftscope_protocol::rng::Rng;
 use kraftscope_protocol::rule::WhatIf;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
-
-#[allow(deprecated)]
-pub use crate::deprecated::sim::promises;
 
 /// A message held at a cut link. TCP retransmits it when the link heals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]

@@ -17,7 +17,6 @@ use serde::Serialize;
 
 /// The progress of setup.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum Setup {
     /// Some running brokers are still fenced.
     #[default]

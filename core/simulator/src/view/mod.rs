@@ -48,9 +48,6 @@ use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::{ErrorCode, Family};
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::view::{CallView, TopicNames};
-
 /// The whole cluster at one event.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ClusterView {

@@ -13,9 +13,6 @@ use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::time::{Span, Time};
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::world::{FASTEST, RIGHT};
-
 /// The speed of an accurate clock, in percent.
 pub const NORMAL_CLOCK_PERCENT: u32 = 100;
 /// The maximum clock speed, in percent.
@@ -23,7 +20,6 @@ pub const MAX_CLOCK_PERCENT: u32 = 1000;
 
 /// A clock that is or was inaccurate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Clock {
     /// The virtual time at which it started running at its current speed.
     pub since: Time,

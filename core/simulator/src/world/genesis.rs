@@ -29,11 +29,6 @@ use kraftscope_protocol::transaction::{self, TRANSACTIONS_TOPIC};
 use kraftscope_protocol::voters::VoterSet;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::world::{
-    MOST_BROKERS, MOST_CLIENTS, MOST_CONTROLLERS, MOST_PARTITIONS, MOST_TOPICS, MOST_ZOOKEEPERS,
-};
-
 /// The maximum number of brokers.
 pub const MAX_BROKERS: u8 = MAX_RACK_ENTRIES as u8;
 /// The maximum number of controllers.
@@ -49,7 +44,6 @@ pub const MAX_TOPICS: u16 = 1000;
 
 /// A topic that is created as soon as all brokers are unfenced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TopicSpec {
     /// Its name.
     pub name: Text,
@@ -70,7 +64,6 @@ pub struct TopicSpec {
 
 /// The initial configuration of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Genesis {
     /// The seed for all randomness.
     pub seed: u64,
@@ -109,16 +102,14 @@ pub struct Genesis {
     /// Whether invariants are checked after every step.
     pub checks: bool,
     /// The limits and settings of single nodes.
-    #[serde(default)]
     pub nodes: NodeConfigs,
     /// The data centres that the nodes are in; empty unless the cluster is stretched.
-    #[serde(default, skip_serializing_if = "Sites::is_empty")]
+    #[serde(skip_serializing_if = "Sites::is_empty")]
     pub sites: Sites,
 }
 
 /// An invalid genesis. The message names the field and how to fix it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GenesisError(pub String);
 
 impl fmt::Display for GenesisError {

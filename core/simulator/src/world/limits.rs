@@ -29,7 +29,6 @@ pub const CLIENT_ID: &str = "client.id";
 
 /// A limit of one node. Sizes are in bytes, speeds in bytes per second and times in microseconds; 0 means none.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Limit {
     /// A broker's network speed, in each direction.
     Bandwidth,
@@ -143,12 +142,11 @@ impl Limit {
 
 /// The limits and the own settings of the nodes that have any.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct NodeConfigs {
     limits: ShortMap<NodeId, [u64; LIMITS.len()]>,
     settings: Vec<(NodeId, Text, Text)>,
     /// What an import guessed about the replicas on the nodes. It is here because `Genesis` is exhaustive.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) import_comments: Option<Arc<str>>,
 }
 

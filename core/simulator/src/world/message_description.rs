@@ -12,9 +12,6 @@ use kraftscope_protocol::time::{Span, Time};
 use kraftscope_protocol::wire::Api;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::world::Sent;
-
 /// A description of a sent message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct MessageDescription<'a> {

@@ -48,9 +48,6 @@ use kraftscope_protocol::voters::VoterSet;
 use kraftscope_protocol::zookeeper::Database;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::world::sent;
-
 /// Whether a process is up, paused or down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Health {

@@ -15,7 +15,6 @@ use serde::Serialize;
 
 /// A one-way link between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Link {
     /// The sender.
     pub from: NodeId,
@@ -38,7 +37,6 @@ impl fmt::Display for Link {
 
 /// Named one-way latencies.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Latency {
     /// Exactly 1 ms, for benchmarks and handwritten cases.
     Fixed,
@@ -99,7 +97,6 @@ impl Latency {
 
 /// The faults on a one-way link.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LinkState {
     /// Whether the link is cut.
     pub cut: bool,
@@ -111,7 +108,6 @@ pub struct LinkState {
 
 /// The network conditions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Net {
     /// The latency of each hop.
     pub latency: Latency,

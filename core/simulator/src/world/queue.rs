@@ -16,7 +16,6 @@ const MAX_IDLE_SLOTS: usize = 64;
 
 /// A message between two nodes, or a notification that a connection broke.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Parcel {
     /// A message.
     Message(Correlation, Message),
@@ -26,7 +25,6 @@ pub enum Parcel {
 
 /// A packet in flight.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InFlight {
     /// The sender.
     pub from: NodeId,
@@ -52,7 +50,6 @@ impl InFlight {
 
 /// An armed timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Armed {
     /// The kind of timer.
     pub timer: Timer,

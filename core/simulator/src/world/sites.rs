@@ -29,7 +29,6 @@ const MAX_DISTANCE: Span = Span::secs(10);
 
 /// The sites of a cluster. Sites are identified by their index, in the order of their lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Sites {
     names: Vec<Text>,
     members: ShortMap<NodeId, u8>,

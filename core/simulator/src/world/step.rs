@@ -46,7 +46,6 @@ pub struct Step {
 
 /// The reason why an action is not currently allowed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum NotEnabled {
     /// No such message is in flight.
     NoSuchPacket,

@@ -7,8 +7,8 @@ use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::rare::Rare;
 use kraftscope_core::segments::Segments;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::genesis::Genesis;
 use std::sync::Arc;
 
 const CONSUMER: NodeId = NodeId::consumer(1);

@@ -5,7 +5,7 @@ use kraftscope_core::check::{InvariantId, State, VoidReason};
 use kraftscope_core::id::{BrokerEpoch, Incarnation, NodeList, Offset, TopicPartition};
 use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionChange};
 use kraftscope_core::replication::IsrState;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 const NOTHING: [&str; 0] = [];
 

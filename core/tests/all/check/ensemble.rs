@@ -5,8 +5,8 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::Entry;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::wire::{Proposal, Txn};
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::znode::{SessionId, Zxid};
 use kraftscope_core::zookeeper::{Database, ZooKeeperServer};
 

@@ -6,7 +6,7 @@ use kraftscope_core::group::coordinator::groups::Members;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 const CONSUMER: NodeId = NodeId::consumer(1);
 const OTHER: NodeId = NodeId::consumer(2);

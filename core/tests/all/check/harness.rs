@@ -9,13 +9,13 @@ use kraftscope_core::note::Note;
 use kraftscope_core::process::{Broker, Controller, Process};
 use kraftscope_core::record::{Entry, MetadataRecord, PartitionChange, Record};
 use kraftscope_core::replication::{LeaderState, Partition, ReplicaLog, Role};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_core::sim::world::World;
 use kraftscope_core::sim::{Delivered, Sim, Step};
 use kraftscope_core::switches::Features;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::{Envelope, Message, MetadataFetchRequest};
+use kraftscope_core::world::World;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The partition that tests corrupt: replicas 1, 2, 3, led by broker 1.
 pub(crate) const ORDERS: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };

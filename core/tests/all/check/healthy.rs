@@ -9,9 +9,9 @@ use kraftscope_core::record::TopicConfig;
 use kraftscope_core::release::Release;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change, Rate};
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::{Action, Change, Rate};
+use kraftscope_core::world::genesis::Genesis;
 use std::collections::BTreeSet;
 
 /// Runs a few seeds on every release with these faults.

@@ -6,7 +6,7 @@ use kraftscope_core::id::{BrokerEpoch, Incarnation, LeaderEpoch, NodeList, Offse
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{MetadataRecord, PartitionChange};
 use kraftscope_core::replication::{IsrState, Role};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 fn isr(brokers: &[u16]) -> PartitionChange {
     PartitionChange { isr: Some(NodeList::brokers(brokers)), ..PartitionChange::default() }

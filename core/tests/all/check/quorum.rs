@@ -1,20 +1,13 @@
 //! K1 to K17.
 
 use super::harness::{Harness, broker};
-use kraftscope_core::id::{DirectoryId, LeaderEpoch, NodeId, Offset, ReplicaKey};
-use kraftscope_core::kraft::Quorum;
+use kraftscope_core::id::{DirectoryId, LeaderEpoch, NodeId, Offset, ReplicaKey, SnapshotId};
+use kraftscope_core::kraft::corruption::Corruption;
+use kraftscope_core::kraft::snapshot::Snapshot;
 use kraftscope_core::node::{Out, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{Entry, MetadataRecord};
 use kraftscope_core::voters::{Voter, VoterSet};
-use serde_json::Value;
-
-/// A replica with one private field changed.
-fn edit(quorum: &mut Quorum, change: impl FnOnce(&mut Value)) {
-    let mut value = serde_json::to_value(&*quorum).expect("the quorum serializes");
-    change(&mut value);
-    *quorum = serde_json::from_value(value).expect("the edited quorum deserializes");
-}
 
 /// A follower that believes it is the leader.
 fn usurper(harness: &mut Harness) -> NodeId {
@@ -122,12 +115,10 @@ fn k7_detects_a_commit_without_a_majority() {
 fn k8_detects_a_commit_before_the_start_of_the_leaders_epoch() {
     let mut harness = Harness::new();
     let active = harness.active();
-    let mut hw = Offset(0);
-    edit(harness.quorum(active), |value| {
-        hw = Offset(value["hw"].as_u64().expect("the high watermark is known"));
-        value["hw"] = Value::from(hw.0 - 1);
-        value["role"]["Leader"]["epoch_start"] = Value::from(hw.0 + 10);
-    });
+    let quorum = harness.quorum(active);
+    let hw = quorum.high_watermark().expect("the high watermark is known");
+    quorum.corrupt(Corruption::HighWatermark(Some(Offset(hw.0 - 1))));
+    quorum.corrupt(Corruption::EpochStart(Offset(hw.0 + 10)));
     assert_eq!(harness.look(active, vec![]), ["K9", "K8"]);
 }
 
@@ -162,12 +153,7 @@ fn write_voters(harness: &mut Harness, change: impl FnOnce(&VoterSet) -> VoterSe
     let epoch = quorum.epoch();
     quorum.disk.log.append(Entry { epoch, body: MetadataRecord::Voters { voters } });
     quorum.disk.log.flush();
-    let voters = serde_json::to_value(voters).expect("the value serializes");
-    let offset = quorum.log().end().0 - 1;
-    edit(quorum, |value| {
-        let records = value["voters"]["records"].as_array_mut().expect("a list");
-        records.push(Value::from(vec![Value::from(offset), voters]));
-    });
+    quorum.corrupt(Corruption::UncheckedVoters);
     harness.look(active, vec![])
 }
 
@@ -307,10 +293,8 @@ fn k15_detects_a_snapshot_of_uncommitted_records() {
     for (epoch, end) in [(1, 99_999), (99, 5)] {
         let mut harness = Harness::new();
         let node = harness.follower(0);
-        edit(harness.quorum(node), |value| {
-            value["disk"]["snapshots"] =
-                serde_json::json!([{ "id": { "epoch": epoch, "end": end }, "records": [] }]);
-        });
+        let id = SnapshotId { epoch: LeaderEpoch(epoch), end: Offset(end) };
+        harness.quorum(node).disk.snapshots.freeze(Snapshot { id, records: Vec::new() });
         assert_eq!(harness.look(node, vec![]), ["K15"]);
     }
 }
@@ -400,7 +384,7 @@ fn k17_detects_a_leader_that_keeps_leading_after_a_restart() {
 fn k11_detects_a_voter_change_before_the_first_commit_of_the_epoch() {
     let mut harness = Harness::new();
     let active = harness.active();
-    edit(harness.quorum(active), |value| value["hw"] = Value::Null);
+    harness.quorum(active).corrupt(Corruption::HighWatermark(None));
     harness.look(active, vec![]);
     let one = |voters: &VoterSet| voters.with(another(4)).expect("a new id");
     let broken = write_voters(&mut harness, one);
@@ -412,6 +396,6 @@ fn k11_detects_a_voter_change_before_the_first_commit_of_the_epoch() {
 fn k9_detects_a_decreasing_high_watermark() {
     let mut harness = Harness::new();
     let node = harness.follower(0);
-    edit(harness.quorum(node), |value| value["hw"] = Value::from(1));
+    harness.quorum(node).corrupt(Corruption::HighWatermark(Some(Offset(1))));
     assert_eq!(harness.look(node, vec![]), ["K9"]);
 }

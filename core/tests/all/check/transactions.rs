@@ -10,7 +10,7 @@ use kraftscope_core::process::Process;
 use kraftscope_core::rare::Rare;
 use kraftscope_core::replication::producer_state::ProducerStateManager;
 use kraftscope_core::sequence::{ProducerEpoch, ProducerId};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 const CONSUMER: NodeId = NodeId::consumer(1);
 

@@ -8,8 +8,8 @@ use kraftscope_core::id::{NodeId, NodeList, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{MetadataRecord, PartitionChange, TopicConfig};
 use kraftscope_core::replication::IsrState;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::genesis::Genesis;
 
 fn played(genesis: Genesis, lines: &[&str]) -> History {
     let mut history = settled(genesis);

@@ -4,8 +4,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
 
 const PROTOCOLS: [&str; 2] = ["classic", "consumer"];
 /// Broker 2 is the group's coordinator, and leads no partition of `orders`.

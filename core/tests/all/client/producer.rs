@@ -495,13 +495,7 @@ fn serial_numbers_continue_after_a_restart() {
 fn the_state_is_plain_data() {
     fn plain<T>(_: &T)
     where
-        T: Clone
-            + std::fmt::Debug
-            + PartialEq
-            + Eq
-            + std::hash::Hash
-            + serde::Serialize
-            + for<'a> serde::Deserialize<'a>,
+        T: Clone + std::fmt::Debug + PartialEq + Eq + std::hash::Hash + serde::Serialize,
     {
     }
     plain(&harness(steady()).client);

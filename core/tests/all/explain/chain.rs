@@ -7,9 +7,9 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::node::Command;
 use kraftscope_core::scenario::Condition;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// A running cluster.
 fn cluster() -> History {

@@ -4,7 +4,7 @@ use crate::cluster::{play, settled};
 use expect_test::expect;
 use kraftscope_core::explain::stuck;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 /// What the default cluster waits for after these lines.
 fn waits(lines: &[&str]) -> String {

@@ -5,12 +5,12 @@ use crate::cluster::{Calm, Watched, genesis, quorum, rates};
 use kraftscope_core::explain;
 use kraftscope_core::id::{LeaderEpoch, NodeId};
 use kraftscope_core::kraft::Quorum;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::release::Release;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use std::collections::BTreeSet;
 
 const LONG: Span = Span::secs(30);

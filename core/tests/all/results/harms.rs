@@ -44,9 +44,6 @@ fn an_earlier_deletion_does_not_hide_the_losses_of_acks_0() {
         sent 87, stored 23, removed 1
         63 LostUnacknowledged: NotDelivered { broker: NodeId(1) }"#]],
     );
-    #[allow(deprecated)]
-    let unnoticed = account::unnoticed_losses(&run(cluster, script));
-    assert_eq!(unnoticed, 63);
 }
 
 #[test]
@@ -279,7 +276,7 @@ fn a_comparison_tells_lost_records_from_expired_ones_without_the_checker() {
     let cluster = format!("{RETENTION}; producer topics orders interval 1s");
     let script = format!("run 40s; {WIPE}");
     let compared = Script::parse(&text(&format!("{cluster}; checks off"), &script)).unwrap();
-    let summary = compare::play(&compared, &Variant::default(), u64::MAX).unwrap().summary;
+    let summary = compare::play(&compared, &Variant::default(), u64::MAX).unwrap().0.summary;
     assert_eq!(summary.lost, account::lost_count(run(&cluster, &script).sim()));
     assert!(0 < summary.lost && summary.lost < summary.acknowledged);
 }

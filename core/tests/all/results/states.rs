@@ -10,9 +10,9 @@ use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::{Action, Change};
 use test_support::runs::{self, Script};
 
 /// A response that had left before an obstacle appeared arrives within this time.

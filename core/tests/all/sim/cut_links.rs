@@ -3,14 +3,14 @@
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{Gap, History};
 use kraftscope_core::id::{NodeId, PacketId};
-use kraftscope_core::net::Link;
 use kraftscope_core::note::Note;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::sim::{MAX_HELD_MESSAGES, Sim, talks};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::Message;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
+use kraftscope_core::world::queue::Parcel;
 use std::collections::BTreeMap;
 
 const TOPIC: &str = "topic orders replicas 3 min.insync.replicas 2 first-broker 1\n";

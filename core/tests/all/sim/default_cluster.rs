@@ -5,9 +5,9 @@ use kraftscope_core::id::{NodeId, NodeKind, StepId};
 use kraftscope_core::node::Loss;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Condition;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 fn opened() -> History {
     let mut history = History::new(Genesis::default()).expect("the default genesis is valid");

@@ -1,18 +1,16 @@
 //! External clients: the text of their requests, and the sessions that older releases saved.
 
-use kraftscope_core::client::{Producer, ProducerSpec};
 use kraftscope_core::history::History;
-use kraftscope_core::id::{CallId, NodeId, NodeList, Text};
-use kraftscope_core::node::{Command, CommandResult, Effect, Input, Out};
+use kraftscope_core::id::{NodeId, Text};
+use kraftscope_core::node::CommandResult;
 use kraftscope_core::process::Process;
-use kraftscope_core::rare::Rare;
 use kraftscope_core::record::Record;
 use kraftscope_core::replication::cleaner::CompactionKey;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::scenario::{Count, actions};
-use kraftscope_core::time::Time;
-use kraftscope_core::wire::{ErrorCode, Message};
+use kraftscope_core::scenario::Count;
+use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::Names;
 
 const CLUSTER: &str =
     "brokers 1\ntopic orders partitions 2\nproducer from outside\n----\nuntil running producer-1\nrun 1s\n";
@@ -23,7 +21,7 @@ fn names() -> Names {
 }
 
 fn parse(request: &str) -> Result<Action, String> {
-    actions::parse(&format!("{CALL} {request}"), &names(), NodeId::controller(1)).map(|actions| actions[0])
+    action::parse(&format!("{CALL} {request}"), &names(), NodeId::controller(1)).map(|actions| actions[0])
 }
 
 const REQUESTS: &str = "\
@@ -54,12 +52,10 @@ commit-txn shop 1000/0
 abort-txn shop 1000/0 same-epoch";
 
 #[test]
-fn a_request_round_trips_through_text_and_serialization() {
+fn a_request_round_trips_through_text() {
     for request in REQUESTS.lines() {
         let action = parse(request).unwrap();
-        assert_eq!(actions::show(&action, &names()), format!("{CALL} {request}"));
-        let json = serde_json::to_string(&action).unwrap();
-        assert_eq!(serde_json::from_str::<Action>(&json).unwrap(), action);
+        assert_eq!(action::show(&action, &names()), format!("{CALL} {request}"));
     }
 }
 
@@ -175,15 +171,4 @@ fn sessions_with_request_fragments_still_replay_and_can_be_saved_again() {
         assert_eq!(offsets, committed);
         assert_eq!(History::from_text(&history.to_text()).unwrap().digest(), history.digest());
     }
-}
-
-#[test]
-#[allow(deprecated)]
-fn a_producer_that_a_program_creates_with_outside_still_forwards_fragments() {
-    let spec = ProducerSpec { outside: Rare(true), ..ProducerSpec::default() };
-    let mut producer = Producer::new(NodeId::producer(1), Default::default(), spec, NodeList::EMPTY);
-    let command = Command::Guest(NodeId::broker(1), kraftscope_core::node::GuestRequest::Metadata);
-    let mut out = Out::default();
-    producer.on(Time::ZERO, Input::Call(CallId(1), command), &mut out);
-    assert!(matches!(out.effects[..], [Effect::Send { message: Message::MetadataRequest, .. }]));
 }

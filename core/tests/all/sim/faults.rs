@@ -7,10 +7,10 @@ use kraftscope_core::id::{NodeId, PacketId, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::Count;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 
 const ORDERS: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };
 

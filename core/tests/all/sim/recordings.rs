@@ -15,7 +15,7 @@ fn actions(history: &History) -> Vec<(u64, String)> {
 /// The run as format 1 text, with every event number increased by `shift`.
 fn of_format_1(history: &History, shift: u64) -> String {
     let done = history.interventions().iter().map(|done| {
-        let line = kraftscope_core::scenario::actions::show(&done.action, &history.names());
+        let line = kraftscope_core::world::action::show(&done.action, &history.names());
         format!("@{} {}us {line}\n", done.event.0 + shift, done.time.0)
     });
     format!("{CLUSTER}{}seek {}\n", done.collect::<String>(), history.event().0 + shift)
@@ -63,7 +63,7 @@ fn a_message_is_found_by_its_description() {
     }
     let (_, id, _) = history.sim().queue().packets().next().expect("a message in flight");
     history
-        .act(history.now(), kraftscope_core::sim::action::Action::Drop(id))
+        .act(history.now(), kraftscope_core::world::action::Action::Drop(id))
         .expect("the message is in flight");
     let text = history.to_text();
     assert!(text.contains(" -> ") && !text.contains(&format!("drop {id}")), "{text}");

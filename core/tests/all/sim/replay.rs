@@ -3,7 +3,7 @@
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::StepId;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use std::collections::BTreeMap;
 
 fn run() -> History {

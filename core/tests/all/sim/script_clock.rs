@@ -14,7 +14,7 @@ fn run(script: &str) -> History {
 
 fn compared(script: &str) -> compare::VariantResult {
     let script = Script::parse(&format!("{CLUSTER}{script}")).unwrap();
-    compare::play(&script, &Variant::default(), 100_000).unwrap()
+    compare::play(&script, &Variant::default(), 100_000).unwrap().0
 }
 
 #[test]

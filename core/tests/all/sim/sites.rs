@@ -4,7 +4,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::{Scenario, print_genesis};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 const SITES: &str = "brokers 4\nsite eu-west-1a b1 b2 c1 p1\nsite eu-west-1b b3 b4 c2\nsite paris c3\n\
     distance eu-west-1b eu-west-1a 6ms\ntopic orders replicas 4 min.insync.replicas 2 first-broker 1\n\

@@ -6,9 +6,9 @@ use kraftscope_core::history::{History, NoteLog};
 use kraftscope_core::id::{NodeId, Offset, TopicId, TopicPartition};
 use kraftscope_core::kraft::Quorum;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::genesis::Genesis;
 
 const ORDERS: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };
 

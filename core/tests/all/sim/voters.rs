@@ -10,9 +10,9 @@ use kraftscope_core::note::{HaltReason, Note};
 use kraftscope_core::rng::Rng;
 use kraftscope_core::scenario::{Count, truth};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 
 const DATA: &str = "topic orders partitions 2 replicas 3 min.insync.replicas 2\n\
                     producer topics orders interval 100ms\nconsumer topics orders";

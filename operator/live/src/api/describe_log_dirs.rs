@@ -10,7 +10,7 @@ use kafka_protocol::messages::describe_log_dirs_response::{
 };
 use kafka_protocol::messages::{DescribeLogDirsRequest, DescribeLogDirsResponse, TopicName};
 use kraftscope_core::replication::ReplicaDisk;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 
 /// The path of the first directory. The others add their number.
 const PATH: &str = "/tmp/kraft-combined-logs";

@@ -28,13 +28,13 @@ use kraftscope_core::client::external::MAX_REQUEST_RECORDS;
 use kraftscope_core::config::Acks;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
-use kraftscope_core::net::Link;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::{Record, RecordAttributes};
 use kraftscope_core::sim::MAX_HELD_MESSAGES;
 use kraftscope_core::time::Span;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_core::wire::{self, ErrorCode, LeaderHint, Message, ProduceBatch, ProduceResult};
+use kraftscope_core::world::net::Link;
 use std::time::{Duration, Instant};
 
 /// The first version whose response includes per-record errors (KIP-467).

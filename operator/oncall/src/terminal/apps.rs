@@ -11,8 +11,7 @@ use kraftscope_core::config::{Acks, Group, Scope, Setting, settings};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
-use kraftscope_core::scenario::actions::{parse_acks, show_acks};
-use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::world::action::{Action, Change, parse_acks, show_acks};
 use kraftscope_core::world::limits::parse_setting;
 
 pub(super) const APP: Tool = Tool {

@@ -6,8 +6,8 @@ use crate::logs::clock;
 use crate::shift::Shift;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::{Command, Loss};
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::limits::Limit;
 
 /// How long a graceful stop may take before the process is killed.

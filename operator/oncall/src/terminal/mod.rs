@@ -31,9 +31,9 @@ use args::Args;
 use kraftscope_core::id::{NodeId, NodeKind, TopicId, TopicPartition};
 use kraftscope_core::metadata::image::Image;
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::action::Action;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use shell::is_complete;

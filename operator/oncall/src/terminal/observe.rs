@@ -6,9 +6,9 @@ use crate::incident::fill;
 use crate::logs::clock;
 use crate::metrics::{Metric, name_of};
 use crate::shift::{HOLD, Shift};
-use kraftscope_core::scenario::words;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words;
 
 const DEFAULT_LINES: usize = 25;
 /// The number of columns in the history of a metric.

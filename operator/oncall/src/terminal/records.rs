@@ -10,9 +10,9 @@ use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::record::Record;
 use kraftscope_core::scenario::Count;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Time, Timestamp};
+use kraftscope_core::world::action::Action;
 use kraftscope_tools::print::timestamp;
 use serde::Deserialize;
 

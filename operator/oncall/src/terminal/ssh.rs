@@ -9,9 +9,9 @@ use crate::logs::clock;
 use crate::metrics::Metric;
 use crate::shift::Shift;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::net::Link;
 use kraftscope_core::replication::ReplicaDisk;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::net::Link;
 
 const COMMANDS: [&str; 8] = ["df", "du", "dmesg", "iostat", "journalctl", "smartctl", "systemctl", "top"];
 

@@ -15,16 +15,17 @@ use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, Text, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
-use kraftscope_core::net::Link;
 use kraftscope_core::note::Note;
-use kraftscope_core::scenario::words::fold_line;
-use kraftscope_core::scenario::{Scenario, actions, target};
+use kraftscope_core::scenario::{Scenario, target};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_core::view::{Health, ReplicaRole};
+use kraftscope_core::world::action;
 use kraftscope_core::world::adapt::together;
+use kraftscope_core::world::net::Link;
 use kraftscope_core::world::step::Step;
+use kraftscope_core::world::words::fold_line;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -196,7 +197,7 @@ impl Probe {
     fn perform(&mut self, line: &str) -> Result<(), String> {
         let names = self.sim.world().names();
         for line in target::resolve(line, &self.sim, &names).map_err(|why| why.to_string())? {
-            let parsed = actions::parse(&line, &names, NodeId::controller(1))?;
+            let parsed = action::parse(&line, &names, NodeId::controller(1))?;
             together(parsed, self.sim.world()).into_iter().for_each(|action| drop(self.sim.apply(action)));
         }
         Ok(())

@@ -46,7 +46,8 @@ mod tests {
     #[test]
     fn the_page_has_the_same_text_for_every_caveat() {
         let page: serde_json::Value =
-            serde_json::from_str(include_str!("../../../../picture/words/i18n/en.json")).expect("a language file");
+            serde_json::from_str(include_str!("../../../../picture/words/i18n/en.json"))
+                .expect("a language file");
         for caveat in ALL {
             assert_eq!(page[format!("tools.caveat.{caveat:?}")], caveat.text());
         }

@@ -37,8 +37,8 @@ use crate::assumption::placement_warning;
 use crate::print::{LazyReplay, Reply, reply};
 use kraftscope_core::history::{History, Intervention};
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::sim::action::{Action, text};
+use kraftscope_core::world::action::{self, Action};
+use kraftscope_core::world::words::Names;
 use moves::{Move, Plan};
 use serde::Serialize;
 use std::collections::BTreeSet;
@@ -181,7 +181,7 @@ impl Item {
         match translation {
             Translation::Step(step) => Item::Step(step.with_reply(reply(replay, done, names))),
             Translation::Listed(caveat) => {
-                Item::Step(Step::comment(&text::show(&done.action, names), Some(caveat)))
+                Item::Step(Step::comment(&action::show(&done.action, names), Some(caveat)))
             }
             Translation::Move(next) => Item::Move(next, reply(replay, done, names)),
         }

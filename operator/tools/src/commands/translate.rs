@@ -20,10 +20,10 @@ use kraftscope_core::metadata::topic_name;
 use kraftscope_core::node::Command;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_core::world::World;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::Names;
 use serde_json::json;
 
 pub(super) const BOOTSTRAP: &str = r#"--bootstrap-server "$KAFKA""#;
@@ -147,7 +147,6 @@ impl<'a, 'h> Cluster<'a, 'h> {
             | Command::CommitOffset { .. }
             | Command::ListOffsets { .. }
             | Command::Transaction(_)
-            | Command::Guest(..)
             | Command::Request(..)
             | Command::SetClientId(_) => Err(Caveat::SimulationOnly),
         };

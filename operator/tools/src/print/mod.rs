@@ -38,9 +38,6 @@ pub use topics::{Filter, topics};
 
 use std::fmt;
 
-#[allow(deprecated)]
-pub use crate::deprecated::print::{Described, Question, Untold};
-
 /// Why Kafka's tool would have nothing to print.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DescribeError {

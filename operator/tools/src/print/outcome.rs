@@ -11,9 +11,9 @@ use kraftscope_core::history::{History, Intervention};
 use kraftscope_core::id::{NodeList, StepId};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::Names;
 
 /// The maximum length of the causal chain from a rejection back to its request.
 const MAX_CAUSE_DEPTH: u32 = 16;

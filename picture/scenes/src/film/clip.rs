@@ -11,8 +11,8 @@ use crate::{
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::words::Names;
 use kraftscope_tutorials::storyboard::{BeatStep, Storyboard};
 use kraftscope_tutorials::{RecordLabel, Sign, pack, unpack};
 use kraftscope_words::Lang;

@@ -6,7 +6,7 @@ use crate::parts::record_body;
 use crate::parts::wires::{self, Current};
 use crate::picture::{Item, Layer, Paint, Picture, Shape};
 use crate::text::fit_number;
-use kraftscope_core::journey::{self, Journey};
+use kraftscope_core::account::journey::{self, Journey};
 use kraftscope_core::note::Note;
 use kraftscope_tutorials::drawing::Palette;
 

@@ -12,9 +12,9 @@ use kraftscope_core::beats::{Beat, Cargo, Part, Position, Pulse};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, PacketId, TopicId, TopicPartition};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::queue::InFlight;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::{Api, ControlMessage, Fetched, Message, ZkRequest, ZooKeeperMessage};
+use kraftscope_core::world::queue::InFlight;
 
 /// A message that a fact causes is sent within this time.
 const MAX_SEND_DELAY: Span = Span::secs(1);

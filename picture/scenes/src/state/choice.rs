@@ -4,8 +4,8 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::history::{History, Intervention, Replay};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::action::Action;
 
 /// The scene for a claim's run: the quorum if the last fault before its cursor concerns a controller, and otherwise [`whole`].
 pub fn for_claim(history: &History, view: &ClusterView) -> Subject {

@@ -5,10 +5,10 @@ use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{PacketId, StepId};
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::queue::{InFlight, Parcel};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::{Api, Message};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::queue::{InFlight, Parcel};
 
 /// How far a search reaches, in turn. A Fetch waits for half a second, and a write for up to 30 s.
 pub(crate) const SEARCH_SPANS: [Span; 3] = [Span::millis(50), Span::secs(1), Span::secs(45)];

@@ -5,7 +5,7 @@ use crate::runs::{self, SMALL};
 use kraftscope_core::beats::{Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::geometry::Point;
 use kraftscope_scenes::wire::{Payload, Wire};
 use kraftscope_scenes::{CELLS, Hit, Picture, Snapshot, Stage};

@@ -6,7 +6,7 @@ use crate::words::Words;
 use crate::{actions, has, t};
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::node::{Command, Loss};
-use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::world::action::{Action, Change};
 
 /// More nodes than this are counted instead of named.
 const MAX_NAMED_NODES: usize = 7;

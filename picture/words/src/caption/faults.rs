@@ -5,7 +5,7 @@ use kraftscope_core::beats::{Fact, Kind, Part};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 impl Draft<'_> {
     pub(super) fn fault(&mut self) -> Option<String> {

@@ -40,9 +40,6 @@ use kraftscope_core::rule::{Point, Rule};
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 
-#[allow(deprecated)]
-pub use crate::deprecated::caption::MOST_WORDS;
-
 /// The maximum number of words in a caption. The explanation is omitted if it would exceed this limit.
 pub const MAX_CAPTION_WORDS: usize = 25;
 

@@ -7,8 +7,8 @@ use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Point;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, ErrorCode};
+use kraftscope_core::world::action::Action;
 
 /// The half-open offset range that a note refers to.
 fn range(note: Note) -> Option<(TopicPartition, Offset, Offset)> {

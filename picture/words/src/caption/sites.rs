@@ -4,7 +4,7 @@ use super::Draft;
 use crate::words::Words;
 use crate::{actions, t};
 use kraftscope_core::beats::{Beat, Fact, Kind};
-use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::world::action::{Action, Change};
 
 /// A short scene label for a beat that is about whole sites.
 pub fn site_label(words: &Words<'_>, beat: &Beat) -> Option<String> {

@@ -3,7 +3,7 @@
 use super::{Draft, distinct, length};
 use kraftscope_core::beats::{Beat, Fact, Kind, Subject};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// A caption counts the servers if their names take more words than this.
 const MAX_NAME_WORDS: usize = 19;

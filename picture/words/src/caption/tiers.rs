@@ -3,8 +3,8 @@
 use super::Draft;
 use kraftscope_core::beats::Fact;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::view::StoreCondition;
+use kraftscope_core::world::action::{Action, Change};
 
 impl Draft<'_> {
     pub(super) fn tier(&mut self, note: Note) -> Option<&'static str> {

@@ -9,10 +9,10 @@ pub use kraftscope_core::account::are_connected;
 use kraftscope_core::config::Settings;
 use kraftscope_core::decision::{Conclusion, Decision, Question, RuleKind, Status, Value};
 use kraftscope_core::id::{NodeId, NodeList};
-use kraftscope_core::net::Link;
 use kraftscope_core::quorum::majority;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::net::Link;
 
 /// The sentences that lead from a decision to its cause. `sim` is the cluster at about the time of the decision.
 pub fn cause(words: &Words<'_>, sim: &Sim, decision: &Decision) -> Vec<String> {

@@ -8,9 +8,6 @@ mod sentence_tests;
 
 pub use figure::{Figure, FigureNode, Mark, Message, Record, Tag, figure};
 
-#[allow(deprecated)]
-pub use crate::deprecated::drill::Lane;
-
 use crate::capital;
 use crate::words::Words;
 use kraftscope_tutorials::drill::{Choice, Question, Situation};

@@ -27,9 +27,6 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 
-#[allow(deprecated)]
-pub use crate::deprecated::outcome::{Lane, Sheet};
-
 /// How many more events than the run itself its baseline may need. A healthy cluster is busier than a broken one.
 const MAX_EXTRA_EVENTS: u64 = 60_000;
 

@@ -8,7 +8,7 @@ use kraftscope_core::history::Replay;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::node::Loss;
 use kraftscope_core::note::{LeaderChoice, Note};
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use std::collections::BTreeMap;
 
 /// Explains the state that has taken the most time.

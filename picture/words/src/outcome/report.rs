@@ -9,8 +9,8 @@ use kraftscope_core::account::{Access, Flow, HarmKind, Interval, Reader, SHORT_W
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeList, TopicPartition};
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
 
 /// The timeline and the ledger of one run, which a result shows below its verdict.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -7,9 +7,9 @@ use kraftscope_core::log::Log;
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::record::Record;
 use kraftscope_core::rule::Case;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
 use kraftscope_tutorials::consequence::{Harm, HarmKind};
 use std::collections::VecDeque;
 

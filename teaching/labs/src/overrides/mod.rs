@@ -35,8 +35,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::mode::MetadataPlane;
 use kraftscope_core::rule::WhatIf;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
 use kraftscope_tutorials::consequence::{Consequence, Harm};
 
 /// The events that one search may simulate in a cluster with few partitions.

@@ -3,14 +3,14 @@
 use super::Plan;
 use super::branch::log_of;
 use kraftscope_core::id::{NodeId, NodeKind, Text, TopicPartition};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::rule::{Case, WhatIf};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::Health;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 
 /// How long the answer gets to reach the producer or the controller before brokers crash.
 const DELAYS: [Span; 3] = [Span::millis(20), Span::millis(300), Span::millis(1500)];

@@ -4,8 +4,8 @@ use super::branch::{Branch, log_of, working_leader};
 use super::{Finding, Search};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::rule::{Answer, Case};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
 use kraftscope_tutorials::consequence::{Harm, HarmKind};
 
 /// The shortest delay that counts. The branches draw different latencies, which can shift progress by one Fetch wait.

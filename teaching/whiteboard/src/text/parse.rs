@@ -9,7 +9,7 @@ use super::record::has_number_pairs;
 use super::remark::Warnings;
 use super::row::{RowSyntax, has_bullet};
 use super::token::{Class, Token, contains, peek, split_number, tokenize, words};
-use super::{Advice, FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Remark, Warning};
+use super::{Advice, FORMAT, MAX_TEXT_BYTES, ParseError, Problem, Warning};
 use crate::drawing::{Drawing, Kind, Limit};
 
 /// A drawing as it was written.
@@ -36,25 +36,7 @@ impl Drawing {
         Drawing::parse_with_warnings(text, None).map(|(drawing, _)| drawing)
     }
 
-    /// Like [`Drawing::parse`], with a kind for text that names none.
-    pub fn parse_as(text: &str, kind: Kind) -> Result<Drawing, ParseError> {
-        Drawing::parse_with_warnings(text, Some(kind)).map(|(drawing, _)| drawing)
-    }
-
-    /// Like [`Drawing::parse_with_warnings`], but reports only what was renumbered.
-    pub fn parse_with_remarks(
-        text: &str,
-        default_kind: Option<Kind>,
-    ) -> Result<(Drawing, Vec<Remark>), ParseError> {
-        let (drawing, warnings) = Drawing::parse_with_warnings(text, default_kind)?;
-        let remarks = warnings.into_iter().filter_map(|warning| match warning {
-            Warning::Numbering(remark) => Some(remark),
-            _ => None,
-        });
-        Ok((drawing, remarks.collect()))
-    }
-
-    /// Like [`Drawing::parse`] or [`Drawing::parse_as`], and reports what was ignored, added or interpreted.
+    /// Like [`Drawing::parse`], with a kind for text that names none. It also reports what was ignored, added or interpreted.
     pub fn parse_with_warnings(
         text: &str,
         default_kind: Option<Kind>,

@@ -101,7 +101,7 @@ fn a_damaged_text_is_refused_at_a_place_in_it_or_can_be_stored() {
             text.splice(start..end, [signs[rng.below(signs.len() as u32) as usize]]);
         }
         let text = String::from_iter(text);
-        match Drawing::parse_as(&text, Kind::Partition) {
+        match crate::parse_as(&text, Kind::Partition) {
             Ok(drawing) => assert_eq!(Drawing::parse(&drawing.to_stored_text()), Ok(drawing), "{text}"),
             Err(error) => {
                 let place =

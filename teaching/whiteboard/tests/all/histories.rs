@@ -3,10 +3,10 @@
 use crate::{drawing, replay, solution, state_of};
 use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::TopicPartition;
-use kraftscope_core::net::Net;
 use kraftscope_core::scenario::Line;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Message;
+use kraftscope_core::world::net::Net;
 use kraftscope_core::world::queue::Parcel;
 use kraftscope_whiteboard::{Cause, Change, Drawing, Handover, Kind, Limit, Misfit, Solution};
 

@@ -12,7 +12,7 @@ mod verdicts;
 
 use kraftscope_core::history::History;
 use kraftscope_core::id::TopicPartition;
-use kraftscope_whiteboard::{Answers, Drawing, Solution, Verdict, solve};
+use kraftscope_whiteboard::{Answers, Drawing, Kind, ParseError, Solution, Verdict, solve};
 
 fn drawing(text: &str) -> Drawing {
     Drawing::parse(&text.replace('/', "\n")).expect(text)
@@ -40,4 +40,9 @@ fn replay(solution: &Solution, more: &str) -> History {
 
 fn state_of(history: &History) -> Drawing {
     Drawing::of_run(history.sim(), TopicPartition::default()).expect("it fits")
+}
+
+/// Reads a drawing whose text may not name its kind.
+fn parse_as(text: &str, kind: Kind) -> Result<Drawing, ParseError> {
+    Drawing::parse_with_warnings(text, Some(kind)).map(|(drawing, _)| drawing)
 }

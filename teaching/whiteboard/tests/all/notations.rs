@@ -167,7 +167,7 @@ fn a_text_without_a_single_meaning_is_refused_with_an_example() {
         ("LEO=1 005/LEO=1 003", (1, 5), Advice::NoSeparator),
         ("A: offset 1,500/B: offset 1,498", (1, 11), Advice::NoSeparator),
     ] {
-        let error = Drawing::parse_as(&text.replace('/', "\n"), Kind::Partition).expect_err(text);
+        let error = crate::parse_as(&text.replace('/', "\n"), Kind::Partition).expect_err(text);
         assert_eq!(((error.line, error.column), error.advice), (place, Some(advice)), "{text}");
     }
 }

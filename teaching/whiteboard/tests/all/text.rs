@@ -2,7 +2,7 @@
 
 use crate::drawing;
 use kraftscope_core::rng::Rng;
-use kraftscope_whiteboard::{Drawing, Kind, Limit, Problem, Remark};
+use kraftscope_whiteboard::{Drawing, Kind, Limit, Problem, Remark, Warning};
 
 #[test]
 fn pasted_rows_read_the_same() {
@@ -29,7 +29,7 @@ fn pasted_rows_read_the_same() {
         "1: 1 1 2 leader\n2: 1 1\n3: -",
         "1. 1 1 2 leader\n2) 1 1\n- broker-3: empty",
     ] {
-        let read = Drawing::parse_as(text, Kind::Partition).map(|drawing| drawing.to_stored_text());
+        let read = crate::parse_as(text, Kind::Partition).map(|drawing| drawing.to_stored_text());
         assert_eq!(read.as_deref(), Ok("drawing 1\npartition\n1 1 2  leader\n1 1\n-\n"), "{text}");
     }
 }
@@ -111,7 +111,7 @@ fn whatever_is_read_is_printed_so_that_it_reads_the_same() {
     let mut accepted = 0;
     for kind in [Kind::Partition, Kind::Raft].repeat(1000) {
         let text: Vec<&str> = (0..10).map(|_| words[rng.below(words.len() as u32) as usize]).collect();
-        let Ok(drawing) = Drawing::parse_as(&text.join(" "), kind) else { continue };
+        let Ok(drawing) = crate::parse_as(&text.join(" "), kind) else { continue };
         let again = Drawing::parse(&drawing.to_stored_text()).expect("its own text");
         assert_eq!((again.violation(), again), (drawing.violation(), drawing));
         accepted += 1;
@@ -136,8 +136,13 @@ fn renumbered_columns_and_rows_are_reported() {
         ("1 2 3/S1: 3/S2: 3 3 4", None),
         ("leader of 8: 1 1/follower1: 1 1", None),
     ] {
-        let (_, remarks) =
-            Drawing::parse_with_remarks(&text.replace('/', "\n"), Some(Kind::Partition)).expect(text);
+        let (_, warnings) =
+            Drawing::parse_with_warnings(&text.replace('/', "\n"), Some(Kind::Partition)).expect(text);
+        let numbering = |warning| match warning {
+            Warning::Numbering(remark) => Some(remark),
+            _ => None,
+        };
+        let remarks: Vec<Remark> = warnings.into_iter().filter_map(numbering).collect();
         assert_eq!(remarks, expected.as_slice(), "{text}");
     }
 }

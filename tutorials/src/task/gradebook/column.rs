@@ -59,11 +59,6 @@ impl Gradebook {
         self.candidates().into_iter().filter(|column| self.first_non_grade(column).is_none()).collect()
     }
 
-    /// [`Gradebook::column_by_title`] without the reason.
-    pub fn column_for(&self, title: &str) -> Option<Column> {
-        self.column_by_title(title).ok()
-    }
-
     /// The column whose heading has the task's title. The title is not needed in Moodle's worksheet, which is for one
     /// assignment, or if the only column is unused and has a heading such as "Grade".
     ///

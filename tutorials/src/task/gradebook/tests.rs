@@ -41,7 +41,7 @@ fn out_of(out_of: f64) -> FillOptions {
 
 fn fill(sheet: &[u8], title: &str, mut marks: Vec<Mark>) -> Filled {
     let book = Gradebook::read(sheet).expect("a gradebook");
-    let column = book.column_for(title).expect("a column");
+    let column = book.column_by_title(title).expect("a column");
     let students = book.identify(&mut marks, &|_| None);
     book.fill(&marks, &students, &Target::Column(column.index), out_of(column.max.unwrap_or(4.0)))
 }
@@ -71,7 +71,7 @@ fn moodles_export_is_matched_by_name_or_number_in_the_column_of_the_task() {
     assert_eq!(text(&filled), MOODLE.replace("7.00,-,", "7.00,2,").replace(",-,-,-", ",-,3,-"));
     assert_eq!(filled.notes, [Note::Unlisted(2)]);
     let book = Gradebook::read(MOODLE.as_bytes()).expect("a gradebook");
-    assert_eq!((book.columns().len(), book.column_for("Failover")), (2, None));
+    assert_eq!((book.columns().len(), book.column_by_title("Failover").ok()), (2, None));
 }
 
 #[test]
@@ -169,7 +169,7 @@ fn an_existing_grade_is_lowered_only_on_request() {
 #[test]
 fn the_only_column_is_not_overwritten_if_it_has_other_grades() {
     let book = Gradebook::read(b"Name,Quiz\nAnna,7\n").expect("a gradebook");
-    assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));
+    assert_eq!((book.column_by_title("Replication").ok(), book.columns().len()), (None, 1));
 }
 
 fn maximum(sheet: &str) -> Result<f64, UnknownMaximum> {
@@ -202,7 +202,7 @@ fn a_maximum_is_read_only_if_it_is_beyond_doubt() {
 #[test]
 fn three_decimals_hide_neither_a_column_nor_its_grades_nor_the_decimal_comma() {
     let book = Gradebook::read(b"Name,Quiz\nAnna,7.000\n").expect("a gradebook");
-    assert_eq!((book.column_for("Replication"), book.columns().len()), (None, 1));
+    assert_eq!((book.column_by_title("Replication").ok(), book.columns().len()), (None, 1));
     let sheet = "Name,Grade,Status,Maximum grade\nAnna,#,,\"50,000\"\n";
     let filled = fill(sheet.replace('#', "").as_bytes(), "", vec![mark("a.txt", "Anna", 3)]);
     assert_eq!(text(&filled), sheet.replace('#', "\"37,5\""));

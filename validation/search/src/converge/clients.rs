@@ -30,9 +30,9 @@ use kraftscope_core::process::Process;
 use kraftscope_core::record::{PartitionRegistration, Record, RecordAttributes};
 use kraftscope_core::replication::Partition;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::world::World;
 use kraftscope_core::transaction::{TransactionMetadata, TransactionState};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::World;
 
 /// The first client goal that has not been reached.
 pub(super) fn missing(
@@ -320,9 +320,9 @@ mod tests {
     use kraftscope_core::release::Release;
     use kraftscope_core::scenario::truth;
     use kraftscope_core::sim::Step;
-    use kraftscope_core::sim::action::Action;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;
+    use kraftscope_core::world::action::Action;
+    use kraftscope_core::world::genesis::Genesis;
 
     /// A cluster with a consumer group, and the partition that stores the group. The release predates ELR, because
     /// changing the minimum ISR clears the ELR, and any partition change makes the leader recompute its high watermark.

@@ -4,7 +4,7 @@ use super::broker;
 use kraftscope_core::id::{Incarnation, NodeId, Offset, TopicPartition};
 use kraftscope_core::log::Log;
 use kraftscope_core::record::Record;
-use kraftscope_core::sim::world::World;
+use kraftscope_core::world::World;
 use std::collections::BTreeMap;
 
 /// The versions of the leader's and the follower's log when they last matched, by partition and follower.

@@ -25,13 +25,10 @@ use kraftscope_core::process::{Broker, Process};
 use kraftscope_core::quorum::majority;
 use kraftscope_core::record::PartitionRegistration;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::world::{Slot, World};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::{Slot, World};
 use kraftscope_core::znode::{Data, Path};
-
-#[allow(deprecated)]
-pub use crate::deprecated::converge::Missing;
 
 promises! {
     /// A condition that must eventually hold after healing. Goals are checked in this order.

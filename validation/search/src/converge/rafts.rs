@@ -5,7 +5,7 @@ use crate::heal::Core;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::quorum::majority;
 use kraftscope_core::record::PartitionRegistration;
-use kraftscope_core::sim::world::World;
+use kraftscope_core::world::World;
 
 /// Whether a majority of the replicas are healed. Otherwise the group can neither elect a leader nor commit.
 pub(super) fn has_majority(core: &Core, found: &PartitionRegistration) -> bool {

@@ -6,11 +6,11 @@ use super::{Driver, metadata_node_kind};
 use crate::fault::Fault;
 use crate::script::Act;
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::net::Link;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::StoreCondition;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 
 impl Driver {
     pub(super) fn link_fault(&mut self, fault: Fault, near: Option<NodeId>, sim: &Sim, acts: &mut Vec<Act>) {

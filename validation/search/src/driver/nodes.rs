@@ -10,8 +10,8 @@ use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::process::Process;
 use kraftscope_core::scenario::{leader_of, truth};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::limits::Limit;
 
 /// The servers that are up.

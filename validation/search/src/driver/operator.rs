@@ -7,14 +7,14 @@ use crate::fault::Fault;
 use crate::script::Act;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 
 impl Driver {
     pub(super) fn operator_fault(

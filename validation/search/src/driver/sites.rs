@@ -5,9 +5,9 @@ use super::nodes::servers;
 use crate::fault::Fault;
 use crate::script::Act;
 use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
 use kraftscope_core::sim::Sim;
+use kraftscope_core::world::net::Link;
 
 impl Driver {
     /// Cuts the power of a random site if `fault` is a blackout, and otherwise its links to one or all other sites.

@@ -77,8 +77,8 @@ mod tests {
     use super::*;
     use crate::support::aged;
     use kraftscope_core::mode::Mode;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;
+    use kraftscope_core::world::genesis::Genesis;
 
     /// Source: Raft paper, figure 2: state is written to stable storage before responding.
     #[test]

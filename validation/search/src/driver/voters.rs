@@ -15,7 +15,7 @@ use kraftscope_core::id::{NodeId, NodeKind, ReplicaKey};
 use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 impl Driver {
     pub(super) fn voter_fault(&mut self, sim: &Sim, acts: &mut Vec<Act>) {
@@ -79,8 +79,8 @@ mod tests {
     use crate::preset::Preset;
     use crate::support::aged;
     use crate::swarm::draw;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;
+    use kraftscope_core::world::genesis::Genesis;
 
     fn settled() -> (Sim, FaultPlan) {
         let sim = aged(Genesis { spare_controllers: 1, ..Genesis::default() }, Span::secs(5));

@@ -15,9 +15,6 @@ use serde::Serialize;
 use serde::ser::{self, Serializer};
 use std::fmt;
 
-#[allow(deprecated)]
-pub use crate::deprecated::explore::Treat;
-
 /// How a field is hashed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FieldRule {

@@ -13,9 +13,6 @@
 use super::world::{BUDGETS, Channel, MAX_NODES, NodeIndex};
 use std::fmt;
 
-#[allow(deprecated)]
-pub use crate::deprecated::explore::{Board, MOST_MESSAGES};
-
 /// The maximum number of messages in flight at once.
 pub const MAX_IN_FLIGHT_MESSAGES: usize = 14;
 

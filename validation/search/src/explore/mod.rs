@@ -25,6 +25,3 @@ pub mod walk;
 pub mod world;
 
 pub use replay::Played;
-
-#[allow(deprecated)]
-pub use crate::deprecated::explore::{board, essence};

@@ -13,14 +13,14 @@ use kraftscope_core::config::Settings;
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, PacketId};
 use kraftscope_core::kraft::Quorum;
-use kraftscope_core::net::Latency;
 use kraftscope_core::node::Timer;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::{Action, Change};
-use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::Message;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::net::Latency;
+use kraftscope_core::world::queue::Parcel;
 
 /// The default time between two moves.
 const PACE: Span = Span::micros(100);

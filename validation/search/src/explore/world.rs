@@ -16,9 +16,6 @@ use kraftscope_core::wire::Message;
 use std::fmt::Debug;
 use std::hash::Hash;
 
-#[allow(deprecated)]
-pub use crate::deprecated::explore::{HASTE, MOST_NODES, Place};
-
 /// A node's index in [`World::ids`].
 pub type NodeIndex = u8;
 

@@ -10,8 +10,8 @@ use kraftscope_core::process::Process;
 use kraftscope_core::record::{Entry, Record};
 use kraftscope_core::scenario::truth;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::world::Slot;
 use kraftscope_core::transaction::TRANSACTIONS_TOPIC;
+use kraftscope_core::world::Slot;
 
 /// A leader's log once the cluster has converged. It includes records above the high watermark, because a leader with
 /// fewer than `min.insync.replicas` replicas cannot advance its high watermark but still has every committed record.
@@ -153,9 +153,9 @@ mod tests {
     use crate::support::{act, aged, pass};
     use kraftscope_core::mode::Mode;
     use kraftscope_core::node::Loss;
-    use kraftscope_core::sim::action::Action;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Span;
+    use kraftscope_core::world::action::Action;
+    use kraftscope_core::world::genesis::Genesis;
 
     #[test]
     fn a_partition_stays_void_when_no_running_node_knows_it() {

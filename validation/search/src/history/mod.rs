@@ -26,9 +26,6 @@ use kraftscope_core::wire::ErrorCode;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-#[allow(deprecated)]
-pub use crate::deprecated::history::{Promise, What, Written};
-
 /// Identifies a batch by its producer and the serial number of its first record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct BatchKey {

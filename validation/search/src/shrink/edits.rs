@@ -3,11 +3,11 @@
 use super::Candidate;
 use crate::script::{Act, ScriptedAction};
 use kraftscope_core::config::Settings;
-use kraftscope_core::net::Latency;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::net::Latency;
 
 /// The rounds, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

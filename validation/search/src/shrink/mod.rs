@@ -16,8 +16,8 @@ use crate::run::{Ending, Run};
 use crate::script::ScriptedAction;
 use crate::violation::Violation;
 use edits::Edits;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 use serde::Serialize;
 
 /// How much later than in the original run a candidate's violation may occur.

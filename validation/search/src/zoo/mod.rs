@@ -20,11 +20,7 @@ use crate::run::Run;
 use crate::swarm::{Swarm, owned};
 use kraftscope_core::config::Settings;
 use kraftscope_core::release::Release;
-use kraftscope_core::sim::genesis::Genesis;
-
-#[allow(deprecated)]
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
-pub use crate::deprecated::zoo::Ground;
+use kraftscope_core::world::genesis::Genesis;
 
 /// A historical Kafka bug.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

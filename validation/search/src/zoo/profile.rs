@@ -9,8 +9,8 @@ use crate::preset::{SafetyRequirement, Size};
 use kraftscope_core::config::Acks;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The timeouts of a `hasty` profile.
 const SHORT_TIMEOUTS: [(&str, &str); 4] = [

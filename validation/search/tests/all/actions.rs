@@ -1,7 +1,7 @@
 //! Actions are stored as text, so each one must parse back to the same action.
 
 use kraftscope_core::id::NodeId;
-use kraftscope_core::scenario::actions::{parse, show};
+use kraftscope_core::world::action::{parse, show};
 use kraftscope_search::preset::PRESETS;
 use kraftscope_search::run::Run;
 use kraftscope_search::swarm::draw;

@@ -5,12 +5,12 @@
 
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::Scenario;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use kraftscope_search::preset::Preset;
 use kraftscope_search::refine::{self, Refinement};
 use kraftscope_search::run::Run;

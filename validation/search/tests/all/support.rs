@@ -1,9 +1,9 @@
 //! Cluster helpers shared by the integration tests and the unit tests.
 
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Runs until the first event that is at least `span` from now.
 pub(crate) fn pass(sim: &mut Sim, span: Span) {

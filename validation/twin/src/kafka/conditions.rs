@@ -3,8 +3,8 @@
 use super::report::{Registration, Replica, Report};
 use super::state::State;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::scenario::{Clause, Condition, Count};
+use kraftscope_core::world::words::Names;
 
 /// Whether [`State::holds`] can evaluate a condition. Notes and events exist only in the simulator, a candidate lasts
 /// too short to be seen, and the quorum's epochs and offsets depend on how long the JVMs took to start.

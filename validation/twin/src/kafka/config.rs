@@ -6,9 +6,9 @@ use super::tiers;
 use kraftscope_core::config::{self, Group, Kind};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::net::Latency;
 use kraftscope_core::world::genesis::{Genesis, TopicSpec};
 use kraftscope_core::world::limits::Limit;
+use kraftscope_core::world::net::Latency;
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -227,7 +227,7 @@ fn producer(genesis: &Genesis, node: NodeId) -> Properties {
         ),
     ]);
     properties.extend(tiers::of_producer(genesis));
-    let acks = spec.acks.map(kraftscope_core::scenario::actions::show_acks);
+    let acks = spec.acks.map(kraftscope_core::world::action::show_acks);
     properties.extend(acks.map(|acks| ("acks".to_owned(), acks.to_owned())));
     if let Some(transaction) = *spec.transactional {
         properties

@@ -3,9 +3,9 @@
 use super::config::join;
 use super::report::{Acknowledgement, Metadata, Registration, Replica, Report};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::words::Names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What every process has reported at one moment.

@@ -11,13 +11,13 @@ use crate::run::sending;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::{NodeId, TopicPartition};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::scenario::{Line, Scenario};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 /// Messages that act on the cluster.
 #[derive(Clone, Debug, PartialEq)]

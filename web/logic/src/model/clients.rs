@@ -7,14 +7,14 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, TopicPartition};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_core::world::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 /// How many events ahead that moment is searched for: several seconds of a small cluster.
 const MAX_EVENTS_AHEAD: u32 = 1500;

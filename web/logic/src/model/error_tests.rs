@@ -2,7 +2,7 @@
 
 use crate::address::Address;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_tutorials::{Lesson, unpack};
 use std::error::Error;
 

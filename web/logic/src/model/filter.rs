@@ -221,8 +221,8 @@ mod tests {
     use super::*;
     use crate::i18n::Lang;
     use kraftscope_core::mode::Mode;
-    use kraftscope_core::scenario::words::Names;
-    use kraftscope_core::sim::genesis::Genesis;
+    use kraftscope_core::world::genesis::Genesis;
+    use kraftscope_core::world::words::Names;
 
     fn session() -> Session {
         Session::opening(Genesis::default()).expect("the default genesis is valid")

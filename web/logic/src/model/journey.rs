@@ -3,11 +3,11 @@
 use super::{Effect, Model, Notice};
 use crate::i18n::words::Words;
 use crate::i18n::{capital, sentence};
+use kraftscope_core::account::journey::{Journey, Moment, Trace, Track, next_value};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, StepId, Text, TopicPartition};
-use kraftscope_core::journey::{Journey, Moment, Trace, Track, next_value};
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use std::rc::Rc;
 
 /// The record being followed.
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
     use crate::model::{ActMsg, PageMsg, TimeMsg};
     use crate::run::select::Ask;
-    use kraftscope_core::journey::Picture;
+    use kraftscope_core::account::journey::Picture;
 
     /// The opening cluster, just after its producer was asked to send a record to follow.
     fn followed() -> Model {

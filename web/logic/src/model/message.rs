@@ -2,9 +2,9 @@
 
 use super::{Effect, Model, Notice};
 use kraftscope_core::id::{PacketId, StepId, TopicPartition};
-use kraftscope_core::net::Link;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use kraftscope_scenes::arrow::ArrowId;
 use kraftscope_scenes::packet::{Fate, Packet};
 use kraftscope_scenes::{Snapshot, Stage};

@@ -15,8 +15,8 @@ use kraftscope_core::history::Intervention;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::{MetadataPlane, Mode, ReplicationPlane};
 use kraftscope_core::release::Release;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 use std::rc::Rc;
 
 /// The maximum number of inapplicable actions that the notice lists.

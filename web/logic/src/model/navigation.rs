@@ -7,8 +7,8 @@ use super::{Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_scenes::welcome;
 
 /// The bookmark of the first screen above the user's own run.

@@ -13,9 +13,9 @@ use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{NodeId, StepId, Text};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The names of new groups.
 const GROUPS: [&str; 4] = ["billing", "shipping", "audit", "search"];

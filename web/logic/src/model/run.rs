@@ -15,9 +15,9 @@ use kraftscope_core::history::Gap;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::{Release, StandIn};
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView};
+use kraftscope_core::world::genesis::Genesis;
 
 /// Messages for the run as a whole.
 #[derive(Clone, Debug, PartialEq)]

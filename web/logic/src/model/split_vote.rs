@@ -13,11 +13,11 @@ use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::node::{Command, Loss, Timer};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::adapt::together;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::{ClusterView, Health, QuorumRole, RaftRoleView};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::adapt::together;
 
 const MAX_REHEARSALS: u32 = 80;
 /// The events of all rehearsals together, so that a large cluster does not freeze the page.

@@ -3,8 +3,8 @@
 use super::navigation::sandbox_genesis;
 use super::{Effect, Model, Msg, TextMsg, Theme};
 use crate::i18n::Lang;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::Genesis;
 
 /// The sandbox's cluster with a steady producer, as in the runs that earlier releases have saved.
 pub fn steady_genesis() -> Genesis {

@@ -5,9 +5,9 @@ use super::{ActMsg, Effect, Model};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::belief::{self, Aspect, Difference};
 use kraftscope_tutorials::Sign;
 

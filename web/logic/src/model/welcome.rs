@@ -5,8 +5,8 @@ use super::{ActMsg, Model};
 use crate::i18n::caption::Caption;
 use crate::run::reel::Timing;
 use kraftscope_core::beats::Kind;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::welcome::{self, Suggestion};
 
 /// Each part of the story ends within this many beats.

@@ -81,7 +81,7 @@ mod tests {
     use super::*;
     use crate::i18n::{self, Lang};
     use crate::run::session::Session;
-    use kraftscope_core::sim::genesis::Genesis;
+    use kraftscope_core::world::genesis::Genesis;
 
     #[test]
     fn every_preset_condition_parses_in_its_mode_and_has_a_label() {

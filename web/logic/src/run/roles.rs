@@ -2,9 +2,9 @@
 
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, EnsembleView, Health, PartitionView, QuorumRole};
+use kraftscope_core::world::action::{Action, Change};
 
 /// The roles by which a menu has named the nodes of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,11 +2,11 @@
 //!
 //! These are plain values. The only pixel coordinates are the position where a menu opens.
 
+use kraftscope_core::account::journey::Track;
 use kraftscope_core::beats::METADATA_PARTITION;
 use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
-use kraftscope_core::journey::Track;
 use kraftscope_core::node::Timer;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_core::znode::Path;
 use kraftscope_scenes::Hit;
 use kraftscope_scenes::controls::Setting;

@@ -2,9 +2,9 @@
 
 use kraftscope_core::id::Text;
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, PartitionView, ProducerView};
+use kraftscope_core::world::action::Action;
 
 /// Whether an action passes records to a producer.
 pub const fn is_send(action: Action) -> bool {

@@ -14,9 +14,9 @@ use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::ErrorCode;
+use kraftscope_core::world::action::Action;
 
 /// How many notes are searched for a broker's latest attempt to register.
 const MAX_SCANNED_NOTES: usize = 4000;

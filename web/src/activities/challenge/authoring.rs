@@ -7,8 +7,8 @@ use crate::model::{ActivityMsg, Effect, Model, Notice};
 use crate::run::session::Session;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::words::show_span;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words::show_span;
 use kraftscope_tutorials::Level;
 
 /// The author's input for a challenge.
@@ -154,7 +154,7 @@ mod tests {
             panic!("{effects:?}")
         };
         assert_eq!(
-            kraftscope_core::scenario::is_whole(text),
+            kraftscope_core::history::is_whole(text),
             Some(true),
             "the text needs a valid checksum, or its link counts as truncated"
         );

@@ -12,7 +12,7 @@ use crate::run::select::WindowPoint;
 use crate::run::variant::script;
 use kraftscope_core::compare::{Script, Step};
 use kraftscope_core::scenario::Line;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// Where the list of faults opens if no button has opened it.
 const FAULTS_AT: WindowPoint = WindowPoint { x: 24.0, y: 56.0 };

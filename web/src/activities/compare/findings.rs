@@ -13,11 +13,11 @@ use kraftscope_core::compare::{Step, Summary};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, NodeKind, StepId, TopicPartition};
 use kraftscope_core::node::Command;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::words::Names;
 use kraftscope_scenes::choice;
 use std::rc::Rc;
 

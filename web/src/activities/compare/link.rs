@@ -9,8 +9,8 @@ use kraftscope_core::compare::{Dimension, Variant};
 use kraftscope_core::history::seal;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::FORMAT;
-use kraftscope_core::scenario::words::{show_span, time};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::words::{show_span, time};
 use kraftscope_tutorials::plan::Addition;
 
 /// The time in the shown variant.

@@ -15,7 +15,7 @@ use crate::run::playback::Report;
 use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_core::history::Intervention;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_messages::demonstration::{
     ActionRange, BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord, View,
 };

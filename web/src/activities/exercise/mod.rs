@@ -18,7 +18,7 @@ use crate::model::{ActivityMsg, Effect, Model, Notice, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_tutorials::{incidents, labs};
 
 /// The prefix of the bookmark, which continues with the address.

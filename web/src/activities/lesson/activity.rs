@@ -11,7 +11,7 @@ use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
 use crate::model::{ActMsg, Effect, Model};
 use kraftscope_core::beats::Beat;
-use kraftscope_core::scenario::words::fold_line;
+use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::sequence::Horizon;
 
 impl Activity for LessonState {

@@ -11,7 +11,7 @@ use crate::run::conditions;
 use crate::run::player::Pace;
 use crate::run::session::{FeedUpdate, Session};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use std::rc::Rc;
 
 /// Messages for the live cluster.

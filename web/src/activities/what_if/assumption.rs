@@ -7,7 +7,7 @@ use crate::run::roles::targets;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::{Command, Loss};
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// One assumption.
 #[derive(Clone, Debug, PartialEq)]

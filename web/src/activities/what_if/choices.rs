@@ -9,7 +9,7 @@ use super::seed_search;
 use super::variation::Variation;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::{History, read};
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 use std::mem::discriminant;
 use std::rc::Rc;
 

@@ -10,12 +10,11 @@ use crate::run::sending;
 use kraftscope_core::beats::{self, Beat, Finder, KeyRecords, Kind, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
-use kraftscope_core::scenario;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use std::rc::Rc;
 
 /// The most beats that are shown after the script.
@@ -105,7 +104,8 @@ fn show_variations(run: &mut ScriptRun, plan: &mut Plan, subject: Subject) -> Re
             None => {
                 let actions = demonstration(&run.history.sim().view(0), variation, subject);
                 for (index, action) in actions.iter().enumerate() {
-                    let text = Instruction::Text(scenario::actions::show(action, &run.history.names()));
+                    let text =
+                        Instruction::Text(kraftscope_core::world::action::show(action, &run.history.names()));
                     let line =
                         ScriptLine { is_entry: index == 0, ..ScriptLine::new(text, plan.script.end()) };
                     plan.script.lines.push(line);

@@ -14,11 +14,11 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Timer};
 use kraftscope_core::scenario::Condition;
 use kraftscope_core::sim::NotEnabled;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::adapt::together;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::adapt::together;
 use kraftscope_core::world::message_description::MessageDescription;
 use kraftscope_tutorials::Lesson;
 

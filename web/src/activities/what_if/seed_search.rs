@@ -8,7 +8,7 @@ use super::script_run::ScriptRun;
 use super::variation::Variation;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::History;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 /// Three given controllers out of five time out in turn with one seed in 60.
 const MAX_SEEDS: u64 = 300;

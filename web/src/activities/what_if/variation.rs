@@ -10,10 +10,10 @@ use kraftscope_core::node::Command;
 use kraftscope_core::process::Process;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{Action, Change};
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::genesis::Genesis;
 
 const IDEMPOTENCE: &str = "enable.idempotence";
 

@@ -7,7 +7,7 @@ use crate::model::{ActMsg, Model};
 use crate::run::select::Selection;
 use crate::run::session::Session;
 use kraftscope_core::id::{NodeId, TopicPartition};
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::controls::Setting;
 
 const PRODUCER: NodeId = NodeId::producer(1);

@@ -9,10 +9,10 @@ use crate::run::sending;
 use kraftscope_core::config::EnableIdempotence;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::MetadataPlane;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 /// The menu's items.
 pub fn faults(model: &Model) -> Vec<Item> {

@@ -2,9 +2,9 @@
 
 use super::{Item, harm, item};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::limits::Limit;
 
 /// The items for a broker or a consumer. Each limit lets about one record through per second, because a realistic

@@ -5,10 +5,10 @@ use crate::i18n::caption::distinct;
 use crate::i18n::words::Words;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::net::Link;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, LinkView};
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 
 /// The maximum number of peers for which a broker's links are listed. A longer list would be unreadable.
 const MAX_LISTED_LINKS: usize = 8;

@@ -3,8 +3,8 @@
 use super::{Item, harm, item, task};
 use crate::model::{ActMsg, Model};
 use crate::run::select::Selection;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::packet::Packet;
 
 /// Longer than the quorum's timeouts, and shorter than a broker's session.

@@ -11,10 +11,9 @@ use kraftscope_core::config::Acks;
 use kraftscope_core::group::coordinator::OFFSETS_TOPIC;
 use kraftscope_core::id::{NodeId, Text, TopicId, TopicPartition};
 use kraftscope_core::node::{Command, TransactionCommand};
-use kraftscope_core::scenario::actions::show_acks;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, Health, ProducerView};
+use kraftscope_core::world::action::{Action, show_acks};
 
 /// The most existing keys that a menu lists.
 const MAX_KEYS: usize = 3;

@@ -2,10 +2,10 @@
 
 use super::{Item, harm, item};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 pub(crate) fn items(rack: char, view: &ClusterView) -> Vec<Item> {
     let brokers = || view.brokers.iter().filter(|broker| broker.rack == Some(rack));

@@ -6,9 +6,9 @@ use crate::run::select::Selection;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 
 /// In a topic with three partitions, each of these keys has its own, and its own colour.
 const KEYS: [&str; 3] = ["bob", "cy", "eve"];

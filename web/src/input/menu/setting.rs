@@ -6,7 +6,7 @@ use crate::model::Model;
 use crate::model::activity::Act;
 use crate::run::select::Selection;
 use kraftscope_core::beats::Subject;
-use kraftscope_core::scenario::actions::show_acks;
+use kraftscope_core::world::action::show_acks;
 use kraftscope_scenes::controls::Setting;
 
 /// One value of a setting.

@@ -2,11 +2,11 @@
 
 use super::{Item, harm, health, item};
 use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::talks;
 use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 /// The actions that cut the working links between two sets of nodes, and those that heal the others.
 fn links(view: &ClusterView, inside: &[NodeId], outside: &[NodeId]) -> (Vec<Action>, Vec<Action>) {

@@ -3,10 +3,10 @@
 use super::{Item, active, harm, item};
 use crate::model::Model;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::net::Link;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{ClusterView, PartitionView, QuorumRole};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 
 /// The commands for the search. Unlike the menu, it offers a split while other links are cut, and always a repair.
 pub fn network_commands(model: &Model) -> Vec<Item> {

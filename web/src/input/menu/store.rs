@@ -1,9 +1,9 @@
 //! The actions for the object store.
 
 use super::{Item, item};
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ClusterView, StoreCondition};
+use kraftscope_core::world::action::{Action, Change};
 
 /// One item for each condition that the store is not in; none without tiered storage.
 pub(crate) fn items(view: &ClusterView) -> Vec<Item> {

@@ -10,9 +10,9 @@ use crate::run::select::Selection;
 use kraftscope_core::beats::{Countdown, Subject, Timeout};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::node::{Command, Timer};
-use kraftscope_core::scenario::words::show_timer;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health, RaftRoleView};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::words::show_timer;
 use kraftscope_scenes::{Hit, countdown_hit};
 
 /// The item for a timer, or for the timer that the scene draws around a process.

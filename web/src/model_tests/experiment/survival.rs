@@ -6,9 +6,9 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 
 fn quiet_sandbox(mode: Mode) -> Model {
     let mut model = Model::for_newcomer(Lang::English, Theme::Auto);

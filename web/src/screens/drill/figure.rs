@@ -7,7 +7,7 @@ use crate::i18n::words::Words;
 use crate::widgets::{emblem, parent, text};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 use kraftscope_scenes::emblem::Emblem;
 use kraftscope_tutorials::drill::{Choice, Situation};
 use yew::prelude::*;

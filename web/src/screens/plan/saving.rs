@@ -43,7 +43,7 @@ impl Plans {
 
     /// The text with the id under which it replaces no other version, and whether that id is new. `None` if it has that id.
     fn with_free_id(text: &str) -> Option<(String, bool)> {
-        let (edits, annotations) = Edits::read_annotated(text).ok()?;
+        let (edits, annotations) = Edits::read(text).ok()?;
         match shelf::version_of(&shelf::name(&edits.plan, annotations.id), text)? {
             Version::Known(id) if annotations.id == Some(id) => None,
             Version::Known(id) => Some((shelf::with_id(text, Some(id))?, false)),

@@ -101,7 +101,7 @@ fn fingerprint(text: &str) -> Option<String> {
 
 /// The same plan with another id.
 pub(super) fn with_id(text: &str, id: Option<u32>) -> Option<String> {
-    let (edits, mut annotations) = Edits::read_annotated(text).ok()?;
+    let (edits, mut annotations) = Edits::read(text).ok()?;
     annotations.id = id;
     Some(edits.annotated_text(&annotations))
 }
@@ -159,7 +159,7 @@ pub(super) fn is_own(name: &str) -> bool {
 
 /// The title that the lecturer has given to a stored plan.
 pub(in crate::screens) fn kept_title(name: &str) -> Option<String> {
-    let (_, annotations) = Edits::read_annotated(plans().get(name)?).ok()?;
+    let (_, annotations) = Edits::read(plans().get(name)?).ok()?;
     Some(annotations.title).filter(|title| !title.is_empty())
 }
 

@@ -11,8 +11,8 @@ use kraftscope_core::keyboard::fold;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::genesis::read_brokers;
 use kraftscope_core::scenario::print_genesis;
-use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::{Genesis, TopicSpec};
 
 /// A field with an invalid value.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,8 +2,8 @@
 
 use super::presets::SiteLayout;
 use kraftscope_core::config::{Acks, CleanupPolicy};
-use kraftscope_core::net::Latency;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::net::Latency;
 
 /// A field whose text has to be parsed. Topics and producers are identified by their index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,14 +12,14 @@ use crate::screens::Link;
 use kraftscope_core::client::ProducerSpec;
 use kraftscope_core::config::{Acks, CleanupPolicy, Warning};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
-use kraftscope_core::net::Latency;
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::scenario::actions::show_acks;
 use kraftscope_core::scenario::genesis::show_brokers;
-use kraftscope_core::scenario::words::show_span;
-use kraftscope_core::sim::genesis::{Genesis, TopicSpec};
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::show_acks;
+use kraftscope_core::world::genesis::{Genesis, TopicSpec};
+use kraftscope_core::world::net::Latency;
 use kraftscope_core::world::production::JVM_START;
+use kraftscope_core::world::words::show_span;
 use yew::prelude::*;
 
 /// A form field for a number or a name.

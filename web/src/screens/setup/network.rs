@@ -4,8 +4,8 @@ use crate::i18n::actions::percent;
 use crate::i18n::{Lang, t, tr};
 use crate::model::ActMsg;
 use crate::screens::Link;
-use kraftscope_core::net::Latency;
-use kraftscope_core::sim::action::{Action, Change, Rate};
+use kraftscope_core::world::action::{Action, Change, Rate};
+use kraftscope_core::world::net::Latency;
 use yew::prelude::*;
 
 /// The rates offered, in parts per million.

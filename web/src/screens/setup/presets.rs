@@ -4,10 +4,10 @@ use kraftscope_core::config::{Racks, Settings};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::{MetadataPlane, ReplicationPlane};
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::sim::genesis::{
+use kraftscope_core::time::Span;
+use kraftscope_core::world::genesis::{
     Genesis, MAX_BROKERS, MAX_CLIENTS, MAX_CONTROLLERS, MAX_ZOOKEEPERS, TopicSpec,
 };
-use kraftscope_core::time::Span;
 use kraftscope_core::world::sites::Sites;
 use std::fmt;
 

@@ -8,8 +8,8 @@ use crate::view::props::Dispatcher;
 use crate::view::viewpoint::name;
 use crate::widgets;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::belief::Difference;
 use yew::prelude::*;
 

@@ -11,8 +11,8 @@ use kraftscope_core::history::{BranchInfo, Intervention};
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::NoteLane;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
 use std::rc::Rc;
 use yew::Html;
 

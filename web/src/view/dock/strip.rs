@@ -68,8 +68,8 @@ mod tests {
     use super::*;
     use kraftscope_core::history::History;
     use kraftscope_core::id::StepId;
-    use kraftscope_core::sim::genesis::Genesis;
     use kraftscope_core::time::Time;
+    use kraftscope_core::world::genesis::Genesis;
 
     fn run(events: u64) -> (History, Marks) {
         let mut history = History::new(Genesis::default()).expect("the default genesis is valid");

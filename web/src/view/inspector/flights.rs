@@ -5,9 +5,9 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::PageMsg;
 use crate::run::select::{Ask, Selection, WindowPoint};
 use crate::view::props::Dispatcher;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::view::{ClusterView, FlightView};
 use kraftscope_core::wire::Api;
+use kraftscope_core::world::words::Names;
 use yew::prelude::*;
 
 /// The maximum number of messages listed.

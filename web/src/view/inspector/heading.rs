@@ -4,8 +4,8 @@ use super::InspectorContext;
 use crate::i18n::capital;
 use crate::run::select::Selection;
 use kraftscope_core::id::NodeKind;
-use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::show_path;
+use kraftscope_core::world::words::show_timer;
 use kraftscope_scenes::emblem::Emblem;
 
 /// The figure of a selected process. A broker has no crown here, because that belongs to one of its replicas.

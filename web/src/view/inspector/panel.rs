@@ -10,8 +10,8 @@ use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use kraftscope_core::config::Settings;
 use kraftscope_core::history::BranchInfo;
-use kraftscope_core::scenario::words::Names;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::words::Names;
 use std::rc::Rc;
 use yew::prelude::*;
 

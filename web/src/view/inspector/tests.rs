@@ -5,8 +5,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, TopicId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::Condition;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::znode::Path;
 
 fn english_facts(history: &History, selected: Selection) -> Vec<facts::Fact> {

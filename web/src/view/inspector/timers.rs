@@ -5,9 +5,9 @@ use super::facts::{Fact, Facts, Tone};
 use crate::run::select::Selection;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
-use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::words::show_timer;
 
 /// The armed timers of the selection's process, earliest deadline first.
 pub(super) fn of(ctx: &InspectorContext<'_>, selected: Selection) -> Vec<Fact> {

@@ -67,7 +67,7 @@ pub(super) fn draw(
     scale: f64,
     options: Options,
 ) -> Diagram {
-    let mut diagram = sequence.draw_first(rows, unscaled(size, scale), options);
+    let mut diagram = sequence.draw(unscaled(size, scale), Options { shown_rows: Some(rows), ..options });
     diagram.picture.scale = scale;
     diagram
 }

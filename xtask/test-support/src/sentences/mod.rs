@@ -8,10 +8,10 @@ mod runs;
 pub use runs::random_run;
 
 use kraftscope_core::id::NodeId;
-use kraftscope_core::net::Link;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::net::Link;
 use kraftscope_core::world::words;
 use std::collections::BTreeMap;
 

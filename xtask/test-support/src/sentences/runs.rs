@@ -1,11 +1,11 @@
 //! Random runs with the faults that a student can cause in the sandbox.
 
 use crate::runs::pick;
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Line, play_line};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::view::Health;
 
 const FAULTS: usize = 10;

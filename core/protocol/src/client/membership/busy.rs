@@ -18,7 +18,6 @@ use serde::Serialize;
 
 /// A period in which the application processes records without polling.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Work {
     /// The end of the period; zero while the application is polling.
     pub until: Time,

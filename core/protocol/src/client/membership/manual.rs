@@ -22,7 +22,6 @@ const API_TIMEOUT: Span = Span::secs(60);
 
 /// A commit that has neither succeeded nor failed yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ManualCommit {
     call: CallId,
     offset: (TopicPartition, Offset),

@@ -36,7 +36,6 @@ use serde::Serialize;
 
 /// A member's progress in joining its group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Phase {
     /// The member needs to join or rejoin.
     #[default]
@@ -51,7 +50,6 @@ pub enum Phase {
 
 /// The kind of an in-flight group request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum GroupRequest {
     Find,
     Join,
@@ -66,7 +64,6 @@ enum GroupRequest {
 
 /// A consumer's state as a group member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Membership {
     /// `group.id`.
     pub group: Text,
@@ -79,7 +76,6 @@ pub struct Membership {
     /// The coordinator, if known.
     pub coordinator: Option<NodeId>,
     /// The coordinator most recently reported in a note.
-    #[serde(rename = "told")]
     noted_coordinator: Option<NodeId>,
     /// The partitions that the member currently owns.
     pub owned: Vec<TopicPartition>,
@@ -88,13 +84,10 @@ pub struct Membership {
     /// The target assignment.
     pub target: Vec<TopicPartition>,
     /// KIP-848: whether the next heartbeat includes all fields.
-    #[serde(rename = "tells_all")]
     sends_all_fields: bool,
     /// KIP-848: whether the next heartbeat includes the owned partitions.
-    #[serde(rename = "tells_owned")]
     sends_owned_partitions: bool,
     /// In-flight requests.
-    #[serde(rename = "asked")]
     in_flight: Vec<(Correlation, GroupRequest)>,
     /// Whether the commit that precedes a revocation has been made.
     has_committed: bool,
@@ -106,13 +99,13 @@ pub struct Membership {
     /// Whether the consumer is closing.
     leaving: bool,
     /// When a closing consumer stops waiting for its coordinator.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     close_deadline: Option<Time>,
     /// Commits requested by the application, oldest first.
     manual: Vec<manual::ManualCommit>,
     leads: bool,
     /// Whether partition counts have changed since this member, as the leader, computed the assignment.
-    #[serde(default, skip_serializing_if = "core::ops::Not::not")]
+    #[serde(skip_serializing_if = "core::ops::Not::not")]
     is_assignment_stale: bool,
 }
 

@@ -43,7 +43,6 @@ const ADD_PARTITIONS_BACKOFF: Span = Span::millis(20);
 
 /// The configuration of a transactional producer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TransactionalSpec {
     /// `transactional.id`.
     pub id: Text,
@@ -53,7 +52,6 @@ pub struct TransactionalSpec {
 
 /// The state of a transactional producer (`TransactionManager.State`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Phase {
     /// The producer has no id yet, or needs a new epoch.
     #[default]
@@ -74,7 +72,6 @@ pub enum Phase {
 
 /// The transaction state of one producer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Transactional {
     /// The `transactional.id` and the commit policy.
     pub spec: TransactionalSpec,
@@ -97,7 +94,7 @@ pub struct Transactional {
     /// Whether a record has failed, so that a new epoch is needed after the abort.
     needs_epoch: bool,
     /// The error that batches fail with in [`Phase::FatalError`] (`lastError`).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) fatal_error: Option<ErrorCode>,
 }
 

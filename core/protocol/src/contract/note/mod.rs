@@ -15,11 +15,8 @@ pub use value::Value;
 use crate::mode::{MetadataPlane, Mode, ReplicationPlane};
 use serde::Serialize;
 
-pub use crate::deprecated::contract::Lane;
-
 /// The lane in which a timeline of events shows a note.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum NoteLane {
     /// Quorum and partition elections.
     Elections,

@@ -4,7 +4,6 @@ use serde::Serialize;
 
 /// Why a vote was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum VoteRefusal {
     /// The candidate's epoch is older (`FENCED_LEADER_EPOCH`).
     OldEpoch,
@@ -28,7 +27,6 @@ pub enum VoteRefusal {
 
 /// Why a leader of the metadata quorum resigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ResignReason {
     /// No majority fetched within the check-quorum timeout.
     CheckQuorum,
@@ -44,7 +42,6 @@ pub enum ResignReason {
 
 /// Why a replica of the metadata log halted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum HaltReason {
     /// A fetched snapshot does not extend past the log that it should replace.
     SnapshotBehindLog,
@@ -59,7 +56,6 @@ pub enum HaltReason {
 
 /// Why a partition's registration changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ChangeReason {
     /// A broker was fenced.
     Fenced,
@@ -91,7 +87,6 @@ pub enum ChangeReason {
 
 /// How a partition's leader was chosen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum LeaderChoice {
     /// The first replica in the assignment.
     Preferred,

@@ -27,7 +27,6 @@ macro_rules! notes {
     )*) => {
         /// An event that a step can report.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         #[serde(tag = "note")]
         #[allow(missing_docs, reason = "the comment of each note covers its fields")]
         pub enum Note {

@@ -95,7 +95,6 @@ macro_rules! apis {
     ) => {
         $(#[$about])*
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum $family {
             $(
                 $(#[$doc])*

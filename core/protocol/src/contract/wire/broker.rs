@@ -9,7 +9,6 @@ use serde::Serialize;
 
 /// The `BrokerRegistration` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistrationRequest {
     /// The broker that is registering.
     pub broker: NodeId,
@@ -25,7 +24,6 @@ pub struct BrokerRegistrationRequest {
 
 /// The `BrokerRegistration` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerRegistrationResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -35,7 +33,6 @@ pub struct BrokerRegistrationResponse {
 
 /// The `BrokerHeartbeat` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerHeartbeatRequest {
     /// The sending broker.
     pub broker: NodeId,
@@ -48,13 +45,12 @@ pub struct BrokerHeartbeatRequest {
     /// Whether the broker wants to shut down.
     pub want_shut_down: bool,
     /// `OfflineLogDirs`: the log directories that have failed (KIP-858).
-    #[serde(default, skip_serializing_if = "LogDirSet::is_empty")]
+    #[serde(skip_serializing_if = "LogDirSet::is_empty")]
     pub offline_log_dirs: LogDirSet,
 }
 
 /// The `BrokerHeartbeat` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BrokerHeartbeatResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -68,7 +64,6 @@ pub struct BrokerHeartbeatResponse {
 
 /// The `AssignReplicasToDirs` request (KIP-858). The response is an error code.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AssignReplicasToDirsRequest {
     /// The broker that hosts the replicas.
     pub broker: NodeId,
@@ -79,6 +74,5 @@ pub struct AssignReplicasToDirsRequest {
     /// The partitions whose metadata names a different directory.
     pub partitions: Vec<TopicPartition>,
     /// The index in `log.dirs` of the directory that holds them.
-    #[serde(default)]
     pub dir: u8,
 }

@@ -12,7 +12,6 @@ use serde::Serialize;
 
 /// The sender and epochs included in every controller request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControllerStamp {
     /// The sending controller.
     pub controller: NodeId,
@@ -24,7 +23,6 @@ pub struct ControllerStamp {
 
 /// A partition's state, as sent by the controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionInfo {
     /// The partition.
     pub partition: TopicPartition,
@@ -40,7 +38,6 @@ pub struct PartitionInfo {
 
 /// `LeaderAndIsr`: tells a broker which partitions to lead and which to follow.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderAndIsrRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -52,7 +49,6 @@ pub struct LeaderAndIsrRequest {
 
 /// `UpdateMetadata`: the metadata that a broker should serve to clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct UpdateMetadataRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -69,7 +65,6 @@ pub struct UpdateMetadataRequest {
 
 /// `StopReplica`: tells a broker to stop replicating partitions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct StopReplicaRequest {
     /// The sender and epochs.
     pub stamp: ControllerStamp,
@@ -79,7 +74,6 @@ pub struct StopReplicaRequest {
 
 /// `ControlledShutdown`: a broker asks to shut down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ControlledShutdownRequest {
     /// The broker that is shutting down.
     pub broker: NodeId,
@@ -89,7 +83,6 @@ pub struct ControlledShutdownRequest {
 
 /// A message between a broker and the controller in ZooKeeper mode.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ControlMessage {
     /// See [`LeaderAndIsrRequest`].
     LeaderAndIsrRequest(LeaderAndIsrRequest),

@@ -10,7 +10,6 @@ use serde::Serialize;
 
 /// The `OffsetForLeaderEpoch` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderEpochRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -20,7 +19,6 @@ pub struct OffsetForLeaderEpochRequest {
 
 /// One partition of an `OffsetForLeaderEpoch` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -32,7 +30,6 @@ pub struct OffsetForLeaderPartition {
 
 /// The `OffsetForLeaderEpoch` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetForLeaderEpochResponse {
     /// One result per requested partition.
     pub partitions: Vec<EpochEndAnswer>,
@@ -40,7 +37,6 @@ pub struct OffsetForLeaderEpochResponse {
 
 /// One partition of an `OffsetForLeaderEpoch` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EpochEndAnswer {
     /// The partition.
     pub partition: TopicPartition,

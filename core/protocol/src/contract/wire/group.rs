@@ -44,7 +44,6 @@ apis! {
 
 /// How the coordinator assigns partitions (`group.consumer.assignors`, `group.remote.assignor`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ServerAssignor {
     /// `UniformAssignor`: spreads partitions evenly while moving as few as possible.
     #[default]
@@ -68,7 +67,6 @@ impl ServerAssignor {
 
 /// The metadata that a classic member sends to the group leader (`ConsumerProtocolSubscription`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Subscription {
     /// `Topics`.
     pub topics: Vec<TopicId>,
@@ -80,7 +78,6 @@ pub struct Subscription {
 
 /// The `FindCoordinator` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FindCoordinatorResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -90,7 +87,6 @@ pub struct FindCoordinatorResponse {
 
 /// The `JoinGroup` request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct JoinGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -110,7 +106,6 @@ pub struct JoinGroupRequest {
 
 /// The `JoinGroup` response.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct JoinGroupResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -148,7 +143,6 @@ impl JoinGroupResponse {
 
 /// The `SyncGroup` request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SyncGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -164,7 +158,6 @@ pub struct SyncGroupRequest {
 
 /// The `SyncGroup` response.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct SyncGroupResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -174,7 +167,6 @@ pub struct SyncGroupResponse {
 
 /// The `Heartbeat` request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct HeartbeatRequest {
     /// `GroupId`.
     pub group: Text,
@@ -188,7 +180,6 @@ pub struct HeartbeatRequest {
 
 /// The `LeaveGroup` request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaveGroupRequest {
     /// `GroupId`.
     pub group: Text,
@@ -200,7 +191,6 @@ pub struct LeaveGroupRequest {
 
 /// The member epoch of a KIP-848 group, as sent on the wire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum MemberEpoch {
     /// 0 to join, otherwise the epoch assigned to the member.
     At(u32),
@@ -212,7 +202,6 @@ pub enum MemberEpoch {
 
 /// The `ConsumerGroupHeartbeat` request. `None` fields are unchanged since the previous heartbeat.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroupHeartbeatRequest {
     /// `GroupId`.
     pub group: Text,
@@ -234,7 +223,6 @@ pub struct ConsumerGroupHeartbeatRequest {
 
 /// The `ConsumerGroupHeartbeat` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ConsumerGroupHeartbeatResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -254,7 +242,6 @@ pub type CommittedEpochs = ShortMap<TopicPartition, LeaderEpoch>;
 /// Identifies the metadata string of a committed offset. The coordinator never reads the string, so only the server for
 /// real clients stores it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataId(pub u32);
 
 /// The metadata that was committed with an offset, by partition.
@@ -262,7 +249,6 @@ pub type CommittedMetadata = ShortMap<TopicPartition, MetadataId>;
 
 /// The `OffsetCommit` request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetCommitRequest {
     /// `GroupId`.
     pub group: Text,
@@ -275,16 +261,15 @@ pub struct OffsetCommitRequest {
     /// Partitions and the next offset to read in each.
     pub offsets: Vec<(TopicPartition, Offset)>,
     /// `CommittedLeaderEpoch`: the epoch of the last consumed record, if the client provides it (KIP-320).
-    #[serde(serialize_with = "pairs::serialize", deserialize_with = "pairs::deserialize_rare")]
+    #[serde(serialize_with = "pairs::serialize")]
     pub epochs: Rare<CommittedEpochs>,
     /// `CommittedMetadata`, for the partitions where it is not empty.
-    #[serde(default, with = "pairs")]
+    #[serde(serialize_with = "pairs::serialize")]
     pub metadata: CommittedMetadata,
 }
 
 /// The `TxnOffsetCommit` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct TxnOffsetCommitRequest {
     /// The fields shared with `OffsetCommit`.
     pub commit: OffsetCommitRequest,
@@ -298,7 +283,6 @@ pub struct TxnOffsetCommitRequest {
 
 /// The `OffsetFetch` request.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetFetchRequest {
     /// `GroupId`.
     pub group: Text,
@@ -310,7 +294,6 @@ pub struct OffsetFetchRequest {
 
 /// The `OffsetFetch` response.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetFetchResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -319,13 +302,11 @@ pub struct OffsetFetchResponse {
     /// `CommittedLeaderEpoch`, for the partitions that have one.
     pub epochs: Rare<CommittedEpochs>,
     /// `Metadata`, for the partitions where it is not empty.
-    #[serde(default)]
     pub metadata: CommittedMetadata,
 }
 
 /// The `OffsetDelete` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetDeleteRequest {
     /// `GroupId`.
     pub group: Text,
@@ -335,7 +316,6 @@ pub struct OffsetDeleteRequest {
 
 /// The `OffsetDelete` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct OffsetDeleteResponse {
     /// The error code for the whole request, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -347,29 +327,10 @@ pub struct OffsetDeleteResponse {
 mod pairs {
     use super::{ShortMap, TopicPartition};
     use serde::{Serialize, Serializer};
-    #[cfg(feature = "deserialize")]
-    use {
-        super::{Rare, Vec},
-        serde::{Deserialize, Deserializer},
-    };
 
     type Map<V> = ShortMap<TopicPartition, V>;
 
     pub(super) fn serialize<V: Serialize, S: Serializer>(map: &Map<V>, to: S) -> Result<S::Ok, S::Error> {
         to.collect_seq(map.iter())
-    }
-
-    #[cfg(feature = "deserialize")]
-    pub(super) fn deserialize<'de, V: Deserialize<'de>, D: Deserializer<'de>>(
-        from: D,
-    ) -> Result<Map<V>, D::Error> {
-        Ok(Vec::<(TopicPartition, V)>::deserialize(from)?.into_iter().collect())
-    }
-
-    #[cfg(feature = "deserialize")]
-    pub(super) fn deserialize_rare<'de, V: Deserialize<'de>, D: Deserializer<'de>>(
-        from: D,
-    ) -> Result<Rare<Map<V>>, D::Error> {
-        deserialize(from).map(Rare)
     }
 }

@@ -9,7 +9,6 @@ use crate::node::Subsystem;
 
 /// The category of a message. The UI shows each family in its own colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Family {
     /// Metadata quorum elections.
     Raft,
@@ -36,7 +35,6 @@ macro_rules! messages {
     ) => {
         /// A message on the simulated network.
         #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-        #[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
         pub enum Message {
             $(
                 $(#[$doc])*

@@ -55,12 +55,8 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::contract::{EpochAsked, Stable};
-
 /// A message with its sender and recipient. The sender of a request chooses `correlation`, and the response echoes it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Envelope {
     /// The sender.
     pub from: NodeId,
@@ -74,7 +70,6 @@ pub struct Envelope {
 
 /// The data returned by a fetch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fetched<R> {
     /// The entries starting at the fetch offset; may be empty.
     Records(Vec<Entry<R>>),
@@ -84,7 +79,6 @@ pub enum Fetched<R> {
 
 /// The `AlterPartition` v3 request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionRequest {
     /// The leader that sends the request.
     pub broker: NodeId,
@@ -96,7 +90,6 @@ pub struct AlterPartitionRequest {
 
 /// One partition of an `AlterPartition` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrProposal {
     /// The partition.
     pub partition: TopicPartition,
@@ -112,7 +105,6 @@ pub struct IsrProposal {
 
 /// The `AlterPartition` v3 response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AlterPartitionResponse {
     /// The top-level error.
     pub error: ErrorCode,
@@ -122,7 +114,6 @@ pub struct AlterPartitionResponse {
 
 /// One partition of an `AlterPartition` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct IsrAnswer {
     /// The partition.
     pub partition: TopicPartition,
@@ -142,7 +133,6 @@ pub struct IsrAnswer {
 
 /// The kind of sender of a fetch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Fetcher {
     /// A follower: `ReplicaState{replicaId, replicaEpoch}`; epoch `None` is -1.
     Replica(NodeId, Option<BrokerEpoch>),
@@ -154,7 +144,6 @@ pub enum Fetcher {
 
 /// The `Fetch` request for data partitions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -181,7 +170,6 @@ impl FetchRequest {
 
 /// One partition of a `Fetch` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -199,7 +187,6 @@ pub struct FetchPartition {
 
 /// The `Fetch` response for data partitions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchResponse {
     /// One result per requested partition.
     pub partitions: Vec<FetchedPartition>,
@@ -207,7 +194,6 @@ pub struct FetchResponse {
 
 /// One partition of a `Fetch` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchedPartition {
     /// The partition.
     pub partition: TopicPartition,
@@ -238,7 +224,6 @@ impl FetchedPartition {
 
 /// The current leader, as known to the responding broker (KIP-951).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct LeaderHint {
     /// The leader.
     pub leader: NodeId,
@@ -248,7 +233,6 @@ pub struct LeaderHint {
 
 /// The `Produce` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceRequest {
     /// `Acks`: which replicas must have the batches before the leader responds.
     pub acks: Acks,
@@ -264,7 +248,6 @@ pub struct ProduceRequest {
 
 /// One partition's batch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceBatch {
     /// The partition.
     pub partition: TopicPartition,
@@ -275,7 +258,6 @@ pub struct ProduceBatch {
 
 /// The `Produce` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceResponse {
     /// One result per batch.
     pub results: Vec<ProduceResult>,
@@ -283,7 +265,6 @@ pub struct ProduceResponse {
 
 /// The result for one batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ProduceResult {
     /// The partition.
     pub partition: TopicPartition,
@@ -299,7 +280,6 @@ pub struct ProduceResult {
 
 /// The `Metadata` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataResponse {
     /// The live (unfenced) brokers.
     pub brokers: NodeVec,
@@ -311,7 +291,6 @@ pub struct MetadataResponse {
 
 /// One partition as clients see it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionMetadata {
     /// The partition.
     pub partition: TopicPartition,
@@ -323,7 +302,6 @@ pub struct PartitionMetadata {
 
 /// Selects an offset in a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum OffsetSpec {
     /// `EARLIEST`: the log start offset.
     Earliest,
@@ -339,7 +317,6 @@ pub enum OffsetSpec {
 
 /// The `ListOffsets` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ListOffsetsRequest {
     /// Whether the sender is a follower or a consumer.
     pub fetcher: Fetcher,
@@ -353,7 +330,6 @@ pub struct ListOffsetsRequest {
 
 /// The `ListOffsets` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ListOffsetsResponse {
     /// The partition.
     pub partition: TopicPartition,
@@ -366,7 +342,7 @@ pub struct ListOffsetsResponse {
     /// For a lookup by time, the timestamp of the record at `offset`; [`Timestamp::NONE`] if no record matches.
     pub timestamp: Timestamp,
     /// For `EARLIEST_LOCAL`, the leader epoch of `offset`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub leader_epoch: Option<LeaderEpoch>,
 }
 

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 /// The `InitProducerId` response. An idempotent producer's request has no fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitProducerIdResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -17,7 +16,6 @@ pub struct InitProducerIdResponse {
 
 /// The `AllocateProducerIds` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AllocateProducerIdsRequest {
     /// The broker that needs ids.
     pub broker: NodeId,
@@ -27,7 +25,6 @@ pub struct AllocateProducerIdsRequest {
 
 /// The `AllocateProducerIds` response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AllocateProducerIdsResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,

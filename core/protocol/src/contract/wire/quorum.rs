@@ -10,7 +10,6 @@ use serde::Serialize;
 
 /// The `Vote` v2 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoteRequest {
     /// `ReplicaEpoch`: the current epoch for a pre-vote, or the next epoch for a vote.
     pub replica_epoch: LeaderEpoch,
@@ -28,7 +27,6 @@ pub struct VoteRequest {
 
 /// The `Vote` v2 response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct VoteResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -42,7 +40,6 @@ pub struct VoteResponse {
 
 /// The `BeginQuorumEpoch` v1 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct BeginQuorumEpochRequest {
     /// The new leader.
     pub leader: NodeId,
@@ -54,7 +51,6 @@ pub struct BeginQuorumEpochRequest {
 
 /// The `EndQuorumEpoch` v1 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndQuorumEpochRequest {
     /// The leader that is stepping down.
     pub leader: NodeId,
@@ -66,7 +62,6 @@ pub struct EndQuorumEpochRequest {
 
 /// The response to `BeginQuorumEpoch` and `EndQuorumEpoch`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct QuorumResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -78,7 +73,6 @@ pub struct QuorumResponse {
 
 /// The `Fetch` request for `__cluster_metadata-0`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataFetchRequest {
     /// `ReplicaId`, `ReplicaDirectoryId`.
     pub replica: ReplicaKey,
@@ -96,7 +90,6 @@ pub struct MetadataFetchRequest {
 
 /// The `Fetch` response for `__cluster_metadata-0`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct MetadataFetchResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -114,7 +107,6 @@ pub struct MetadataFetchResponse {
 
 /// The `FetchSnapshot` request (KIP-630).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchSnapshotRequest {
     /// `ReplicaId`, `ReplicaDirectoryId`.
     pub replica: ReplicaKey,
@@ -130,7 +122,6 @@ pub struct FetchSnapshotRequest {
 
 /// The `FetchSnapshot` response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchSnapshotResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -150,7 +141,6 @@ pub struct FetchSnapshotResponse {
 
 /// The `AddRaftVoter` v1 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddRaftVoterRequest {
     /// `VoterId`, `VoterDirectoryId`, `Listeners`: the voter to add.
     pub voter: Voter,
@@ -160,7 +150,6 @@ pub struct AddRaftVoterRequest {
 
 /// The `RemoveRaftVoter` v0 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RemoveRaftVoterRequest {
     /// `VoterId`, `VoterDirectoryId`: the voter to remove.
     pub voter: ReplicaKey,
@@ -168,7 +157,6 @@ pub struct RemoveRaftVoterRequest {
 
 /// The `UpdateRaftVoter` v0 request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct UpdateRaftVoterRequest {
     /// `CurrentLeaderEpoch`: the sender's epoch.
     pub current_leader_epoch: LeaderEpoch,
@@ -178,7 +166,6 @@ pub struct UpdateRaftVoterRequest {
 
 /// The response to `AddRaftVoter` and `RemoveRaftVoter`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftVoterResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,
@@ -186,7 +173,6 @@ pub struct RaftVoterResponse {
 
 /// The `ApiVersions` response, reduced to the fields that a leader needs from a new voter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ApiVersionsResponse {
     /// The error code, or `ErrorCode::None` on success.
     pub error: ErrorCode,

@@ -10,7 +10,6 @@ use serde::Serialize;
 
 /// A message between the replicas of a Raft group. Raft's term is called the epoch here.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum RaftMessage<R> {
     /// RequestVote.
     RequestVote {
@@ -40,7 +39,6 @@ pub enum RaftMessage<R> {
 
 /// An AppendEntries request. Without entries, it serves as a heartbeat.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AppendEntriesRequest<R> {
     /// The leader's epoch.
     pub epoch: LeaderEpoch,
@@ -58,7 +56,6 @@ pub struct AppendEntriesRequest<R> {
 
 /// The response to AppendEntries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AppendEntriesResponse {
     /// The follower's epoch.
     pub epoch: LeaderEpoch,
@@ -70,7 +67,6 @@ pub struct AppendEntriesResponse {
 
 /// The result of an AppendEntries request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum AppendOutcome {
     /// The logs match up to this offset (exclusive).
     Matched(Offset),
@@ -87,7 +83,6 @@ pub enum AppendOutcome {
 
 /// A message within one partition's Raft group (kafkaraft).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct PartitionRaftMessage {
     /// The partition.
     pub partition: TopicPartition,
@@ -97,7 +92,6 @@ pub struct PartitionRaftMessage {
 
 /// The payload of a message between a partition's replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum PartitionRaftBody {
     /// A Raft protocol message.
     Raft(RaftMessage<Record>),

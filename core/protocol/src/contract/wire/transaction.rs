@@ -32,7 +32,6 @@ apis! {
 
 /// The `InitProducerId` request with a transactional id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitTransactionsRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -44,7 +43,6 @@ pub struct InitTransactionsRequest {
 
 /// The `AddPartitionsToTxn` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddPartitionsToTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -58,7 +56,6 @@ pub struct AddPartitionsToTxnRequest {
 
 /// The `AddOffsetsToTxn` request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AddOffsetsToTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -70,7 +67,6 @@ pub struct AddOffsetsToTxnRequest {
 
 /// The `EndTxn` request. The response carries the producer id and epoch for the next transaction (version 5, KIP-890).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct EndTxnRequest {
     /// `TransactionalId`.
     pub id: Text,
@@ -85,7 +81,6 @@ pub struct EndTxnRequest {
 
 /// The `WriteTxnMarkers` request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct WriteTxnMarkersRequest {
     /// `ProducerId` and `ProducerEpoch`.
     pub producer: ProducerIdAndEpoch,
@@ -101,7 +96,6 @@ pub struct WriteTxnMarkersRequest {
 
 /// The transaction fields of a `Fetch` response, for consumers with `isolation.level=read_committed`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct FetchedTransactions {
     /// `LastStableOffset`: no open transaction has a record below this offset.
     pub last_stable_offset: Option<Offset>,
@@ -111,7 +105,6 @@ pub struct FetchedTransactions {
 
 /// One entry of `AbortedTransactions`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct AbortedTransaction {
     /// `FirstOffset`: the offset of the transaction's first record.
     pub first_offset: Offset,

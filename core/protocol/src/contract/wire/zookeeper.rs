@@ -14,7 +14,6 @@ use serde::Serialize;
 
 /// A client request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ZkRequest {
     /// `GetData`, optionally setting a watch.
     GetData(Path, bool),
@@ -30,7 +29,6 @@ pub enum ZkRequest {
 
 /// The result of a request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ZkReply {
     /// The result of `GetData`.
     Data(Data, Stat),
@@ -47,7 +45,6 @@ pub enum ZkReply {
 
 /// The kind of change that a watch reports (`WatcherType`, `ZKWatchManager`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum WatchKind {
     /// A znode's data changes, or the znode is deleted.
     Data,
@@ -59,7 +56,6 @@ pub enum WatchKind {
 
 /// A message between a client and a server, or between servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ZooKeeperMessage {
     /// A client requests a new session or resumes an existing one.
     ConnectRequest {
@@ -110,7 +106,6 @@ pub enum ZooKeeperMessage {
 
 /// An operation that must be ordered with all other writes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Proposal {
     /// A client's write; more than one operation is a multi.
     Write {
@@ -140,7 +135,6 @@ pub enum Proposal {
 
 /// An entry in the ensemble's log: a proposal and the server waiting for its result.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Txn {
     /// The proposal; `None` for a new leader's first entry.
     pub proposal: Option<Proposal>,

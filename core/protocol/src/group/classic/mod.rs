@@ -29,7 +29,6 @@ const NEW_MEMBER_JOIN_TIMEOUT: Span = Span::secs(300);
 
 /// The state of a group (`ClassicGroupState`).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum State {
     /// No members.
     #[default]
@@ -56,7 +55,6 @@ impl State {
 
 /// The timing of a join phase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Preparing {
     /// When the phase is next checked.
     pub deadline: Time,
@@ -66,7 +64,6 @@ pub struct Preparing {
 
 /// The time an empty group waits for its first members (`group.initial.rebalance.delay.ms`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct InitialDelay {
     /// The length of the current wait.
     pub delay: Span,
@@ -78,7 +75,6 @@ pub struct InitialDelay {
 
 /// The response that a member is waiting for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Awaiting {
     /// A JoinGroup response.
     Join(Requester),
@@ -88,7 +84,6 @@ pub enum Awaiting {
 
 /// A member (`ClassicGroupMember`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Member {
     /// The `group.instance.id` of a static member.
     pub instance: Option<Text>,
@@ -112,7 +107,6 @@ pub struct Member {
 
 /// A group of the classic protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ClassicGroup {
     /// The group id.
     pub id: Text,

@@ -26,7 +26,6 @@ use serde::Serialize;
 
 /// A group's membership, by protocol.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Members {
     /// No member has joined; the group only stores offsets.
     #[default]
@@ -39,7 +38,6 @@ pub enum Members {
 
 /// A group's members and offsets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Group {
     /// The membership.
     pub members: Members,
@@ -54,7 +52,6 @@ pub struct Group {
     /// The ages of the committed offsets.
     pub(super) ages: OffsetTimestamps,
     /// When to check for expired offsets.
-    #[serde(rename = "looks_at")]
     pub(super) next_expiration_check: Option<Time>,
     /// The state already written to the log.
     pub(super) written: Sections,
@@ -64,7 +61,6 @@ pub struct Group {
 
 /// An assignment that is waiting to commit (the `appendFuture` in `classicGroupSyncToClassicGroup`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct Storing {
     /// The generation that it belongs to.
     generation: u32,
@@ -76,7 +72,6 @@ pub(super) struct Storing {
 
 /// A part of a group that is written as a unit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Section {
     /// A classic group, or the epochs of a KIP-848 group.
     Whole,

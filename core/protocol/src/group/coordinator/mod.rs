@@ -46,9 +46,6 @@ use serde::Serialize;
 
 pub use crate::replication::cleaner::OFFSETS_TOPIC;
 
-#[allow(deprecated)]
-pub use crate::deprecated::group::MOST_OFFSETS_PARTITIONS;
-
 /// The maximum number of partitions of `__consumer_offsets`.
 pub const MAX_OFFSETS_PARTITIONS: u32 = 50;
 
@@ -57,7 +54,6 @@ const LOAD_TIME: Span = Span::millis(10);
 
 /// The groups of one partition that this broker leads.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Shard {
     /// The leader epoch.
     pub epoch: LeaderEpoch,
@@ -77,7 +73,6 @@ const ANSWERED: Time = Time(u64::MAX);
 
 /// A deferred response (`DeferredEvent`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Deferred {
     /// The high watermark that it waits for.
     pub required: Offset,
@@ -93,7 +88,6 @@ pub struct Deferred {
 
 /// The coordinator of one broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct GroupCoordinator {
     me: NodeId,
     settings: Arc<Settings>,

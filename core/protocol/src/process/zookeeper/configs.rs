@@ -27,7 +27,6 @@ use serde::Serialize;
 
 /// Tracks which topic configs and notifications have been read.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct TopicConfigs {
     /// The topics whose configs have been read.
     known: ShortSet<TopicId>,

@@ -28,7 +28,6 @@ const MAX_PUBLISH_DELAY: Span = Span::millis(60_000);
 
 /// The ISR changes that have been written but not yet published.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct IsrChanges {
     partitions: BTreeSet<TopicPartition>,
     booted: Time,

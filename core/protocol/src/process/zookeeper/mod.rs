@@ -41,7 +41,6 @@ use shutdown::ControlledShutdown;
 
 /// A broker's link to ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ZooKeeperPlane {
     me: NodeId,
     settings: Arc<Settings>,

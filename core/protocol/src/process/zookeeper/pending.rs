@@ -21,7 +21,6 @@ pub(super) type ZkResult = Result<ZkReply, ZooKeeperError>;
 
 /// The purpose of a pending ZooKeeper request.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) enum PendingRequest {
     /// Create the broker's znode.
     Registration,

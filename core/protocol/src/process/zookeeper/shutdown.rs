@@ -30,7 +30,6 @@ const RETRY_BACKOFF: Span = Span::millis(5000);
 
 /// The progress of a controlled shutdown.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct ControlledShutdown {
     tries: u32,
     /// The in-flight request, if any.

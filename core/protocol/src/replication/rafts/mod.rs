@@ -28,12 +28,8 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use serde::Serialize;
 
-#[allow(deprecated)]
-pub use crate::deprecated::replication::Question;
-
 /// The groups of one broker.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftReplicas {
     options: RaftOptions,
     read_mode: ReadMode,
@@ -52,7 +48,6 @@ pub struct RaftReplicas {
 
 /// The owner of a deadline.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 enum Due {
     /// A group's election timeout or heartbeat.
     Group(TopicPartition),
@@ -97,12 +92,6 @@ impl RaftReplicas {
     /// The group of one partition.
     pub fn group(&self, partition: TopicPartition) -> Option<&RaftGroup> {
         self.groups.get(&partition)
-    }
-
-    /// Mutable access to a partition's group.
-    #[deprecated(note = "unused; read the group with `group`")]
-    pub fn group_mut(&mut self, partition: TopicPartition) -> Option<&mut RaftGroup> {
-        self.groups.get_mut(&partition)
     }
 
     /// Reads that are waiting for a confirmation round or for followers' responses.

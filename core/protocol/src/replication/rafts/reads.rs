@@ -25,7 +25,6 @@ use serde::Serialize;
 
 /// A consumer request that a deposed leader could answer incorrectly.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum ReadRequest {
     /// A request for records.
     Fetch(FetchRequest),
@@ -59,7 +58,6 @@ impl ReadRequest {
 
 /// A pending consumer read.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftRead {
     /// The consumer.
     pub from: NodeId,
@@ -82,7 +80,6 @@ pub struct RaftRead {
 
 /// The response to a consumer for one partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct ReadAnswer {
     /// The partition.
     pub partition: TopicPartition,

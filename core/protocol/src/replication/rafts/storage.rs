@@ -13,7 +13,6 @@ use serde::Serialize;
 
 /// Epoch and vote of a replica in its group.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct RaftVote {
     /// Raft's `currentTerm`.
     pub epoch: LeaderEpoch,

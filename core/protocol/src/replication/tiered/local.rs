@@ -22,7 +22,6 @@ use serde::Serialize;
 
 /// What a replica of a tiered topic knows beyond its local log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub struct Tiering {
     /// The log start offset. The records from here to the start of the local log are only in the remote tier.
     pub start: Offset,

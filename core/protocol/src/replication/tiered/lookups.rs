@@ -22,7 +22,6 @@ const LOOKUP_TIMEOUT: Span = Span::secs(30);
 
 /// The recipient of a lookup's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(in crate::replication) enum Requester {
     Admin(CallId),
     Client(NodeId, Correlation),
@@ -30,7 +29,6 @@ pub(in crate::replication) enum Requester {
 
 /// A lookup that is waiting for the object store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct DelayedLookup {
     requester: Requester,
     request: ListOffsetsRequest,

@@ -33,12 +33,10 @@ use serde::Serialize;
 
 /// A broker's part in tiered storage.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub(super) struct RemoteLogManager {
     /// The id of the segment that each led partition is uploading.
     uploads: ShortMap<TopicPartition, u32>,
     /// The lookups that wait for the object store, the earliest due first.
-    #[serde(default)]
     lookups: Vec<lookups::DelayedLookup>,
     /// The remote tier, while the driver lends it.
     #[serde(skip)]

@@ -19,7 +19,6 @@ const USUAL_LATENCY: Span = Span::millis(100);
 
 /// The health of the object store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum StoreCondition {
     /// Requests succeed quickly.
     #[default]

@@ -46,9 +46,6 @@ use crate::release::Release;
 use crate::rule::{self, Point};
 use crate::time::Span;
 
-#[allow(deprecated)]
-pub use crate::deprecated::settings::{MOST_RACKS, Rule};
-
 /// Work that takes no longer than a network hop completes instantly.
 const MIN_WORK_DURATION: Span = Span::millis(1);
 

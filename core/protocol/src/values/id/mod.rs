@@ -15,9 +15,6 @@ use core::cmp::Ordering;
 use core::fmt;
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated)]
-pub use crate::deprecated::values::Crowd;
-
 /// A topic id, assigned in order of creation. Kafka uses a UUID, but a small number is easier to read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct TopicId(pub u16);

@@ -7,7 +7,7 @@ use super::{Carrier, Journey, Moment, Picture, Track, waits};
 use crate::account::log_of;
 use crate::history::{History, Replay};
 use crate::sim::Sim;
-use crate::sim::action::Action;
+use crate::world::action::Action;
 use crate::world::queue::{InFlight, Parcel};
 use crate::world::step::Step;
 use alloc::rc::Rc;

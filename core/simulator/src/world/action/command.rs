@@ -3,7 +3,6 @@
 //! Printed commands parse back to the same value. Errors describe the expected syntax.
 
 use super::request;
-use crate::deprecated::fragments;
 use crate::world::genesis::MAX_PARTITIONS;
 use crate::world::words::{self, Names, show_span, span};
 use alloc::format;
@@ -220,7 +219,6 @@ pub(super) fn command(line: &str, names: &Names) -> Result<Command, String> {
         ["create-topic" | "delete-topic" | "add-partitions" | "config", ..] => of_topic(line, &parts, names),
         ["busy", long] => span(long).map(Command::Busy),
         ["client-id", name] => words::short(name).map(Command::SetClientId),
-        ["pass", broker, fragment @ ..] => fragments::parse(broker, fragment, names),
         ["delete-group", group] => Ok(Command::DeleteGroup(words::short(group)?)),
         ["reset-offsets", group, partition, offset] => Ok(Command::ResetOffsets {
             group: words::short(group)?,
@@ -399,7 +397,6 @@ pub(super) fn show_command(command: &Command, names: &Names) -> String {
         Command::Busy(long) => format!("busy {}", show_span(long)),
         Command::Request(broker, handle) => request::show(broker, handle, names),
         Command::SetClientId(name) => format!("client-id {name}"),
-        Command::Guest(broker, fragment) => format!("pass {broker} {}", fragments::show(&fragment, names)),
         Command::DeleteGroup(group) => format!("delete-group {group}"),
         Command::ResetOffsets { group, partition, offset } => {
             format!("reset-offsets {group} {} {offset}", names.show(partition))

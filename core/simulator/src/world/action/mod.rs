@@ -4,7 +4,10 @@
 mod command;
 mod overrides;
 mod request;
-pub mod text;
+mod text;
+
+pub use command::{parse_acks, show_acks};
+pub use text::{parse, rate, show};
 
 use crate::world::limits::Limit;
 use crate::world::net::{Latency, Link};
@@ -18,7 +21,6 @@ use serde::Serialize;
 
 /// Something that happens to the world.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Action {
     /// The message arrives now.
     Deliver(PacketId),
@@ -73,7 +75,6 @@ pub enum Action {
 
 /// A change to the network conditions, clocks, fault rates, or the limits and settings of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Change {
     /// Selects a latency preset.
     Latency(Latency),
@@ -100,7 +101,6 @@ pub enum Change {
 
 /// A kind of random fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-#[cfg_attr(feature = "deserialize", derive(serde::Deserialize))]
 pub enum Rate {
     /// Lost messages per million (F11).
     Loss,

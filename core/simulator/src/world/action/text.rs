@@ -2,11 +2,8 @@
 //!
 //! Printed actions parse back to the same value. Errors describe the expected syntax.
 
-pub use super::command::{parse_acks, show_acks};
-
 use super::command::{client_command, command, show_command, snapshot};
 use super::{Action, Change, Rate, overrides, request};
-use crate::deprecated::fragments;
 use crate::world::clock::MAX_CLOCK_PERCENT;
 use crate::world::limits::{Limit, parse_setting};
 use crate::world::net::{Latency, Link};
@@ -78,9 +75,6 @@ pub fn parse(line: &str, names: &Names, controller: NodeId) -> Result<Vec<Action
             Action::Configure(change(verb, rest)?)
         }
         ("call", [id, "request", broker, rest @ ..]) => external_request(node(id)?, broker, rest, names)?,
-        ("call", [id, "pass", broker, rest @ ..]) => {
-            return fragments::parse_all(node(id)?, broker, rest, names);
-        }
         ("call", [id, rest @ ..]) => Action::Call(node(id)?, command(&rest.join(" "), names)?),
         ("ask", rest) if !rest.is_empty() => Action::Ask(command(&rest.join(" "), names)?),
         ("fail-append", [id, partition]) => {
@@ -385,7 +379,6 @@ mod tests {
             "call producer-1 tombstone orders key-1",
             "call producer-1 client-id shop",
             "call producer-1 request broker-2 metadata",
-            "call producer-1 pass broker-2 records orders-0 20 1 - -",
         ];
         for line in lines {
             let actions = parse(line, &names(), NodeId::controller(1)).expect(line);

@@ -4,8 +4,8 @@ use super::settings::{self, ConfigEntry};
 use super::{ApiError, throttles, topic_configs};
 use kafka_protocol::error::ResponseError;
 use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::scenario::actions;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::action;
+use kraftscope_core::world::words::Names;
 
 /// The topic config that chooses the codec of the stored batches.
 pub(in crate::api) const COMPRESSION_TYPE: &str = "compression.type";
@@ -16,7 +16,7 @@ pub(in crate::api) fn check_topic(key: &str, value: &str) -> Result<(), ApiError
     if settings::simulated(key).is_some() {
         let names = Names(Vec::from_iter(Text::new("topic")));
         let line = script_line("topic", key, Some(value));
-        let parsed = actions::parse(&line, &names, NodeId::controller(1));
+        let parsed = action::parse(&line, &names, NodeId::controller(1));
         return parsed.map(drop).map_err(|_| refusal(&format!("{key}={value}"), "Use another value."));
     }
     if key == COMPRESSION_TYPE || throttles::LISTS.contains(&key) || value.trim().eq_ignore_ascii_case(&usual)

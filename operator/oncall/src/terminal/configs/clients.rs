@@ -5,7 +5,7 @@
 use super::{Changes, put};
 use crate::shift::Shift;
 use crate::terminal::Printed;
-use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::limits::Limit;
 use std::collections::BTreeMap;
 

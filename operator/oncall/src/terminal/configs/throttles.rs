@@ -7,7 +7,7 @@ use super::{ConfigStore, put};
 use crate::shift::Shift;
 use kraftscope_core::id::{NodeId, NodeKind, Text, TopicId};
 use kraftscope_core::replication::ThrottledPartitions;
-use kraftscope_core::sim::action::{Action, Change};
+use kraftscope_core::world::action::{Action, Change};
 use kraftscope_core::world::limits::parse_setting;
 
 /// The broker configs for the leader's and the follower's side.

@@ -13,7 +13,7 @@ use kraftscope_core::log_config::LogOverrides;
 use kraftscope_core::node::Command;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::release::Release;
-use kraftscope_core::scenario::words;
+use kraftscope_core::world::words;
 use std::collections::BTreeMap;
 
 const COMPRESSION_TYPES: [&str; 6] = ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"];

@@ -5,8 +5,8 @@ use kraftscope_core::history::{History, Intervention, NoteLog};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
 use kraftscope_core::scenario::Count;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health};
+use kraftscope_core::world::action::Action;
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 

@@ -4,11 +4,11 @@ use super::phrase::Phrase;
 use crate::parts::canvas::Canvas;
 use crate::parts::{self, second_hand};
 use kraftscope_core::id::{NodeId, NodeList, Offset, Text};
-use kraftscope_core::scenario::words::show_timer;
 use kraftscope_core::view::{
     BrokerView, ClusterView, ConsumerView, ControllerView, EnsembleView, GroupMemberView, GroupView, Health,
     LogView, PartitionView, ProducerView, ReplicaRole, ReplicaView, TimerView, ZooKeeperView,
 };
+use kraftscope_core::world::words::show_timer;
 use kraftscope_core::znode::Path;
 use kraftscope_tutorials::Sign;
 use kraftscope_words::keys::Key;

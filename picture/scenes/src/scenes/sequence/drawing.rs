@@ -25,6 +25,8 @@ const LOOP: f64 = 36.0;
 /// How a sequence is shown.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Options {
+    /// How many rows are drawn; `None` draws all. The others are left empty.
+    pub shown_rows: Option<usize>,
     /// The highlighted row.
     pub current: Option<usize>,
     /// The first row whose values are hidden, in the table and in labels. The later ones are hidden too.
@@ -88,12 +90,7 @@ impl Sequence {
 
     /// The picture for a stage of this width and height.
     pub fn draw(&self, room: (f64, f64), options: Options) -> Diagram {
-        self.draw_first(self.rows.len(), room, options)
-    }
-
-    /// Like [`Sequence::draw`], but leaves all rows after the first `rows` empty.
-    pub fn draw_first(&self, rows: usize, room: (f64, f64), options: Options) -> Diagram {
-        let rows = rows.min(self.rows.len());
+        let rows = options.shown_rows.unwrap_or(usize::MAX).min(self.rows.len());
         let plan = &Plan::new(self, room);
         let picture = Picture { width: plan.width, height: plan.height, scale: 1.0, ..Picture::default() };
         let mut painter =

@@ -12,10 +12,10 @@ use kraftscope_core::history::{History, NoteLog, Replay};
 use kraftscope_core::id::{NodeKind, StepId};
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::sim::{Delivered, Sim};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::Api;
+use kraftscope_core::world::action::Action;
 
 /// How many events are searched on either side of the cursor, and the step in which that window moves.
 const WINDOW_EVENTS: u64 = 40_000;

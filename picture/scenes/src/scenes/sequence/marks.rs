@@ -7,13 +7,13 @@ use crate::{Paint, parts};
 use kraftscope_core::account::Batch;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::{ChangeReason, LeaderChoice, Note, ResignReason};
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::member_node;
 use kraftscope_core::wire::{ErrorCode, Message, ProduceRequest};
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 use kraftscope_words::caption::ActionGroup;
 use kraftscope_words::{actions, capital, caption, has, message, sentence};
 

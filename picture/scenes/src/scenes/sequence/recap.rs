@@ -9,8 +9,8 @@ use super::table::Table;
 use super::wording::Wording;
 use super::{Lifeline, Quantity, Variable};
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, Message};
+use kraftscope_core::world::action::Action;
 use kraftscope_words::caption::distinct;
 
 /// The arrows and marks that fit a projector.

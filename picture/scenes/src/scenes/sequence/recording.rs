@@ -10,14 +10,14 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::{self, Conclusion, Decision, RuleKind};
 use kraftscope_core::history::{EventReport, History, Replay};
 use kraftscope_core::id::{NodeId, NodeList, Offset, StepId};
-use kraftscope_core::net::Net;
 use kraftscope_core::note::Note;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
 use kraftscope_core::wire::{GroupMessage, Message};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Net;
+use kraftscope_core::world::queue::Parcel;
 use std::collections::BTreeSet;
 
 /// A write that has no response or no commit after this long is said to wait.

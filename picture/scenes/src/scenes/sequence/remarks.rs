@@ -12,11 +12,11 @@ use kraftscope_core::beats::{self, Countdown, Subject};
 use kraftscope_core::decision::Conclusion;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::mode::Mode;
-use kraftscope_core::net::Link;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::{Action, Change};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::{Action, Change};
+use kraftscope_core::world::net::Link;
 use kraftscope_words::caption::{ActionGroup, distinct, rounded};
 use kraftscope_words::tr;
 

@@ -11,9 +11,9 @@ use super::table::Table;
 use super::wording::Wording;
 use super::{Arrow, Line, Row, Transfer, Variable, captions};
 use kraftscope_core::beats::Position;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Message;
+use kraftscope_core::world::action::Action;
 use kraftscope_words::caption::rounded;
 
 /// The longest pause within a row.

@@ -9,8 +9,8 @@ use kraftscope_core::metadata::internal::OFFSETS_TOPIC;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::world::World;
+use kraftscope_core::world::action::Action;
 
 /// What a note means for the subject, from the least to the most important.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -5,9 +5,9 @@ use crate::Snapshot;
 use kraftscope_core::beats::{Beat, Cargo, Countdown, Fact, Kind, Part, Pulse, Timeout};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::wire::Api;
+use kraftscope_core::world::action::Action;
 use std::borrow::Cow;
 
 impl Snapshot {

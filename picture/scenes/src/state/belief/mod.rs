@@ -25,11 +25,10 @@ use kraftscope_core::id::{NodeId, NodeKind, StepId, Text};
 use kraftscope_core::metadata::image::Image;
 use kraftscope_core::process::{Broker, Process};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::view::Health;
 use kraftscope_core::world::Slot;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::queue::Armed;
-use kraftscope_core::world::step::Step;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -64,12 +63,6 @@ pub const fn supports(subject: Subject) -> bool {
 /// The nodes that have a point of view: brokers, controllers and simulated clients.
 pub fn viewpoints(sim: &Sim) -> impl Iterator<Item = NodeId> {
     roster(sim).filter(|node| node.kind() != NodeKind::ZooKeeper)
-}
-
-/// Applies the next event to a copy of the cluster: the recorded one, or else a new one. Returns whether there is one.
-#[deprecated(note = "use `Replay::advance_or_simulate`")]
-pub fn advance(history: &History, copy: &mut Sim, step: &mut Step) -> bool {
-    history.again_or_simulate(copy, step)
 }
 
 /// All processes but the real clients.

@@ -5,7 +5,7 @@ use crate::checks::texts;
 use crate::runs::SMALL;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::sequence::{self, Horizon, MAX_ROWS, Options, Sequence, Spot};
 use kraftscope_scenes::{Form, GAP, Paint, Stage, svg};
 use kraftscope_tutorials::Sign;
@@ -38,7 +38,7 @@ fn an_election_a_write_and_a_failover_fit_a_laptop() {
 fn hidden_values_are_not_in_labels_and_cannot_be_clicked() {
     let sequence = current(&run(Mode::KRaft, 1, TWO_REPLICAS, WRITE), PARTITION);
     for (is_worksheet, blanks) in [(false, 10), (true, 0)] {
-        let options = Options { current: Some(3), hidden_from: Some(4), is_worksheet };
+        let options = Options { current: Some(3), hidden_from: Some(4), is_worksheet, shown_rows: None };
         let diagram = sequence.draw(LAPTOP, options);
         let count = |wanted| texts(&diagram.picture).iter().filter(|(text, _)| *text == wanted).count();
         assert_eq!((count("?"), count("nothing new · HW ?")), (blanks, 1));
@@ -135,7 +135,12 @@ fn a_crashed_broker_stays_beside_its_peers_and_looks_down() {
 fn a_head_does_not_crown_a_leader_that_is_still_hidden() {
     let sequence = current(&run(Mode::KRaft, 1, BUSY, "crash broker-1"), PARTITION);
     let is_gold = |hidden_from| {
-        let options = Options { current: Some(sequence.rows.len() - 1), hidden_from, is_worksheet: false };
+        let options = Options {
+            current: Some(sequence.rows.len() - 1),
+            hidden_from,
+            is_worksheet: false,
+            shown_rows: None,
+        };
         let picture = sequence.draw(LAPTOP, options).picture;
         let head = picture.items.iter().find(|item| item.key == "header broker-2").unwrap();
         head.shapes.iter().any(|shape| shape.fill == Paint::GOLD)

@@ -56,7 +56,7 @@ fn check_run(findings: &mut Findings, history: &History, subject: Subject) {
         }
         let room = [LAPTOP, (926.0, 560.0)][findings.frames % 2];
         let options =
-            Options { current: Some(1), hidden_from: Some(findings.frames % 20), is_worksheet: false };
+            Options { current: Some(1), hidden_from: Some(findings.frames % 20), ..Options::default() };
         let picture = sequence.draw(room, options).picture;
         let key = texts(&picture).into_iter().find(|(text, _)| text.contains("sequence."));
         findings.check("texts exist", place, require(key.is_none(), || format!("{key:?}")));

@@ -6,11 +6,11 @@ use kraftscope_core::account::{self, Flow, NOTICEABLE, PhaseKind, State, Timelin
 use kraftscope_core::beats::has_settled;
 use kraftscope_core::compare::Summary;
 use kraftscope_core::config::Acks;
-use kraftscope_core::history::Replay;
+use kraftscope_core::history::{Replay, play_line};
 use kraftscope_core::id::{NodeId, TopicId};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::rng::Rng;
-use kraftscope_core::scenario::{Line, play_line};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{Health, ReplicaRole};
@@ -409,26 +409,4 @@ fn phases_follow_the_winner_and_the_waiting_batch() {
         overtaken.contains(&PhaseKind::RequestTimeout) && !overtaken.contains(&PhaseKind::Unexplained),
         "{overtaken:?}"
     );
-}
-
-#[test]
-#[allow(deprecated)]
-fn the_single_facts_of_release_0_1_1_agree_with_the_timeline() {
-    let (history, start) =
-        scripted("consumer topics orders | | pause broker-2 5s; write; isolate consumer-1").expect("a run");
-    let account = Account::new(&history, start);
-    let wait = account.longest_wait(ORDERS).expect("a write");
-    assert_eq!(account::causes(&history, wait), account.actions()[..1]);
-    assert_eq!(account.stuck_watermark(wait).map(|offset| offset.0), Some(1));
-    assert_eq!(account.stalled_consumer(ORDERS), Some(NodeId::consumer(1)));
-    let trial = account.service(wait.producer, ORDERS).expect("a trial");
-    assert!(
-        trial.wait.is_acknowledged() && trial.readable_after.is_some_and(|span| span < NOTICEABLE),
-        "{trial:?}"
-    );
-    let earlier = &account.service_after_faults(wait.producer, ORDERS)[0].wait;
-    assert_eq!(earlier.phases(&history)[0].kind, PhaseKind::Follower(NodeId::broker(2)));
-
-    let (history, start) = scripted("consumer topics orders | | pause consumer-1 20s; write").expect("a run");
-    assert_eq!(Account::new(&history, start).late_reads()[0].delay, Span::secs(20));
 }

@@ -45,9 +45,6 @@ use member::SharedConfig;
 use rules::Ghost;
 use std::sync::Arc;
 
-#[allow(deprecated)]
-pub use crate::deprecated::explore::KNOWN_HOLES;
-
 /// The budget for fencing live brokers.
 const FENCES: Budget = 5;
 /// The budget for preferred leader elections.

@@ -15,11 +15,11 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, PacketId, Text, TopicPartition};
 use kraftscope_core::node::{Command, Timer};
 use kraftscope_core::process::Process;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
-use kraftscope_core::sim::queue::Parcel;
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Message;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::queue::Parcel;
 
 /// The maximum number of seeds to try.
 const MAX_SEEDS: u64 = 2_000;

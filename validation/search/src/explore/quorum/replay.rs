@@ -8,7 +8,7 @@ use crate::explore::walk::Walk;
 use crate::explore::world::{NodeIndex, World};
 use kraftscope_core::history::History;
 use kraftscope_core::node::{Command, Timer};
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// The maximum number of seeds to try.
 const MAX_SEEDS: u64 = 20_000;

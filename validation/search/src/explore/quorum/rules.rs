@@ -187,7 +187,6 @@ pub struct Ghost {
     /// The leader that any voter recognized for each epoch.
     named: Vec<(LeaderEpoch, NodeId)>,
     /// The leader of each epoch, and whether that incarnation has ended.
-    #[serde(rename = "reigns")]
     epoch_leaders: Vec<(LeaderEpoch, NodeId, bool)>,
     /// Every record that was ever committed.
     committed: Vec<Entry<MetadataRecord>>,

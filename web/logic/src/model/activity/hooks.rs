@@ -11,7 +11,7 @@ use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Position, Stretch};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::Hit;
 use std::rc::Rc;
 

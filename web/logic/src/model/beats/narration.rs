@@ -8,11 +8,11 @@ use crate::model::experiment::{self, Scope};
 use crate::run::reel::{self, Shot};
 use crate::run::sending;
 use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout};
-use kraftscope_core::net::Link;
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::net::Link;
 use kraftscope_scenes::states_result;
 
 /// An idle beat of this length leads to nothing in a run without an end: the search for a fact has given up.

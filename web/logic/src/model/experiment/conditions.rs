@@ -10,8 +10,8 @@ use kraftscope_core::account::{State, partition_status, write_status};
 use kraftscope_core::beats::has_settled;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
 
 /// A wait ends this long before the event that it leads to, at most.
 const WAIT_MARGIN: Span = Span::millis(500);

@@ -12,7 +12,7 @@ use crate::run::sending;
 use kraftscope_core::beats::Position;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::welcome;
 
 #[derive(Debug)]

@@ -38,8 +38,8 @@ use crate::run::reel::{Shot, Timing};
 use crate::run::sending::is_send;
 use forecast::Forecast;
 use kraftscope_core::beats::{Kind, Position, Subject};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
+use kraftscope_core::world::action::Action;
 use moves::{Move, moves};
 use stops::{Stop, Stops};
 

@@ -7,7 +7,7 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::id::{NodeKind, StepId};
 use kraftscope_core::node::Command;
 use kraftscope_core::record::TopicConfig;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// One action of the user.
 #[derive(Clone, Copy, Debug)]

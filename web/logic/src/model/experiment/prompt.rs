@@ -14,7 +14,7 @@ use crate::run::report::Report;
 use kraftscope_core::account;
 use kraftscope_core::beats::{Kind, Position, Subject, Timeout};
 use kraftscope_core::id::TopicPartition;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::wire::Wire;
 use std::cell::RefCell;
 use std::rc::Rc;

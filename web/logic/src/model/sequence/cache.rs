@@ -5,7 +5,7 @@ use crate::model::Model;
 use crate::run::same::Same;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::words::Names;
+use kraftscope_core::world::words::Names;
 use kraftscope_scenes::sequence::{self, Episode, Horizon, Sequence};
 use kraftscope_scenes::{Stage, Viewer};
 use kraftscope_tutorials::Sign;

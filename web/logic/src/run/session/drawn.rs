@@ -7,7 +7,7 @@ use crate::run::sending::is_send;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::StepId;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_tutorials::drawing;
 
 impl Session {

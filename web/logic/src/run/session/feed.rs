@@ -4,8 +4,9 @@
 //! client. While the user views the past, new events are buffered here.
 
 use super::Session;
-use kraftscope_core::scenario::{Line, words::Names};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::words::Names;
 use serde::Deserialize;
 use std::collections::VecDeque;
 

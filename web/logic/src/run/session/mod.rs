@@ -25,15 +25,17 @@ use super::player::Outlook;
 use super::same::Same;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::explain;
-use kraftscope_core::history::{self, BranchInfo, History, Intervention, NoteLog, ScriptRunner, StepLog};
+use kraftscope_core::history::{
+    self, BranchInfo, History, Intervention, MAX_EVENTS_PER_LINE, NoteLog, ScriptRunner, StepLog,
+};
 use kraftscope_core::id::StepId;
-use kraftscope_core::scenario::words::Names;
-use kraftscope_core::scenario::{self, Condition, MAX_EVENTS_PER_LINE, ScenarioError};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::adapt::together;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::scenario::{Condition, ScenarioError};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::adapt::together;
+use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::words::Names;
 use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::Lesson;
 use std::cell::{Cell, RefCell};
@@ -391,7 +393,7 @@ impl Session {
 
     /// An action as a line of scenario text.
     pub fn line(&self, action: &Action) -> String {
-        scenario::actions::show(action, &self.names)
+        kraftscope_core::world::action::show(action, &self.names)
     }
 
     /// Executes the lines of a script. The error names the failing line.

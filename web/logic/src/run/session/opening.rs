@@ -5,9 +5,9 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::Text;
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 use kraftscope_scenes::welcome;
 
 /// The value of the record with which a run without steady writes opens. The user has not sent it.

@@ -7,9 +7,9 @@ use kraftscope_core::compare::Inapplicable;
 use kraftscope_core::compare::target::here;
 use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::sim::action::Action;
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::Time;
+use kraftscope_core::world::action::Action;
+use kraftscope_core::world::genesis::Genesis;
 use std::collections::VecDeque;
 
 /// Another run's actions, to be applied to this run.

@@ -5,9 +5,9 @@ use crate::i18n::capital;
 use crate::i18n::caption::{Sides, distinct};
 use crate::i18n::words::Words;
 use kraftscope_core::id::{NodeId, Text};
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
+use kraftscope_core::world::action::Action;
 use std::mem::discriminant;
 
 impl Session {

@@ -18,12 +18,12 @@ use crate::run::reel::Shot;
 use crate::run::session::{MAX_STEP_EVENTS, Session};
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::{Runner, Step, Variant};
-use kraftscope_core::history::History;
+use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE};
 use kraftscope_core::id::{NodeId, NodeKind, StepId};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::scenario::moment::ScriptPosition;
-use kraftscope_core::scenario::{Line, MAX_EVENTS_PER_LINE};
-use kraftscope_core::sim::genesis::Genesis;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_core::world::genesis::Genesis;
 use std::rc::Rc;
 
 /// The cluster beside a card's own.

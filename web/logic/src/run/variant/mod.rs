@@ -3,7 +3,7 @@
 use crate::i18n::{Lang, tr};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::mode::Mode;
-use kraftscope_core::sim::genesis::Genesis;
+use kraftscope_core::world::genesis::Genesis;
 
 pub mod bars;
 pub mod beside;

@@ -7,7 +7,7 @@ use kraftscope_core::compare::{MAX_RUN_EVENTS, Script, assign_roles, play};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Loss;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 const ALL_MODES: &str = "# compare modes zookeeper kraft kafkaraft\n";
 
@@ -45,7 +45,7 @@ fn a_script_gives_the_same_results_in_the_page_and_in_the_command() {
         for model in [&opened(&first.text()), &first] {
             assert!(state(model).runs.len() >= 2, "{text}");
             for run in &state(model).runs {
-                let result = play(&script, &run.variant, MAX_RUN_EVENTS).expect("a short run");
+                let (result, _) = play(&script, &run.variant, MAX_RUN_EVENTS).expect("a short run");
                 assert_eq!(run.findings.summary, result.summary, "{text}");
                 assert_eq!((run.findings.end.time, run.findings.end.event.0), (result.end, result.events));
                 let skipped = run.skipped.iter().map(|line| &line.text);

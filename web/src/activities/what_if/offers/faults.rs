@@ -6,13 +6,12 @@ use kraftscope_core::account::{self, are_connected, working_controller};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::ReplicationPlane;
-use kraftscope_core::net::Link;
 use kraftscope_core::node::{Command, Loss};
-use kraftscope_core::scenario;
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::{self, Action};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView, QuorumRole};
+use kraftscope_core::world::action::{self, Action};
+use kraftscope_core::world::net::Link;
 
 /// Longer than a broker's session and the quorum's timeouts.
 const FREEZE: Span = Span::secs(12);
@@ -58,7 +57,7 @@ impl Situation<'_> {
         while sim.next_due().is_some_and(|due| due < deadline) && sim.step_into(&mut step) {}
         let is_appended =
             account::leader(&sim, row.partition) == Some(leader) && end_of(&sim) > end_of(self.history.sim());
-        is_appended.then(|| scenario::actions::show(&action, &self.history.names()))
+        is_appended.then(|| kraftscope_core::world::action::show(&action, &self.history.names()))
     }
 
     pub(super) fn quorum_faults(&self) -> Vec<Assumption> {

@@ -9,8 +9,8 @@ use crate::run::sending;
 use kraftscope_core::beats::{Beat, Kind, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
+use kraftscope_core::world::action::Action;
 
 /// How many what-ifs are suggested.
 pub(super) const SUGGESTIONS: usize = 3;

@@ -7,10 +7,10 @@ use kraftscope_core::beats::Position;
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::QuorumRole;
 use kraftscope_core::wire::Api;
+use kraftscope_core::world::action::Action;
 
 /// How many events around the cursor are searched for a message or an election.
 const NEARBY_EVENTS: u64 = 1500;

@@ -5,7 +5,7 @@ use crate::input::menu::{self, Item};
 use crate::model::{Model, Overlay, PageMsg, Popup, TimeMsg};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::node::Command;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 use kraftscope_scenes::{Hit, Stage, Target};
 use kraftscope_tutorials::{Lesson, verb};
 

@@ -16,8 +16,8 @@ use kraftscope_core::decision::Decision;
 use kraftscope_core::id::{NodeKind, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::Record;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, ErrorCode, Message};
+use kraftscope_core::world::action::Action;
 use kraftscope_words::message;
 
 /// The most records that a label names, and the most characters of each.

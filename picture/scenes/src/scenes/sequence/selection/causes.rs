@@ -5,7 +5,7 @@ use crate::sequence::traffic::{self, Traffic};
 use kraftscope_core::id::NodeKind;
 use kraftscope_core::node::Timer;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
+use kraftscope_core::world::action::Action;
 
 /// The most messages that are followed back from a key event. Fetches cause each other without end.
 const MAX_HOPS: usize = 6;

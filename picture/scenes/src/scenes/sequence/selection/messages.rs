@@ -9,8 +9,8 @@ use crate::sequence::{Cause, Quantity, Transfer, Value, Variable};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::wire::{Api, ErrorCode};
+use kraftscope_core::world::action::Action;
 
 /// Messages with the same signature repeat each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -4,9 +4,9 @@ use super::Truth;
 use kraftscope_core::history::Replay;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
+use kraftscope_core::world::action::Action;
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {

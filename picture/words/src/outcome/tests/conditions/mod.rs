@@ -13,9 +13,9 @@ use kraftscope_core::id::{NodeId, StepId, Text, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaView};
+use kraftscope_core::world::action::Action;
 use test_support::sentences::{Sentence, can_talk};
 
 const PRODUCER: NodeId = NodeId::producer(1);

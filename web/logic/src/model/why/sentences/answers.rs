@@ -10,8 +10,8 @@ use kraftscope_core::kraft::Role;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::node::Command;
 use kraftscope_core::note::Note;
-use kraftscope_core::sim::action::Action;
 use kraftscope_core::view::BrokerView;
+use kraftscope_core::world::action::Action;
 use std::ops::Range;
 use test_support::sentences::Sentence;
 

@@ -11,9 +11,6 @@ use crate::record::{MetadataRecord, PartitionRegistration};
 use crate::rule::RuleCall;
 use alloc::vec::Vec;
 
-// The released name. Elsewhere in this crate, a `Decision` is the explanation of an answer.
-pub use self::ControllerResult as Decision;
-
 /// Records, and notes about them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ControllerResult {

@@ -8,12 +8,14 @@
 //! Up to format 4, a run has the [`Semantics`] of kraftscope 0.1. Up to format 3, one that cuts a link also keeps the
 //! old cut links. When it is saved again, a line says so.
 
+mod fragments;
+
 use super::case::Case;
 use super::file::BOM;
 use super::{IMPORT_COMMENT, ScenarioError, genesis, uncomment};
 use crate::world::genesis::Genesis;
 use alloc::borrow::Cow;
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use kraftscope_protocol::config::{Racks, Semantics};
 
@@ -33,12 +35,19 @@ pub(super) fn semantics_of_line(line: &str) -> Option<Semantics> {
     SEMANTICS_LINES.iter().find(|(_, known)| is_same(known)).map(|(semantics, _)| *semantics)
 }
 
-/// The same run in the current format. Line numbers do not change.
-#[doc(hidden)]
+/// The same run in the current format. Line numbers change only after a line that has several requests in fragments.
 pub fn to_current_format(text: &str) -> Cow<'_, str> {
-    if !text.contains("retention.bytes 0") || format_of(text).is_none_or(|format| format >= 3) {
-        return Cow::Borrowed(text);
+    let mut text = Cow::Borrowed(text);
+    if text.contains("retention.bytes 0") && format_of(&text).is_some_and(|format| format < 3) {
+        text = Cow::Owned(with_unlimited_retention(&text));
     }
+    if text.contains(" pass broker-") {
+        text = Cow::Owned(fragments::rewrite(&text));
+    }
+    text
+}
+
+fn with_unlimited_retention(text: &str) -> String {
     let rewrite = |line: &str| {
         let mut words: Vec<&str> = line.split(' ').collect();
         for index in 1..words.len() {
@@ -48,7 +57,7 @@ pub fn to_current_format(text: &str) -> Cow<'_, str> {
         }
         words.join(" ") + "\n"
     };
-    Cow::Owned(text.lines().map(rewrite).collect())
+    text.lines().map(rewrite).collect()
 }
 
 /// The cluster of a `case` that was parsed from `text`, with the rules of that text's format. Unless that is the current
