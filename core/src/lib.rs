@@ -58,8 +58,8 @@
 // imports both this crate and an inner crate with globs.
 #[cfg(not(doc))]
 pub use kraftscope_protocol::{
-    client, config, decision, epochs, id, log, mode, node, note, process, rare, record, release, short,
-    switches, time, transaction, wire,
+    client, config, decision, epochs, id, log, mode, node, note, process, record, release, short, switches,
+    time, transaction, wire,
 };
 #[cfg(not(doc))]
 pub use kraftscope_simulator::{account, check, explain, history, sim, view, world};
@@ -259,7 +259,7 @@ pub mod config {
     #[doc(inline)]
     pub use kraftscope_protocol::config::{
         Acks, CleanupPolicy, ConfigError, GroupProtocol, IsolationLevel, OffsetReset, SAME_AS_TOTAL,
-        Settings, UNLIMITED, unpack_long,
+        Settings, UNLIMITED,
     };
 }
 
@@ -336,13 +336,6 @@ pub mod short {
     pub use kraftscope_protocol::short::ShortMap;
     #[doc(hidden)]
     pub use kraftscope_protocol::short::*;
-}
-
-/// A transparent wrapper around some fields.
-#[cfg(doc)]
-pub mod rare {
-    #[doc(inline)]
-    pub use kraftscope_protocol::rare::Rare;
 }
 
 /// Where each leader epoch starts in a log.

@@ -276,7 +276,7 @@ fn retention_can_be_set_in_several_units() {
     let changed = with(&written).changed();
     let wanted = [("log.segment.bytes", "50"), ("log.roll.ms", "7200000"), ("log.retention.ms", "3600000")];
     assert_eq!(changed, wanted.map(|(key, value)| (key, String::from(value))));
-    assert_eq!(with(&[("retention.ms", "-1")]).log_retention.0, i32::MAX as u32, "-1 means unlimited");
+    assert_eq!(with(&[("retention.ms", "-1")]).log_retention, i32::MAX as u64, "-1 means unlimited");
 }
 
 /// Source: `ConfigDef.Range.ensureValid`.

@@ -21,7 +21,6 @@ use kraftscope_core::history::{self, History};
 use kraftscope_core::id::{CallId, NodeId, NodeKind, StepId, Text};
 use kraftscope_core::node::{Command, RequestHandle};
 use kraftscope_core::process::{Broker, Process};
-use kraftscope_core::rare::Rare;
 use kraftscope_core::scenario::Scenario;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::Message;
@@ -104,12 +103,12 @@ impl State {
             }
             genesis.settings.set_record_bytes(DEFAULT_VALUE_BYTES);
         }
-        if !genesis.producers.iter().any(|producer| *producer.outside) {
-            let guest = ProducerSpec { outside: Rare(true), ..ProducerSpec::default() };
+        if !genesis.producers.iter().any(|producer| producer.outside) {
+            let guest = ProducerSpec { outside: true, ..ProducerSpec::default() };
             genesis.producers.extend(std::iter::repeat_n(guest, DEFAULT_CLIENT_SLOTS));
         }
         let ids = genesis.producer_ids().zip(&genesis.producers);
-        let client_slots: Vec<NodeId> = ids.filter(|(_, spec)| *spec.outside).map(|(id, _)| id).collect();
+        let client_slots: Vec<NodeId> = ids.filter(|(_, spec)| spec.outside).map(|(id, _)| id).collect();
         let mut history = History::new(genesis).map_err(|error| error.to_string())?;
         history.stay_small();
         let topics = Names(history.genesis().all_topics().iter().map(|topic| topic.name).collect());

@@ -85,6 +85,7 @@ impl ContactSheet {
                 );
             }
             let stage = Stage {
+                marks: Default::default(),
                 words: Words { lang: self.lang, mode: history.genesis().mode, topics: &names },
                 subject,
                 room: self.size,
@@ -114,6 +115,7 @@ impl ContactSheet {
             let lag =
                 if let Subject::Group(group) = subject { lag_history(history, group) } else { Vec::new() };
             let stage = Stage {
+                marks: Default::default(),
                 words: Words { lang: self.lang, mode: history.genesis().mode, topics: &names },
                 subject,
                 room: self.size,

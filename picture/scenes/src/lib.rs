@@ -65,9 +65,8 @@ pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
 pub use scenes::Backdrop;
 pub use scenes::group::lag::lag_history;
 pub use scenes::journey::thumbnail;
-pub use state::annotated::AnnotatedStage;
 pub use state::machine::Machine;
 #[doc(hidden)]
 pub use state::servers::is_shutting_down;
 pub use state::snapshot::Snapshot;
-pub use state::stage::{Reply, Stage, Viewer, caption};
+pub use state::stage::{Marks, Reply, Stage, Viewer, caption};

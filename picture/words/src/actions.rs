@@ -105,9 +105,7 @@ pub(crate) fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) 
         Action::Isolate(at) => ("isolate", node(at)),
         Action::Rejoin(at) => ("rejoin", node(at)),
         Action::HealAll => ("heal-all", Vec::new()),
-        _ if let Some(what_if) = action.what_if() => {
-            ("what-if", vec![("deed", crate::what_if::deed(words, what_if))])
-        }
+        Action::Override(what_if) => ("what-if", vec![("deed", crate::what_if::deed(words, what_if))]),
         Action::Configure(change) => change_parts(words, change),
         Action::Call(at, command) => command_parts(words, at, &command),
         Action::Baseline => ("baseline", Vec::new()),

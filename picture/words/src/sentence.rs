@@ -6,7 +6,6 @@ use crate::caption::rounded;
 use crate::words::{Word, Words};
 use crate::{capital, t, tr};
 use kraftscope_core::check::INVARIANTS;
-use kraftscope_core::config::unpack_long;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{LeaderChoice, Note, Value};
 
@@ -34,7 +33,7 @@ pub fn said(words: &Words<'_>, note: &Note) -> NoteArgs {
     match *note {
         // Show the value as a user would write it.
         Note::TopicConfigured { key, value, .. } => replace("value", key.show(value)),
-        Note::SegmentsOverSize { retention, .. } => replace("retention", unpack_long(retention).to_string()),
+        Note::SegmentsOverSize { retention, .. } => replace("retention", retention.to_string()),
         Note::QueueBuiltUp { wait, .. } => replace("wait", words.span(rounded(wait))),
         Note::ClientThrottled { time, .. } if time.0 >= 1000 => replace("time", words.span(rounded(time))),
         _ => {}

@@ -134,7 +134,7 @@ fn key_at_end(beats: &[Beat]) -> Option<String> {
 
 /// A run of another cluster with the same actions at the same times, and its position at `start`.
 fn repeat(own: &History, variant: &Variant, start: Time) -> Result<(History, Position), String> {
-    let mut other = History::new(compared::cluster(variant, own.genesis())?).map_err(|error| error.0)?;
+    let mut other = History::new(variant.of(own.genesis())?).map_err(|error| error.0)?;
     let mut from = None;
     let actions = own.interventions().iter().map(|done| (done.time, Some(done.action)));
     for (time, action) in actions.chain([(own.now(), None)]) {

@@ -72,7 +72,7 @@ impl Strip {
         let mut pictures = vec![clip.still(&mut cursor, &stage, start)];
         let mut premise = Snapshot::of(cursor.sim(), stage.subject);
         premise.withhold_losses();
-        let question = clip.annotate(&stage).still(&premise, start.time);
+        let question = stage.still(&premise, start.time);
         pictures.extend(clip.last_frames(&mut cursor, &stage));
         Strip { size, pictures, question }
     }

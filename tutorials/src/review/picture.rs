@@ -28,7 +28,7 @@ impl Step {
 
 /// The problem with a `compare` line for which the page would show no second cluster, or the same one twice.
 pub(super) fn check_variant(variant: &Variant, own: &Genesis) -> Option<String> {
-    let other = crate::compared::cluster(variant, own).and_then(|other| match History::new(other.clone()) {
+    let other = variant.of(own).and_then(|other| match History::new(other.clone()) {
         Ok(_) if other == *own => Err("it is the same as the card's own".to_owned()),
         Ok(_) => Ok(()),
         Err(error) => Err(error.to_string()),

@@ -104,7 +104,7 @@ impl LivenessDeadlines {
                     self.isrs.values_mut().for_each(|seen| seen.expelled.retain(|(id, _)| *id != broker));
                 }
                 Note::TopicConfigured { topic, key: TopicConfig::MinInsyncReplicas, value } => {
-                    self.min_isr_set.insert(topic, (now, value));
+                    self.min_isr_set.insert(topic, (now, value as u32));
                 }
                 Note::StaticMemberReplaced { group, .. } => {
                     self.groups_with_replacement.insert(group);

@@ -9,14 +9,14 @@ use kraftscope_core::world::genesis::Genesis;
 /// Configures short segments that are either deleted after a few seconds or compacted.
 pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
     let settings = &mut genesis.settings;
-    settings.log_segment_records.0 = rng.pick(&[1, 2, 5, 20]).unwrap_or(5);
-    settings.log_retention_check_interval.0 = rng.pick(&[200, 1000, 3000]).unwrap_or(1000);
-    settings.log_cleaner_backoff.0 = rng.pick(&[100, 1000, 3000]).unwrap_or(1000);
+    settings.log_segment_records = rng.pick(&[1, 2, 5, 20]).unwrap_or(5);
+    settings.log_retention_check_interval = Span::millis(rng.pick(&[200, 1000, 3000]).unwrap_or(1000));
+    settings.log_cleaner_backoff = Span::millis(rng.pick(&[100, 1000, 3000]).unwrap_or(1000));
     if rng.percent(30) {
-        settings.log_roll.0 = rng.between(200, 3000);
+        settings.log_roll = u64::from(rng.between(200, 3000));
     }
     for topic in &mut genesis.topics {
-        let mut set = |key, value| topic.logs.set(key, Some(value));
+        let mut set = |key, value: u32| topic.logs.set(key, Some(u64::from(value)));
         let policy = rng.pick(&[0, 1, 1, 2]).unwrap_or(1);
         set(TopicConfig::CleanupPolicy, policy);
         set(TopicConfig::MinCleanableDirtyRatio, rng.pick(&[0, 10, 50]).unwrap_or(50));
@@ -43,13 +43,13 @@ pub(crate) fn draw_tiers(genesis: &mut Genesis, rng: &mut SearchRng) {
     let settings = &mut genesis.settings;
     settings.remote_log_storage_system_enable = true;
     settings.remote_log_manager_task_interval = Span::millis(rng.pick(&[200, 1000, 3000]).unwrap_or(1000));
-    settings.log_segment_records.0 = rng.pick(&[1, 2, 5, 20]).unwrap_or(5);
-    settings.log_retention_check_interval.0 = rng.pick(&[200, 1000, 3000]).unwrap_or(1000);
+    settings.log_segment_records = rng.pick(&[1, 2, 5, 20]).unwrap_or(5);
+    settings.log_retention_check_interval = Span::millis(rng.pick(&[200, 1000, 3000]).unwrap_or(1000));
     if rng.percent(30) {
-        settings.log_roll.0 = rng.between(200, 3000);
+        settings.log_roll = u64::from(rng.between(200, 3000));
     }
     for topic in &mut genesis.topics {
-        let mut set = |key, value| topic.logs.set(key, Some(value));
+        let mut set = |key, value: u32| topic.logs.set(key, Some(u64::from(value)));
         set(TopicConfig::RemoteStorageEnable, 1);
         set(TopicConfig::LocalRetentionMs, rng.between(0, 3000));
         if rng.percent(25) {

@@ -26,13 +26,13 @@ pub(crate) fn draw(genesis: &mut Genesis, rng: &mut SearchRng) {
     ] {
         *limit = bytes(*limit);
     }
-    if settings.log_segment_records.0 > 0 {
-        settings.log_segment_records.0 = bytes(settings.log_segment_records.0).max(settings.batch_records);
+    if settings.log_segment_records > 0 {
+        settings.log_segment_records = bytes(settings.log_segment_records).max(settings.batch_records);
     }
     for topic in &mut genesis.topics {
         for key in [TopicConfig::RetentionBytes, TopicConfig::LocalRetentionBytes] {
             let retention = topic.logs.get(key);
-            topic.logs.set(key, retention.map(bytes));
+            topic.logs.set(key, retention.map(|records| bytes(records as u32).into()));
         }
     }
     // A fetch carries at least one batch, so a burst that fits into one cannot outpace the followers.

@@ -16,7 +16,6 @@ use kraftscope_core::config::{
 };
 use kraftscope_core::id::Text;
 use kraftscope_core::mode::{MetadataPlane, Mode, ReplicationPlane};
-use kraftscope_core::rare::Rare;
 use kraftscope_core::release::Release;
 use kraftscope_core::short::ShortMap;
 use kraftscope_core::time::Span;
@@ -172,6 +171,7 @@ impl Swarm {
             Size::OnePartition => (1, rng.between(2, 3), 1),
         };
         let mut genesis = Genesis {
+            import_comments: "".into(),
             mode: Mode::KRaft,
             zookeepers: 0,
             sites: Default::default(),
@@ -387,16 +387,16 @@ fn draw_transactions(genesis: &mut Genesis, rng: &mut SearchRng) {
     let settings = &mut genesis.settings;
     // The same Kafka bug as with groups: a coordinator acts on a decision before it is committed.
     settings.features.coordinator_tells_uncommitted = false;
-    settings.transaction_timeout.0 = rng.pick(&[500, 2000, 10_000]).unwrap_or(2000);
-    settings.transaction_abort_interval.0 = rng.pick(&[100, 1000, 3000]).unwrap_or(1000);
-    settings.transaction_state_log_num_partitions.0 = rng.between(1, 3);
-    settings.transaction_state_log_replication_factor.0 = rng.between(1, 3);
+    settings.transaction_timeout = Span::millis(rng.pick(&[500, 2000, 10_000]).unwrap_or(2000));
+    settings.transaction_abort_interval = Span::millis(rng.pick(&[100, 1000, 3000]).unwrap_or(1000));
+    settings.transaction_state_log_num_partitions = rng.between(1, 3);
+    settings.transaction_state_log_replication_factor = rng.between(1, 3);
     let like = genesis.producers.first().cloned().unwrap_or_default();
     for number in 0..rng.between(1, 3) {
         let name = if rng.percent(15) { 0 } else { number };
         let records = rng.pick(&[1, 3, 10]).unwrap_or(3);
         let id = Text::new(&format!("tx-{name}")).expect("a short text");
-        let transactional = Rare(Some(TransactionalSpec { id, records }));
+        let transactional = Some(TransactionalSpec { id, records });
         genesis.producers.push(ProducerSpec { acks: Some(Acks::All), transactional, ..like.clone() });
     }
     // Add a processor that reads the other producers' records and writes results to its own topic.
@@ -422,15 +422,15 @@ fn draw_transactions(genesis: &mut Genesis, rng: &mut SearchRng) {
                 topics: Vec::from([results]),
                 interval: Span::ZERO,
                 acks: Some(Acks::All),
-                transactional: Rare(Some(TransactionalSpec { id, records })),
-                reads: Rare(Some(reads.clone())),
+                transactional: Some(TransactionalSpec { id, records }),
+                reads: Some(reads.clone()),
                 ..ProducerSpec::default()
             });
         }
     }
     for consumer in &mut genesis.consumers {
         if rng.percent(75) {
-            consumer.isolation = Rare(Some(IsolationLevel::ReadCommitted));
+            consumer.isolation = Some(IsolationLevel::ReadCommitted);
         }
     }
 }

@@ -17,7 +17,7 @@ use crate::view::staging;
 use js_sys::{Array, Object};
 use kraftscope_scenes::chart::Entry;
 use kraftscope_scenes::sequence::Options;
-use kraftscope_scenes::{Snapshot, svg};
+use kraftscope_scenes::svg;
 use kraftscope_tutorials::CardRun;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -74,18 +74,8 @@ impl HiddenStage {
             settings: Vec::new(),
             ..shown
         };
-        let Snapshot { view, countdowns, machines } = now;
-        let tick = Tick {
-            time,
-            view,
-            shot,
-            countdowns,
-            machines,
-            playing: false,
-            layout: Layout::Exact,
-            reduced_motion: false,
-            wall: 0.0,
-        };
+        let tick =
+            Tick { time, now, shot, playing: false, layout: Layout::Exact, reduced_motion: false, wall: 0.0 };
         HiddenStage { scene: Renderer::<Scene>::with_root_and_props(host, props).render(), frames, tick }
     }
 }

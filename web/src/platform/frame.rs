@@ -3,10 +3,8 @@
 
 use super::{frame_loop, prerender};
 use crate::run::reel::Shot;
-use kraftscope_core::beats::Countdown;
 use kraftscope_core::time::Time;
-use kraftscope_core::view::ClusterView;
-use kraftscope_scenes::Machine;
+use kraftscope_scenes::Snapshot;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
@@ -16,13 +14,9 @@ pub struct Tick {
     /// The virtual time, between the last event and the next.
     pub time: Time,
     /// The cluster after the last event.
-    pub view: Rc<ClusterView>,
+    pub now: Snapshot,
     /// The beat on the screen.
     pub shot: Option<Shot>,
-    /// The timers that the scene is waiting for.
-    pub countdowns: Vec<Countdown>,
-    /// The machines whose limits the scene shows.
-    pub machines: Vec<Machine>,
     /// Whether the run is playing.
     pub playing: bool,
     /// Which layout a frame of a wait uses.

@@ -5,7 +5,6 @@ use crate::model::Model;
 use crate::model::experiment;
 use crate::platform::frame::{Layout, Tick};
 use crate::platform::{clock, dom};
-use kraftscope_scenes::Snapshot;
 
 /// While a large cluster plays, a wait is laid out once in this many frames. Its clock and its messages move in every
 /// frame, and its rings and timers only then.
@@ -30,17 +29,15 @@ impl Store {
     /// The input for drawing the current frame.
     pub fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();
-        let Snapshot { view, countdowns, machines } = if model.plays_beats() {
+        let now = if model.plays_beats() {
             model.session.recent_snapshot(model.subject())
         } else {
             model.session.snapshot(model.subject())
         };
         let tick = Tick {
             time: model.player.time(),
-            view,
+            now,
             shot: if experiment::is_between_beats(&model) { None } else { model.reel.shot().cloned() },
-            countdowns,
-            machines,
             playing: model.is_moving(),
             layout: Layout::Exact,
             reduced_motion: dom::prefers_reduced_motion(),
@@ -72,8 +69,8 @@ impl Store {
         let beside =
             model.beside.as_ref().map(|it| (it.session.snapshot(model.subject()), it.shot(tick.time)));
         drop(model);
-        if let Some((Snapshot { view, countdowns, machines }, shot)) = beside {
-            self.beside_frames.show(&Tick { view, countdowns, machines, shot, ..*tick });
+        if let Some((now, shot)) = beside {
+            self.beside_frames.show(&Tick { now, shot, ..*tick });
         }
     }
 }

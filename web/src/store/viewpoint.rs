@@ -29,8 +29,8 @@ impl BeliefCache {
         }
         let (node, subject) = key?;
         let seen = |event| Snapshot::seen_by(model.session.history(), event, node, subject);
-        if self.now.as_ref().is_none_or(|(real, _)| !Rc::ptr_eq(real, &tick.view)) {
-            self.now = Some((Rc::clone(&tick.view), seen(model.session.event())?));
+        if self.now.as_ref().is_none_or(|(real, _)| !Rc::ptr_eq(real, &tick.now.view)) {
+            self.now = Some((Rc::clone(&tick.now.view), seen(model.session.event())?));
         }
         let mut shot = tick.shot.clone();
         if let Some(ends) = shot.as_mut().and_then(|shot| shot.ends.as_mut()) {
@@ -46,7 +46,7 @@ impl BeliefCache {
             }
             *origin = Rc::clone(&self.origin.as_ref()?.1);
         }
-        let Snapshot { view, countdowns, machines } = self.now.as_ref()?.1.clone();
-        Some(Tick { view, countdowns, machines, shot, ..*tick })
+        let now = self.now.as_ref()?.1.clone();
+        Some(Tick { now, shot, ..*tick })
     }
 }

@@ -3,7 +3,6 @@
 
 use crate::i18n::{cluster_caveat, tr};
 use crate::model::Model;
-use kraftscope_tutorials::compared;
 use yew::prelude::*;
 
 /// The stage, below its labels.
@@ -32,7 +31,7 @@ fn old_rule(model: &Model) -> Option<String> {
 fn label(model: &Model) -> Option<String> {
     let (lesson, card) = model.profile().card?;
     let genesis = model.session.genesis();
-    let other = lesson.compared(card).and_then(|variant| compared::cluster(&variant, genesis).ok());
+    let other = lesson.compared(card).and_then(|variant| variant.of(genesis).ok());
     let label = cluster_caveat(model.lang, genesis)?;
     other.is_none_or(|other| cluster_caveat(model.lang, &other).as_ref() == Some(&label)).then_some(label)
 }

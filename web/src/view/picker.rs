@@ -43,7 +43,7 @@ pub(super) fn title(words: &Words<'_>, subject: Subject) -> String {
     let (key, name) = match subject {
         Subject::Cluster => ("cluster", String::new()),
         Subject::Quorum => ("quorum", String::new()),
-        Subject::METADATA => ("metadata", String::new()),
+        Subject::Metadata => ("metadata", String::new()),
         Subject::Logs => ("logs", String::new()),
         Subject::Partition(partition) => ("partition", words.partition(partition)),
         Subject::Voters(partition) => ("voters", words.partition(partition)),

@@ -240,12 +240,14 @@ fn any_partition(names: &Names, text: &str) -> Result<TopicPartition, String> {
     })
 }
 
-fn config(command: &Command<'_>, names: &Names) -> Result<(TopicId, TopicConfig, u32), String> {
+fn config(command: &Command<'_>, names: &Names) -> Result<(TopicId, TopicConfig, u64), String> {
     let topic = command.read(0, |name| names.topic(name))?;
     match command.at(1) {
-        Some("min.insync.replicas") => Ok((topic, TopicConfig::MinInsyncReplicas, command.read(2, small)?)),
+        Some("min.insync.replicas") => {
+            Ok((topic, TopicConfig::MinInsyncReplicas, command.read(2, small)?.into()))
+        }
         Some("unclean.leader.election.enable") => {
-            Ok((topic, TopicConfig::UncleanLeaderElectionEnable, u32::from(command.read(2, truth)?)))
+            Ok((topic, TopicConfig::UncleanLeaderElectionEnable, u64::from(command.read(2, truth)?)))
         }
         other => Err(format!(
             "'{}': expected min.insync.replicas or unclean.leader.election.enable",

@@ -229,7 +229,7 @@ fn act(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), Strin
             let value = command.read(0, small)?;
             let topic = Some(TP.topic);
             let key = TopicConfig::MinInsyncReplicas;
-            hosted.image.apply(&MetadataRecord::Config { topic, key, value });
+            hosted.image.apply(&MetadataRecord::Config { topic, key, value: value.into() });
         }
         "produce" => produce(hosted, command)?,
         "fetch" => fetch(hosted, command)?,

@@ -7,7 +7,6 @@ use crate::config::Settings;
 use crate::id::{LeaderEpoch, TopicPartition};
 use crate::node::Out;
 use crate::record::Record;
-use crate::release::Fix;
 use crate::sequence::{BatchHeader, ProducerIdAndEpoch, Sequence};
 use crate::sizes::{BATCH_HEADER_BYTES, offset_delta};
 use crate::time::{Span, Time};
@@ -208,7 +207,7 @@ impl Batch {
 
     /// When `delivery.timeout.ms` expires, even in flight. Before 2.1, nothing limits the total time.
     pub(super) fn delivery_deadline(&self, settings: &Settings) -> Option<Time> {
-        settings.release.has(Fix::DeliveryTimeout).then(|| self.created + settings.delivery_timeout)
+        settings.features.delivery_timeout.then(|| self.created + settings.delivery_timeout)
     }
 
     /// Whether `delivery.timeout.ms` has expired (`hasReachedDeliveryTimeout`).

@@ -20,7 +20,6 @@ use crate::config::{IsolationLevel, Settings};
 use crate::id::{Correlation, NodeId, NodeList, Offset, Text, TopicPartition};
 use crate::node::{Command, CommandResult, Input, Out, Timer};
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::record::{Entry, Record};
 use crate::short::ShortMap;
 use crate::time::Time;
@@ -49,7 +48,7 @@ pub struct ConsumerSpec {
     /// `group.id`. A consumer without a group reads every partition.
     pub group: Option<Text>,
     /// `isolation.level`; `None` uses the cluster-wide setting.
-    pub isolation: Rare<Option<IsolationLevel>>,
+    pub isolation: Option<IsolationLevel>,
     /// `group.instance.id`, which makes the consumer a static member of its group (KIP-345).
     pub instance: Option<Text>,
     /// `partition.assignment.strategy` in order of preference, for the classic protocol; empty uses the cluster-wide
@@ -104,7 +103,7 @@ pub struct Consumer {
     /// The application's speed, and the records that wait for it.
     pub pace: Pace,
     /// The application's pending requests for beginning and end offsets.
-    pub listings: Rare<Vec<Listing>>,
+    pub listings: Vec<Listing>,
     /// The metadata version that the positions were last checked against.
     pub(super) metadata_seen: u32,
     pub(super) settings: Arc<Settings>,
@@ -131,7 +130,7 @@ impl Consumer {
             last_error: ErrorCode::None,
             work: Work::default(),
             pace: Pace::default(),
-            listings: Rare::default(),
+            listings: Default::default(),
             metadata_seen: 0,
             settings: settings.of_consumer(),
             bootstrap,
@@ -150,7 +149,7 @@ impl Consumer {
 
     /// Whether the consumer reads only committed transactions (`isolation.level`).
     pub fn reads_committed(&self) -> bool {
-        let level = self.spec.isolation.unwrap_or(*self.settings.isolation_level);
+        let level = self.spec.isolation.unwrap_or(self.settings.isolation_level);
         level == IsolationLevel::ReadCommitted
     }
 

@@ -14,7 +14,6 @@ use crate::group::record::has_room;
 use crate::id::{CallId, Correlation, LONGEST_NAME, NodeId, Text, TopicPartition};
 use crate::node::{Command, CommandResult, Input, Out};
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::time::Time;
 use crate::wire::{Envelope, ErrorCode, GroupMessage, Message, ProduceRequest, TxnOffsetCommitRequest};
 use alloc::collections::BTreeSet;
@@ -52,7 +51,7 @@ pub struct ExternalClient {
     /// The node id. External clients use producer ids.
     pub id: NodeId,
     /// The external program's `client.id`, if it has sent one.
-    pub name: Rare<Text>,
+    pub name: Text,
     /// The responses delivered by the last input, by call. `None` means that the connection was lost or the request
     /// could not be sent.
     pub answers: Vec<(CallId, Option<Message>)>,
@@ -106,7 +105,7 @@ impl ExternalClient {
                 self.send(now, call, to, request.message().map(Arc::unwrap_or_clone), out);
             }
             Input::Call(call, Command::SetClientId(name)) => {
-                self.name = Rare(name);
+                self.name = name;
                 out.reply(call, CommandResult::Done);
             }
             Input::Call(call, _) => out.reply(call, CommandResult::Refused(ErrorCode::InvalidRequest)),

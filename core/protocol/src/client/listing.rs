@@ -44,7 +44,7 @@ impl Consumer {
 
     /// Sends the pending queries to the leaders listed in the metadata.
     pub(super) fn list_offsets(&mut self, settings: &Settings, now: Time, out: &mut Out) {
-        let mut listings = mem::take(&mut self.listings.0);
+        let mut listings = mem::take(&mut self.listings);
         let fetcher = self.fetcher();
         listings.retain_mut(|listing| {
             if listing.until <= now {
@@ -71,7 +71,7 @@ impl Consumer {
             }
             true
         });
-        self.listings.0 = listings;
+        self.listings = listings;
     }
 
     /// Handles a leader's response, retrying on any error. Returns whether the response was for one of the

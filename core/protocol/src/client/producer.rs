@@ -19,7 +19,6 @@ use crate::config::{Acks, Settings};
 use crate::id::{CallId, NodeId, NodeList, Text, TopicId, TopicPartition};
 use crate::node::{Command, CommandResult, Input, Out, SendOptions, Timer};
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::record::RecordAttributes;
 use crate::time::{Span, Time};
 use crate::wire::ErrorCode;
@@ -44,12 +43,12 @@ pub struct ProducerSpec {
     /// `acks`; `None` uses the cluster-wide setting.
     pub acks: Option<Acks>,
     /// The transactional configuration, if the producer has a `transactional.id`.
-    pub transactional: Rare<Option<TransactionalSpec>>,
+    pub transactional: Option<TransactionalSpec>,
     /// The input of a consume-transform-produce application, which produces one record per consumed record and commits
     /// the output and the offsets together.
-    pub reads: Rare<Option<ConsumerSpec>>,
+    pub reads: Option<ConsumerSpec>,
     /// Whether the node runs an [`ExternalClient`](super::ExternalClient) instead of a [`Producer`].
-    pub outside: Rare<bool>,
+    pub outside: bool,
     /// The number of workload records per interval, all with the same key; `None` means one.
     pub burst: Option<u32>,
     /// The size of a record's value in bytes; `None` uses `kraftscope.record.bytes`.
@@ -150,9 +149,9 @@ pub struct Producer {
     /// duplicate records.
     pub transactions: Option<TransactionManager>,
     /// The transaction state, if the producer has a transactional id.
-    pub transaction: Rare<Option<Transactional>>,
+    pub transaction: Option<Transactional>,
     /// The consuming side, if the application also consumes.
-    pub processor: Rare<Option<Box<Processor>>>,
+    pub processor: Option<Box<Processor>>,
     /// Queued batches.
     pub accumulator: RecordAccumulator,
     /// In-flight produce requests.
@@ -198,10 +197,11 @@ impl Producer {
             id,
             acks,
             transactions: (transactional || settings.is_idempotent(acks)).then(TransactionManager::default),
-            transaction: Rare(spec.transactional.map(Transactional::new)),
-            processor: Rare(
-                spec.reads.0.clone().map(|reads| Box::new(Processor::new(id, &settings, reads, bootstrap))),
-            ),
+            transaction: spec.transactional.map(Transactional::new),
+            processor: spec
+                .reads
+                .clone()
+                .map(|reads| Box::new(Processor::new(id, &settings, reads, bootstrap))),
             spec,
             network: NetworkClient::new(bootstrap, Vec::new()),
             accumulator: RecordAccumulator::default(),

@@ -12,8 +12,6 @@ use crate::config::{Acks, Settings};
 use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::node::{Out, Timer};
 use crate::note::Note;
-use crate::rare::Rare;
-use crate::release::Fix;
 use crate::sequence::Sequence;
 use crate::time::{Span, Time};
 use crate::wire::{Envelope, ErrorCode, GroupMessage, LeaderHint, Message, ProduceBatch, ProduceRequest};
@@ -115,7 +113,7 @@ impl Producer {
                 sent_any |= self.maybe_send_to(node, &waiting, &muted, settings, now, out);
             }
             if !sent_any {
-                let has_delivery_timeout = settings.release.has(Fix::DeliveryTimeout);
+                let has_delivery_timeout = settings.features.delivery_timeout;
                 let expiry = if has_delivery_timeout { expiry } else { self.next_unmuted_expiry(&waiting) };
                 return self.arm((ready.next, expiry), settings, now, out);
             }
@@ -178,8 +176,8 @@ impl Producer {
             acks: self.acks,
             timeout: settings.request_timeout,
             batches: on_wire,
-            transactional_id: Rare(id),
-            from_many: Rare(false),
+            transactional_id: id,
+            from_many: false,
         };
         let message = Message::ProduceRequest(request);
         if self.acks == Acks::Zero {
@@ -391,7 +389,7 @@ impl Producer {
                 expired.push(batch);
             }
         }
-        let timeout = if settings.release.has(Fix::DeliveryTimeout) {
+        let timeout = if settings.features.delivery_timeout {
             expired.extend(self.accumulator.take_expired_among(waiting, settings, now));
             settings.delivery_timeout
         } else {

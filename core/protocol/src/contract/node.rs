@@ -68,7 +68,7 @@ pub enum Command {
         /// The setting to change.
         key: TopicConfig,
         /// The new value.
-        value: u32,
+        value: u64,
     },
     /// Active controller: `ElectLeaders` PREFERRED or UNCLEAN. Broker in kafkaraft mode: its replica starts an
     /// election, as if its election timer had run out.

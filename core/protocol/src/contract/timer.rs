@@ -237,9 +237,10 @@ timers! {
     RemoteLogTask Replication Clock;
     /// Broker: the object store answers the upload of the remote segment with this id.
     RemoteUpload(number: u32) Replication Delay;
-    /// Broker: the object store answers a download by the fetcher for this leader or, with the broker's own id, a
-    /// lookup by time.
+    /// Broker: the object store answers a download by the fetcher for this leader.
     RemoteDownload(node: NodeId) Replication Delay;
+    /// Broker: the object store answers a lookup by time.
+    RemoteLookup Replication Delay;
 }
 
 #[cfg(test)]

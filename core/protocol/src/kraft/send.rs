@@ -14,7 +14,6 @@ use super::role::Role;
 use crate::id::NodeId;
 use crate::node::Out;
 use crate::quorum::Tally;
-use crate::release::Fix;
 use crate::time::Span;
 use crate::wire::{EndQuorumEpochRequest, Message, MetadataFetchRequest, VoteRequest};
 
@@ -148,7 +147,7 @@ impl Quorum {
     /// quorum have their real ids.
     fn returns_to_silent_leader(&self) -> bool {
         !self.settings.semantics.is_old()
-            && self.settings.release.has(Fix::ObserverReturnsToLeader)
+            && self.settings.features.observer_returns_to_leader
             && self.kraft_version() > 0
             && self.is_observer()
     }

@@ -17,7 +17,6 @@ use crate::node::{ElectionState, Out, Timer};
 use crate::note::{HaltReason, Note, ResignReason};
 use crate::quorum::Tally;
 use crate::record::{Entry, MetadataRecord};
-use crate::release::Fix;
 use crate::time::{Span, Time};
 use crate::wire::ErrorCode;
 use core::mem;
@@ -94,8 +93,7 @@ impl Quorum {
     /// requests are refused (`KafkaRaftClient.validateVoterOnlyRequest`), and learning that it leads is fatal
     /// (`QuorumState.transitionToFollower`). `INVALID_REQUEST` stands in for Kafka's `INCONSISTENT_VOTER_SET`.
     pub(super) fn rejects_as_voter(&self, node: NodeId) -> bool {
-        !self.settings.release.has(Fix::UnlistedVotersAccepted)
-            && self.settings.features.failed_startup_exits
+        !self.settings.features.unlisted_voters_accepted
             && self.kraft_version() == 0
             && self.voters().voter(node).is_none()
     }

@@ -278,7 +278,11 @@ impl QuorumController {
         }
         let value = self.settings.min_insync_replicas;
         let mut decision = ControllerResult::new();
-        decision.record(MetadataRecord::Config { topic: None, key: TopicConfig::MinInsyncReplicas, value });
+        decision.record(MetadataRecord::Config {
+            topic: None,
+            key: TopicConfig::MinInsyncReplicas,
+            value: value.into(),
+        });
         self.write(now, quorum, decision, Reply::Nobody, out);
     }
 }

@@ -7,7 +7,6 @@ use crate::config::{Rack, Settings};
 use crate::directories::{DiskNumber, LogDirSet};
 use crate::id::{BrokerEpoch, Incarnation, NodeId, NodeList, NodeVec, Text, TopicId, TopicPartition};
 use crate::log_config::{LogConfig, LogOverrides};
-use crate::rare::Rare;
 use crate::record::{MetadataRecord, PartitionChange, PartitionRegistration, TopicConfig};
 use crate::sequence::ProducerId;
 use crate::short::ShortMap;
@@ -52,7 +51,7 @@ pub struct TopicImage {
     /// `unclean.leader.election.enable`, when the topic sets it.
     pub unclean_leader_election_enable: Option<bool>,
     /// The topic's log config overrides.
-    pub logs: Rare<LogOverrides>,
+    pub logs: LogOverrides,
 }
 
 impl TopicImage {
@@ -62,15 +61,15 @@ impl TopicImage {
             name,
             min_insync_replicas: None,
             unclean_leader_election_enable: None,
-            logs: Rare::default(),
+            logs: Default::default(),
         }
     }
 
     /// Sets a topic-level config.
-    pub fn configure(&mut self, key: TopicConfig, value: u32) {
+    pub fn configure(&mut self, key: TopicConfig, value: u64) {
         let value = Some(value).filter(|&value| !key.is_unset(value));
         match key {
-            TopicConfig::MinInsyncReplicas => self.min_insync_replicas = value,
+            TopicConfig::MinInsyncReplicas => self.min_insync_replicas = value.map(|value| value as u32),
             TopicConfig::UncleanLeaderElectionEnable => {
                 self.unclean_leader_election_enable = value.map(|value| value != 0)
             }
@@ -79,10 +78,10 @@ impl TopicImage {
     }
 
     /// The value of a setting, if the topic sets it.
-    pub fn config(&self, key: TopicConfig) -> Option<u32> {
+    pub fn config(&self, key: TopicConfig) -> Option<u64> {
         match key {
-            TopicConfig::MinInsyncReplicas => self.min_insync_replicas,
-            TopicConfig::UncleanLeaderElectionEnable => self.unclean_leader_election_enable.map(u32::from),
+            TopicConfig::MinInsyncReplicas => self.min_insync_replicas.map(u64::from),
+            TopicConfig::UncleanLeaderElectionEnable => self.unclean_leader_election_enable.map(u64::from),
             key => self.logs.get(key),
         }
     }
@@ -241,10 +240,10 @@ impl Image {
         self.partitions.iter().filter(|(id, p)| of_topic(id) && has_elr(p)).map(|(&id, _)| id).collect()
     }
 
-    fn configure(&mut self, topic: Option<TopicId>, key: TopicConfig, value: u32) {
+    fn configure(&mut self, topic: Option<TopicId>, key: TopicConfig, value: u64) {
         match (topic.map(|id| self.topics.get_mut(&id)), key) {
             (Some(Some(topic)), key) => topic.configure(key, value),
-            (None, TopicConfig::MinInsyncReplicas) => self.min_insync_replicas = Some(value),
+            (None, TopicConfig::MinInsyncReplicas) => self.min_insync_replicas = Some(value as u32),
             (None, TopicConfig::UncleanLeaderElectionEnable) => {
                 self.unclean_leader_election_enable = Some(value != 0);
             }
@@ -255,7 +254,7 @@ impl Image {
 
     /// The effective log config of this topic.
     pub fn log_config(&self, topic: TopicId, settings: &Settings) -> LogConfig {
-        let mut logs = self.topics.get(&topic).map(|topic| *topic.logs).unwrap_or_default();
+        let mut logs = self.topics.get(&topic).map(|topic| topic.logs).unwrap_or_default();
         let config = LogConfig::of(settings, &logs);
         // The policy of an internal topic has no effect on a log that never rolls and has no retention limit.
         if !config.needs_segments() {
@@ -284,7 +283,7 @@ impl Image {
     /// A topic's `min.insync.replicas`: the topic override, else the cluster-wide value, else the static setting.
     pub fn min_isr(&self, topic: TopicId, settings: &Settings) -> u32 {
         let own = self.topic_config(topic, TopicConfig::MinInsyncReplicas, settings);
-        own.or(self.min_insync_replicas).unwrap_or(settings.min_insync_replicas).max(1)
+        own.map(|own| own as u32).or(self.min_insync_replicas).unwrap_or(settings.min_insync_replicas).max(1)
     }
 
     /// Whether unclean leader election is on for a topic. `default` is the controller's static setting.

@@ -110,9 +110,9 @@ fn write_configs(
     unclean: Option<bool>,
     records: &mut Vec<MetadataRecord>,
 ) {
-    let mut write = |key, value: Option<u32>| {
+    let mut write = |key, value: Option<u64>| {
         records.extend(value.map(|value| MetadataRecord::Config { topic, key, value }));
     };
-    write(TopicConfig::MinInsyncReplicas, min_isr);
-    write(TopicConfig::UncleanLeaderElectionEnable, unclean.map(u32::from));
+    write(TopicConfig::MinInsyncReplicas, min_isr.map(u64::from));
+    write(TopicConfig::UncleanLeaderElectionEnable, unclean.map(u64::from));
 }

@@ -30,14 +30,14 @@ impl TopicImage {
 
 impl Image {
     /// The topic-level value of a setting: what was configured, or else what brokers create an internal topic with.
-    pub fn topic_config(&self, topic: TopicId, key: TopicConfig, settings: &Settings) -> Option<u32> {
+    pub fn topic_config(&self, topic: TopicId, key: TopicConfig, settings: &Settings) -> Option<u64> {
         let found = self.topics.get(&topic)?;
         found.config(key).or_else(|| match key {
-            TopicConfig::CleanupPolicy if found.is_internal() => Some(CleanupPolicy::Compact as u32),
+            TopicConfig::CleanupPolicy if found.is_internal() => Some(CleanupPolicy::Compact as u64),
             TopicConfig::UncleanLeaderElectionEnable if found.is_transaction_log() => Some(0),
             TopicConfig::MinInsyncReplicas if found.is_transaction_log() => {
                 let first = self.partitions.get(&TopicPartition { topic, partition: 0 })?;
-                Some(settings.transaction_log_min_isr(first.replicas.len()))
+                Some(settings.transaction_log_min_isr(first.replicas.len()).into())
             }
             _ => None,
         })

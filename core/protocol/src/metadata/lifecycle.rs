@@ -19,7 +19,7 @@ use crate::id::{BrokerEpoch, DirectoryId, Incarnation, NodeId, Offset};
 use crate::metadata::channel::ControllerChannel;
 use crate::node::{Effect, Out, Timer};
 use crate::note::Note;
-use crate::release::{Fix, Release};
+use crate::release::Release;
 use crate::time::{Span, Time};
 use crate::wire::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -95,7 +95,7 @@ impl Lifecycle {
         let channel = if retries_every_interval(settings.release) {
             // A hung request must not cost the session: one interval to time out, and one until the next request.
             ControllerChannel::new(Timer::HeartbeatRequest, settings.broker_heartbeat_interval)
-        } else if settings.release.has(Fix::HeartbeatTimeoutWithinSession) {
+        } else if settings.features.heartbeat_timeout_within_session {
             ControllerChannel::new(Timer::HeartbeatRequest, session / 2)
         } else {
             ControllerChannel::new(Timer::HeartbeatRequest, session).with_socket_timeout()
@@ -366,5 +366,5 @@ impl Lifecycle {
 
 /// Whether heartbeats have the timing of current Kafka. Releases before 2.8 have no KRaft, and borrow that timing.
 const fn retries_every_interval(release: Release) -> bool {
-    release.has(Fix::FixedHeartbeatRetry) || release.is_before(Release::V2_8)
+    release.features().fixed_heartbeat_retry || release.is_before(Release::V2_8)
 }

@@ -223,7 +223,7 @@ pub fn configure_topic(
     features: &Features,
     topic: TopicId,
     key: TopicConfig,
-    value: u32,
+    value: u64,
 ) -> Result<ControllerResult, ErrorCode> {
     let known = image.topics.get(&topic).ok_or(ErrorCode::UnknownTopicOrPartition)?;
     if !key.allows(value) && !key.is_unset(value) {

@@ -14,7 +14,6 @@ use crate::metadata::lifecycle::{BrokerState, Lifecycle};
 use crate::metadata::producer_id_manager::{Controller as ControllerOfBroker, ProducerIdManager};
 use crate::mode::MetadataPlane;
 use crate::node::{Command, CommandResult, Input, Out, Subsystem, Timer};
-use crate::rare::Rare;
 use crate::replication::{Ctx, ReplicaManager};
 use crate::time::Time;
 use crate::transaction::{Host as TransactionHost, TransactionCoordinator};
@@ -37,7 +36,7 @@ pub struct Broker {
     /// The consumer groups that the broker coordinates.
     pub groups: GroupCoordinator,
     /// The transactions that the broker coordinates.
-    pub transactions: Rare<TransactionCoordinator>,
+    pub transactions: TransactionCoordinator,
     /// The control plane, which delivers metadata and manages cluster membership.
     pub plane: Plane,
 }
@@ -63,7 +62,7 @@ impl Broker {
             replicas: ReplicaManager::new(id, settings.clone(), disk.replicas),
             producer_ids: ProducerIdManager::new(id),
             groups: GroupCoordinator::new(id, settings.clone()),
-            transactions: Rare::default(),
+            transactions: Default::default(),
             plane: Plane::KRaft(Box::new(plane)),
         }
     }
@@ -79,7 +78,7 @@ impl Broker {
             replicas: replicas.on_plane(MetadataPlane::ZooKeeper),
             producer_ids: if by_rpc { producer_ids } else { producer_ids.on_zookeeper() },
             groups: GroupCoordinator::new(id, settings.clone()).on_zookeeper(),
-            transactions: Rare::default(),
+            transactions: Default::default(),
             plane: Plane::ZooKeeper(Box::new(ZooKeeperPlane::new(id, members, settings))),
         }
     }

@@ -209,7 +209,7 @@ impl ReplicaLog {
 
 impl ReplicaManager {
     pub(super) fn cleaner_backoff(&self) -> Span {
-        Span::millis(u64::from(self.settings.log_cleaner_backoff.0))
+        self.settings.log_cleaner_backoff
     }
 
     /// Cleans the log with the highest dirty ratio and checks again, or backs off if no log is dirty enough.

@@ -16,7 +16,6 @@ use crate::epochs::{EpochEnd, LeaderEpochCache};
 use crate::id::{LeaderEpoch, Offset, TopicPartition};
 use crate::log::Log;
 use crate::node::Loss;
-use crate::rare::Rare;
 use crate::record::{Entry, Record, RecordAttributes};
 use crate::segments::Segments;
 use crate::time::Time;
@@ -67,7 +66,7 @@ pub struct ReplicaLog {
     /// The fault on the underlying disk.
     pub fault: DiskFault,
     /// The segments and cleaner state. `None` until they are needed, which means a single segment.
-    pub segments: Rare<Option<Arc<Segments>>>,
+    pub segments: Option<Arc<Segments>>,
     /// The index in `log.dirs` of the directory that holds the log.
     pub dir: u8,
     /// The log start offset and the uploads, if the topic is tiered.
@@ -230,7 +229,7 @@ impl ReplicaLog {
     pub fn restart_at(&mut self, start: Offset) {
         self.epochs.clear();
         self.producers.clear();
-        self.segments = Rare(None);
+        self.segments = None;
         self.tiering = None;
         self.page_cache.truncate_to(start);
         self.log.reset_to(start);

@@ -28,8 +28,6 @@ use crate::id::{Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
 use crate::note::Note;
-use crate::rare::Rare;
-use crate::release::Fix;
 use crate::time::{Span, Time};
 use crate::wire::{
     ErrorCode, FetchPartition, FetchRequest, FetchResponse, Fetched, FetchedPartition, FetchedTransactions,
@@ -240,7 +238,7 @@ impl ReplicaManager {
             let mut checked = self.readable_range(image, request, (asked, hosted), replica);
             let mut remote = Vec::new();
             if may_read_remote && let (Ok(Readable::Remote), Some((_, log))) = (checked, hosted) {
-                may_read_remote = self.settings.release.has(Fix::ParallelRemoteReads);
+                may_read_remote = self.settings.features.parallel_remote_reads;
                 match self.read_remote(request, asked, log, limit.max(1), from, out) {
                     Ok(records) => remote = records,
                     Err(error) => checked = Err(error),
@@ -275,7 +273,7 @@ impl ReplicaManager {
                 };
                 let until = segment.map_or(end, |segment| segment.offsets().end);
                 let aborted = log.aborted_within(asked.fetch_offset, until);
-                answer.stable = Rare(FetchedTransactions { last_stable_offset: Some(end), aborted });
+                answer.stable = FetchedTransactions { last_stable_offset: Some(end), aborted };
             }
             let bytes = answer.bytes();
             let is_too_large =
@@ -308,7 +306,7 @@ impl ReplicaManager {
             current_leader: None,
             preferred_read_replica: None,
             data: Fetched::Records(Vec::new()),
-            stable: Rare::default(),
+            stable: Default::default(),
         };
         match checked {
             Ok(Readable::Remote) => {}

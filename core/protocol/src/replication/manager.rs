@@ -303,7 +303,7 @@ impl ReplicaManager {
             Timer::LogDirFailure => self.on_log_dir_failure(now, image, ctx, out),
             Timer::RemoteLogTask => self.on_remote_task(now, image, out),
             Timer::RemoteUpload(segment) => self.on_uploaded(now, segment, out),
-            Timer::RemoteDownload(node) if node == self.me => self.complete_lookup(now, image, out),
+            Timer::RemoteLookup => self.complete_lookup(now, image, out),
             Timer::RemoteDownload(leader) => self.on_downloaded(now, ctx, leader, out),
             Timer::Rafts => self.on_rafts_due(now, image, out),
             _ => {}

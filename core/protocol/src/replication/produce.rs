@@ -51,7 +51,7 @@ impl ReplicaManager {
         out: &mut Out,
     ) {
         let waits = self.is_busy_with(from) || self.held_back.iter().any(|held| held.from == from);
-        if waits && !*request.from_many {
+        if waits && !request.from_many {
             let verification = verification.or_else(|| Verification::of(self, &request));
             self.held_back.push_back(HeldProduce { from, correlation, request, verification });
         } else {

@@ -13,7 +13,7 @@ use super::throttled::ThrottledPartitions;
 use crate::config::ThrottledRate;
 use crate::id::{NodeId, TopicId, TopicPartition};
 use crate::metadata::image::Image;
-use crate::release::{Fix, Release};
+use crate::release::Release;
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
 use crate::wire::{FetchedPartition, Fetcher};
@@ -47,7 +47,7 @@ impl WindowedRate {
         match self.0.last_mut() {
             Some(sample) if now.since(sample.start) < WINDOW => {
                 sample.bytes += bytes;
-                if release.has(Fix::SampleAgeFromLastUse) {
+                if release.features().sample_age_from_last_use {
                     sample.expiry = expiry;
                 }
             }

@@ -8,7 +8,6 @@ use super::leader::LeaderState;
 use crate::config::{Rack, ReplicaSelector, Settings};
 use crate::id::{NodeId, Offset};
 use crate::metadata::image::Image;
-use crate::release::Fix;
 
 /// The preferred replica for a consumer in this rack; `None` means the leader `me`.
 pub(super) fn preferred(
@@ -30,7 +29,7 @@ pub(super) fn preferred(
         return None;
     }
     let isr = leader.isr.committed();
-    let is_eligible = |id| isr.contains(id) || !settings.release.has(Fix::ReadReplicaInIsr);
+    let is_eligible = |id| isr.contains(id) || !settings.features.read_replica_in_isr;
     let alive = |id| image.brokers.get(&id).is_some_and(|registration| !registration.fenced);
     leader
         .followers

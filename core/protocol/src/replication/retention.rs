@@ -54,7 +54,7 @@ impl ReplicaLog {
         let start = self.log.start();
         let end = self.log.end();
         if self.segments.is_none() {
-            *self.segments = Some(Arc::new(Segments::of(start, end, now)));
+            self.segments = Some(Arc::new(Segments::of(start, end, now)));
             self.summarize_segments(0..1);
         }
         Arc::make_mut(self.segments.get_or_insert_with(|| Arc::new(Segments::of(start, end, now))))
@@ -151,7 +151,7 @@ impl ReplicaLog {
     }
 
     /// How many of the oldest segments can be deleted while at least this many bytes, packed, remain.
-    pub(super) fn over_size(&self, hw: Offset, limit: u32) -> usize {
+    pub(super) fn over_size(&self, hw: Offset, limit: u64) -> usize {
         let Some(mut over) = self.bytes().checked_sub(long_limit(limit)) else { return 0 };
         self.deletable(hw, |segment| {
             let size = segment.contents.bytes;
@@ -231,7 +231,7 @@ impl ReplicaManager {
             return;
         }
         let nothing = LogOverrides::default();
-        let topics = image.into_iter().flat_map(|image| image.topics.values()).map(|topic| &*topic.logs);
+        let topics = image.into_iter().flat_map(|image| image.topics.values()).map(|topic| &topic.logs);
         let own = topics.filter(|&logs| *logs != nothing);
         let mut wanted = self.housekeeping;
         for logs in own.chain([&nothing]) {
@@ -263,7 +263,7 @@ impl ReplicaManager {
     }
 
     fn retention_check_interval(&self) -> Span {
-        Span::millis(u64::from(self.settings.log_retention_check_interval.0))
+        self.settings.log_retention_check_interval
     }
 
     /// Deletes old segments from every non-compacted log. The cleaner handles the compacted ones.

@@ -229,7 +229,7 @@ impl ReplicaManager {
         let WriteTxnMarkersRequest { producer, commit, coordinator_epoch, ref partitions, same_epoch } =
             *request;
         let mut record = Record::end_of_transaction(producer, commit, (to, coordinator_epoch));
-        if *same_epoch {
+        if same_epoch {
             record.marks = record.marks.with(RecordAttributes::SAME_EPOCH);
         }
         validation::complete(&mut record, self.settings.has_record_sizes(), now);

@@ -84,40 +84,6 @@ releases! {
     V4_4 "4.4" KRaft;
 }
 
-/// A change in Kafka that follows the release alone. Unlike a [switch](crate::switches), a scenario cannot override it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Fix {
-    /// A client waits out a throttle, which does not count towards its request timeout (KIP-219).
-    ClientWaitsOutThrottle,
-    /// A heartbeat times out within the broker's session instead of after 30 s (KAFKA-14392, 3.3.2).
-    HeartbeatTimeoutWithinSession,
-    /// Only a member of the ISR can be a preferred read replica (KAFKA-14372, 3.3.2).
-    ReadReplicaInIsr,
-    /// An active segment that exceeds the local retention is rolled (KAFKA-15047).
-    ExpiredSegmentRolls,
-    /// A remote read is limited by `remote.fetch.max.wait.ms` instead of `fetch.max.wait.ms` (KAFKA-15776, 3.8).
-    RemoteFetchTimeout,
-    /// A broker with tiered storage can have several log directories (`KafkaConfig`, 3.8).
-    TieringWithLogDirs,
-    /// The age of a quota's sample counts from its last use instead of its start (`SampledStat`, 3.8).
-    SampleAgeFromLastUse,
-    /// A heartbeat times out after one interval, and is repeated after another (KAFKA-19294).
-    FixedHeartbeatRetry,
-    /// A fetch reads all its remote partitions instead of the first (`ReplicaManager.processRemoteFetches`).
-    ParallelRemoteReads,
-    /// An observer keeps fetching from its leader after the fetch timeout (`KafkaRaftClient.pollFollowerAsObserver`).
-    ObserverReturnsToLeader,
-    /// A lookup by time waits at most 30 s for the object store (KIP-1075).
-    RemoteLookupTimeout,
-    /// A returning static leader is told to skip the assignment, instead of taking itself for a follower (KIP-814, 3.2).
-    StaticLeaderSkipsAssignment,
-    /// A node accepts a candidate or a quorum leader that is not in its own voter list (`QuorumState`, 3.8).
-    UnlistedVotersAccepted,
-    /// A batch expires after `delivery.timeout.ms` in total, instead of `request.timeout.ms` in the queue (KIP-91, 2.1).
-    DeliveryTimeout,
-}
-
 /// The number of releases before the first with KRaft.
 const OLD: usize = {
     let mut old = 0;
@@ -178,25 +144,6 @@ impl Release {
     /// The release with exactly this name. [`Release::of_version`] accepts any Kafka version.
     pub fn parse(name: &str) -> Option<Release> {
         Release::ALL.into_iter().find(|release| release.name() == name)
-    }
-
-    /// Whether this release includes the fix.
-    pub const fn has(self, fix: Fix) -> bool {
-        !self.is_before(match fix {
-            Fix::ClientWaitsOutThrottle => Release::V2_0,
-            Fix::DeliveryTimeout => Release::V2_3,
-            Fix::HeartbeatTimeoutWithinSession | Fix::ReadReplicaInIsr | Fix::StaticLeaderSkipsAssignment => {
-                Release::V3_3
-            }
-            Fix::ExpiredSegmentRolls => Release::V3_7,
-            Fix::RemoteFetchTimeout
-            | Fix::TieringWithLogDirs
-            | Fix::SampleAgeFromLastUse
-            | Fix::UnlistedVotersAccepted => Release::V3_9,
-            Fix::RemoteLookupTimeout => Release::V4_0,
-            Fix::FixedHeartbeatRetry => Release::V4_1,
-            Fix::ObserverReturnsToLeader | Fix::ParallelRemoteReads => Release::V4_2,
-        })
     }
 
     /// Whether this release is older than `other`.

@@ -48,7 +48,11 @@ pub struct Switch {
 }
 
 macro_rules! switches {
-    ($($(#[$doc:meta])* $name:ident: $when:ident $($since:ident)*, $source:literal;)*) => {
+    (
+        $($(#[$doc:meta])* $name:ident: $when:ident $($since:ident)*, $source:literal;)*
+        @fixed
+        $($(#[$fixed_doc:meta])* $fixed:ident: from $fixed_since:ident;)*
+    ) => {
         /// One switch per behaviour.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub struct Features {
@@ -57,6 +61,7 @@ macro_rules! switches {
             /// See [`Truncation`].
             pub truncation: Truncation,
             $($(#[$doc])* pub $name: bool,)*
+            $($(#[$fixed_doc])* pub $fixed: bool,)*
         }
 
         /// The boolean switches, grouped by component.
@@ -74,6 +79,7 @@ macro_rules! switches {
                     candidate_backoff: backoff_of(release),
                     truncation: truncation_of(release),
                     $($name: switches!(@value release, $when $($since)*),)*
+                    $($fixed: switches!(@value release, from $fixed_since),)*
                 }
             }
         }
@@ -130,6 +136,8 @@ switches! {
     fetch_carries_hw: from V4_1, "KIP-1166";
     /// BeginQuorumEpoch is re-sent only to voters that have not fetched within half the fetch timeout.
     begin_quorum_to_silent_voters_only: from V4_2, "LeaderState";
+    /// A node accepts a candidate or a quorum leader that is not in its own voter list.
+    unlisted_voters_accepted: from V3_9, "QuorumState";
     /// A leader resigns when no majority has fetched within 1.5 fetch timeouts.
     check_quorum: from V3_7, "KAFKA-15489";
     /// Truncating the metadata log below its high watermark halts the replica. Off: it truncates silently.
@@ -288,7 +296,7 @@ switches! {
     /// A stopping broker finds the controller in its metadata cache. Off: it asks ZooKeeper, and waits for the answer.
     shutdown_uses_metadata_cache: from V3_0, "KafkaServer.controlledShutdown";
     /// A starting broker exits if its znode still exists or ZooKeeper is unreachable. Off: it keeps trying, as if a
-    /// supervisor restarted it. With KRaft up to 3.7, off also lets a node follow a leader outside its voter list.
+    /// supervisor restarted it.
     failed_startup_exits: always, "KafkaServer.startup";
     /// With ZooKeeper, preferred leader rebalancing also runs while partitions are being reassigned.
     rebalance_during_reassignment: from V3_4, "KAFKA-10149";
@@ -331,6 +339,35 @@ switches! {
     late_ends_refused: from V4_2, "KIP-1228";
     /// INVALID_PRODUCER_ID_MAPPING is fatal for a producer. Off: it aborts the transaction and asks for a new producer id.
     unknown_transactional_id_is_fatal: from V4_0, "KAFKA-18019";
+
+    // These follow the release alone. A scenario cannot name them.
+    @fixed
+    /// A client waits out a throttle, which does not count towards its request timeout (KIP-219).
+    client_waits_out_throttle: from V2_0;
+    /// A heartbeat times out within the broker's session instead of after 30 s (KAFKA-14392, 3.3.2).
+    heartbeat_timeout_within_session: from V3_3;
+    /// Only a member of the ISR can be a preferred read replica (KAFKA-14372, 3.3.2).
+    read_replica_in_isr: from V3_3;
+    /// An active segment that exceeds the local retention is rolled (KAFKA-15047).
+    expired_segment_rolls: from V3_7;
+    /// A remote read is limited by `remote.fetch.max.wait.ms` instead of `fetch.max.wait.ms` (KAFKA-15776, 3.8).
+    remote_fetch_timeout: from V3_9;
+    /// A broker with tiered storage can have several log directories (`KafkaConfig`, 3.8).
+    tiering_with_log_dirs: from V3_9;
+    /// The age of a quota's sample counts from its last use instead of its start (`SampledStat`, 3.8).
+    sample_age_from_last_use: from V3_9;
+    /// A heartbeat times out after one interval, and is repeated after another (KAFKA-19294).
+    fixed_heartbeat_retry: from V4_1;
+    /// A fetch reads all its remote partitions instead of the first (`ReplicaManager.processRemoteFetches`).
+    parallel_remote_reads: from V4_2;
+    /// An observer keeps fetching from its leader after the fetch timeout (`KafkaRaftClient.pollFollowerAsObserver`).
+    observer_returns_to_leader: from V4_2;
+    /// A lookup by time waits at most 30 s for the object store (KIP-1075).
+    remote_lookup_timeout: from V4_0;
+    /// A returning static leader is told to skip the assignment, instead of taking itself for a follower (KIP-814, 3.2).
+    static_leader_skips_assignment: from V3_3;
+    /// A batch expires after `delivery.timeout.ms` in total, instead of `request.timeout.ms` in the queue (KIP-91, 2.1).
+    delivery_timeout: from V2_3;
 }
 
 impl Features {

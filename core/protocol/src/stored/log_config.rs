@@ -8,7 +8,7 @@
 
 use crate::config::{
     CleanupPolicy, ConfigError, MAX_LONG, SAME_AS_TOTAL, Settings, TimestampType, UNLIMITED, Value, find,
-    long_limit, pack_long, unpack_long,
+    long_limit,
 };
 use crate::record::TopicConfig;
 use crate::segments::RollParams;
@@ -21,23 +21,23 @@ const COUNT: usize = 16;
 
 /// A topic's log config overrides. Unset values fall back to the broker defaults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct LogOverrides([Option<u32>; COUNT]);
+pub struct LogOverrides([Option<u64>; COUNT]);
 
 impl LogOverrides {
     /// The topic's override for `key`.
-    pub fn get(&self, key: TopicConfig) -> Option<u32> {
+    pub fn get(&self, key: TopicConfig) -> Option<u64> {
         self.0.get(key.place()?).copied().flatten()
     }
 
     /// Sets or clears an override. Keys that are not log settings are ignored.
-    pub fn set(&mut self, key: TopicConfig, value: Option<u32>) {
+    pub fn set(&mut self, key: TopicConfig, value: Option<u64>) {
         if let Some(place) = key.place() {
             self.0[place] = value;
         }
     }
 
     /// The overrides, in the order of [`TopicConfig::LOG_SETTINGS`].
-    pub fn iter(&self) -> impl Iterator<Item = (TopicConfig, u32)> + '_ {
+    pub fn iter(&self) -> impl Iterator<Item = (TopicConfig, u64)> + '_ {
         TopicConfig::LOG_SETTINGS.into_iter().filter_map(|key| Some((key, self.get(key)?)))
     }
 }
@@ -64,10 +64,10 @@ impl TopicConfig {
     ];
 
     /// The value that removes a topic's override, restoring the broker default.
-    pub const UNSET: u32 = u32::MAX;
+    pub const UNSET: u64 = u64::MAX;
 
     /// Whether this value removes the override.
-    pub const fn is_unset(self, value: u32) -> bool {
+    pub const fn is_unset(self, value: u64) -> bool {
         value == TopicConfig::UNSET
     }
 
@@ -113,36 +113,36 @@ impl TopicConfig {
         TopicConfig::LOG_SETTINGS.into_iter().find(|one| one.names().0 == key || one.names().1 == key)
     }
 
-    /// Parses a value into a number: packed bytes or milliseconds, hundredths, or the index of a choice.
+    /// Parses a value into a number: bytes or milliseconds, hundredths, or the index of a choice.
     ///
     /// # Errors
     /// The same as for the corresponding broker setting.
-    pub fn read(self, text: &str) -> Result<u32, ConfigError> {
+    pub fn read(self, text: &str) -> Result<u64, ConfigError> {
         if self == TopicConfig::RemoteStorageEnable {
             let value = ["false", "true"].iter().position(|word| text.trim().eq_ignore_ascii_case(word));
             let error = || ConfigError::NotABool { key: self.names().0, text: text.to_string() };
-            return value.map(|value| value as u32).ok_or_else(error);
+            return value.map(|value| value as u64).ok_or_else(error);
         }
         let setting = find(self.names().1)
             .ok_or_else(|| ConfigError::Unknown { key: self.names().0.to_string(), nearest: None })?;
         Ok(match setting.parse(text)? {
-            Value::Number(number) => pack_long(number),
-            Value::TimestampType(kind) => kind as u32,
-            Value::Ratio(hundredths) => hundredths,
-            Value::CleanupPolicy(policy) => policy as u32,
-            Value::Bool(yes) => u32::from(yes),
+            Value::Number(number) => number,
+            Value::TimestampType(kind) => kind as u64,
+            Value::Ratio(hundredths) => u64::from(hundredths),
+            Value::CleanupPolicy(policy) => policy as u64,
+            Value::Bool(yes) => u64::from(yes),
             _ => 0,
         })
     }
 
     /// Formats a value for [`TopicConfig::read`].
-    pub fn show(self, value: u32) -> String {
+    pub fn show(self, value: u64) -> String {
         match self {
             _ if self.is_unset(value) => String::from("-"),
             TopicConfig::UncleanLeaderElectionEnable | TopicConfig::RemoteStorageEnable => {
                 (value != 0).to_string()
             }
-            TopicConfig::MinCleanableDirtyRatio => Value::Ratio(value).to_string(),
+            TopicConfig::MinCleanableDirtyRatio => Value::Ratio(value as u32).to_string(),
             TopicConfig::CleanupPolicy => Value::CleanupPolicy(CleanupPolicy::of(value)).to_string(),
             TopicConfig::LocalRetentionBytes | TopicConfig::LocalRetentionMs if value == SAME_AS_TOTAL => {
                 String::from("-2")
@@ -163,23 +163,22 @@ impl TopicConfig {
             {
                 i64::MAX.to_string()
             }
-            _ => unpack_long(value).to_string(),
+            _ => value.to_string(),
         }
     }
 
     /// Whether this value is valid for a topic.
-    pub fn allows(self, value: u32) -> bool {
+    pub fn allows(self, value: u64) -> bool {
         match self {
-            TopicConfig::MinInsyncReplicas | TopicConfig::SegmentMs | TopicConfig::MaxCompactionLagMs => {
-                value >= 1
-            }
+            TopicConfig::MinInsyncReplicas => (1..=u64::from(u32::MAX)).contains(&value),
+            TopicConfig::SegmentMs | TopicConfig::MaxCompactionLagMs => value >= 1,
             TopicConfig::UncleanLeaderElectionEnable
             | TopicConfig::MessageTimestampType
             | TopicConfig::RemoteStorageEnable => value <= 1,
-            TopicConfig::CleanupPolicy => value <= CleanupPolicy::Both as u32,
+            TopicConfig::CleanupPolicy => value <= CleanupPolicy::Both as u64,
             TopicConfig::MinCleanableDirtyRatio => value <= 100,
-            TopicConfig::SegmentBytes | TopicConfig::MaxMessageBytes => value <= i32::MAX as u32,
-            _ => unpack_long(value) <= MAX_LONG,
+            TopicConfig::SegmentBytes | TopicConfig::MaxMessageBytes => value <= i32::MAX as u64,
+            _ => value <= MAX_LONG,
         }
     }
 }
@@ -189,8 +188,8 @@ impl TopicConfig {
 pub struct LogConfig {
     /// `segment.bytes` and `segment.ms`; in a compacted log the latter is at most `max.compaction.lag.ms`.
     pub roll: RollParams,
-    /// `retention.bytes`, packed; see [`long_limit`].
-    pub retention_records: u32,
+    /// `retention.bytes`; see [`long_limit`].
+    pub retention_records: u64,
     /// `retention.ms`.
     pub retention: Span,
     /// `cleanup.policy`.
@@ -218,8 +217,8 @@ pub struct LogConfig {
 /// How much of a tiered log a broker keeps on its own disk, once it is uploaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LocalRetention {
-    /// `local.retention.bytes`, packed; see [`long_limit`].
-    pub bytes: u32,
+    /// `local.retention.bytes`; see [`long_limit`].
+    pub bytes: u64,
     /// `local.retention.ms`.
     pub time: Span,
 }
@@ -255,7 +254,7 @@ impl LogOverrides {
     }
 
     /// Whether Kafka accepts this change as far as tiering is concerned. Tiering cannot be turned off again.
-    pub fn accepts(&self, settings: &Settings, key: TopicConfig, value: u32) -> bool {
+    pub fn accepts(&self, settings: &Settings, key: TopicConfig, value: u64) -> bool {
         let mut changed = *self;
         changed.set(key, Some(value).filter(|&value| !key.is_unset(value)));
         changed.is_tiered() >= self.is_tiered() && changed.check_tiering(settings).is_ok()
@@ -265,16 +264,15 @@ impl LogOverrides {
 impl LogConfig {
     /// Combines a topic's overrides with the broker defaults.
     pub fn of(settings: &Settings, topic: &LogOverrides) -> LogConfig {
-        let own = |key, default: u32| topic.get(key).unwrap_or(default);
+        let own = |key, default: u64| topic.get(key).unwrap_or(default);
+        let small = |key, default: u32| own(key, u64::from(default)) as u32;
         let span = |key, default| Span::millis(long_limit(own(key, default)));
-        let policy = CleanupPolicy::of(own(TopicConfig::CleanupPolicy, *settings.log_cleanup_policy as u32));
-        let max_compaction_lag = span(
-            TopicConfig::MaxCompactionLagMs,
-            pack_long(settings.log_cleaner_max_compaction_lag.as_millis()),
-        );
-        let segment_time = span(TopicConfig::SegmentMs, settings.log_roll.0);
+        let policy = CleanupPolicy::of(own(TopicConfig::CleanupPolicy, settings.log_cleanup_policy as u64));
+        let max_compaction_lag =
+            span(TopicConfig::MaxCompactionLagMs, settings.log_cleaner_max_compaction_lag.as_millis());
+        let segment_time = span(TopicConfig::SegmentMs, settings.log_roll);
         let retention_bytes = own(TopicConfig::RetentionBytes, settings.log_retention_records);
-        let retention = own(TopicConfig::RetentionMs, settings.log_retention.0);
+        let retention = own(TopicConfig::RetentionMs, settings.log_retention);
         let local = |key, default, total| {
             Some(own(key, default)).filter(|&value| value != SAME_AS_TOTAL).unwrap_or(total)
         };
@@ -293,26 +291,26 @@ impl LogConfig {
                 ))),
             }),
             roll: RollParams {
-                most: own(TopicConfig::SegmentBytes, settings.log_segment_records.0),
+                most: small(TopicConfig::SegmentBytes, settings.log_segment_records),
                 longest: if policy.compacts() { segment_time.min(max_compaction_lag) } else { segment_time },
             },
             retention_records: retention_bytes,
             retention: Span::millis(long_limit(retention)),
             policy,
             max_compaction_lag,
-            min_cleanable_ratio: own(
+            min_cleanable_ratio: small(
                 TopicConfig::MinCleanableDirtyRatio,
-                settings.log_cleaner_min_cleanable_ratio.0,
+                settings.log_cleaner_min_cleanable_ratio,
             ),
             min_compaction_lag: span(
                 TopicConfig::MinCompactionLagMs,
-                settings.log_cleaner_min_compaction_lag.0,
+                settings.log_cleaner_min_compaction_lag,
             ),
-            delete_retention: span(TopicConfig::DeleteRetentionMs, settings.log_cleaner_delete_retention.0),
-            max_message_bytes: own(TopicConfig::MaxMessageBytes, settings.message_max_bytes),
+            delete_retention: span(TopicConfig::DeleteRetentionMs, settings.log_cleaner_delete_retention),
+            max_message_bytes: small(TopicConfig::MaxMessageBytes, settings.message_max_bytes),
             timestamp_type: TimestampType::of(own(
                 TopicConfig::MessageTimestampType,
-                settings.log_message_timestamp_type as u32,
+                settings.log_message_timestamp_type as u64,
             )),
             timestamp_before_max: span(
                 TopicConfig::MessageTimestampBeforeMaxMs,

@@ -322,7 +322,7 @@ pub enum MetadataRecord {
         /// The setting.
         key: TopicConfig,
         /// The new value.
-        value: u32,
+        value: u64,
     },
     /// Allocates a block of producer ids to a broker (KIP-730).
     ProducerIds {

@@ -243,7 +243,7 @@ pub enum Data {
     /// Leader and ISR of a partition.
     State(PartitionState),
     /// Settings of a topic.
-    Config(Arc<Vec<(TopicConfig, u32)>>),
+    Config(Arc<Vec<(TopicConfig, u64)>>),
     /// The partitions of an ISR change or a preferred election.
     Partitions(Arc<Vec<TopicPartition>>),
     /// The target replicas of each partition.

@@ -395,10 +395,7 @@ impl Shard {
                 settings.transaction_remove_expired_interval,
             )
         } else {
-            (
-                transaction.metadata.times_out_at()?,
-                Span::millis(u64::from(settings.transaction_abort_interval.0)),
-            )
+            (transaction.metadata.times_out_at()?, settings.transaction_abort_interval)
         };
         let interval = interval.0.max(1000);
         let checks = due.max(transaction.not_before).since(self.loaded).0.div_ceil(interval).max(1);

@@ -6,7 +6,6 @@
 //! `handleAddPartitionsToTransaction`, `endTransaction`, `endTransactionWithTV1`.
 
 use crate::id::TopicPartition;
-use crate::rare::Rare;
 use crate::sequence::{ProducerEpoch, ProducerId, ProducerIdAndEpoch};
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
@@ -85,7 +84,7 @@ pub struct TransactionMetadata {
     pub started: Option<Time>,
     /// Whether the producer ended a transaction without an epoch bump, although the coordinator supports version 2
     /// (`ClientTransactionVersion`).
-    pub same_epoch: Rare<bool>,
+    pub same_epoch: bool,
 }
 
 /// The result of an `InitProducerId`.
@@ -118,7 +117,7 @@ impl TransactionMetadata {
             state: TransactionState::Empty,
             partitions: ShortSet::new(),
             started: None,
-            same_epoch: Rare(false),
+            same_epoch: false,
         }
     }
 

@@ -35,7 +35,7 @@ pub const MAX_TRANSACTIONS_PARTITIONS: u32 = 50;
 
 /// How many partitions the topic has (`transaction.state.log.num.partitions`).
 pub fn partitions(settings: &Settings) -> u16 {
-    settings.transaction_state_log_num_partitions.0.clamp(1, MAX_TRANSACTIONS_PARTITIONS) as u16
+    settings.transaction_state_log_num_partitions.clamp(1, MAX_TRANSACTIONS_PARTITIONS) as u16
 }
 
 /// The `__transaction_state` partition that stores this transactional id (`TransactionStateManager.partitionFor`);

@@ -20,7 +20,6 @@
 use super::metadata::{TransactionMetadata, TransactionState};
 use crate::id::{NodeId, Text, TopicId, TopicPartition};
 use crate::log::Log;
-use crate::rare::Rare;
 use crate::record::Record;
 use crate::sequence::{ProducerEpoch, ProducerId};
 use crate::short::ShortMap;
@@ -74,7 +73,7 @@ pub fn apply(states: &mut ShortMap<Text, TransactionMetadata>, record: &Record) 
         "l" => state.last_epoch = ProducerEpoch(record.value as u16),
         "t" => state.timeout = Span(millis()),
         "b" => state.started = Some(Time(millis())),
-        "k" => state.same_epoch = Rare(true),
+        "k" => state.same_epoch = true,
         "s" => {
             state.state = TransactionState::ALL.get(record.value as usize).copied().unwrap_or_default();
             return Some(id);
@@ -115,7 +114,7 @@ mod tests {
             state: TransactionState::PrepareAbort,
             partitions: [TopicPartition { topic: TopicId(2), partition: 11 }].into_iter().collect(),
             started: Some(Time(7_000_000)),
-            same_epoch: Rare(true),
+            same_epoch: true,
         };
         let mut log = Log::new();
         let earlier = TransactionMetadata {

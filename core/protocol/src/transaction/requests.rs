@@ -10,7 +10,6 @@ use crate::group::Requester;
 use crate::group::coordinator::partition_of as group_partition;
 use crate::id::{Text, TopicPartition};
 use crate::node::Out;
-use crate::rare::Rare;
 use crate::sequence::ProducerIdAndEpoch;
 use crate::time::Time;
 use crate::wire::{
@@ -172,7 +171,7 @@ impl TransactionCoordinator {
         let EndTxnRequest { id, producer, commit, same_epoch } = request;
         let (shard, known) = self.known(host, id)?;
         let version_2 = host.replicas.settings().features.transaction_version_2;
-        let bumps = version_2 && !*same_epoch;
+        let bumps = version_2 && !same_epoch;
         known.check_settled(producer, bumps)?;
         match known.metadata.end(producer, commit, bumps)? {
             End::Done => {
@@ -180,7 +179,7 @@ impl TransactionCoordinator {
                 Ok(())
             }
             End::Next(next) => {
-                let next = TransactionMetadata { same_epoch: Rare(version_2 && *same_epoch), ..next };
+                let next = TransactionMetadata { same_epoch: version_2 && same_epoch, ..next };
                 self.write(host, (now, shard, id), next, OnCommit::Ended(asker), out)
             }
         }

@@ -86,7 +86,7 @@ fn writes(image: &Image, message: &Message) -> Option<Writes> {
         Message::ProduceRequest(request) => {
             let first = request.batches.first()?.records.first()?;
             let partitions = request.batches.iter().map(|batch| batch.partition).collect();
-            let id = (*request.transactional_id)?;
+            let id = request.transactional_id?;
             let producer = first.stamp.producer();
             Some(Writes {
                 id,
@@ -100,7 +100,7 @@ fn writes(image: &Image, message: &Message) -> Option<Writes> {
                 let partition = group_partition(image, request.commit.group);
                 let TxnOffsetCommitRequest { id, producer, same_epoch, .. } = *request;
                 let partitions = partition.into_iter().collect();
-                Some(Writes { id, producer, partitions, same_epoch: *same_epoch })
+                Some(Writes { id, producer, partitions, same_epoch })
             }
             _ => None,
         },
@@ -129,7 +129,7 @@ impl TransactionCoordinator {
         if !is_write(&envelope.message) {
             return Some(envelope);
         }
-        let from_many = matches!(&envelope.message, Message::ProduceRequest(request) if *request.from_many);
+        let from_many = matches!(&envelope.message, Message::ProduceRequest(request) if request.from_many);
         if !from_many && self.held.iter().any(|held| held.envelope.from == envelope.from) {
             self.held.push(HeldProduce::new(envelope, now));
             return None;

@@ -6,7 +6,6 @@ pub mod id;
 pub mod keyboard;
 pub mod mode;
 pub mod quorum;
-pub mod rare;
 pub mod rng;
 pub mod sequence;
 pub mod short;

@@ -50,9 +50,9 @@ enum Stage {
     /// Writing the topic.
     Create(NewTopic),
     /// Reading a topic's config.
-    ReadConfig(TopicId, TopicConfig, u32),
+    ReadConfig(TopicId, TopicConfig, u64),
     /// Writing a topic's config.
-    WriteConfig(TopicId, TopicConfig, u32),
+    WriteConfig(TopicId, TopicConfig, u64),
     /// Deleting `/controller`.
     DeleteController,
     /// Checking that the topic to delete exists.
@@ -223,7 +223,7 @@ impl KafkaController {
     fn configure(
         &mut self,
         call: CallId,
-        (topic, key, value): (TopicId, TopicConfig, u32),
+        (topic, key, value): (TopicId, TopicConfig, u64),
         answers: &Answers,
         io: &mut Io<'_>,
     ) {

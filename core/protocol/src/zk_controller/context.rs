@@ -10,7 +10,6 @@
 
 use super::deletion::Deletion;
 use crate::id::{BrokerEpoch, NodeId, NodeList, PartitionEpoch, Text, TopicId, TopicPartition};
-use crate::rare::Rare;
 use crate::short::{ShortMap, ShortSet};
 use crate::wire::PartitionInfo;
 use crate::znode::{PartitionState, ReplicaAssignment};
@@ -85,7 +84,7 @@ pub struct ControllerContext {
     /// Partitions being reassigned.
     pub reassigning: BTreeSet<TopicPartition>,
     /// Topics marked for deletion.
-    pub deleting: Rare<ShortMap<TopicId, Deletion>>,
+    pub deleting: ShortMap<TopicId, Deletion>,
 }
 
 impl ReplicaAssignment {

@@ -63,7 +63,7 @@ impl Classifier {
 
     /// Whether the subject is an election or the metadata, in which clients play no part.
     const fn is_election(&self) -> bool {
-        matches!(self.subject, Subject::Quorum | Subject::Voters(_) | Subject::METADATA)
+        matches!(self.subject, Subject::Quorum | Subject::Voters(_) | Subject::Metadata)
     }
 
     /// Whether this intervention is relevant to the subject.
@@ -103,7 +103,7 @@ impl Classifier {
         }
         match self.subject {
             // Its `Observer` classifies the rest.
-            Subject::METADATA => None,
+            Subject::Metadata => None,
             Subject::Quorum => quorum(node, note).or_else(|| self.sessions(note)),
             Subject::Voters(partition) => {
                 (partition_of(note) == Some(partition)).then(|| voters(note)).flatten()

@@ -14,7 +14,6 @@ use kraftscope_protocol::kraft::Role;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::{Note, ResignReason};
 use kraftscope_protocol::process::Process;
-use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
 
@@ -188,14 +187,14 @@ impl Countdown {
                 seen(&[Timeout::MemberSession, Timeout::ConsumerSession], member_node(member))
             }
             Note::PollTimedOut { interval, .. } => Some(after(Timeout::Poll, at, interval, interval)),
-            Note::DeliveryTimedOut { timeout, .. } if !settings.release.has(Fix::DeliveryTimeout) => {
+            Note::DeliveryTimedOut { timeout, .. } if !settings.features.delivery_timeout => {
                 Some(after(Timeout::QueuedBatch, at, timeout, timeout))
             }
             Note::DeliveryTimedOut { timeout, .. } => Some(after(Timeout::Delivery, at, timeout, timeout)),
             Note::TransactionTimedOut { .. } => seen(&[Timeout::Transaction], None),
             Note::SegmentsExpired { .. } => seen(&[Timeout::Retention], Some(at)),
             Note::LogCleaned { .. } => {
-                let backoff = Span::millis(u64::from(settings.log_cleaner_backoff.0));
+                let backoff = settings.log_cleaner_backoff;
                 Some(after(Timeout::Cleaner, at, backoff, backoff))
             }
             _ => None,
@@ -211,17 +210,17 @@ pub fn countdowns(sim: &Sim, view: &ClusterView, subject: Subject) -> Vec<Countd
     let has_controller =
         view.controllers.iter().any(|controller| controller.active && controller.health == Health::Up);
     let needs_controller = matches!(subject, Subject::Partition(_)) && !subject.is_raft_group(view.mode);
-    if is(&[Subject::Quorum, Subject::METADATA]) || (needs_controller && !has_controller) {
+    if is(&[Subject::Quorum, Subject::Metadata]) || (needs_controller && !has_controller) {
         search.quorum();
     }
-    if is(&[Subject::METADATA]) || (subject == Subject::Quorum && view.ensemble.is_some()) {
+    if is(&[Subject::Metadata]) || (subject == Subject::Quorum && view.ensemble.is_some()) {
         view.brokers.iter().for_each(|broker| search.session(broker.id));
     }
     if !matches!(subject, Subject::Group(_)) {
         for row in subject.partitions(view) {
             search.raft_election(row);
             match subject {
-                Subject::Cluster | Subject::METADATA => search.lag(row),
+                Subject::Cluster | Subject::Metadata => search.lag(row),
                 Subject::Partition(_) if needs_controller => {
                     row.replicas.iter().for_each(|broker| search.session(broker));
                     search.lag(row);
@@ -238,7 +237,7 @@ pub fn countdowns(sim: &Sim, view: &ClusterView, subject: Subject) -> Vec<Countd
         .iter()
         .filter(|group| is(&[Subject::Group(group.group)]))
         .for_each(|group| search.group(group));
-    if !matches!(subject, Subject::Quorum | Subject::Voters(_) | Subject::Group(_) | Subject::METADATA) {
+    if !matches!(subject, Subject::Quorum | Subject::Voters(_) | Subject::Group(_) | Subject::Metadata) {
         search.producers(subject);
     }
     search.found.order_by(|countdown| (countdown.timeout, countdown.due()));

@@ -33,7 +33,7 @@ mod subject;
 mod watermarks;
 
 pub use crate::history::Position;
-pub use background::Tally;
+pub use background::{Background, Tally};
 pub use countdown::{Countdown, Timeout, countdowns};
 pub use finder::Finder;
 #[doc(hidden)]
@@ -67,8 +67,10 @@ pub struct Beat {
     pub from: Position,
     /// The end position. A wait ends just before the event that it waits for, at that event's time.
     pub to: Position,
-    /// The beat's facts in chronological order. A [`Kind::Wait`] and a [`Kind::Idle`] have at most background.
+    /// The beat's facts in chronological order. A [`Kind::Wait`] and a [`Kind::Idle`] have none.
     pub parts: Vec<Part>,
+    /// What methods such as [`Beat::tally`] know about those facts.
+    pub background: Vec<Background>,
     /// The timer that runs during a [`Kind::Wait`].
     pub countdown: Option<Countdown>,
     /// A sample of the routine traffic before the first part, in chronological order.
@@ -85,8 +87,7 @@ pub struct Part {
     pub kind: Option<Kind>,
     /// The position of the event.
     pub at: Position,
-    /// The process that handled the event. A part with neither a process nor a kind can be background, which only
-    /// methods such as [`Beat::tally`] read.
+    /// The process that handled the event.
     pub node: Option<NodeId>,
     /// What happened.
     pub fact: Fact,

@@ -57,7 +57,7 @@ impl StateSampler {
             return;
         }
         self.due = now + PERIOD.max(Span(now.since(self.start).0 / SAMPLES_PER_LENGTH));
-        if matches!(self.subject, Subject::Quorum | Subject::METADATA) {
+        if matches!(self.subject, Subject::Quorum | Subject::Metadata) {
             let has_controller = account::working_controller(sim).is_some();
             self.had_controller |= has_controller;
             self.lacked_controller |= !has_controller;

@@ -60,7 +60,7 @@ impl Classifier {
     fn involves(&self, node: NodeId) -> bool {
         match self.subject {
             Subject::Cluster => true,
-            Subject::METADATA => !node.is_client(),
+            Subject::Metadata => !node.is_client(),
             Subject::Quorum if self.view.ensemble.is_some() => !node.is_client(),
             Subject::Quorum => node.kind() == NodeKind::Controller,
             Subject::Partition(_) if node.kind() != NodeKind::Broker => {

@@ -23,6 +23,8 @@ pub enum Subject {
     Partition(TopicPartition),
     /// The election of the controller: the KRaft quorum, or ZooKeeper and the brokers.
     Quorum,
+    /// The metadata log or ZooKeeper's tree, and each broker's copy of it.
+    Metadata,
     /// The Raft group of one partition, in kafkaraft mode.
     Voters(TopicPartition),
     /// The leader's log of one partition.
@@ -34,9 +36,6 @@ pub enum Subject {
 }
 
 impl Subject {
-    /// The metadata log or ZooKeeper's tree, and each broker's copy of it. It has no [`Subject::partition`].
-    pub const METADATA: Subject = Subject::Log(METADATA_PARTITION);
-
     /// Parses `cluster`, `partition orders-0`, `quorum`, `quorum orders-0`, `log orders-0`, `logs`, `group billing`
     /// or `metadata`. A colon may replace the space.
     ///
@@ -51,7 +50,7 @@ impl Subject {
         match (scene, of.is_empty()) {
             ("cluster", true) => Ok(Subject::Cluster),
             ("quorum", true) => Ok(Subject::Quorum),
-            ("metadata", true) => Ok(Subject::METADATA),
+            ("metadata", true) => Ok(Subject::Metadata),
             ("logs", true) => Ok(Subject::Logs),
             ("partition", false) => names.partition(of).map(Subject::Partition),
             ("quorum", false) => names.partition(of).map(Subject::Voters),
@@ -70,7 +69,7 @@ impl Subject {
             Subject::Cluster => "cluster".into(),
             Subject::Quorum => "quorum".into(),
             Subject::Logs => "logs".into(),
-            Subject::METADATA => "metadata".into(),
+            Subject::Metadata => "metadata".into(),
             Subject::Partition(partition) => format!("partition {}", names.show(partition)),
             Subject::Voters(partition) => format!("quorum {}", names.show(partition)),
             Subject::Log(partition) => format!("log {}", names.show(partition)),
@@ -81,11 +80,12 @@ impl Subject {
     /// The subject's partition, if it has exactly one.
     pub const fn partition(self) -> Option<TopicPartition> {
         match self {
-            Subject::METADATA => None,
             Subject::Partition(partition) | Subject::Voters(partition) | Subject::Log(partition) => {
                 Some(partition)
             }
-            Subject::Cluster | Subject::Quorum | Subject::Logs | Subject::Group(_) => None,
+            Subject::Cluster | Subject::Quorum | Subject::Metadata | Subject::Logs | Subject::Group(_) => {
+                None
+            }
         }
     }
 
@@ -109,7 +109,7 @@ impl Subject {
     /// Whether the subject exists in this cluster.
     pub fn exists(self, view: &ClusterView) -> bool {
         match self {
-            Subject::Cluster | Subject::Quorum | Subject::METADATA => true,
+            Subject::Cluster | Subject::Quorum | Subject::Metadata => true,
             Subject::Voters(_) if view.mode.replication() != ReplicationPlane::Raft => false,
             Subject::Group(group) => {
                 view.consumers.iter().any(|consumer| consumer.group == Some(group))
@@ -119,14 +119,14 @@ impl Subject {
         }
     }
 
-    /// The scenes that a user can choose from: [`Subject::all`] and [`Subject::METADATA`].
+    /// The scenes that a user can choose from: [`Subject::all`] and [`Subject::Metadata`].
     pub fn choices(view: &ClusterView, max: usize) -> Vec<Subject> {
         let mut all = Subject::all(view, max);
-        all.insert(2, Subject::METADATA);
+        all.insert(2, Subject::Metadata);
         all
     }
 
-    /// Every subject of this cluster except [`Subject::METADATA`], with at most `max` of its partitions.
+    /// Every subject of this cluster except [`Subject::Metadata`], with at most `max` of its partitions.
     pub fn all(view: &ClusterView, max: usize) -> Vec<Subject> {
         let partitions = || Subject::Logs.partitions(view).take(max).map(|row| row.partition);
         let mut all = Vec::from([Subject::Cluster, Subject::Quorum]);

@@ -94,6 +94,8 @@ pub struct Variant {
     pub release: Option<Release>,
     /// Setting overrides, such as `min.insync.replicas` = `1`.
     pub settings: Vec<(String, String)>,
+    /// The most partitions that a topic keeps. Only a lesson sets it.
+    pub max_partitions: Option<u16>,
 }
 
 impl Variant {
@@ -104,7 +106,8 @@ impl Variant {
         let played = self.release_of(base);
         let release = (self.release.is_some() || played != base.settings.release).then(|| played.to_string());
         let settings = self.settings.iter().map(|(key, value)| format!("{key}={value}"));
-        let parts: Vec<String> = mode.into_iter().chain(release).chain(settings).collect();
+        let partitions = self.max_partitions.map(|count| format!("partitions={count}"));
+        let parts: Vec<String> = mode.into_iter().chain(release).chain(settings).chain(partitions).collect();
         if parts.is_empty() { base.mode.to_string() } else { parts.join(" ") }
     }
 
@@ -146,6 +149,9 @@ impl Variant {
             set(&mut genesis, key, value)?;
         }
         genesis.validate().map_err(|error| error.0)?;
+        for topic in &mut genesis.topics {
+            topic.partitions = topic.partitions.min(self.max_partitions.unwrap_or(u16::MAX));
+        }
         Ok(genesis)
     }
 
@@ -157,6 +163,7 @@ impl Variant {
                 return variants;
             }
             let join = |one: &Variant, alternative: &Variant| Variant {
+                max_partitions: None,
                 mode: alternative.mode.or(one.mode),
                 release: alternative.release.or(one.release),
                 settings: one.settings.iter().chain(&alternative.settings).cloned().collect(),

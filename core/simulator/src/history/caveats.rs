@@ -18,7 +18,10 @@ impl History {
 
     /// The first override of this branch, with the event that sets it up.
     pub fn what_if(&self) -> Option<(StepId, WhatIf)> {
-        self.interventions().iter().find_map(|done| Some((done.event, done.action.what_if()?)))
+        self.interventions().iter().find_map(|done| match done.action {
+            Action::Override(what_if) => Some((done.event, what_if)),
+            _ => None,
+        })
     }
 
     /// The gaps that this run depends on, each once.

@@ -115,7 +115,7 @@ fn missing_setting(node: NodeId, command: &Command, genesis: &Genesis) -> Option
     let producer = genesis.producers.get(index)?;
     match command {
         _ if command.is_external() => None,
-        _ if *producer.outside => Some("represents an external client, which the script cannot control"),
+        _ if producer.outside => Some("represents an external client, which the script cannot control"),
         Command::Transaction(_) if producer.transactional.is_none() => {
             Some("is not transactional; add 'transactional.id NAME' to its line")
         }

@@ -16,6 +16,7 @@ mod caveats;
 mod chunk;
 mod effective;
 mod event_log;
+mod migrate;
 mod mismatch;
 mod play;
 mod position;

@@ -1,5 +1,6 @@
 //! Executes script lines on a history incrementally, and prints a history as a script.
 
+use super::migrate::{self, EventDrift};
 use super::{History, effective, recording, write};
 use crate::scenario::moment::{Moment, ScriptPosition};
 use crate::scenario::{Condition, Line, Scenario, ScenarioError, stand_ins, target};
@@ -14,8 +15,6 @@ use alloc::vec::Vec;
 use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeId, StepId};
 use kraftscope_protocol::mode::MetadataPlane;
-use kraftscope_protocol::note::Note;
-use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::time::{Span, Time};
 
 /// The maximum number of events that one line may simulate, so that a faulty or malicious script cannot hang the page.
@@ -98,7 +97,7 @@ impl History {
     /// Fails if the line is invalid or its action is not possible.
     pub fn redo(&mut self, line: &str) -> Result<(), String> {
         match Line::parse(line, &self.names())? {
-            Line::At(place, text) => EventDrift::default().act(self, place, &text),
+            Line::At(place, text) => act_at(self, place, &text, &mut EventDrift::default()),
             _ => Err(format!("'{line}': expected @TIME ACTION, such as '@3.02s crash broker-1'")),
         }
     }
@@ -202,10 +201,10 @@ impl ScriptRunner {
                     if *number > 0 && history.script_timing == ScriptTiming::Exact {
                         check_order(history, *place).map_err(error)?;
                     }
-                    let there = self.drift.reach_action(history, *place, &mut budget).map_err(error)?;
-                    if there && let Err(message) = self.drift.act(history, *place, text) {
+                    let there = reach_action(history, *place, &mut budget).map_err(error)?;
+                    if there && let Err(message) = act_at(history, *place, text, &mut self.drift) {
                         if *number > 0
-                            && let Some(again) = with_supervisor(history)
+                            && let Some(again) = migrate::with_lenient_nodes(history)
                         {
                             *history = again;
                             self.next = 0;
@@ -217,7 +216,7 @@ impl ScriptRunner {
                     }
                     there
                 }
-                Line::Seek(place) => self.drift.seek(history, *place, &mut budget).map_err(error)?,
+                Line::Seek(place) => seek(history, *place, self.drift, &mut budget).map_err(error)?,
                 _ => part_of(history, line, began, &mut budget).map_err(error)?,
             };
             if !done {
@@ -242,98 +241,60 @@ fn check_order(history: &History, place: ScriptPosition) -> Result<(), String> {
     }
 }
 
-/// The same cluster with nodes that retry a failed startup and accept voters outside their own list, if that can make a
-/// difference to this run. A recording that cannot continue otherwise was made when every node behaved like that.
-fn with_supervisor(history: &History) -> Option<History> {
-    let mut notes = history.notes(0..history.first_note(history.event().next()));
-    let mut genesis = history.genesis().clone();
-    let enforces_voter_lists = genesis.settings.features.failed_startup_exits
-        && !genesis.voter_lists.is_empty()
-        && !genesis.settings.release.has(Fix::UnlistedVotersAccepted);
-    if !enforces_voter_lists {
-        notes.find(|log| matches!(log.note, Note::StartupFailed { .. }))?;
+/// Moves to the position of a recorded action, and returns whether it was reached. It stays after an action of the same
+/// instant, which going back would discard.
+fn reach_action(history: &mut History, place: ScriptPosition, budget: &mut u64) -> Result<bool, String> {
+    let last = history.interventions().last().filter(|done| done.event == history.event());
+    match place {
+        ScriptPosition::Moment(at) if last.is_some_and(|done| done.time == at.time && done.nth >= at.nth) => {
+            Ok(true)
+        }
+        ScriptPosition::Moment(moment) => Ok(reach_moment(history, moment, budget)),
+        ScriptPosition::Event(event, Some(time)) => {
+            let there = reach_moment(history, Moment { time, nth: 0 }, budget);
+            if there {
+                migrate::pass_earlier_events(history, event, time);
+            }
+            Ok(there)
+        }
+        ScriptPosition::Event(event, None) => reach(history, event, budget),
     }
-    genesis.settings.features.failed_startup_exits = false;
-    Some(History {
-        stand_in: history.stand_in.clone(),
-        script_timing: history.script_timing,
-        ..History::new(genesis).ok()?
-    })
 }
 
-/// The difference between this run's event numbers and those in the format 1 recording being replayed, as of the last
-/// action.
-#[derive(Clone, Copy, Debug, Default)]
-struct EventDrift(i64);
-
-impl EventDrift {
-    /// Like [`Self::reach`], but stays after an action of the same instant, which going back would discard.
-    fn reach_action(
-        self,
-        history: &mut History,
-        place: ScriptPosition,
-        budget: &mut u64,
-    ) -> Result<bool, String> {
-        let last = history.interventions().last().filter(|done| done.event == history.event());
-        match (place, last) {
-            (ScriptPosition::Moment(at), Some(done)) if done.time == at.time && done.nth >= at.nth => {
-                Ok(true)
-            }
-            _ => self.reach(history, place, budget),
+/// Performs a recorded action.
+fn act_at(
+    history: &mut History,
+    place: ScriptPosition,
+    text: &str,
+    drift: &mut EventDrift,
+) -> Result<(), String> {
+    let time = place.time().unwrap_or(history.now());
+    drift.measure(history, place);
+    for line in target::resolve(text, history.sim(), &history.names()).map_err(|nobody| nobody.to_string())? {
+        for action in action::parse(&line, &history.names(), NodeId::controller(1))? {
+            drift.check(action).map_err(|why| format!("'{text}': {why}"))?;
+            let done = history.act(time.max(history.now()), action);
+            done.map_err(|refusal| format!("'{text}': {refusal}"))?;
         }
     }
+    Ok(())
+}
 
-    /// Moves to a recorded position. Returns whether it was reached.
-    fn reach(self, history: &mut History, place: ScriptPosition, budget: &mut u64) -> Result<bool, String> {
-        match place {
-            ScriptPosition::Moment(moment) => Ok(reach_moment(history, moment, budget)),
-            ScriptPosition::Event(event, Some(time)) => {
-                if !reach_moment(history, Moment { time, nth: 0 }, budget) {
-                    return Ok(false);
-                }
-                // Several events may share this instant. The action came after the events with lower numbers.
-                while history.event().0 + 1 < event.0 && history.next_due().is_some_and(|due| due <= time) {
-                    history.step();
-                }
-                Ok(true)
+/// Moves to the recorded cursor position.
+fn seek(
+    history: &mut History,
+    place: ScriptPosition,
+    drift: EventDrift,
+    budget: &mut u64,
+) -> Result<bool, String> {
+    match place {
+        ScriptPosition::Event(event, _) => reach(history, drift.renumber(event), budget),
+        ScriptPosition::Moment(moment) => {
+            let there = reach_moment(history, moment, budget);
+            if there {
+                end_line_at(history, moment.time);
             }
-            ScriptPosition::Event(event, None) => reach(history, event, budget),
-        }
-    }
-
-    /// Performs a recorded action.
-    fn act(&mut self, history: &mut History, place: ScriptPosition, text: &str) -> Result<(), String> {
-        let time = place.time().unwrap_or(history.now());
-        if let ScriptPosition::Event(event, _) = place {
-            self.0 = history.event().0 as i64 + 1 - event.0 as i64;
-        }
-        for line in
-            target::resolve(text, history.sim(), &history.names()).map_err(|nobody| nobody.to_string())?
-        {
-            for action in action::parse(&line, &history.names(), NodeId::controller(1))? {
-                if self.0 != 0 && action.message().is_some() {
-                    return Err(format!("'{text}': this number now refers to a different message"));
-                }
-                let done = history.act(time.max(history.now()), action);
-                done.map_err(|refusal| format!("'{text}': {refusal}"))?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Moves to the recorded cursor position.
-    fn seek(self, history: &mut History, place: ScriptPosition, budget: &mut u64) -> Result<bool, String> {
-        match place {
-            ScriptPosition::Event(event, _) => {
-                reach(history, StepId(event.0.saturating_add_signed(self.0)), budget)
-            }
-            ScriptPosition::Moment(moment) => {
-                let there = reach_moment(history, moment, budget);
-                if there {
-                    end_line_at(history, moment.time);
-                }
-                Ok(there)
-            }
+            Ok(there)
         }
     }
 }
@@ -387,11 +348,10 @@ fn reach(history: &mut History, event: StepId, budget: &mut u64) -> Result<bool,
 pub fn play_line(history: &mut History, line: &Line) -> Result<(), String> {
     let mut budget = u64::MAX;
     match line {
-        Line::Seek(place) => EventDrift::default().seek(history, *place, &mut budget).map(drop),
+        Line::Seek(place) => seek(history, *place, EventDrift::default(), &mut budget).map(drop),
         Line::At(place, text) => {
-            let mut drift = EventDrift::default();
-            drift.reach_action(history, *place, &mut budget)?;
-            drift.act(history, *place, text)
+            reach_action(history, *place, &mut budget)?;
+            act_at(history, *place, text, &mut EventDrift::default())
         }
         _ => {
             let began = LineStart { event: history.event(), time: history.now() };
@@ -521,8 +481,10 @@ pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
     if let Some(gap) = actions.iter().find_map(|&action| history.refusal(action)) {
         return Err(format!("'{text}': {gap}"));
     }
-    for what_if in actions.iter().filter_map(Action::what_if) {
-        world.check_what_if(what_if).map_err(|why| format!("'{text}': {why}"))?;
+    for action in &actions {
+        if let Action::Override(what_if) = *action {
+            world.check_what_if(what_if).map_err(|why| format!("'{text}': {why}"))?;
+        }
     }
     Ok(together(actions, world))
 }

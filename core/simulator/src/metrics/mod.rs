@@ -247,7 +247,7 @@ impl Metrics {
             Note::TopicDeleted { topic, .. } => self.parts.retain(|part| part.id.topic != topic),
             Note::TopicConfigured { topic, key: key @ TopicConfig::MinInsyncReplicas, value } => {
                 let default = history.genesis().settings.min_insync_replicas;
-                let value = if key.is_unset(value) { default } else { value };
+                let value = if key.is_unset(value) { default } else { value as u32 };
                 for part in self.parts.iter_mut().filter(|part| part.id.topic == topic) {
                     part.min_isr = effective(history, value, part.replicas);
                 }

@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::client::ConsumerSpec;
 use kraftscope_protocol::config::{IsolationLevel, Strategy};
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::wire::ServerAssignor;
 
 const ISOLATION: &str = "isolation.level";
@@ -28,7 +27,7 @@ pub(super) fn parse(pairs: &[&str]) -> Result<ConsumerSpec, String> {
     Ok(ConsumerSpec {
         topics: topics(field(pairs, "topics"))?,
         group: field(pairs, "group").map(words::short).transpose()?,
-        isolation: Rare(field(pairs, ISOLATION).map(isolation).transpose()?),
+        isolation: field(pairs, ISOLATION).map(isolation).transpose()?,
         instance: field(pairs, INSTANCE).map(words::short).transpose()?,
         strategies: strategies.map(strategy).collect::<Result<_, _>>()?,
         remote_assignor: field(pairs, REMOTE_ASSIGNOR).map(assignor).transpose()?,

@@ -17,7 +17,6 @@ use kraftscope_protocol::config::{RECORD_BYTES, Semantics, Settings, Value, unit
 use kraftscope_protocol::id::{NodeId, NodeList, Text};
 use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::record::TopicConfig;
 use kraftscope_protocol::release::Release;
 use kraftscope_protocol::short::ShortMap;
@@ -64,6 +63,7 @@ pub(super) fn parse_with(
         checks: true,
         nodes: NodeConfigs::default(),
         sites: Sites::default(),
+        import_comments: "".into(),
     };
     let is_release = |line: &str| line.starts_with("release ");
     let is_mode = |line: &str| line.starts_with("mode ");
@@ -340,7 +340,7 @@ fn topic(name: &str, rest: &[&str]) -> Result<TopicSpec, String> {
         min_insync_replicas: field(rest, "min.insync.replicas").map(words::number).transpose()?,
         unclean_leader_election_enable: unclean,
         first_broker: field(rest, "first-broker").map(words::number).transpose()?,
-        logs: Rare(logs),
+        logs,
     })
 }
 
@@ -404,7 +404,7 @@ pub fn print_genesis(genesis: &Genesis) -> String {
     if !genesis.checks {
         text.push_str("checks off\n");
     }
-    text.push_str(genesis.import_comments());
+    text.push_str(&genesis.import_comments);
     text
 }
 
@@ -436,14 +436,14 @@ fn push_plan(text: &mut String, genesis: &Genesis) {
         if let Some(acks) = producer.acks {
             text.push_str(&format!(" acks {}", action::show_acks(acks)));
         }
-        if let Some(TransactionalSpec { id, records }) = *producer.transactional {
+        if let Some(TransactionalSpec { id, records }) = producer.transactional {
             text.push_str(&format!(" transactional.id {id} commit-every {records}"));
         }
         if let Some(reads) = producer.reads.as_ref() {
             let names: Vec<&str> = reads.topics.iter().map(Text::as_str).collect();
             text.push_str(&format!(" reads {} group {}", names.join(","), reads.group.unwrap_or_default()));
         }
-        if *producer.outside {
+        if producer.outside {
             text.push_str(" from outside");
         }
         text.push('\n');

@@ -12,18 +12,12 @@ use alloc::string::String;
 pub const IMPORT_COMMENT: &str = "# kraftscope-import ";
 
 impl Genesis {
-    /// The comments of the import that wrote this genesis, each with its line break.
-    #[doc(hidden)]
-    pub fn import_comments(&self) -> &str {
-        self.nodes.import_comments.as_deref().unwrap_or_default()
-    }
-
     /// Keeps the import's comments from the text of a scenario.
     pub(super) fn with_import_comments(mut self, text: &str) -> Genesis {
         let lines = text.trim_start_matches(BOM).lines().map(str::trim);
         let comments: String =
             lines.filter(|line| line.starts_with(IMPORT_COMMENT)).flat_map(|line| [line, "\n"]).collect();
-        self.nodes.import_comments = (!comments.is_empty()).then(|| comments.into());
+        self.import_comments = comments.into();
         self
     }
 }

@@ -6,7 +6,6 @@ use alloc::format;
 use alloc::string::String;
 use kraftscope_protocol::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
 use kraftscope_protocol::config::parse_ratio;
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::time::Span;
 
 /// The default number of records per transaction.
@@ -63,9 +62,9 @@ pub(super) fn parse(rest: &[&str]) -> Result<ProducerSpec, String> {
         interval: field(rest, "interval").map_or(Ok(Span::ZERO), words::span)?,
         keys: field(rest, "keys").map_or(Ok(0), words::number)?,
         acks: field(rest, "acks").map(action::parse_acks).transpose()?,
-        transactional: Rare(transactional),
-        reads: Rare(reads),
-        outside: Rare(outside),
+        transactional,
+        reads,
+        outside,
         burst: field(rest, "burst").map(words::number).transpose()?,
         size: field(rest, "size").map(words::size).transpose()?,
         compression: field(rest, "compression").map(compression).transpose()?,

@@ -11,7 +11,6 @@ use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::node::Timer;
 use kraftscope_protocol::note::Note;
-use kraftscope_protocol::release::Fix;
 use kraftscope_protocol::time::Span;
 use kraftscope_protocol::wire::Message;
 
@@ -33,7 +32,7 @@ pub(super) fn head_start(timer: Timer, span: Span) -> Option<Span> {
 /// their server closes.
 pub(super) fn is_one_way_write(parcel: &Parcel) -> bool {
     let Parcel::Message(_, Message::ProduceRequest(request)) = parcel else { return false };
-    request.acks == Acks::Zero && !*request.from_many
+    request.acks == Acks::Zero && !request.from_many
 }
 
 impl Sim {
@@ -51,7 +50,7 @@ impl Sim {
     pub(super) fn report_throttle(&mut self, broker: NodeId, client: NodeId) {
         let Some(load) = self.world.machines.loads.get(&broker) else { return };
         let throttle = load.throttle(client, self.world.now);
-        if throttle == Span::ZERO || !self.world.genesis.settings.release.has(Fix::ClientWaitsOutThrottle) {
+        if throttle == Span::ZERO || !self.world.genesis.settings.features.client_waits_out_throttle {
             return;
         }
         let now = self.world.time_at(client);

@@ -481,7 +481,7 @@ impl Sim {
             Action::Isolate(node) => self.isolate(node, true, step),
             Action::Rejoin(node) => self.isolate(node, false, step),
             Action::HealAll => self.heal_all(step),
-            Action::Configure(_) if let Some(what_if) = action.what_if() => self.impose(what_if, step),
+            Action::Override(what_if) => self.impose(what_if, step),
             Action::Configure(change) => self.configure(change, step),
             Action::Roll => self.roll(step),
             Action::Baseline => Ok(()),

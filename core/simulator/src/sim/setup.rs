@@ -255,13 +255,13 @@ impl Sim {
 
     fn topic_settings(&self, image: &Image) -> Vec<Command> {
         let mut commands = Vec::new();
-        let mut set = |topic: TopicId, key, value: Option<u32>| {
+        let mut set = |topic: TopicId, key, value: Option<u64>| {
             commands.extend(value.map(|value| Command::ConfigureTopic { topic, key, value }));
         };
         for spec in &self.world.genesis.topics {
             let Some(topic) = image.topic_named(spec.name.as_str()) else { continue };
-            set(topic, TopicConfig::MinInsyncReplicas, spec.min_insync_replicas);
-            let unclean = spec.unclean_leader_election_enable.map(u32::from);
+            set(topic, TopicConfig::MinInsyncReplicas, spec.min_insync_replicas.map(u64::from));
+            let unclean = spec.unclean_leader_election_enable.map(u64::from);
             set(topic, TopicConfig::UncleanLeaderElectionEnable, unclean);
             spec.logs.iter().for_each(|(key, value)| set(topic, key, Some(value)));
         }

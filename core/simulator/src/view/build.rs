@@ -230,7 +230,7 @@ fn producer(sim: &Sim, slot: &Slot) -> ProducerView {
     let queued = batches.iter().filter(|batch| batch.leader.is_none() && batch.sent == 0);
     ProducerView {
         id: slot.id,
-        outside: external.map(|client| *client.name),
+        outside: external.map(|client| client.name),
         health: slot.health,
         acks: producer.map_or(sim.world().genesis.settings.acks, |producer| producer.acks),
         interval: producer.map(|producer| producer.spec.interval).unwrap_or_default(),

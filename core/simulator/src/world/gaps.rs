@@ -14,7 +14,7 @@ use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
-use kraftscope_protocol::release::{Fix, Release, StandIn};
+use kraftscope_protocol::release::{Release, StandIn};
 use kraftscope_protocol::rule::WhatIf;
 use kraftscope_protocol::time::Span;
 
@@ -200,7 +200,7 @@ impl Genesis {
     /// The gap that this action opens in the cluster.
     pub(crate) fn gap_of(&self, action: Action) -> Option<Gap> {
         match action {
-            _ if let Some(what_if) = action.what_if() => Some(Gap::WhatIf(what_if)),
+            Action::Override(what_if) => Some(Gap::WhatIf(what_if)),
             Action::Configure(Change::Setting(_, key, _)) => of_setting(self, key.as_str()),
             Action::Configure(Change::Limit(_, limit, value)) => of_limit(self, limit, value),
             Action::Call(_, Command::ConfigureTopic { key, .. })
@@ -234,7 +234,7 @@ fn of_setting(genesis: &Genesis, key: &str) -> Option<Gap> {
 fn of_retention(broker: &Settings) -> Option<Gap> {
     let mut topic = LogOverrides::default();
     topic.set(TopicConfig::RemoteStorageEnable, Some(1));
-    topic.set(TopicConfig::CleanupPolicy, Some(CleanupPolicy::Delete as u32));
+    topic.set(TopicConfig::CleanupPolicy, Some(CleanupPolicy::Delete as u64));
     (broker.has_tiered_storage() && topic.check_tiering(broker).is_err()).then_some(Gap::LocalRetention)
 }
 
@@ -248,7 +248,7 @@ fn of_limit(genesis: &Genesis, limit: Limit, value: u64) -> Option<Gap> {
         return None;
     }
     let settings = &genesis.settings;
-    if settings.has_tiered_storage() && !settings.release.has(Fix::TieringWithLogDirs) {
+    if settings.has_tiered_storage() && !settings.features.tiering_with_log_dirs {
         return Some(Gap::TieredLogDirs);
     }
     let has_jbod = genesis.mode == Mode::KRaft && settings.features.directory_assignment;

@@ -21,7 +21,6 @@ use kraftscope_protocol::log_config::LogOverrides;
 use kraftscope_protocol::metadata::image::{Image, TopicImage};
 use kraftscope_protocol::mode::{MetadataPlane, Mode};
 use kraftscope_protocol::process::Process;
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::release::Release;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Span;
@@ -59,7 +58,7 @@ pub struct TopicSpec {
     /// striped placer.
     pub first_broker: Option<u16>,
     /// The topic's log configuration overrides.
-    pub logs: Rare<LogOverrides>,
+    pub logs: LogOverrides,
 }
 
 /// The initial configuration of a run.
@@ -106,6 +105,9 @@ pub struct Genesis {
     /// The data centres that the nodes are in; empty unless the cluster is stretched.
     #[serde(skip_serializing_if = "Sites::is_empty")]
     pub sites: Sites,
+    /// The comments of the import that wrote this genesis, each with its line break. They say what it has guessed.
+    #[serde(skip_serializing_if = "str::is_empty")]
+    pub import_comments: Arc<str>,
 }
 
 /// An invalid genesis. The message names the field and how to fix it.
@@ -132,7 +134,7 @@ impl Default for Genesis {
             min_insync_replicas: Some(2),
             unclean_leader_election_enable: None,
             first_broker: Some(first),
-            logs: Rare::default(),
+            logs: Default::default(),
         };
         let topics = vec![name("orders"), name("payments")];
         Genesis {
@@ -161,6 +163,7 @@ impl Default for Genesis {
             checks: true,
             nodes: NodeConfigs::default(),
             sites: Sites::default(),
+            import_comments: "".into(),
         }
     }
 }
@@ -356,7 +359,7 @@ impl Genesis {
         let mut readers =
             self.consumers.iter().chain(self.producers.iter().filter_map(|producer| producer.reads.as_ref()));
         // External clients may need either topic.
-        let has_external = self.producers.iter().any(|producer| *producer.outside);
+        let has_external = self.producers.iter().any(|producer| producer.outside);
         let has_group = has_external || readers.any(|consumer| consumer.group.is_some());
         let of_groups = has_group.then(|| {
             let replicas =
@@ -371,7 +374,7 @@ impl Genesis {
 
     /// The transaction state topic as it is created on first use, or `None` if the genesis defines it explicitly.
     pub fn transactions_topic(&self) -> Option<TopicSpec> {
-        let wanted = self.settings.transaction_state_log_replication_factor.0;
+        let wanted = self.settings.transaction_state_log_replication_factor;
         let replicas = ("transaction.state.log.replication.factor", wanted);
         self.internal_topic(TRANSACTIONS_TOPIC, transaction::partitions(&self.settings), replicas)
     }
@@ -390,7 +393,7 @@ impl Genesis {
             unclean_leader_election_enable: None,
             // With racks the placer decides, so that the replicas are spread over them.
             first_broker: if has_racks { None } else { self.broker_ids().next().map(NodeId::number) },
-            logs: Rare::default(),
+            logs: Default::default(),
         })
     }
 
@@ -402,7 +405,7 @@ impl Genesis {
     /// Creates the producer or external client at this zero-based index, with no workload if there is no such spec.
     pub(crate) fn producer(&self, id: NodeId, number: usize, settings: Arc<Settings>) -> Process {
         let spec = self.producers.get(number).cloned().unwrap_or_default();
-        if *spec.outside {
+        if spec.outside {
             return Process::External(ExternalClient::new(id).into());
         }
         Process::Producer(Producer::new(id, settings, spec, self.bootstrap()).into())

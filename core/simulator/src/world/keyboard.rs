@@ -51,7 +51,7 @@ impl Genesis {
         let Cow::Owned(folded) = fold(typed.as_str()) else { return typed };
         let readers = self.producers.iter().filter_map(|producer| producer.reads.as_ref());
         let groups = self.consumers.iter().chain(readers).filter_map(|consumer| consumer.group);
-        let ids = self.producers.iter().filter_map(|producer| *producer.transactional).map(|spec| spec.id);
+        let ids = self.producers.iter().filter_map(|producer| producer.transactional).map(|spec| spec.id);
         groups.chain(ids).find(|name| name.as_str() == folded).unwrap_or(typed)
     }
 }

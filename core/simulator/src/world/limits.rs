@@ -5,7 +5,6 @@
 use crate::world::words::{self, show_span};
 use alloc::format;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::{Scope, Settings, find};
 use kraftscope_protocol::directories::MAX_LOG_DIRS;
@@ -145,9 +144,6 @@ impl Limit {
 pub struct NodeConfigs {
     limits: ShortMap<NodeId, [u64; LIMITS.len()]>,
     settings: Vec<(NodeId, Text, Text)>,
-    /// What an import guessed about the replicas on the nodes. It is here because `Genesis` is exhaustive.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) import_comments: Option<Arc<str>>,
 }
 
 impl NodeConfigs {

@@ -11,7 +11,7 @@
 //! Left out: request rate quotas. Before 2.0, Kafka delays the response instead of the next request.
 
 use alloc::vec::Vec;
-use kraftscope_protocol::release::{Fix, Release};
+use kraftscope_protocol::release::Release;
 use kraftscope_protocol::time::{Span, Time};
 
 /// `quota.window.size.seconds`.
@@ -60,7 +60,8 @@ impl Quota {
     pub(super) fn count(&mut self, now: Time, bytes: u64, release: Release) -> Time {
         let now = self.samples.last().map_or(now, |last| last.last_use.max(now));
         self.samples.retain(|sample| {
-            let since = if release.has(Fix::SampleAgeFromLastUse) { sample.last_use } else { sample.start };
+            let since =
+                if release.features().sample_age_from_last_use { sample.last_use } else { sample.start };
             now.since(since) < WINDOW * WINDOWS
         });
         match self.samples.last_mut() {

@@ -220,7 +220,7 @@ impl Genesis {
             self.topics_exist("producer", &reads.topics)?;
             validate_group(reads.group.unwrap_or_default())?;
         }
-        let Some(TransactionalSpec { id, records }) = *producer.transactional else {
+        let Some(TransactionalSpec { id, records }) = producer.transactional else {
             return match producer.reads.as_ref() {
                 Some(_) => refuse(String::from(
                     "producer reads: consumed offsets are committed in a transaction; add a transactional.id",

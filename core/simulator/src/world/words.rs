@@ -57,7 +57,7 @@ pub(crate) fn unsupported_key(key: &str) -> String {
 }
 
 /// Parses the value of a topic's log setting, in Kafka's syntax.
-pub fn log_setting(key: TopicConfig, text: &str) -> Result<u32, String> {
+pub fn log_setting(key: TopicConfig, text: &str) -> Result<u64, String> {
     let value = key.read(text).map_err(|error| error.to_string())?;
     if key.allows(value) {
         Ok(value)

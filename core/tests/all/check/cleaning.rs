@@ -5,7 +5,6 @@ use kraftscope_core::client::subscription::Consumed;
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
-use kraftscope_core::rare::Rare;
 use kraftscope_core::segments::Segments;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::genesis::Genesis;
@@ -25,7 +24,7 @@ fn with_segments(harness: &mut Harness, change: impl FnOnce(&mut Segments)) -> V
     let log = harness.log(1);
     let mut segments = Segments::of(log.log.start(), log.leo(), Time::ZERO);
     change(&mut segments);
-    log.segments = Rare(Some(Arc::new(segments)));
+    log.segments = Some(Arc::new(segments));
     harness.look(broker(1), vec![])
 }
 

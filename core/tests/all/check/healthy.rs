@@ -130,7 +130,7 @@ fn whim(sim: &Sim, rng: &mut Rng) -> Action {
     let min_isr = Command::ConfigureTopic {
         topic: partition.topic,
         key: TopicConfig::MinInsyncReplicas,
-        value: 1 + rng.below(3),
+        value: u64::from(1 + rng.below(3)),
     };
     let server = if rng.below(2) == 0 { broker } else { controller };
     match rng.below(9) {

@@ -7,7 +7,6 @@ use kraftscope_core::config::IsolationLevel;
 use kraftscope_core::id::{NodeId, Offset, Text};
 use kraftscope_core::note::Note;
 use kraftscope_core::process::Process;
-use kraftscope_core::rare::Rare;
 use kraftscope_core::replication::producer_state::ProducerStateManager;
 use kraftscope_core::sequence::{ProducerEpoch, ProducerId};
 use kraftscope_core::world::genesis::Genesis;
@@ -18,8 +17,8 @@ const CONSUMER: NodeId = NodeId::consumer(1);
 fn harness(records: u32) -> Harness {
     let mut genesis = Genesis::default();
     let id = Text::new("billing").expect("short");
-    genesis.producers[0].transactional = Rare(Some(TransactionalSpec { id, records }));
-    genesis.consumers[0].isolation = Rare(Some(IsolationLevel::ReadCommitted));
+    genesis.producers[0].transactional = Some(TransactionalSpec { id, records });
+    genesis.consumers[0].isolation = Some(IsolationLevel::ReadCommitted);
     Harness::of(genesis)
 }
 

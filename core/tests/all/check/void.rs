@@ -231,7 +231,7 @@ fn commits_below(minimum: u32, then: &[PartitionChange]) -> (Vec<&'static str>, 
     let mut harness = Harness::new();
     let topic = Some(ORDERS.topic);
     let key = TopicConfig::MinInsyncReplicas;
-    assert!(harness.commit(MetadataRecord::Config { topic, key, value: minimum }).is_empty());
+    assert!(harness.commit(MetadataRecord::Config { topic, key, value: minimum.into() }).is_empty());
     let isr = NodeList::brokers(&[1, 2]);
     let elr = NodeList::brokers(if minimum > 2 { &[3] } else { &[] });
     let change = PartitionChange { isr: Some(isr), elr: Some(elr), ..Default::default() };

@@ -7,7 +7,6 @@ use kraftscope_core::client::partitioner::{BuiltInPartitioner, LoadStats, Partit
 use kraftscope_core::config::{Racks, Settings};
 use kraftscope_core::id::{LeaderEpoch, NodeId, NodeList, Text, TopicId, TopicPartition};
 use kraftscope_core::node::Out;
-use kraftscope_core::rare::Rare;
 use kraftscope_core::record::Record;
 use kraftscope_core::time::Time;
 use kraftscope_core::wire::{MetadataResponse, PartitionMetadata};
@@ -97,7 +96,7 @@ fn shorter_queues_get_more_records() {
 fn a_rack_aware_producer_weighs_only_the_queues_in_its_rack() {
     let racks = |text| Racks::parse(text).expect("racks");
     let settings = Settings {
-        partitioner_rack_aware: Rare(true),
+        partitioner_rack_aware: true,
         broker_rack: racks("a,b,a"),
         client_rack: racks("a"),
         ..Settings::default()

@@ -7,7 +7,6 @@ use kraftscope_core::client::{Producer, ProducerSpec, TransactionalSpec};
 use kraftscope_core::config::{EnableIdempotence, Settings};
 use kraftscope_core::id::TopicId;
 use kraftscope_core::node::{Command, TransactionCommand};
-use kraftscope_core::rare::Rare;
 use kraftscope_core::release::Release;
 use kraftscope_core::sequence::{ProducerEpoch, ProducerIdAndEpoch};
 use kraftscope_core::time::Span;
@@ -24,7 +23,7 @@ fn harness(release: Release) -> Harness<Producer> {
         linger: Span::ZERO,
         ..steady()
     };
-    let transactional = Rare(Some(TransactionalSpec { id: text("billing"), records: 0 }));
+    let transactional = Some(TransactionalSpec { id: text("billing"), records: 0 });
     let spec = ProducerSpec { transactional, ..ProducerSpec::default() };
     let mut harness = Harness::new(producer(settings, spec), cluster(&[(1, 0), (2, 0)]));
     harness.boot();

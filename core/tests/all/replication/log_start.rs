@@ -149,7 +149,7 @@ fn a_follower_that_starts_after_the_leaders_log_end_resets_its_log() {
 fn a_size_limit_deletes_no_uncommitted_record() {
     let mut settings = Settings::of(Release::V4_2);
     settings.log_retention_records = 0;
-    settings.log_retention_check_interval.0 = 1000;
+    settings.log_retention_check_interval = Span::millis(1000);
     let mut harness = Harness::with(settings, &[1, 2], &[1, 2], &[1, 2]);
     harness.produce(B1, Acks::All, 5);
     harness.advance(Span::secs(6));

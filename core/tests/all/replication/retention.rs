@@ -20,7 +20,7 @@ pub(super) fn settings(pairs: &[(&str, &str)]) -> Settings {
 /// Two in-sync replicas with these settings that check for expired segments every second.
 fn harness(pairs: &[(&str, &str)]) -> Harness {
     let mut settings = settings(pairs);
-    settings.log_retention_check_interval.0 = 1000;
+    settings.log_retention_check_interval = Span::millis(1000);
     Harness::with(settings, &[1, 2], &[1, 2], &[1, 2])
 }
 
@@ -140,7 +140,7 @@ fn a_follower_learns_the_leaders_log_start_offset() {
     harness.restart(B2);
     let replica = harness.brokers.get_mut(&B2).unwrap().disk.replicas.get_mut(&TP).unwrap();
     let now = harness.now;
-    replica.segments = kraftscope_core::rare::Rare(None);
+    replica.segments = None;
     replica.truncate_to(Offset(0));
     harness.advance(Span::secs(4));
     assert_eq!(harness.start_of(B1), 5);

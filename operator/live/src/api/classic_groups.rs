@@ -313,11 +313,11 @@ pub(super) fn join(caller: &Caller<'_>, call: Call) -> Answer {
         state.group_data.kinds.insert(group, request.protocol_type.clone());
         state.group_data.set_client_id(who, &call.client);
         let earlier = state.group_data.joined(who, own);
-        if joined.skips_assignment() && call.version < 9 {
+        if joined.skip_assignment && call.version < 9 {
             // Without KIP-814, a returning leader is given its old id as the leader's, so that it assigns nothing.
             answer.leader = text(earlier.unwrap_or_default().as_str());
         } else {
-            answer.skip_assignment = joined.skips_assignment();
+            answer.skip_assignment = joined.skip_assignment;
             let members = joined.members.iter().map(|&(member, instance, _)| (member, instance));
             answer.members = state.group_data.members(group, joined.protocol, members);
         }

@@ -136,7 +136,7 @@ fn alter_one(caller: &Caller<'_>, alteration: &Alteration, validate_only: bool) 
         if kind == TOPIC {
             let image = state.broker(caller.broker).map(|broker| &broker.image);
             let topic = image.and_then(|image| image.topics.get(&image.topic_named(name)?));
-            let logs = topic.map(|topic| *topic.logs).unwrap_or_default();
+            let logs = topic.map(|topic| topic.logs).unwrap_or_default();
             ordered = tiering::checked_order(&state.history.genesis().settings, logs, ordered)?;
         }
         let throttling = check_support(state, (kind, name), &ordered)?;

@@ -27,7 +27,6 @@ use kafka_protocol::messages::{
     TxnOffsetCommitRequest, TxnOffsetCommitResponse,
 };
 use kraftscope_core::id::Text;
-use kraftscope_core::rare::Rare;
 use kraftscope_core::sequence::{ProducerEpoch, ProducerId, ProducerIdAndEpoch};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::{
@@ -208,7 +207,7 @@ pub(super) fn commit_offsets(caller: &Caller<'_>, call: Call) -> Answer {
         None => None,
         Some(id) => caller.ask_group(&call, ids, |state, sender| {
             let commit = offset_commit::convert(caller, state, (sender, request.generation_id), &mut entries);
-            let same_epoch = Rare(call.version < VERSION_2);
+            let same_epoch = call.version < VERSION_2;
             GroupMessage::TxnOffsetCommitRequest(wire::TxnOffsetCommitRequest {
                 commit,
                 id,
@@ -238,13 +237,13 @@ pub(super) fn end(caller: &Caller<'_>, call: Call) -> Answer {
     let id = request.transactional_id.as_str();
     let producer = producer(request.producer_id.0, request.producer_epoch);
     let commit = request.committed;
-    let same_epoch = Rare(call.version < VERSION_2);
+    let same_epoch = call.version < VERSION_2;
     let end =
         |id| TransactionMessage::EndTxnRequest(wire::EndTxnRequest { id, producer, commit, same_epoch });
     let mut answer = EndTxnResponse::default();
     let error = match caller.ask_transaction(&call, id, end)? {
         Some(TransactionMessage::EndTxnResponse(given)) => {
-            if given.error.is_none() && !*same_epoch {
+            if given.error.is_none() && !same_epoch {
                 answer.producer_id = Id(i64::from(given.producer.producer_id.0));
                 answer.producer_epoch = given.producer.epoch.0 as i16;
             }

@@ -64,7 +64,7 @@ fn dump(shift: &mut Shift, args: &Args) -> Printed {
     find_log(shift, id, args)?;
     shift.look();
     let log = find_log(shift, id, args)?;
-    let bases: Vec<Offset> = match &*log.segments {
+    let bases: Vec<Offset> = match &log.segments {
         Some(segments) => segments.list().iter().map(|segment| segment.base).collect(),
         None => vec![Offset(0)],
     };

@@ -87,7 +87,7 @@ fn describe(shift: &mut Shift, id: &str) -> Printed {
     let genesis = shift.history.genesis();
     let mut producers = genesis.producer_ids().zip(&genesis.producers);
     let producer = producers.find(|(_, spec)| spec.transactional.is_some_and(|own| own.id == described.id));
-    let timeout = producer.map(|(node, _)| u64::from(shift.sim().settings_of(node).transaction_timeout.0));
+    let timeout = producer.map(|(node, _)| shift.sim().settings_of(node).transaction_timeout.as_millis());
     let or_none = |number: Option<u64>| number.map_or_else(|| "None".to_owned(), |number| number.to_string());
     let row = [
         described.coordinator.number().to_string(),

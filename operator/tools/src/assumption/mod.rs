@@ -68,7 +68,7 @@ pub(crate) enum Assumption {
 impl Assumption {
     /// The assumptions of an imported scenario. Any other scenario has none.
     pub(crate) fn all(genesis: &Genesis) -> Result<Vec<Assumption>, String> {
-        let mut lines: Vec<&str> = genesis.import_comments().lines().collect();
+        let mut lines: Vec<&str> = genesis.import_comments.lines().collect();
         let counts: Vec<&str> = lines.extract_if(.., |line| line.starts_with(&count_prefix())).collect();
         let edited = |line: &str| {
             format!("'{line}' was edited or written by a newer kraftscope; import the cluster again")
@@ -209,7 +209,7 @@ fn count_prefix() -> String {
 
 /// A warning for any output about an imported cluster that has replicas where the input does not put them.
 pub fn placement_warning(genesis: &Genesis) -> Option<Remark> {
-    let assumptions = genesis.import_comments().lines().filter_map(Assumption::parse);
+    let assumptions = genesis.import_comments.lines().filter_map(Assumption::parse);
     let warnings = assumptions.filter_map(|assumption| match assumption {
         Assumption::Placement { topic, .. } => Some(remark::assumed_placement(topic)),
         _ => None,

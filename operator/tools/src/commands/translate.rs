@@ -79,6 +79,7 @@ impl<'a, 'h> Cluster<'a, 'h> {
             | Action::Rejoin(_)
             | Action::HealAll
             | Action::Configure(_)
+            | Action::Override(_)
             | Action::Baseline
             | Action::Roll => Err(Caveat::SimulationOnly),
         }
@@ -212,7 +213,7 @@ impl<'a, 'h> Cluster<'a, 'h> {
         )))
     }
 
-    fn configure(&mut self, topic: TopicId, key: TopicConfig, value: u32) -> Result<Step, Caveat> {
+    fn configure(&mut self, topic: TopicId, key: TopicConfig, value: u64) -> Result<Step, Caveat> {
         use TopicConfig::{LocalRetentionBytes, LocalRetentionMs, RemoteStorageEnable};
         if matches!(key, LocalRetentionBytes | LocalRetentionMs | RemoteStorageEnable) {
             self.since(Release::V3_6)?;
@@ -342,7 +343,7 @@ impl<'a, 'h> Cluster<'a, 'h> {
 }
 
 /// A setting's value in Kafka's format, or the reason why the simulated value cannot be used.
-fn kafka_value(key: TopicConfig, value: u32, has_sizes: bool) -> Result<String, Caveat> {
+fn kafka_value(key: TopicConfig, value: u64, has_sizes: bool) -> Result<String, Caveat> {
     let is_exact = match key {
         TopicConfig::RetentionBytes
         | TopicConfig::RetentionMs

@@ -186,10 +186,13 @@ impl Topic<'_> {
         let (min_isr, unclean) = first
             .map_or((None, None), |spec| (spec.min_insync_replicas, spec.unclean_leader_election_enable));
         let own_unclean = self.config(TopicConfig::UncleanLeaderElectionEnable).map(|value| value != 0);
-        (self.config(TopicConfig::MinInsyncReplicas).or(min_isr), own_unclean.or(unclean))
+        (
+            self.config(TopicConfig::MinInsyncReplicas).map(|own| own as u32).or(min_isr),
+            own_unclean.or(unclean),
+        )
     }
 
-    fn config(&self, key: TopicConfig) -> Option<u32> {
+    fn config(&self, key: TopicConfig) -> Option<u64> {
         self.image.topic_config(self.id, key, self.settings)
     }
 

@@ -251,7 +251,7 @@ fn convert_number(setting: &Setting, key: &str, number: i64, known: &mut Cluster
         known.left.sizes.insert(key.to_owned());
     }
     if wanted > MAX_LONG && setting.max == MAX_LONG {
-        return setting.show(Value::Number(UNLIMITED.into()));
+        return setting.show(Value::Number(UNLIMITED));
     }
     let nearest = wanted.clamp(setting.min, setting.max);
     // The largest long means "never", and so does the simulator's largest value.

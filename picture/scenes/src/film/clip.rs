@@ -5,8 +5,7 @@
 use crate::geometry::{Point, Rect};
 use crate::keyframes::Footage;
 use crate::{
-    AnnotatedStage, Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history,
-    motion_millis, svg,
+    Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history, motion_millis, svg,
 };
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
@@ -142,18 +141,14 @@ impl Clip {
             room: size,
             hidden: &self.hidden,
             viewer: Viewer { lag: &self.lag, ..Viewer::default() },
+            marks: crate::Marks { record_label: self.record_label, ..Default::default() },
         }
-    }
-
-    /// That stage with the marks of the clip's lesson.
-    pub fn annotate<'a>(&self, stage: &Stage<'a>) -> AnnotatedStage<'a> {
-        AnnotatedStage::of(stage).with_record_label(self.record_label)
     }
 
     /// The cluster at a position, without the marks of a beat. `cursor` is a copy of the run, which this moves.
     pub fn still(&self, cursor: &mut History, stage: &Stage<'_>, at: Position) -> Picture {
         cursor.seek(at.event);
-        self.annotate(stage).still(&self.snapshot(cursor), at.time)
+        stage.still(&self.snapshot(cursor), at.time)
     }
 
     /// All frames of a beat, [`FRAME_MILLIS`] apart.
@@ -194,7 +189,6 @@ impl Clip {
         beat: &Beat,
         progress: impl Iterator<Item = f64>,
     ) -> Vec<Picture> {
-        let stage = &self.annotate(stage);
         let snapshot = |cursor: &History| self.snapshot(cursor);
         match self.steps.iter().find(|step| step.beat == *beat) {
             Some(step) if !beat.is_lapse() => {

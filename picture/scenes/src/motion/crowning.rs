@@ -31,7 +31,7 @@ pub(super) struct Crowning {
 /// former leader.
 pub(super) fn find(start: &Picture, end: &Picture, flights: &[Flight]) -> Vec<Crowning> {
     let is_in = |picture: &Picture, key: &str| crowns(picture).any(|(item, _)| item.key == key);
-    let new = crowns(end).filter(|(item, _)| item.shapes[0].fill == Paint::GOLD && !is_in(start, &item.key));
+    let new = crowns(end).filter(|(item, _)| item.shapes[0].fill == Paint::Gold && !is_in(start, &item.key));
     let crowning = |(item, goal): (&Item, Point)| {
         let orders = flights.iter().filter(|flight| {
             flight.message.token == Token::Icon(CROWN) && flight.message.trip.to.node() == item.owner

@@ -20,7 +20,7 @@ use crate::parts::{countdown, second_hand};
 use crate::picture::place::Place;
 use crate::picture::{Hit, Picture};
 use crate::script::{Callout, Phase, Schedule, Script, Token};
-use crate::{AnnotatedStage, Snapshot};
+use crate::{Snapshot, Stage};
 use crowning::Crowning;
 use kraftscope_core::beats::{Beat, Kind};
 use kraftscope_core::id::{NodeId, NodeKind};
@@ -70,7 +70,7 @@ impl Animation {
     /// Prepares a beat in which something happens. `lay_out` draws a cluster at a time, with its logs scrolled and its
     /// clients chosen as for a second one.
     pub(crate) fn new<'a>(
-        stage: &AnnotatedStage<'_>,
+        stage: &Stage<'_>,
         beat: &Beat,
         [before, after]: [&Snapshot; 2],
         lay_out: impl Fn(&Snapshot, &ClusterView, Time, Cues<'_>) -> Canvas<'a>,

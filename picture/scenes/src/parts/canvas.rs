@@ -1,6 +1,6 @@
 //! A picture under construction, with the places that messages travel between.
 
-use crate::AnnotatedStage;
+use crate::Stage;
 use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::conventions::Conventions;
@@ -37,10 +37,14 @@ const BARE_BELOW: f64 = 420.0;
 /// What a scene draws.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scene<'a, 'v> {
-    pub(crate) stage: &'a AnnotatedStage<'a>,
+    pub(crate) stage: &'a Stage<'a>,
     pub(crate) conventions: Conventions,
     pub(crate) view: &'v ClusterView,
     pub(crate) machines: &'v [Machine],
+    /// What the Metadata scene shows.
+    pub(crate) metadata: Option<&'v std::sync::Arc<crate::state::metadata::Metadata>>,
+    /// Whether the run starts from a drawing. Records then show their epochs, and get narrower so that whole logs fit.
+    pub(crate) is_drawn: bool,
     /// The point of view, unless the scene shows everything.
     pub(crate) belief: Option<&'v Arc<Belief>>,
     /// The cluster for which logs are scrolled.
@@ -82,14 +86,9 @@ impl<'v> Scene<'_, 'v> {
         self.machines.iter().find(|machine| machine.node == node && machine.is_limited)
     }
 
-    /// Whether the run starts from a drawing. Records then show their epochs, and get narrower so that whole logs fit.
-    pub(crate) fn is_drawn(&self) -> bool {
-        self.machines.last().is_some_and(|machine| machine.marks_drawing)
-    }
-
     /// In a run from a drawing, the epochs of all records get different colours, as on the whiteboard.
     fn palette(&self) -> Palette {
-        if !self.is_drawn() {
+        if !self.is_drawn {
             return Palette::default();
         }
         let copies = self.view.partitions.iter().flat_map(|partition| &partition.copies);
@@ -164,7 +163,7 @@ pub(crate) struct Cell {
 }
 
 /// A picture and its geography, on the stage that it is drawn for.
-pub(crate) type Canvas<'a> = CanvasOf<&'a AnnotatedStage<'a>>;
+pub(crate) type Canvas<'a> = CanvasOf<&'a Stage<'a>>;
 
 /// A picture and its geography. Without a stage, it can be kept between frames.
 #[derive(Clone, Debug)]
@@ -317,7 +316,7 @@ impl<'a> Canvas<'a> {
             by_key: false,
             record_labels: Vec::new(),
             has_small_records: false,
-            is_drawn: scene.is_drawn(),
+            is_drawn: scene.is_drawn,
             palette: scene.palette(),
             rings: Vec::new(),
             remote: Vec::new(),

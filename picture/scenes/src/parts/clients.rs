@@ -47,7 +47,7 @@ pub(crate) fn holdup(
         (Some((_, offset)), _) => (canvas.stage.count("stuck", offset), Paint::Bad, None),
         _ if throttle > Span::ZERO => (
             canvas.stage.count("throttled", canvas.stage.words.span(throttle)),
-            Paint::WARNING,
+            Paint::Warning,
             Some(severity(throttle)),
         ),
         (_, Some((since, end))) => {
@@ -191,7 +191,7 @@ pub(crate) fn cached_leader(scene: &Scene<'_, '_>, producer: NodeId) -> Option<N
         let mut leaders = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader);
         crowned(row) != Some(cached) && leaders.any(|copy| copy.broker == cached && copy.health == Health::Up)
     };
-    let is_withheld = scene.stage.guesses.iter().any(|guess| guess.offers(cached))
+    let is_withheld = scene.stage.marks.guesses.iter().any(|guess| guess.offers(cached))
         && scene.stage.subject.partitions(scene.view).any(is_zombie);
     (!is_withheld).then_some(cached)
 }
@@ -252,7 +252,7 @@ pub(crate) fn consumer(
     card.facts.extend(since_start(scene, canvas, consumer, count));
     let skipped = scene.insight(consumer.id).skipped_count(partition);
     if skipped > 0 {
-        let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::WARNING);
+        let fact = Fact::new(canvas.stage.count("has-skipped.long", skipped), Paint::Warning);
         card.facts.push(fact.or_brief(canvas.stage.count("has-skipped", skipped)));
     }
     if let Some((_, offset)) = consumer.positions.iter().find(|position| Some(position.0) == partition) {

@@ -76,9 +76,9 @@ impl Kind {
 
     pub(crate) const fn tone(self) -> Paint {
         match self {
-            Kind::Broker | Kind::Store | Kind::Cleaner => Paint::BROKER,
+            Kind::Broker | Kind::Store | Kind::Cleaner => Paint::Broker,
             Kind::Controller => Paint::Heart,
-            Kind::ZooKeeper => Paint::ZOOKEEPER,
+            Kind::ZooKeeper => Paint::ZooKeeper,
             Kind::Producer => Paint::Producer,
             Kind::Consumer => Paint::Consumer,
         }
@@ -102,7 +102,7 @@ pub(crate) fn crown(area: Rect, rank: Rank, health: Health) -> Shape {
     let (fill, edge) = match (rank, health) {
         (_, Health::Down) => (Paint::Bed, Paint::Faint),
         (Rank::StaleLeader, _) => (Paint::Bad, Paint::Bad),
-        _ => (Paint::GOLD, Paint::Lead),
+        _ => (Paint::Gold, Paint::Lead),
     };
     let scale = area.h / (PATH_SIZE - 1.0);
     Shape::icon(CROWN, area.middle(), scale, fill).edged(edge, 1.2 / scale)
@@ -190,8 +190,8 @@ impl Figure {
         match (self.rank, self.kind) {
             _ if self.is_idle || self.health == Health::Down => (Paint::Bed, Paint::Faint, Paint::Quiet),
             _ if self.health == Health::Paused => (Paint::Quiet, Paint::Quiet, Paint::Panel),
-            (Rank::Leader, Kind::Broker) => (Paint::GOLD, Paint::Lead, Paint::ON_GOLD),
-            (Rank::Standby, Kind::Controller) => (Paint::HEART_BED, tone, tone),
+            (Rank::Leader, Kind::Broker) => (Paint::Gold, Paint::Lead, Paint::OnGold),
+            (Rank::Standby, Kind::Controller) => (Paint::HeartBed, tone, tone),
             (Rank::Standby, _) => (Paint::Panel, tone, tone),
             _ => (tone, tone, Paint::Panel),
         }
@@ -205,8 +205,8 @@ impl Figure {
         let face = Rect { y: square.y - details * size * 0.11, ..square };
         let slot = Rect::around(square.at(0.4, 0.8), size * 0.36, size * 0.06);
         let light = match fill {
-            Paint::BROKER => Paint::LIGHT,
-            Paint::GOLD => Paint::Ok,
+            Paint::Broker => Paint::Light,
+            Paint::Gold => Paint::Ok,
             _ => Paint::Line,
         };
         vec![

@@ -104,7 +104,7 @@ impl Gauge {
     }
 
     fn urgency(&self) -> (bool, bool, bool) {
-        (self.paint == Paint::Bad, self.paint == Paint::WARNING, self.is_relevant)
+        (self.paint == Paint::Bad, self.paint == Paint::Warning, self.is_relevant)
     }
 
     /// Its dial in `area`. The number of shapes never changes, so that a bar fills and a queue grows smoothly.
@@ -151,7 +151,7 @@ fn directory(canvas: &Canvas<'_>, machine: &Machine, index: usize, dir: &Directo
     };
     let (paint, brief) = match percent {
         Some(percent) if !has_failed && !dir.is_offline => {
-            (if percent < NEARLY_FULL { Paint::Blue } else { Paint::WARNING }, format!("{percent}%"))
+            (if percent < NEARLY_FULL { Paint::Blue } else { Paint::Warning }, format!("{percent}%"))
         }
         _ => (if has_failed || dir.is_offline { Paint::Bad } else { Paint::Blue }, state.clone()),
     };
@@ -183,7 +183,7 @@ fn queue(canvas: &Canvas<'_>, limit: Limit, icon: &'static str, value: u64, wait
     let (paint, texts) = match length {
         0 => (Paint::Blue, [speed, String::new(), value]),
         _ => (
-            if length < LONG_QUEUE { Paint::WARNING } else { Paint::Bad },
+            if length < LONG_QUEUE { Paint::Warning } else { Paint::Bad },
             [canvas.stage.count("gauge.wait", &wait), speed, wait.replace(' ', "")],
         ),
     };
@@ -209,7 +209,7 @@ fn recovery(canvas: &Canvas<'_>, machine: &Machine, speed: u64, now: Time) -> Ga
     let done = 1.0 - parts::remaining(since, end, now);
     let percent = format!("{}%", (done * 100.0) as u32);
     let left = canvas.stage.count("gauge.left", canvas.stage.words.span(rounded(end.since(now))));
-    Gauge::new(canvas, name, Dial::Bar(done, false), Paint::WARNING, [percent.clone(), left, percent])
+    Gauge::new(canvas, name, Dial::Bar(done, false), Paint::Warning, [percent.clone(), left, percent])
 }
 
 /// The gauges of a broker, for the scene of one of its partitions or of all.
@@ -269,12 +269,12 @@ pub(crate) fn fault_label(
     health: Health,
 ) -> Option<(String, Paint)> {
     match scene.machine(broker) {
-        Some(machine) if machine.task.is_some() => Some((canvas.stage.text("recovering"), Paint::WARNING)),
+        Some(machine) if machine.task.is_some() => Some((canvas.stage.text("recovering"), Paint::Warning)),
         Some(machine) if health == Health::Up && machine.is_offline(partition) => {
             Some((canvas.stage.text("replica-offline"), Paint::Bad))
         }
         _ if health == Health::Down && scene.insight(broker).is_starting => {
-            Some((canvas.stage.text("starting"), Paint::WARNING))
+            Some((canvas.stage.text("starting"), Paint::Warning))
         }
         _ => parts::broker_label(canvas, broker, health),
     }

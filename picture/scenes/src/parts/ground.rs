@@ -55,9 +55,9 @@ pub(crate) fn band(canvas: &mut Canvas<'_>, place: impl Into<Place>, area: Rect,
 pub(crate) fn area(area: Rect, membership: Membership) -> Shape {
     let (fill, edge) = match membership {
         Membership::InSync => (Paint::OkBed, Paint::Ok),
-        Membership::Controllers => (Paint::HEART_BED, Paint::Heart),
-        Membership::Group => (Paint::CONSUMER_BED, Paint::Consumer),
-        Membership::Location => (Paint::BROKER_BED, Paint::Faint),
+        Membership::Controllers => (Paint::HeartBed, Paint::Heart),
+        Membership::Group => (Paint::ConsumerBed, Paint::Consumer),
+        Membership::Location => (Paint::BrokerBed, Paint::Faint),
         Membership::Failed => (Paint::BadBed, Paint::Bad),
     };
     let corner = (area.w / 24.0).clamp(radius::SHELF + 1.0, MAX_AREA_RADIUS);
@@ -86,7 +86,7 @@ pub(crate) fn glow_of(canvas: &Canvas<'_>, place: Place, tone: Paint) -> Vec<Sha
 /// A light on all that belongs to a process, such as its name and its log. It first clears the ground, like a glow.
 fn spotlight(area: Rect, tone: Paint) -> [Shape; 2] {
     let (tone, opacity) =
-        if tone == Paint::Lead { (Paint::GOLD, 2.5 * SPOTLIGHT) } else { (tone, SPOTLIGHT) };
+        if tone == Paint::Lead { (Paint::Gold, 2.5 * SPOTLIGHT) } else { (tone, SPOTLIGHT) };
     [(Paint::Panel, 0.9), (tone, opacity)]
         .map(|(fill, opacity)| Shape::rect(area, radius::SHELF, fill).faded(opacity))
 }
@@ -102,8 +102,8 @@ pub(crate) fn figure_glow(square: Rect, place: Place, tone: Paint) -> impl Itera
 
 /// A glow that fades out over `reach`, behind something with this corner radius.
 pub(crate) fn glow(area: Rect, corner: f64, reach: f64, tone: Paint) -> impl Iterator<Item = Shape> {
-    let tone = if tone == Paint::Lead { Paint::GOLD } else { tone };
-    let opacity = if tone == Paint::GOLD { 2.0 * GLOW_OPACITY } else { GLOW_OPACITY };
+    let tone = if tone == Paint::Lead { Paint::Gold } else { tone };
+    let opacity = if tone == Paint::Gold { 2.0 * GLOW_OPACITY } else { GLOW_OPACITY };
     (1..=GLOW_STEPS).map(move |step| {
         let margin = reach * f64::from(step) / f64::from(GLOW_STEPS);
         Shape::rect(area.grow(margin), corner.min(area.h / 2.0) + margin, tone).faded(opacity)

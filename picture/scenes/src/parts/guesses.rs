@@ -19,7 +19,7 @@ const DIRECTIONS: [(f64, f64); 8] =
 const MAX_STEPS: u32 = 40;
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
-    let guesses = canvas.stage.guesses;
+    let guesses = canvas.stage.marks.guesses;
     let all: Vec<Vec<Rect>> = guesses.iter().map(|guess| areas(canvas, guess)).collect();
     // Offering only the options that fit a small stage would steer the choice.
     if is_open(canvas) && all.iter().any(Vec::is_empty) {
@@ -49,7 +49,7 @@ fn figure_in(canvas: &Canvas<'_>, spot: &Spot, area: Rect) -> Option<Rect> {
 fn on_figure(canvas: &Canvas<'_>, guess: &Guess, area: Rect, figure: Rect) -> Vec<Shape> {
     let inset = (figure.w / 2.0 - BADGE_EMS * canvas.fonts.small - space::NORMAL).clamp(-space::TIGHT, 0.0);
     let mut shapes = mark(canvas, guess, area, figure.at(0.0, 1.0).by(inset, 0.0));
-    if canvas.stage.mark_style == MarkStyle::Action {
+    if canvas.stage.marks.style == MarkStyle::Action {
         let ring = Shape::rect(figure.grow(space::TIGHT), figure.w / 2.0, Paint::None);
         shapes.insert(2, ring.edged(Paint::Blue, stroke::THICK));
     }
@@ -73,7 +73,7 @@ fn under_records(canvas: &Canvas<'_>, guess: &Guess, area: Rect, all: &[Vec<Rect
 }
 
 fn is_open(canvas: &Canvas<'_>) -> bool {
-    canvas.stage.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
+    canvas.stage.marks.guesses.iter().any(|guess| guess.status == GuessStatus::Open)
 }
 
 /// Where an option's spots are drawn. Each process has its own letter, and neighbouring records share one.
@@ -117,7 +117,7 @@ fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape>
         Shape::new(Form::Arc(centre, reach, 1.0), Paint::None).faded(0.0),
     ];
     let disc = |paint| Shape::rect(Rect::around(centre, 1.8 * reach, 1.8 * reach), reach, paint);
-    shapes.extend(match canvas.stage.mark_style {
+    shapes.extend(match canvas.stage.marks.style {
         MarkStyle::Options => letter_badge(guess, centre, reach, size),
         MarkStyle::Action => [
             disc(Paint::Blue).edged(Paint::Panel, stroke::THIN),
@@ -175,7 +175,7 @@ fn free_place(canvas: &Canvas<'_>, wanted: Point, reach: f64) -> Point {
 
 /// Says that the marks can be chosen, unless the footer is in use.
 pub(crate) fn invite(canvas: &mut Canvas<'_>) {
-    if canvas.stage.mark_style != MarkStyle::Options
+    if canvas.stage.marks.style != MarkStyle::Options
         || !is_open(canvas)
         || canvas.picture.guesses().next().is_none()
     {

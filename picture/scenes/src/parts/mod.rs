@@ -73,7 +73,7 @@ pub(crate) fn fault_label(canvas: &Canvas<'_>, health: Health) -> Option<(String
 /// A broker's [`fault_label`], or `shutting down`.
 pub(crate) fn broker_label(canvas: &Canvas<'_>, broker: NodeId, health: Health) -> Option<(String, Paint)> {
     if canvas.stopping.contains(&broker) {
-        return Some((canvas.stage.text("cluster.stopping"), Paint::WARNING));
+        return Some((canvas.stage.text("cluster.stopping"), Paint::Warning));
     }
     fault_label(canvas, health)
 }
@@ -116,7 +116,7 @@ pub(crate) fn vitals(
     let width = (radius * RIM_SHARE).max(stroke::MEDIUM);
     let is_stopping = canvas.stopping.contains(&node);
     let (icon, paint) = match health {
-        Health::Up if is_stopping => (POWER, Paint::WARNING),
+        Health::Up if is_stopping => (POWER, Paint::Warning),
         Health::Up if left != Some(0.0) => (HEART, Paint::Heart),
         Health::Up | Health::Paused | Health::Down => (HEART, Paint::Faint),
     };
@@ -193,7 +193,7 @@ pub(crate) fn record(canvas: &Canvas<'_>, area: Rect, cell: &CellView, look: Loo
         (Some(TransactionFate::Committed), _) => (Paint::Ok, Paint::Panel, edge),
         (Some(_), _) => (Paint::Bad, Paint::Panel, edge),
         (None, Some(TransactionFate::Open)) => {
-            (Paint::WARNING_BED, Paint::Ink, edge.edged(Paint::WARNING, stroke::THIN).dashed())
+            (Paint::WarningBed, Paint::Ink, edge.edged(Paint::Warning, stroke::THIN).dashed())
         }
         (None, Some(TransactionFate::Aborted)) => {
             (Paint::BadBed, Paint::Ink, edge.edged(Paint::Bad, stroke::THIN))
@@ -391,7 +391,7 @@ pub(crate) fn record_label(canvas: &Canvas<'_>, cell: &CellView, look: Look) -> 
 /// The state of a producer's transaction.
 pub(crate) fn transaction(canvas: &Canvas<'_>, producer: &ProducerView) -> Option<(String, Paint)> {
     let (key, paint) = match producer.transaction.as_ref()?.phase {
-        Phase::InTransaction => ("transaction.open", Paint::WARNING),
+        Phase::InTransaction => ("transaction.open", Paint::Warning),
         Phase::Committing => ("transaction.committing", Paint::Ok),
         Phase::Aborting => ("transaction.aborting", Paint::Bad),
         Phase::AbortableError | Phase::FatalError => ("transaction.failed", Paint::Bad),

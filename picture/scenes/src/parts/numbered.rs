@@ -12,7 +12,7 @@ use kraftscope_tutorials::RecordLabel;
 /// The number in full and in short, if the lesson shows one and the record has it.
 pub(super) fn wordings(canvas: &Canvas<'_>, cell: &CellView) -> Option<[String; 2]> {
     let stage = canvas.stage;
-    match stage.record_label? {
+    match stage.marks.record_label? {
         _ if cell.removed || canvas.is_drawn => None,
         RecordLabel::Epoch => Some([stage.count("epoch", cell.epoch), format!("e{}", cell.epoch)]),
         RecordLabel::LogEnds => None,

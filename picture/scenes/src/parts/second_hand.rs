@@ -145,7 +145,7 @@ fn pale(item: &mut Item) {
         return;
     };
     match (ground.fill, ground.stroke.0) {
-        (fill, _) if fill.is_record() => ground.opacity = RECORD_OPACITY,
+        (Paint::Record(_), _) => ground.opacity = RECORD_OPACITY,
         (Paint::Panel, Paint::None) => ground.fill = Paint::Paper,
         (Paint::Panel, edge) => {
             let edge = if edge == Paint::Line { Paint::Faint } else { edge };

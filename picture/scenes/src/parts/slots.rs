@@ -240,7 +240,7 @@ impl<'c> Pill<'c> {
         let tone = self.callout.tone;
         let (ground, ink) = match tone {
             _ if !self.callout.is_filled => (Paint::Panel, tone),
-            Paint::Lead => (Paint::GOLD, Paint::ON_GOLD),
+            Paint::Lead => (Paint::Gold, Paint::OnGold),
             _ => (tone, Paint::Panel),
         };
         let corner = radius::SHELF.min(area.h / 2.0);

@@ -63,7 +63,7 @@ pub(crate) const fn problem(view: &ClusterView) -> Option<(&'static str, Paint)>
     match view.object_store {
         Some(StoreCondition::Down) => Some(("tier.store.down", Paint::Bad)),
         Some(StoreCondition::Hanging) => Some(("tier.store.hanging", Paint::Bad)),
-        Some(StoreCondition::Slow(_)) => Some(("tier.store.slow", Paint::WARNING)),
+        Some(StoreCondition::Slow(_)) => Some(("tier.store.slow", Paint::Warning)),
         _ => None,
     }
 }
@@ -212,7 +212,7 @@ fn store(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &PartitionView, ar
     let is_stuck = canvas.remote.iter().any(|segment| segment.state == "stuck");
     let is_down = scene.view.object_store == Some(StoreCondition::Down);
     let problem =
-        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::WARNING)) } else { problem(scene.view) };
+        if is_stuck && !is_down { Some(("tier.store.stuck", Paint::Warning)) } else { problem(scene.view) };
     let (key, ink) = problem.unwrap_or(("tier.store", Paint::Quiet));
     let name = canvas.stage.text("tier");
     canvas.target(Hit::Store, area, canvas.stage.listed([name.clone(), canvas.stage.text(key)]));

@@ -25,7 +25,7 @@ pub(crate) fn shapes(path: Curve, current: Current) -> Vec<Shape> {
     let line = match current {
         Current::Plain => Shape::curve(path, Paint::Faint, stroke::THIN),
         Current::Directed(tone) => Shape::curve(path, tone, stroke::THIN),
-        Current::Slow => Shape::curve(path, Paint::WARNING, stroke::MEDIUM),
+        Current::Slow => Shape::curve(path, Paint::Warning, stroke::MEDIUM),
         Current::Dead => Shape { dashes: "2 6", ..Shape::curve(path, Paint::Faint, stroke::THIN) },
     };
     let head = Shape::new(Form::Icon(ARROW, path.end(), HEAD_SCALE, path.heading()), line.stroke.0);

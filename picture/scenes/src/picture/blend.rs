@@ -80,7 +80,7 @@ impl Item {
         let has_new_ground = ground(self) != ground(next);
         let mut shapes = Vec::with_capacity(next.shapes.len());
         for (from, to) in self.shapes.iter().zip(&next.shapes) {
-            let span = if from.fill == Paint::LIGHT { LIGHT_OUT } else { turn };
+            let span = if from.fill == Paint::Light { LIGHT_OUT } else { turn };
             let tinted = within(t, span);
             match to.form {
                 // Words change with their ground, or they could not be read.
@@ -98,7 +98,7 @@ impl Item {
 /// The part of a change in which an item gets these colours, in a picture of this width.
 fn tint_span(item: &Item, width: f64) -> (f64, f64) {
     match item.shapes.first() {
-        Some(shape) if shape.fill == Paint::GOLD => GILDING,
+        Some(shape) if shape.fill == Paint::Gold => GILDING,
         Some(&Shape { form: Form::Box(area, _), .. })
             if matches!(item.layer, Layer::Body | Layer::Record) =>
         {

@@ -49,31 +49,21 @@ pub enum Paint {
     Consumer,
     /// The stripes over a record that is not committed.
     Hatch,
+    Broker,
+    BrokerBed,
+    /// The light of a broker that runs.
+    Light,
+    /// A leader's figure and crown. [`Paint::Lead`] is for words and lines.
+    Gold,
+    OnGold,
+    ZooKeeper,
+    /// Something that is neither safe nor a failure yet.
+    Warning,
+    WarningBed,
+    HeartBed,
+    ConsumerBed,
     /// One of the pale colours of records.
     Record(u8),
-}
-
-/// A new variant would break the matches of users, so these colours take numbers that no record has.
-#[doc(hidden)]
-impl Paint {
-    pub const BROKER: Paint = Paint::Record(240);
-    /// The light of a broker that runs.
-    pub const LIGHT: Paint = Paint::Record(241);
-    /// A leader's figure and crown. [`Paint::Lead`] is for words and lines.
-    pub const GOLD: Paint = Paint::Record(242);
-    pub const ON_GOLD: Paint = Paint::Record(243);
-    pub const ZOOKEEPER: Paint = Paint::Record(244);
-    /// Something that is neither safe nor a failure yet.
-    pub const WARNING: Paint = Paint::Record(245);
-    pub const WARNING_BED: Paint = Paint::Record(246);
-    pub const HEART_BED: Paint = Paint::Record(247);
-    pub const CONSUMER_BED: Paint = Paint::Record(248);
-    pub const BROKER_BED: Paint = Paint::Record(249);
-
-    /// Whether it is one of the pale colours of records.
-    pub const fn is_record(self) -> bool {
-        matches!(self, Paint::Record(..240))
-    }
 }
 
 /// The outline of a [`Shape`].

@@ -329,16 +329,16 @@ const fn name(paint: Paint) -> &'static str {
         Paint::Producer => "producer",
         Paint::Consumer => "consumer",
         Paint::Hatch => "hatch",
-        Paint::BROKER => "broker",
-        Paint::LIGHT => "light",
-        Paint::GOLD => "gold",
-        Paint::ON_GOLD => "on-gold",
-        Paint::ZOOKEEPER => "zookeeper",
-        Paint::WARNING => "warning",
-        Paint::WARNING_BED => "warning-bed",
-        Paint::HEART_BED => "heart-bed",
-        Paint::CONSUMER_BED => "consumer-bed",
-        Paint::BROKER_BED => "broker-bed",
+        Paint::Broker => "broker",
+        Paint::Light => "light",
+        Paint::Gold => "gold",
+        Paint::OnGold => "on-gold",
+        Paint::ZooKeeper => "zookeeper",
+        Paint::Warning => "warning",
+        Paint::WarningBed => "warning-bed",
+        Paint::HeartBed => "heart-bed",
+        Paint::ConsumerBed => "consumer-bed",
+        Paint::BrokerBed => "broker-bed",
         Paint::Record(number) => {
             const NAMES: [&str; Palette::COLOURS] =
                 ["r0", "r1", "r2", "r3", "r4", "r5", "r6", "r7", "r8", "r9", "r10", "r11"];
@@ -380,7 +380,7 @@ mod tests {
             Shape::text(centre, "3", 15.0, Paint::Panel),
         ];
         let others =
-            vec![Shape::rect(around, 9.0, Paint::GOLD).faded(0.2), Shape::rect(around, 0.0, Paint::None)];
+            vec![Shape::rect(around, 9.0, Paint::Gold).faded(0.2), Shape::rect(around, 0.0, Paint::None)];
         let items = vec![
             Item::new("figure", Layer::Front, None, figure),
             Item::new("mark", Layer::Wire, None, others),

@@ -1,10 +1,10 @@
 //! Gives [`motion`](crate::motion) a stage's scene, to make the frames of a beat.
 
-use crate::{Animation, AnnotatedStage, Picture, Snapshot, time_at};
+use crate::{Animation, Picture, Snapshot, Stage, time_at};
 use kraftscope_core::beats::{Beat, Position};
 use kraftscope_core::history::History;
 
-impl AnnotatedStage<'_> {
+impl Stage<'_> {
     /// Prepares a beat in which something happens.
     pub fn animate(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Animation {
         Animation::new(self, beat, [before, after], |shown, framing, time, cues| {
@@ -30,7 +30,16 @@ impl AnnotatedStage<'_> {
     }
 
     /// The frames of a beat at each of these ascending progresses. Leaves the cursor of `history` at the beat's end.
-    /// `snapshot` decides how the cluster at the cursor is seen.
+    pub fn sample(
+        &self,
+        history: &mut History,
+        beat: &Beat,
+        progress: impl Iterator<Item = f64>,
+    ) -> Vec<Picture> {
+        self.sample_with(history, beat, progress, |history| Snapshot::of(history.sim(), self.subject))
+    }
+
+    /// Like [`Stage::sample`], where `snapshot` decides how the cluster at the cursor is seen.
     pub(crate) fn sample_with(
         &self,
         history: &mut History,

@@ -11,7 +11,7 @@ use crate::parts::{countdown, handles};
 use crate::picture::place::{Place, Replica};
 use crate::picture::{Hit, Target};
 use crate::script::{self, Phase, Script};
-use crate::{AnnotatedStage, Snapshot, Stage, motion};
+use crate::{Snapshot, Stage, motion};
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::Offset;
 use kraftscope_core::sort::Order;
@@ -32,7 +32,7 @@ pub struct Section {
     pub lines: Vec<String>,
 }
 
-impl AnnotatedStage<'_> {
+impl Stage<'_> {
     /// Describes [`Self::still`], or a wait that has reached `time`.
     pub fn describe(&self, wait: Option<&Beat>, snapshot: &Snapshot, time: Time) -> Vec<Section> {
         let stage = self.with_ample_room();
@@ -72,7 +72,7 @@ impl AnnotatedStage<'_> {
 
     fn with_ample_room(&self) -> Self {
         let room = (self.room.0.max(MIN_ROOM.0), self.room.1.max(MIN_ROOM.1));
-        AnnotatedStage { plain: Stage { room, ..self.plain }, ..*self }
+        Stage { room, ..*self }
     }
 }
 
@@ -205,7 +205,7 @@ impl<'c> Outline<'c> {
             }
             Place::Partition(partition) => stage.words.partition(partition),
             Place::ControllerRole(node) => stage.count("say.controller", self.canvas.name(node)),
-            Place::Controllers if stage.subject == Subject::METADATA => stage.text("say.metadata-log"),
+            Place::Controllers if stage.subject == Subject::Metadata => stage.text("say.metadata-log"),
             Place::Controllers => stage.text("controllers"),
             Place::ZooKeeper => "ZooKeeper".to_owned(),
             Place::Store => stage.text("tier"),

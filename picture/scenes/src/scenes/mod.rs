@@ -10,7 +10,6 @@ pub(crate) mod journey;
 pub(crate) mod log;
 pub(crate) mod metadata;
 pub(crate) mod partition;
-mod plain;
 pub(crate) mod quorum;
 pub mod sequence;
 pub(crate) mod zookeeper;
@@ -20,7 +19,7 @@ use crate::parts::canvas::{self, Canvas, CanvasOf, Cues};
 use crate::parts::conventions::Conventions;
 use crate::parts::{self, clients, countdown, handles, links, second_hand, stranded};
 use crate::script::Script;
-use crate::{AnnotatedStage, Landmarks, Picture, Snapshot, time_at};
+use crate::{Landmarks, Picture, Snapshot, Stage, time_at};
 use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
@@ -31,7 +30,7 @@ use kraftscope_core::view::ClusterView;
 #[derive(Clone, Debug)]
 pub struct Backdrop(CanvasOf<()>);
 
-impl AnnotatedStage<'_> {
+impl Stage<'_> {
     /// The picture of a moment between beats.
     pub fn still(&self, snapshot: &Snapshot, time: Time) -> Picture {
         let mut canvas = self.lay_out_at_rest(None, snapshot, time);
@@ -100,7 +99,7 @@ impl AnnotatedStage<'_> {
         match self.subject {
             Subject::Cluster => Conventions { has_crowds: true, ..usual },
             Subject::Quorum => Conventions { has_tallies: true, ..usual },
-            Subject::METADATA => {
+            Subject::Metadata => {
                 Conventions { shows_failed_elections: false, has_two_tracks_from_controllers: false, ..usual }
             }
             // A broker is drawn only as the coordinator, which records do not come from.
@@ -126,6 +125,8 @@ impl AnnotatedStage<'_> {
             conventions: self.conventions(),
             view,
             machines,
+            metadata: shown.metadata.as_ref(),
+            is_drawn: shown.is_drawn,
             belief,
             framing,
             time,
@@ -144,7 +145,7 @@ impl AnnotatedStage<'_> {
             Subject::Partition(_) | Subject::Logs => partition::draw(&scene),
             Subject::Quorum if !view.zookeepers.is_empty() => zookeeper::draw(&scene),
             Subject::Quorum | Subject::Voters(_) => quorum::draw(&scene),
-            Subject::METADATA => metadata::draw(&scene),
+            Subject::Metadata => metadata::draw(&scene),
             Subject::Log(partition) => log::draw(&scene, partition),
             Subject::Group(group) => group::draw(&scene, group),
         };

@@ -71,7 +71,7 @@ impl Writer<'_> {
         let (icon, _, _) = icons::payload(via.api, via.request);
         let (icon, tone) = match action {
             Action::Drop(_) => (icon, Paint::Bad),
-            Action::Delay(..) => (icons::CLOCK, Paint::WARNING),
+            Action::Delay(..) => (icons::CLOCK, Paint::Warning),
             _ => (icon, Paint::Blue),
         };
         // A message that rests on the wire is intercepted where it is drawn.
@@ -107,6 +107,7 @@ impl Writer<'_> {
             }
             Action::Call(node, _)
             | Action::FailDisk(node, _)
+            | Action::Override(kraftscope_core::rule::WhatIf { node, .. })
             | Action::Configure(Change::Limit(node, ..) | Change::Setting(node, ..)) => node.into(),
             _ => node.map_or(Place::Scene, Place::Node),
         };
@@ -164,7 +165,7 @@ impl Writer<'_> {
                 let mut notes = self.beat.notes();
                 if notes.any(|(_, note)| matches!(note, Note::LogsRecovering { node: at, .. } if at == node))
                 {
-                    self.change_health(node, "checks-logs", Paint::WARNING);
+                    self.change_health(node, "checks-logs", Paint::Warning);
                 } else {
                     self.change_health(node, "starting", Paint::Ok);
                 }
@@ -257,8 +258,8 @@ impl Writer<'_> {
             if records.from >= records.to {
                 continue;
             }
-            self.script.warnings.push(Highlight { target: Target::Records(records), tone: Paint::WARNING });
-            let warning = Callout::new(replica, self.stage.text(warning_key), Paint::WARNING);
+            self.script.warnings.push(Highlight { target: Target::Records(records), tone: Paint::Warning });
+            let warning = Callout::new(replica, self.stage.text(warning_key), Paint::Warning);
             self.add(Callout { phase: Phase::Warning, ..warning });
             self.remove(records, self.stage.text(loss_key));
         }

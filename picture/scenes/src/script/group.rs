@@ -31,7 +31,7 @@ impl Writer<'_> {
             Note::GenerationBegan { .. } => {
                 // Only the Group scene names the coordinator.
                 let key = if self.is_group_scene() { "all-joined" } else { "rebalances" };
-                self.mark(node, stage.text(key), Paint::WARNING);
+                self.mark(node, stage.text(key), Paint::Warning);
             }
             Note::PartitionAssigned { partition, .. } => {
                 let text = self.summary(node, note, "assigned", stage.words.partition(partition));

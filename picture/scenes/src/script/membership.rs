@@ -32,7 +32,7 @@ impl Writer<'_> {
             Note::BrokerFenced { broker, .. } | Note::BrokerRegistered { broker, .. }
                 if stage.is_raft_group() =>
             {
-                self.mark(broker, stage.text("session-expired"), Paint::WARNING);
+                self.mark(broker, stage.text("session-expired"), Paint::Warning);
             }
             Note::BrokerFenced { broker, .. } => {
                 // Without sessions in the picture, a lesson may not have introduced the word.

@@ -20,7 +20,7 @@ const TONE: Paint = Paint::Heart;
 impl Writer<'_> {
     /// Returns whether the Metadata scene has its own way to show this fact.
     pub(super) fn metadata(&mut self, part: &Part, node: NodeId, note: Note) -> bool {
-        if self.stage.subject != Subject::METADATA {
+        if self.stage.subject != Subject::Metadata {
             return false;
         }
         let Some(kind) = part.kind else { return false };

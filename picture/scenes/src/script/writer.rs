@@ -4,7 +4,6 @@ use super::{Callout, Highlight, Message, Phase, Script, Target, Token, Track};
 use crate::arrow::{Arrow, ArrowId};
 use crate::picture::Paint;
 use crate::picture::place::{Place, Records, Replica};
-use crate::state::metadata::Metadata;
 use crate::state::network;
 use crate::{Machine, Snapshot, Stage, wire};
 use kraftscope_core::beats::{Beat, Fact, Kind, Part, Subject};
@@ -48,8 +47,7 @@ impl Script {
             fact: None,
             script: Script::default(),
         };
-        writer.script.metadata =
-            Metadata::among(&before.machines).cloned().zip(Metadata::among(&after.machines).cloned());
+        writer.script.metadata = before.metadata.clone().zip(after.metadata.clone());
         writer.script.split = caption::Sides::of_beat(beat)
             .map(|_| Callout::new(Place::Scene, stage.text("sides"), Paint::Bad));
         if let Some(text) = caption::site_label(&stage.words, beat) {
@@ -208,7 +206,7 @@ impl Writer<'_> {
     /// Whether the scene is about the control plane too, and the lesson has introduced it.
     pub(super) fn has_control_plane(&self) -> bool {
         match self.stage.subject {
-            Subject::Cluster | Subject::Quorum | Subject::METADATA => true,
+            Subject::Cluster | Subject::Quorum | Subject::Metadata => true,
             Subject::Partition(_) => !self.hides(Sign::Controller) && !self.stage.is_raft_group(),
             Subject::Voters(_) | Subject::Log(_) | Subject::Logs | Subject::Group(_) => false,
         }

@@ -1,8 +1,7 @@
 //! What a scene knows of a process beyond the cluster's view: its limits, and an [`Insight`].
 
-use crate::belief::Belief;
 use crate::state::insight::{self, Insight};
-use crate::state::metadata::{Metadata, MetadataTail};
+use crate::state::metadata::MetadataTail;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::client::Consumer;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
@@ -11,8 +10,6 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::limits::Limit;
 use kraftscope_core::world::{Slot, World};
-use kraftscope_tutorials::drawing;
-use std::sync::Arc;
 
 /// A log directory.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,15 +29,9 @@ pub(crate) struct Directory {
 pub struct Machine {
     pub(crate) node: NodeId,
     pub(crate) insight: Insight,
-    /// Set if the scene is drawn from its point of view. It is then the snapshot's only machine.
-    pub(crate) belief: Option<Arc<Belief>>,
     /// Whether it has a limit, a disk fault or a record that it cannot read.
     pub(crate) is_limited: bool,
-    /// Whether the run starts from a drawing. Only a snapshot's last machine says so.
-    pub(crate) marks_drawing: bool,
     pub(crate) metadata: MetadataTail,
-    /// The store and the brokers' copies. One machine has them in a snapshot for the Metadata scene.
-    pub(crate) cluster_metadata: Option<Arc<Metadata>>,
     limits: Vec<(Limit, u64)>,
     pub(crate) directories: Vec<Directory>,
     /// When a broker's network, disks and request handlers will have worked off their queues.
@@ -54,21 +45,8 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// The machines of a snapshot.
-    pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
-        let mut machines = Machine::shown(sim, subject);
-        if drawing::is_drawn(sim) {
-            machines.push(Machine { marks_drawing: true, ..Machine::unlimited(NodeId::producer(1)) });
-        }
-        machines
-    }
-
     /// The machines that are limited or have an insight, if this scene shows them.
-    fn shown(sim: &Sim, subject: Subject) -> Vec<Machine> {
-        if subject == Subject::METADATA {
-            let cluster_metadata = Metadata::of(sim).map(Arc::new);
-            return vec![Machine { cluster_metadata, ..Machine::unlimited(NodeId::controller(1)) }];
-        }
+    pub(crate) fn all(sim: &Sim, subject: Subject) -> Vec<Machine> {
         if subject == Subject::Quorum {
             return sim.world().slots.iter().filter_map(Machine::of_controller).collect();
         }
@@ -80,7 +58,7 @@ impl Machine {
 
     /// Whether the snapshots of this scene have the limits of machines.
     pub(crate) const fn are_shown(subject: Subject) -> bool {
-        !matches!(subject, Subject::Quorum | Subject::Voters(_) | Subject::METADATA)
+        !matches!(subject, Subject::Quorum | Subject::Voters(_) | Subject::Metadata)
     }
 
     fn of(sim: &Sim, slot: &Slot, subject: Subject) -> Option<Machine> {
@@ -120,11 +98,8 @@ impl Machine {
         Some(Machine {
             node,
             insight,
-            belief: None,
             is_limited,
-            marks_drawing: false,
             metadata: MetadataTail::default(),
-            cluster_metadata: None,
             limits,
             directories: directories.collect(),
             idle_at: waits.map(end),
@@ -140,10 +115,8 @@ impl Machine {
     }
 
     /// The process from whose point of view a scene is drawn.
-    pub(crate) fn of_witness(sim: &Sim, slot: &Slot, subject: Subject, belief: Belief) -> Machine {
+    pub(crate) fn of_witness(slot: &Slot, subject: Subject) -> Machine {
         let mut machine = Machine::of_controller(slot).unwrap_or_else(|| Machine::unlimited(slot.id));
-        machine.belief = Some(Arc::new(belief));
-        machine.marks_drawing = drawing::is_drawn(sim);
         if let Some((process, partition)) = slot.process.as_ref().zip(subject.partition()) {
             machine.insight.leadership = insight::leadership(process, partition);
         }
@@ -153,12 +126,9 @@ impl Machine {
     pub(crate) fn unlimited(node: NodeId) -> Machine {
         Machine {
             node,
-            belief: None,
             metadata: MetadataTail::default(),
-            cluster_metadata: None,
             insight: Insight::default(),
             is_limited: false,
-            marks_drawing: false,
             limits: Vec::new(),
             directories: Vec::new(),
             idle_at: [Time::ZERO; 3],

@@ -1,6 +1,5 @@
 //! What a scene knows: its stage, and the cluster at one event. Nothing here draws.
 
-pub(crate) mod annotated;
 pub mod belief;
 pub mod choice;
 pub(crate) mod committed;

@@ -1,11 +1,15 @@
 //! The cluster at one event.
 
+use super::belief::Belief;
+use super::metadata::Metadata;
 use crate::{CELLS, Machine};
 use kraftscope_core::beats::{self, Countdown, Subject, Timeout};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
+use kraftscope_tutorials::drawing;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// What a scene knows of the cluster at one event.
 #[derive(Clone, Debug, PartialEq)]
@@ -14,8 +18,14 @@ pub struct Snapshot {
     pub view: Rc<ClusterView>,
     /// The timers that the subject is waiting for.
     pub countdowns: Vec<Countdown>,
-    /// The limits and beliefs of processes, which the view leaves out.
-    pub machines: Vec<Machine>,
+    /// The limits of processes, which the view leaves out.
+    pub(crate) machines: Vec<Machine>,
+    /// The store and the brokers' copies, for the Metadata scene.
+    pub(crate) metadata: Option<Arc<Metadata>>,
+    /// Set if the scene is drawn from one node's point of view.
+    pub(crate) belief: Option<Arc<Belief>>,
+    /// Whether the run starts from a drawing.
+    pub(crate) is_drawn: bool,
 }
 
 impl Snapshot {
@@ -29,6 +39,9 @@ impl Snapshot {
         Snapshot {
             countdowns: beats::countdowns(sim, &view, subject),
             machines: Machine::all(sim, subject),
+            metadata: (subject == Subject::Metadata).then(|| Metadata::of(sim)).flatten().map(Arc::new),
+            belief: None,
+            is_drawn: drawing::is_drawn(sim),
             view,
         }
     }

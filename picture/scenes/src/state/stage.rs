@@ -1,5 +1,6 @@
 //! Which scene is drawn, and for whom.
 
+use crate::guess::{Guess, MarkStyle};
 use crate::picture::Hit;
 use crate::picture::layout::Viewport;
 use kraftscope_core::beats::{Beat, Cargo, Pulse, Subject};
@@ -7,7 +8,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Rule;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::Sign;
+use kraftscope_tutorials::{RecordLabel, Sign};
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
 use kraftscope_words::{capital, has, t};
@@ -36,6 +37,19 @@ pub struct Stage<'a> {
     pub hidden: &'a [Sign],
     /// What the scene needs to know about the page.
     pub viewer: Viewer<'a>,
+    /// What a lesson's card adds to the scene.
+    pub marks: Marks<'a>,
+}
+
+/// The marks of a lesson's card.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Marks<'a> {
+    /// The number that is shown on each record.
+    pub record_label: Option<RecordLabel>,
+    /// The options of the card's question that are marked.
+    pub guesses: &'a [Guess],
+    /// How those options are drawn.
+    pub style: MarkStyle,
 }
 
 /// The state of the page that shows a scene.
@@ -105,7 +119,7 @@ pub fn caption(
 impl<'a> Stage<'a> {
     /// A stage that hides nothing and has no selection.
     pub fn new(words: Words<'a>, subject: Subject, size: (f64, f64)) -> Stage<'a> {
-        Stage { words, subject, room: size, hidden: &[], viewer: Viewer::default() }
+        Stage { words, subject, room: size, hidden: &[], viewer: Viewer::default(), marks: Marks::default() }
     }
 
     /// The caption of a beat. Unlike [`caption::of`], it does not mention what this stage hides.

@@ -164,7 +164,7 @@ fn concerns(subject: Subject, flight: &FlightView) -> bool {
     let has_client = flight.from.is_client() || flight.to.is_client();
     match subject {
         Subject::Cluster => true,
-        Subject::Quorum | Subject::METADATA => !is_data && !has_client,
+        Subject::Quorum | Subject::Metadata => !is_data && !has_client,
         Subject::Partition(own) if is_data => flight.partitions.contains(&own),
         Subject::Partition(_) => {
             flight.to.kind() == NodeKind::Broker && Payload::of(flight) == Payload::Metadata

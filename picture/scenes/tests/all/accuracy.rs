@@ -24,6 +24,7 @@ fn frame(history: &mut History, scene: &str, beat: &Beat, progress: f64) -> Pict
     let names = history.names();
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
     let stage = Stage {
+        marks: Default::default(),
         words,
         subject: Subject::parse(scene, &names).expect("a scene"),
         room: DESKTOP,

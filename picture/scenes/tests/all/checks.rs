@@ -10,7 +10,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::wire::Api;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{
-    Animation, AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
+    Animation, Form, Hit, Item, Marks, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
 };
 use kraftscope_tutorials::Sign;
 use kraftscope_words::Lang;
@@ -110,8 +110,8 @@ impl Findings {
                         details: self.is_sandbox,
                         ..Viewer::default()
                     },
+                    marks: Marks { record_label: self.record_label, ..Marks::default() },
                 };
-                let stage = AnnotatedStage::of(&stage).with_record_label(self.record_label);
                 self.frames += SAMPLES.len();
                 for (rule, verdict) in verdicts(&stage, screen, &beat, &snapshots) {
                     self.check(rule, || format!("{place}, {} {}", screen.lang.tag(), screen.name), verdict);
@@ -123,7 +123,7 @@ impl Findings {
 
 /// Each rule with its result for one beat on one screen.
 fn verdicts(
-    stage: &AnnotatedStage<'_>,
+    stage: &Stage<'_>,
     screen: Screen,
     beat: &Beat,
     snapshots: &[Snapshot],

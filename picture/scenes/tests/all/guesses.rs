@@ -4,7 +4,7 @@ use crate::checks::{Findings, require};
 use crate::stages::SCREENS;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{AnnotatedStage, Picture, Snapshot, Stage};
+use kraftscope_scenes::{Marks, Picture, Snapshot, Stage};
 use kraftscope_tutorials::CHAPTERS;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -43,8 +43,8 @@ fn no_letter_of_a_lessons_question_covers_a_text() {
             {
                 let words = Words { lang: screen.lang, mode: history.genesis().mode, topics: &names };
                 let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, screen.size) };
-                let picture =
-                    AnnotatedStage::of(&stage).with_guesses(&guesses).still(&snapshot, history.now());
+                let picture = Stage { marks: Marks { guesses: &guesses, ..Marks::default() }, ..stage }
+                    .still(&snapshot, history.now());
                 for (_, [_, square]) in picture.guesses() {
                     letters += 1;
                     let texts = covered(&picture, square);

@@ -9,7 +9,7 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{AnnotatedStage, Form, Hit, Item, Picture, Snapshot, Stage, Target, Viewer};
+use kraftscope_scenes::{Form, Hit, Item, Marks, Picture, Snapshot, Stage, Target, Viewer};
 use kraftscope_tutorials::{Chapter, Lesson, Spot};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -25,8 +25,7 @@ fn still(history: &History, size: (f64, f64)) -> Picture {
 fn still_for(history: &History, size: (f64, f64), viewer: Viewer<'_>, guesses: &[Guess]) -> Picture {
     let subject = Subject::Partition(TopicPartition::default());
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    AnnotatedStage::of(&Stage { viewer, ..Stage::new(words, subject, size) })
-        .with_guesses(guesses)
+    Stage { viewer, marks: Marks { guesses, ..Marks::default() }, ..Stage::new(words, subject, size) }
         .still(&Snapshot::of(history.sim(), subject), history.now())
 }
 

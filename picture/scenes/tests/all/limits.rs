@@ -5,7 +5,7 @@ use crate::runs::{SMALL, cluster, play, story, told};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::History;
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Form, Paint, Picture, Shape, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{Form, Paint, Picture, Shape, Snapshot, Stage};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -27,8 +27,7 @@ fn still(history: &History, scene: &str, size: (f64, f64)) -> Picture {
     let names = history.names();
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &names };
     let subject = Subject::parse(scene, &names).expect("a scene");
-    Stage { words, subject, room: size, hidden: &[], viewer: Viewer::default() }
-        .still(&Snapshot::of(history.sim(), subject), history.now())
+    Stage::new(words, subject, size).still(&Snapshot::of(history.sim(), subject), history.now())
 }
 
 /// Asserts that these scenes show `text` in every room, and that a screen reader says it too.

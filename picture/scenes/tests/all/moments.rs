@@ -7,7 +7,7 @@ use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::{Point, Rect};
 use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{AnnotatedStage, Form, Item, Paint, Picture, Shape, Snapshot, Stage};
+use kraftscope_scenes::{Form, Item, Marks, Paint, Picture, Shape, Snapshot, Stage};
 use kraftscope_tutorials::Spot;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -38,8 +38,7 @@ fn still(history: &History, guesses: &[Guess]) -> Picture {
     let subject = Subject::Partition(TopicPartition::default());
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     let stage = Stage::new(words, subject, ROOM);
-    AnnotatedStage::of(&stage)
-        .with_guesses(guesses)
+    Stage { marks: Marks { guesses, ..Marks::default() }, ..stage }
         .still(&Snapshot::of(history.sim(), subject), history.now())
 }
 
@@ -101,8 +100,8 @@ fn a_commit_fills_the_last_seat_moves_the_line_and_then_makes_the_record_solid()
 fn a_crash_puts_out_the_light_and_drains_the_broker_and_then_its_log() {
     let frames = film(after(&[WRITE; 3].join("; ")), "crash broker-2", Kind::Crash);
     assert_in_order(&[
-        first(&frames, |frame| !has(frame, "figure broker-2", Paint::LIGHT)),
-        first(&frames, |frame| !has(frame, "figure broker-2", Paint::BROKER)),
+        first(&frames, |frame| !has(frame, "figure broker-2", Paint::Light)),
+        first(&frames, |frame| !has(frame, "figure broker-2", Paint::Broker)),
         first(&frames, |frame| !has(frame, "record 0-0 broker-2 0", Paint::Record(0))),
         first(&frames, |frame| !has(frame, "record 0-0 broker-2 2", Paint::Record(0))),
     ]);
@@ -116,9 +115,9 @@ fn the_crown_travels_to_a_new_leader_which_then_turns_gold() {
     assert!(places[0].distance(places[places.len() - 1]) > 40.0);
     assert!(places.windows(2).all(|pair| pair[0].distance(pair[1]) < 20.0), "{places:?}");
     assert_in_order(&[
-        first(&frames, |frame| has(frame, "token", Paint::GOLD)),
-        first(&frames, |frame| has(frame, "crown broker-2", Paint::GOLD)),
-        first(&frames, |frame| has(frame, "figure broker-2", Paint::GOLD)),
+        first(&frames, |frame| has(frame, "token", Paint::Gold)),
+        first(&frames, |frame| has(frame, "crown broker-2", Paint::Gold)),
+        first(&frames, |frame| has(frame, "figure broker-2", Paint::Gold)),
     ]);
 }
 

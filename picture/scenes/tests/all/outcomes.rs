@@ -73,7 +73,7 @@ fn draws(picture: &Picture, key: &str, args: &[(String, String)]) -> Option<bool
         |wanted: &str| args.iter().find(|(name, _)| name == wanted).map_or("", |(_, value)| value.as_str());
     let brokers = |name: &str| Vec::from_iter(arg(name).chars().filter(char::is_ascii_digit));
     let crown = |broker: char| shape(picture, &format!("crown broker-{broker}")).map(|crown| crown.fill);
-    let leaders = Vec::from_iter(('1'..='3').filter(|broker| crown(*broker) == Some(Paint::GOLD)));
+    let leaders = Vec::from_iter(('1'..='3').filter(|broker| crown(*broker) == Some(Paint::Gold)));
     let is_in_isr = |broker: char| {
         let [frame, lane] =
             ["isr", &format!("lane broker-{broker}")].map(|key| shape(picture, key).map(|it| &it.form));

@@ -67,7 +67,7 @@ pub(crate) fn is_selected(subject: Subject) -> bool {
         Subject::Cluster => "cluster",
         Subject::Partition(_) => "partition",
         Subject::Logs => "logs",
-        Subject::METADATA => "metadata",
+        Subject::Metadata => "metadata",
         Subject::Log(_) => "log",
         Subject::Quorum | Subject::Voters(_) => "quorum",
         Subject::Group(_) => "group",

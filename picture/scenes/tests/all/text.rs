@@ -6,7 +6,7 @@ use kraftscope_core::beats::{self, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::Text;
 use kraftscope_core::mode::Mode;
-use kraftscope_scenes::{Snapshot, Stage, Viewer, svg};
+use kraftscope_scenes::{Snapshot, Stage, svg};
 use kraftscope_tutorials::Lesson;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
@@ -24,7 +24,7 @@ fn markup_in_keys_and_values_stays_text() {
     let mut seen = String::new();
     for subject in Subject::all(&history.sim().view(0), 1) {
         let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &names };
-        let stage = Stage { words, subject, room: DESKTOP, hidden: &[], viewer: Viewer::default() };
+        let stage = Stage::new(words, subject, DESKTOP);
         for beat in beats::between(&history, subject, stretch, false) {
             let frames = stage.sample(&mut history, &beat, [0.5, 1.0].into_iter());
             assert_eq!(legible(&frames[1]), Ok(()));
@@ -47,9 +47,8 @@ fn markup_in_a_group_name_stays_text() {
     let mut view = history.sim().view(8);
     view.consumers[0].group = Some(name);
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
-    let stage =
-        Stage { words, subject: Subject::Group(name), room: DESKTOP, hidden: &[], viewer: Viewer::default() };
-    let snapshot = Snapshot { view: view.into(), countdowns: Vec::new(), machines: Vec::new() };
+    let stage = Stage::new(words, Subject::Group(name), DESKTOP);
+    let snapshot = Snapshot::with_view(history.sim(), view.into(), Subject::Cluster);
     let markup = svg::document(&stage.still(&snapshot, history.now()));
     assert!(markup.contains("Group &lt;b&gt;&amp;") && !markup.contains("<b>"), "{markup}");
 }

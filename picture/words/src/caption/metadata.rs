@@ -13,7 +13,7 @@ const MAX_NAMED: usize = 6;
 impl Draft<'_> {
     pub(super) fn metadata(&mut self) -> Option<String> {
         let beat = self.beat;
-        if beat.subject != Subject::METADATA {
+        if beat.subject != Subject::Metadata {
             return None;
         }
         let first = beat.main().next()?;

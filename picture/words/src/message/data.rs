@@ -16,7 +16,7 @@ impl Table<'_> {
                     Acks::One => self.add("Acks", "acks.1", &"1"),
                     Acks::All => self.add("Acks", "acks.all", &"-1"),
                 }
-                if let Some(id) = *request.transactional_id {
+                if let Some(id) = request.transactional_id {
                     self.add("TransactionalId", "transactional-id", &id);
                 }
                 for batch in &request.batches {

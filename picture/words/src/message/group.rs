@@ -56,7 +56,7 @@ impl Table<'_> {
                 self.add("GenerationId", "generation", &response.generation);
                 self.add("Leader", "group-leader", &response.leader);
                 self.add("MemberId", "member", &response.member);
-                if response.skips_assignment() {
+                if response.skip_assignment {
                     self.add("SkipAssignment", "skip-assignment", &true);
                 }
                 self.add("Members", "members", &list(response.members.iter().map(|(member, ..)| *member)));

@@ -47,7 +47,7 @@ pub(super) fn findings(analysis: &Analysis<'_>) -> Vec<Finding> {
     }
     let mut sections = [partition, of(&controllers::LINES), of(&CLIENTS), of(&CLUSTER)];
     match analysis.subject {
-        Subject::Quorum | Subject::METADATA => sections.swap(0, 1),
+        Subject::Quorum | Subject::Metadata => sections.swap(0, 1),
         Subject::Group(_) => sections[..3].rotate_right(1),
         _ => {}
     }

@@ -93,7 +93,7 @@ fn election(analysis: &Analysis<'_>) -> Option<Finding> {
         }
         (.., None) => analysis.say("rule.race", &[]),
     };
-    let is_in_scene = matches!(analysis.subject, Subject::Quorum | Subject::METADATA);
+    let is_in_scene = matches!(analysis.subject, Subject::Quorum | Subject::Metadata);
     let notice = if is_in_scene { Notice::Stated } else { Notice::ShownInLane };
     Some(without_controller(analysis, "elected.late", &args).because(reason).noticed(notice))
 }

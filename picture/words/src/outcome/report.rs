@@ -164,7 +164,7 @@ fn matters(analysis: &Analysis<'_>, lane: &LabelledLane) -> bool {
         LaneKind::Leader => has_changed || analysis.lanes().is_some_and(|own| own.isr.len() > 1),
         LaneKind::Isr => has_changed,
         LaneKind::Controller => {
-            has_changed || matches!(analysis.subject, Subject::Quorum | Subject::METADATA)
+            has_changed || matches!(analysis.subject, Subject::Quorum | Subject::Metadata)
         }
     }
 }

@@ -29,6 +29,7 @@ pub fn loss_beat(mode: Mode, subject: Subject, end: Position, passage: &Passage)
         from: end,
         to: end,
         parts,
+        background: Vec::new(),
         countdown: None,
         pulses: Vec::new(),
         sites: Vec::new(),

@@ -13,7 +13,7 @@ pub(super) fn has_turn(subject: Subject, mode: Mode, turn: &Turn) -> bool {
         _ if is_elsewhere => false,
         (_, Turn::Stop(stop) | Turn::Resume(stop)) => has_service(subject, stop.service),
         (_, Turn::Refusal { .. }) | (Subject::Cluster, _) => true,
-        (Subject::Quorum | Subject::METADATA, _) => is_of_controllers,
+        (Subject::Quorum | Subject::Metadata, _) => is_of_controllers,
         (Subject::Voters(_), _) => {
             matches!(turn, Turn::Leader { .. } | Turn::StepDown { .. } | Turn::Truncation { .. })
         }
@@ -31,7 +31,7 @@ pub(super) fn has_turn(subject: Subject, mode: Mode, turn: &Turn) -> bool {
 
 pub(super) fn has_service(subject: Subject, service: Service) -> bool {
     match subject {
-        Subject::Quorum | Subject::METADATA | Subject::Voters(_) => false,
+        Subject::Quorum | Subject::Metadata | Subject::Voters(_) => false,
         Subject::Group(group) => service.access == Access::Reads(Some(Reader::Group(group))),
         _ => subject.partition().is_none_or(|own| own == service.partition),
     }

@@ -99,7 +99,9 @@ impl Search {
         history.sim().world().check_what_if(what_if)?;
         let mut control = Branch::new(history.sim(), what_if.case);
         control.decide(time, cause);
-        history.act(time, what_if.into()).map_err(|refusal| refusal.to_string())?;
+        history
+            .act(time, kraftscope_core::world::action::Action::Override(what_if))
+            .map_err(|refusal| refusal.to_string())?;
         let mut trial = Branch::new(history.sim(), what_if.case);
         trial.decide(time, cause);
         if !trial.sim.pending_what_ifs().is_empty() {

@@ -250,7 +250,7 @@ fn refuses_marker(
     let Some(leader) = image.partitions.get(&id).and_then(|found| found.leader) else { return false };
     let commits = state.state.decision() == Some(true);
     let mut marker = Record::end_of_transaction(state.producer, commits, (leader, coordinator_epoch));
-    if *state.same_epoch {
+    if state.same_epoch {
         marker.marks = marker.marks.with(RecordAttributes::SAME_EPOCH);
     }
     let replica = world.slot(leader).and_then(|slot| slot.logs().replicas.get(&id));

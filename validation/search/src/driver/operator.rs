@@ -80,7 +80,7 @@ impl Driver {
             Command::ConfigureTopic {
                 topic: partition.topic,
                 key: TopicConfig::MinInsyncReplicas,
-                value: self.rng.between(1, replicas),
+                value: self.rng.between(1, replicas).into(),
             }
         };
         acts.push(Act::Controller(command));

@@ -25,7 +25,7 @@ const CONTROLLER_IDS: u32 = 100_000;
 /// The reasons why Kafka cannot be set up as this cluster.
 pub(crate) fn obstacles(genesis: &Genesis) -> Vec<String> {
     let has_workload = |spec: &kraftscope_core::client::ProducerSpec| {
-        spec.reads.is_some() || *spec.outside || spec.burst.is_some() || spec.compression.is_some()
+        spec.reads.is_some() || spec.outside || spec.burst.is_some() || spec.compression.is_some()
     };
     let features = [
         (genesis.mode == Mode::KafkaRaft, "`mode kafkaraft` does not exist in Kafka"),
@@ -229,7 +229,7 @@ fn producer(genesis: &Genesis, node: NodeId) -> Properties {
     properties.extend(tiers::of_producer(genesis));
     let acks = spec.acks.map(kraftscope_core::world::action::show_acks);
     properties.extend(acks.map(|acks| ("acks".to_owned(), acks.to_owned())));
-    if let Some(transaction) = *spec.transactional {
+    if let Some(transaction) = spec.transactional {
         properties
             .extend(of([("transactional.id", &transaction.id), ("twin.commit-every", &transaction.records)]));
     }

@@ -17,7 +17,7 @@ use std::sync::LazyLock;
 
 const RECORDED: &str = include_str!("../../../compare/scale.json");
 /// The recorded modes, with the colour of their timeout. kafkaraft has KRaft's controllers.
-const MODES: [(Mode, Paint); 2] = [(Mode::ZooKeeper, Paint::ZOOKEEPER), (Mode::KRaft, Paint::Blue)];
+const MODES: [(Mode, Paint); 2] = [(Mode::ZooKeeper, Paint::ZooKeeper), (Mode::KRaft, Paint::Blue)];
 /// The numbers of partitions on the slide, with their names in the language files.
 const SIZES: [(u64, &str); 2] = [(10, "small"), (100_000, "large")];
 

@@ -114,6 +114,7 @@ impl Story {
             from: end,
             to: end,
             parts: Vec::new(),
+            background: Vec::new(),
             countdown: main.and_then(|beat| beat.countdown),
             pulses: lapses()
                 .flat_map(|beat| &beat.pulses)

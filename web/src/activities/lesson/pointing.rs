@@ -98,7 +98,7 @@ mod tests {
     use crate::activities::lesson::pacing_tests::{open, state};
     use crate::i18n::Lang;
     use kraftscope_scenes::geometry::Point;
-    use kraftscope_scenes::{AnnotatedStage, NARROW_BELOW, Stage};
+    use kraftscope_scenes::{Marks, NARROW_BELOW, Stage};
     use kraftscope_tutorials::{CHAPTERS, Chapter, TRACKS};
     use std::collections::BTreeSet;
 
@@ -122,7 +122,8 @@ mod tests {
             let stage = Stage { hidden: &model.hidden(), ..Stage::new(*words, model.subject(), size) };
             let snapshot = model.session.snapshot(model.subject());
             let marks = guesses(model);
-            let stage = AnnotatedStage::of(&stage).with_guesses(&marks).with_mark_style(style(model));
+            let stage =
+                Stage { marks: Marks { guesses: &marks, style: style(model), record_label: None }, ..stage };
             stage.still(&snapshot, model.session.now())
         });
         let badges = picture.guesses().map(|(_, [_, badge])| badge.middle());

@@ -39,7 +39,7 @@ pub(super) fn fields(target: Selection, model: &Model) -> Option<Vec<(&'static s
         _ => return None,
     };
     // In another scene, they could answer a question about what the picture leaves out.
-    let is_allowed = model.may_explain() || model.subject() == Subject::METADATA;
+    let is_allowed = model.may_explain() || model.subject() == Subject::Metadata;
     is_allowed.then(|| fields.into_iter().map(|field| (field.name, field.value)).chain(version).collect())
 }
 
@@ -66,8 +66,8 @@ pub(super) fn scene(target: Selection, model: &Model) -> Option<Item> {
         }
         _ => matches!(target, Selection::MetadataRecord { .. } | Selection::Znode(_)),
     };
-    let is_offered = is_control_plane && model.may_zoom() && model.subject() != Subject::METADATA;
-    is_offered.then(|| page("metadata", PageMsg::Scene(Subject::METADATA.show(&model.session.names()))))
+    let is_offered = is_control_plane && model.may_zoom() && model.subject() != Subject::Metadata;
+    is_offered.then(|| page("metadata", PageMsg::Scene(Subject::Metadata.show(&model.session.names()))))
 }
 
 #[cfg(test)]

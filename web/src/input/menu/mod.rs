@@ -357,10 +357,12 @@ fn of_partition(partition: TopicPartition, view: &ClusterView) -> Vec<Item> {
     ];
     for value in 1..=found.replicas.len().min(5) {
         if value != found.min_isr {
-            items.push(item("min-isr", configure(TopicConfig::MinInsyncReplicas, value)).with("n", value));
+            items.push(
+                item("min-isr", configure(TopicConfig::MinInsyncReplicas, value.into())).with("n", value),
+            );
         }
     }
-    let unclean = configure(TopicConfig::UncleanLeaderElectionEnable, u32::from(!found.unclean_election));
+    let unclean = configure(TopicConfig::UncleanLeaderElectionEnable, u64::from(!found.unclean_election));
     items.push(if found.unclean_election {
         item("unclean-off", unclean)
     } else {

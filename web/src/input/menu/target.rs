@@ -115,7 +115,7 @@ pub fn of(target: Selection, model: &Model) -> Menu {
     // Only these scenes show an election.
     if let Selection::Node(node) = target
         && node.kind() == NodeKind::Controller
-        && !matches!(model.subject(), Subject::Cluster | Subject::Quorum | Subject::METADATA)
+        && !matches!(model.subject(), Subject::Cluster | Subject::Quorum | Subject::Metadata)
         && let Some(crash) = all.iter_mut().find(|item| item.name == "crash")
     {
         crash.msg = super::faults::election(node, model);

@@ -258,7 +258,7 @@ impl Draft {
             }
             Choice::Cleanup(index, policy) => {
                 if let Some(topic) = next.topics.get_mut(index) {
-                    topic.logs.set(TopicConfig::CleanupPolicy, Some(policy as u32));
+                    topic.logs.set(TopicConfig::CleanupPolicy, Some(policy as u64));
                 }
             }
             Choice::Acks(index, acks) => {
@@ -270,7 +270,7 @@ impl Draft {
                 if let Some(producer) = next.producers.get_mut(index) {
                     let unique_id = Text::new(&format!("producer-{}", index + 1)).unwrap_or_default();
                     let id = producer.transactional.map_or(unique_id, |own| own.id);
-                    *producer.transactional = records.map(|records| TransactionalSpec { id, records });
+                    producer.transactional = records.map(|records| TransactionalSpec { id, records });
                 }
             }
             Choice::PlaceByRack => {}

@@ -232,11 +232,11 @@ fn topic_policies(lang: Lang, draft: &Draft, number: usize, topic: &TopicSpec, s
     let unclean = unclean.unwrap_or(draft.shape().settings.unclean_leader_election_enable);
     let yes_no = booleans(lang, "word", |is_on| Choice::Unclean(number, is_on));
     let policies = [CleanupPolicy::Delete, CleanupPolicy::Compact, CleanupPolicy::Both].map(|policy| {
-        let name = TopicConfig::CleanupPolicy.show(policy as u32);
+        let name = TopicConfig::CleanupPolicy.show(policy as u64);
         option(name.clone(), name, Choice::Cleanup(number, policy))
     });
     let policy = topic.logs.get(TopicConfig::CleanupPolicy);
-    let policy = policy.unwrap_or(draft.shape().settings.log_cleanup_policy.0 as u32);
+    let policy = policy.unwrap_or(draft.shape().settings.log_cleanup_policy as u64);
     let policy = TopicConfig::CleanupPolicy.show(policy);
     html! {
         <fieldset class="card" key={number}>

@@ -255,7 +255,7 @@ impl Painter {
             due |= paper.theme_changed();
         }
         let rests = due || !tick.playing || tick.wall - self.painted > PAINT_EVERY;
-        let mut fresh = moved || self.event != Some(tick.view.event);
+        let mut fresh = moved || self.event != Some(tick.now.view.event);
         if rests && (self.drawn.borrow_mut().update(model, scale) || due) {
             self.painted = tick.wall;
             paper.clear();
@@ -263,7 +263,7 @@ impl Painter {
             fresh = true;
         }
         if fresh {
-            self.event = Some(tick.view.event);
+            self.event = Some(tick.now.view.event);
             self.publish_labels(tick, model);
         }
     }

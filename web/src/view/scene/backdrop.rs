@@ -2,7 +2,7 @@
 
 use crate::platform::frame::Layout;
 use kraftscope_core::beats::Beat;
-use kraftscope_scenes::{AnnotatedStage, Backdrop, Picture, Snapshot};
+use kraftscope_scenes::{Backdrop, Picture, Snapshot, Stage};
 use std::rc::Rc;
 
 /// The latest layout, with the beat that it belongs to.
@@ -21,7 +21,7 @@ impl KeptBackdrop {
     /// A frame of a wait. The last one is exact, because it stays on the screen.
     pub(super) fn lapse(
         &mut self,
-        stage: &AnnotatedStage<'_>,
+        stage: &Stage<'_>,
         beat: &Rc<Beat>,
         now: &Snapshot,
         progress: f64,
@@ -62,7 +62,7 @@ mod tests {
         assert!(beat.is_lapse());
         let beat: Rc<Beat> = beat.into();
         let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-        let stage = AnnotatedStage::of(&Stage::new(words, Subject::Cluster, (1366.0, 520.0)));
+        let stage = Stage::new(words, Subject::Cluster, (1366.0, 520.0));
         let now = Snapshot::of(history.sim(), stage.subject);
         let exact = |progress| stage.lapse(&beat, &now, progress);
         let mut kept = KeptBackdrop::default();

@@ -120,7 +120,7 @@ impl Fit {
     /// them, and a scene above them scrolls.
     pub(super) fn with_cards(self, subject: Subject, stage: StageSize) -> Viewport {
         let StageSize { width, full_height: height, cards_width: cards, .. } = stage;
-        if self == Fit::Exact && subject == Subject::METADATA && height < STACKED_METADATA_HEIGHT {
+        if self == Fit::Exact && subject == Subject::Metadata && height < STACKED_METADATA_HEIGHT {
             // An embed is often too narrow for both halves, and too low to stack them.
             let factor = SMALLEST_TEXT / CLOSE_UP_TEXT;
             if width < SIDE_BY_SIDE && width / factor >= SIDE_BY_SIDE {

@@ -76,7 +76,7 @@ pub(super) fn stage(model: &Model, send: &Dispatcher) -> Html {
 fn heading(model: &Model, sequence: &Sequence, send: &Dispatcher) -> Html {
     let is_hiding = model.sequence_view.hides_values;
     let mut parts = Vec::new();
-    if matches!(model.subject(), Subject::Cluster | Subject::Logs | Subject::METADATA) {
+    if matches!(model.subject(), Subject::Cluster | Subject::Logs | Subject::Metadata) {
         parts.push(model.words(|words| picker::title(words, sequence.episode.subject)));
     }
     // The title names the outcome.

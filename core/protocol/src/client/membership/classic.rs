@@ -154,7 +154,7 @@ impl Consumer {
         membership.phase = Phase::Syncing;
         membership.leads = joined.leader == joined.member;
         membership.is_assignment_stale = false;
-        let assignments = if membership.leads && !joined.skips_assignment() {
+        let assignments = if membership.leads && !joined.skip_assignment {
             self.compute_assignment(joined.protocol.unwrap_or_default(), &joined.members)
         } else {
             Vec::new()

@@ -9,7 +9,6 @@ use crate::config::{GroupProtocol, Settings};
 use crate::id::{Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::short::ShortMap;
 use crate::time::Time;
 use crate::wire::{
@@ -57,7 +56,7 @@ impl Consumer {
         if offsets.is_empty() {
             return false;
         }
-        let epochs = if *settings.commit_leader_epoch { self.epochs_of(&offsets) } else { ShortMap::new() };
+        let epochs = if settings.commit_leader_epoch { self.epochs_of(&offsets) } else { ShortMap::new() };
         self.send_commit(membership, (offsets, epochs), settings, now, out);
         true
     }
@@ -75,7 +74,7 @@ impl Consumer {
             generation: Some(membership.epoch),
             member: membership.member,
             instance: self.spec.instance,
-            epochs: Rare(epochs),
+            epochs,
             offsets: offsets.clone(),
             metadata: Default::default(),
         };

@@ -24,7 +24,6 @@ use crate::config::Settings;
 use crate::id::{CallId, Correlation, NodeId, Text, TopicPartition};
 use crate::node::{CommandResult, Out, TransactionCommand};
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::sequence::ProducerIdAndEpoch;
 use crate::short::ShortSet;
 use crate::time::{Span, Time};
@@ -361,14 +360,14 @@ impl Producer {
                 TransactionMessage::AddOffsetsToTxnRequest(AddOffsetsToTxnRequest { id, producer, group })
             }
             TxnRequest::Group(commit) => {
-                let request = TxnOffsetCommitRequest { commit, id, producer, same_epoch: Rare(false) };
+                let request = TxnOffsetCommitRequest { commit, id, producer, same_epoch: false };
                 let message = Message::Group(GroupMessage::TxnOffsetCommitRequest(request).into());
                 let correlation = self.network.send(to, message, &settings, now, out);
                 transaction.asked = Some((correlation, adds));
                 return;
             }
             TxnRequest::ProducerId => {
-                let timeout = Span::millis(u64::from(settings.transaction_timeout.0));
+                let timeout = settings.transaction_timeout;
                 let producer = transaction.needs_epoch.then_some(producer);
                 TransactionMessage::InitProducerIdRequest(InitTransactionsRequest { id, timeout, producer })
             }
@@ -379,12 +378,7 @@ impl Producer {
             }
             TxnRequest::End => {
                 let commit = transaction.phase == Phase::Committing;
-                TransactionMessage::EndTxnRequest(EndTxnRequest {
-                    id,
-                    producer,
-                    commit,
-                    same_epoch: Rare(false),
-                })
+                TransactionMessage::EndTxnRequest(EndTxnRequest { id, producer, commit, same_epoch: false })
             }
         };
         let message = Message::Transaction(message.into());

@@ -182,7 +182,7 @@ notes! {
         none notable "ReplicationControlManager.createTopics, StripedReplicaPlacer"
         zookeeper "AdminZkClient.createTopic, KafkaController.processTopicChange";
     /// A topic's setting changed.
-    TopicConfigured { topic: TopicId, key: TopicConfig, value: u32 }
+    TopicConfigured { topic: TopicId, key: TopicConfig, value: u64 }
         none notable "KIP-339, ConfigurationControlManager"
         zookeeper "AdminZkClient.changeTopicConfig, ZkConfigManager";
     /// The controller chose a partition's leader.
@@ -703,7 +703,7 @@ notes! {
     SegmentInFuture { partition: TopicPartition, base: Offset, ahead: Span }
         none routine "UnifiedLog.deleteRetentionMsBreachedSegments";
     /// Segments were deleted because the log exceeded its retention size, which is packed.
-    SegmentsOverSize { partition: TopicPartition, from: Offset, to: Offset, segments: u32, retention: u32 }
+    SegmentsOverSize { partition: TopicPartition, from: Offset, to: Offset, segments: u32, retention: u64 }
         Commits routine "UnifiedLog.deleteRetentionSizeBreachedSegments";
     /// A leader began to upload the closed segment `from .. to`.
     SegmentUploadStarted { partition: TopicPartition, from: Offset, to: Offset }

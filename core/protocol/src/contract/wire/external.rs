@@ -6,7 +6,6 @@ use super::{
 };
 use crate::config::Acks;
 use crate::id::{Offset, Text, TopicPartition};
-use crate::rare::Rare;
 use crate::time::Span;
 use alloc::vec::Vec;
 
@@ -18,13 +17,7 @@ impl ProduceRequest {
         transactional_id: Option<Text>,
         batches: Vec<ProduceBatch>,
     ) -> ProduceRequest {
-        ProduceRequest {
-            acks,
-            timeout,
-            batches,
-            transactional_id: Rare(transactional_id),
-            from_many: Rare(true),
-        }
+        ProduceRequest { acks, timeout, batches, transactional_id, from_many: true }
     }
 }
 

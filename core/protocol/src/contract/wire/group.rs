@@ -9,7 +9,6 @@
 use super::ErrorCode;
 pub use crate::config::Strategy;
 use crate::id::{LeaderEpoch, NodeId, Offset, Text, TopicId, TopicPartition};
-use crate::rare::Rare;
 use crate::sequence::ProducerIdAndEpoch;
 use crate::short::ShortMap;
 use crate::time::Span;
@@ -117,28 +116,10 @@ pub struct JoinGroupResponse {
     pub leader: Text,
     /// `MemberId`.
     pub member: Text,
+    /// `SkipAssignment` (KIP-814): the member leads the group, but the current assignment stays.
+    pub skip_assignment: bool,
     /// `Members` with their instance ids and metadata; only the leader gets them.
     pub members: Vec<(Text, Option<Text>, Subscription)>,
-}
-
-/// Carries `SkipAssignment` as the generation of the listed subscriptions, because a new field would break the struct
-/// literals of [`JoinGroupResponse`]. Only an assignor reads those generations, and Kafka's never exceed `i32::MAX`.
-const SKIP_ASSIGNMENT: u32 = u32::MAX;
-
-impl JoinGroupResponse {
-    /// `SkipAssignment` (KIP-814): the member leads the group, but the current assignment stays.
-    pub fn skips_assignment(&self) -> bool {
-        self.error.is_none()
-            && self.leader == self.member
-            && self.members.iter().all(|(.., subscription)| subscription.generation == SKIP_ASSIGNMENT)
-    }
-
-    /// Sets `SkipAssignment`, if this is the leader's response.
-    pub(crate) fn skip_assignment(&mut self) {
-        for (.., subscription) in &mut self.members {
-            subscription.generation = SKIP_ASSIGNMENT;
-        }
-    }
 }
 
 /// The `SyncGroup` request.
@@ -262,7 +243,7 @@ pub struct OffsetCommitRequest {
     pub offsets: Vec<(TopicPartition, Offset)>,
     /// `CommittedLeaderEpoch`: the epoch of the last consumed record, if the client provides it (KIP-320).
     #[serde(serialize_with = "pairs::serialize")]
-    pub epochs: Rare<CommittedEpochs>,
+    pub epochs: CommittedEpochs,
     /// `CommittedMetadata`, for the partitions where it is not empty.
     #[serde(serialize_with = "pairs::serialize")]
     pub metadata: CommittedMetadata,
@@ -278,7 +259,7 @@ pub struct TxnOffsetCommitRequest {
     /// `ProducerId` and `ProducerEpoch`.
     pub producer: ProducerIdAndEpoch,
     /// Whether the request version is below 5; see [`EndTxnRequest`](super::EndTxnRequest).
-    pub same_epoch: Rare<bool>,
+    pub same_epoch: bool,
 }
 
 /// The `OffsetFetch` request.
@@ -300,7 +281,7 @@ pub struct OffsetFetchResponse {
     /// The committed offset of each partition; `None` is -1.
     pub offsets: Vec<(TopicPartition, Option<Offset>)>,
     /// `CommittedLeaderEpoch`, for the partitions that have one.
-    pub epochs: Rare<CommittedEpochs>,
+    pub epochs: CommittedEpochs,
     /// `Metadata`, for the partitions where it is not empty.
     pub metadata: CommittedMetadata,
 }

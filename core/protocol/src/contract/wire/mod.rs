@@ -48,7 +48,6 @@ use crate::id::{
     BrokerEpoch, Correlation, LeaderEpoch, NodeId, NodeList, NodeVec, Offset, PartitionEpoch, Text, TopicId,
     TopicPartition,
 };
-use crate::rare::Rare;
 use crate::record::{Entry, LeaderRecoveryState, Record, RecordAttributes};
 use crate::time::{Span, Timestamp};
 use alloc::boxed::Box;
@@ -210,7 +209,7 @@ pub struct FetchedPartition {
     /// The records, or the point where the logs diverge.
     pub data: Fetched<Record>,
     /// The last stable offset and the aborted transactions.
-    pub stable: Rare<FetchedTransactions>,
+    pub stable: FetchedTransactions,
 }
 
 impl FetchedPartition {
@@ -241,9 +240,9 @@ pub struct ProduceRequest {
     /// At most one batch per partition.
     pub batches: Vec<ProduceBatch>,
     /// `TransactionalId`, if the producer has one.
-    pub transactional_id: Rare<Option<Text>>,
+    pub transactional_id: Option<Text>,
     /// Whether the sender represents many connections, so that this request need not wait behind its earlier ones.
-    pub from_many: Rare<bool>,
+    pub from_many: bool,
 }
 
 /// One partition's batch.

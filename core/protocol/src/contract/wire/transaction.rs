@@ -5,7 +5,6 @@
 
 use super::{ErrorCode, FindCoordinatorResponse, InitProducerIdResponse};
 use crate::id::{LeaderEpoch, Offset, Text, TopicPartition};
-use crate::rare::Rare;
 use crate::sequence::{ProducerId, ProducerIdAndEpoch};
 use crate::time::Span;
 use alloc::vec::Vec;
@@ -76,7 +75,7 @@ pub struct EndTxnRequest {
     pub commit: bool,
     /// Whether the request version is below 5, so that the producer keeps its epoch between transactions even if the
     /// coordinator supports epoch bumps (`TransactionVersion.transactionVersionForEndTxn`).
-    pub same_epoch: Rare<bool>,
+    pub same_epoch: bool,
 }
 
 /// The `WriteTxnMarkers` request.
@@ -91,7 +90,7 @@ pub struct WriteTxnMarkersRequest {
     /// The leader's partitions that the transaction wrote to.
     pub partitions: Vec<TopicPartition>,
     /// Whether `TransactionVersion` is below 2, so that the marker has the same epoch as the transaction (KIP-1228).
-    pub same_epoch: Rare<bool>,
+    pub same_epoch: bool,
 }
 
 /// The transaction fields of a `Fetch` response, for consumers with `isolation.level=read_committed`.

@@ -5,7 +5,6 @@ use crate::config::Settings;
 use crate::group::Requester;
 use crate::id::Text;
 use crate::node::Out;
-use crate::release::Fix;
 use crate::time::Time;
 use crate::wire::{ErrorCode, GroupMessage, JoinGroupRequest, JoinGroupResponse};
 use alloc::vec::Vec;
@@ -184,8 +183,8 @@ impl ClassicGroup {
             }
             // A stable group would not distribute a new assignment, so a returning leader must not compute one.
             let mut response = self.join_response(new);
-            if settings.release.has(Fix::StaticLeaderSkipsAssignment) {
-                response.skip_assignment();
+            if settings.features.static_leader_skips_assignment {
+                response.skip_assignment = response.leader == new;
             } else {
                 response.members.clear();
                 response.leader = previous_leader;
@@ -213,6 +212,7 @@ impl ClassicGroup {
             protocol: self.protocol,
             leader: self.leader.unwrap_or_default(),
             member: id,
+            skip_assignment: false,
             members: if is_leader { self.members.iter().map(told).collect() } else { Vec::new() },
         }
     }

@@ -9,7 +9,6 @@ use crate::group::{ClassicGroup, ConsumerGroup, Requester, partition_for};
 use crate::id::{NodeId, Text, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::Out;
-use crate::rare::Rare;
 use crate::time::Time;
 use crate::wire::{
     ConsumerGroupHeartbeatResponse, Envelope, ErrorCode, FindCoordinatorResponse, GroupMessage,
@@ -331,7 +330,7 @@ impl Group {
                 let known = |&at: &TopicPartition| (at, self.offsets.get(&at).copied());
                 let offsets = request.partitions.iter().map(known).collect();
                 let epoch = |&at: &TopicPartition| Some((at, *self.epochs.get(&at)?));
-                let epochs = Rare(request.partitions.iter().filter_map(epoch).collect());
+                let epochs = request.partitions.iter().filter_map(epoch).collect();
                 let id = |&at: &TopicPartition| Some((at, *self.metadata.get(&at)?));
                 let metadata = request.partitions.iter().filter_map(id).collect();
                 OffsetFetchResponse { error: ErrorCode::None, offsets, epochs, metadata }

@@ -95,7 +95,7 @@ impl ZooKeeperPlane {
     /// Finds a setting that is stored in ZooKeeper but unknown to this broker, even though it has read every
     /// notification. This happens if the writer died before creating the notification. The broker picks the setting up
     /// at the next change or restart.
-    pub fn missed_setting(&self, tree: &Tree, image: &Image) -> Option<(TopicId, TopicConfig, u32)> {
+    pub fn missed_setting(&self, tree: &Tree, image: &Image) -> Option<(TopicId, TopicConfig, u64)> {
         let reads = |asked: &PendingRequest| {
             matches!(
                 asked,
@@ -113,7 +113,7 @@ impl ZooKeeperPlane {
         self.configs.known.iter().find_map(|&topic| {
             let Data::Config(settings) = &tree.get(Path::TopicConfig(topic))?.data else { return None };
             let known = image.topics.get(&topic)?;
-            let is_known = |&&(key, value): &&(TopicConfig, u32)| known.config(key) == Some(value);
+            let is_known = |&&(key, value): &&(TopicConfig, u64)| known.config(key) == Some(value);
             let &(key, value) = settings.iter().find(|setting| !is_known(setting))?;
             Some((topic, key, value))
         })

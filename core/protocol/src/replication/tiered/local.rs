@@ -11,7 +11,7 @@ use crate::id::{Offset, TopicPartition};
 use crate::log_config::LocalRetention;
 use crate::node::Out;
 use crate::note::Note;
-use crate::release::{Fix, Release};
+use crate::release::Release;
 use crate::replication::ReplicaLog;
 use crate::replication::producer_state::ProducerStateManager;
 use crate::switches::Features;
@@ -93,7 +93,7 @@ impl ReplicaLog {
             |count: usize| count.checked_sub(1).map_or(from, |last| segments.end_of(last, end));
         let to = end_of_first(count);
         let kept_until = end_of_first(expired.min(closed));
-        if expired > closed && count >= closed && release.has(Fix::ExpiredSegmentRolls) {
+        if expired > closed && count >= closed && release.features().expired_segment_rolls {
             let records = segments.size(closed, end);
             segments.roll(end, now);
             self.log.flush();

@@ -1,7 +1,7 @@
 //! Lookups by time that wait for the object store, because their record is only in the remote tier.
 //!
 //! Invariant: each lookup is answered once, from the state at that time. All share the timer
-//! [`Timer::RemoteDownload`] with this broker's own id, which no fetcher has.
+//! [`Timer::RemoteLookup`].
 //! Source: `RemoteLogManager.asyncOffsetRead`, `DelayedRemoteListOffsets` (KIP-1075).
 //!
 //! Left out: a lookup is one request to the store, although Kafka also downloads indexes; a timeout in the request;
@@ -10,7 +10,6 @@
 use crate::id::{CallId, Correlation, NodeId, Offset, TopicPartition};
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
-use crate::release::Fix;
 use crate::replication::offsets::reply_to_admin;
 use crate::replication::{Partition, ReplicaManager};
 use crate::time::{Span, Time, Timestamp};
@@ -71,7 +70,7 @@ impl ReplicaManager {
             return false;
         }
         let latency = self.store_condition().latency();
-        let times_out = latency > LOOKUP_TIMEOUT && self.settings.release.has(Fix::RemoteLookupTimeout);
+        let times_out = latency > LOOKUP_TIMEOUT && self.settings.features.remote_lookup_timeout;
         let due = now + if times_out { LOOKUP_TIMEOUT } else { latency };
         let index = self.remote.lookups.partition_point(|other| other.due <= due);
         self.remote.lookups.insert(index, DelayedLookup { requester, request, due, times_out });
@@ -105,7 +104,7 @@ impl ReplicaManager {
 
     fn schedule_next_lookup(&self, now: Time, out: &mut Out) {
         if let Some(next) = self.remote.lookups.first() {
-            out.arm(Timer::RemoteDownload(self.me), next.due.since(now));
+            out.arm(Timer::RemoteLookup, next.due.since(now));
         }
     }
 }

@@ -13,7 +13,6 @@ use crate::id::{NodeId, Offset, TopicPartition};
 use crate::node::Out;
 use crate::note::Note;
 use crate::record::{Entry, Record};
-use crate::release::Fix;
 use crate::replication::{ReplicaLog, ReplicaManager};
 use crate::time::{Span, Timestamp};
 use crate::wire::{ErrorCode, FetchPartition, FetchRequest, Fetcher};
@@ -35,7 +34,7 @@ impl ReplicaManager {
     }
 
     fn remote_timeout(&self, request: &FetchRequest) -> Span {
-        if self.settings.release.has(Fix::RemoteFetchTimeout) {
+        if self.settings.features.remote_fetch_timeout {
             self.settings.remote_fetch_max_wait
         } else {
             request.max_wait

@@ -15,7 +15,6 @@ use crate::log_config::LogConfig;
 use crate::metadata::image::Image;
 use crate::node::{Out, Timer};
 use crate::note::Note;
-use crate::rare::Rare;
 use crate::replication::{Partition, ReplicaLog, ReplicaManager};
 use crate::time::{Span, Time, Timestamp};
 use alloc::sync::Arc;
@@ -95,7 +94,7 @@ impl ReplicaManager {
             epochs: replica.epochs.clone(),
             producers: tiering.snapshot.clone(),
             // A topic that was compacted before it was tiered has gaps.
-            segments: Rare(Some(segments.clone()).filter(|segments| !segments.gaps().is_empty())),
+            segments: Some(segments.clone()).filter(|segments| !segments.gaps().is_empty()),
             ..ReplicaLog::default()
         };
         files.producers.replay(&replica.log, to, now);

@@ -140,7 +140,7 @@ pub enum CleanupPolicy {
 
 impl CleanupPolicy {
     /// The policy with this index.
-    pub const fn of(place: u32) -> CleanupPolicy {
+    pub const fn of(place: u64) -> CleanupPolicy {
         match place {
             0 => CleanupPolicy::Delete,
             1 => CleanupPolicy::Compact,
@@ -171,19 +171,9 @@ pub enum TimestampType {
 
 impl TimestampType {
     /// The type with this index.
-    pub const fn of(place: u32) -> TimestampType {
+    pub const fn of(place: u64) -> TimestampType {
         if place == 0 { TimestampType::CreateTime } else { TimestampType::LogAppendTime }
     }
-}
-
-/// A numeric setting whose default is `USUAL`. `PLACE` has no effect. The type remains because public fields of
-/// `Settings` have it; new settings use `u32` or `Span`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct LogNumber<const PLACE: u8, const USUAL: u32>(pub u32);
-
-impl<const PLACE: u8, const USUAL: u32> LogNumber<PLACE, USUAL> {
-    /// Kafka's default.
-    pub const USUAL: LogNumber<PLACE, USUAL> = LogNumber(USUAL);
 }
 
 /// How the leader of a classic group assigns partitions (`partition.assignment.strategy`).

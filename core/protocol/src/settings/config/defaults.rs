@@ -5,7 +5,6 @@
 //! `config/server.properties`.
 
 use super::{Acks, EnableIdempotence, OffsetReset, Semantics, Settings, find};
-use crate::rare::Rare;
 use crate::release::Release;
 use crate::time::Span;
 use alloc::sync::Arc;
@@ -56,7 +55,7 @@ impl Settings {
     pub const fn defaults(release: Release, semantics: Semantics) -> Settings {
         let mut settings = Settings { semantics, ..Settings::of(release) };
         if semantics.is_old() {
-            settings.commit_leader_epoch = Rare(false);
+            settings.commit_leader_epoch = false;
         }
         settings
     }
@@ -79,7 +78,7 @@ impl Settings {
     /// `min.insync.replicas` of a `__transaction_state` that has this many replicas. A cluster too small for the default
     /// replication factor is assumed to use Kafka's sample configuration, which sets 1.
     pub fn transaction_log_min_isr(&self, replicas: u32) -> u32 {
-        let is_small = replicas < self.transaction_state_log_replication_factor.0;
+        let is_small = replicas < self.transaction_state_log_replication_factor;
         if is_small && !self.is_set(TRANSACTION_LOG_MIN_ISR) { 1 } else { self.transaction_state_log_min_isr }
     }
 

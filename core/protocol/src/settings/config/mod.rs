@@ -18,7 +18,6 @@ mod choices;
 mod defaults;
 mod error;
 mod known_keys;
-mod long;
 mod racks;
 mod rules;
 mod setting;
@@ -28,18 +27,17 @@ mod value;
 
 pub use super::semantics::Semantics;
 pub use choices::{
-    Acks, CleanupPolicy, EnableIdempotence, GroupProtocol, IsolationLevel, LogNumber, OffsetReset, ReadMode,
+    Acks, CleanupPolicy, EnableIdempotence, GroupProtocol, IsolationLevel, OffsetReset, ReadMode,
     ReplicaSelector, Strategy, ThrottledRate, TimestampType,
 };
 pub use defaults::ExplicitDefaults;
 pub use error::{ConfigConstraint, ConfigError};
 pub use known_keys::{KeyUse, is_vendor_key, key_use};
-pub use long::{MAX_LONG, long_limit, pack_long, unpack_long};
 pub use racks::{MAX_RACK_ENTRIES, Rack, Racks};
 pub use rules::Warning;
 pub use setting::{Bound, Group, Kind, Scope, Setting, Type};
 pub use sizes::RECORD_BYTES;
-pub use table::{SAME_AS_TOTAL, Settings, UNLIMITED, find, settings};
+pub use table::{MAX_LONG, SAME_AS_TOTAL, Settings, UNLIMITED, find, long_limit, settings};
 pub use value::{Value, parse_ratio, unit_factor};
 
 use crate::release::Release;

@@ -158,7 +158,7 @@ impl Settings {
             (ConfigConstraint::DeliveryTimeout, self.delivery_timeout >= self.linger + self.request_timeout),
             (
                 ConfigConstraint::RackAwareWithoutRack,
-                !*self.partitioner_rack_aware || self.client_rack != Racks::NONE,
+                !self.partitioner_rack_aware || self.client_rack != Racks::NONE,
             ),
         ];
         match rules.iter().chain(&self.idempotence_rules(self.default_acks(false))).find(|(_, holds)| !holds)
@@ -206,7 +206,7 @@ impl Settings {
 
     /// The rack whose partition leaders this producer prefers. Always `None` before 4.4.
     pub fn preferred_rack(&self, producer: u16) -> Option<Rack> {
-        let aware = *self.partitioner_rack_aware && !self.release.is_before(Release::V4_4);
+        let aware = self.partitioner_rack_aware && !self.release.is_before(Release::V4_4);
         aware.then(|| self.rack_of_client(producer)).flatten()
     }
 

@@ -68,12 +68,12 @@ mod tests {
         let mut settings = Settings::default();
         assert_eq!(settings.set("log.segment.bytes", "7"), Ok(()));
         assert_eq!(settings.set(RECORD_BYTES, "100"), Ok(()));
-        assert_eq!((settings.batch_records, settings.log_segment_records.0), (16_384, 7));
+        assert_eq!((settings.batch_records, settings.log_segment_records), (16_384, 7));
         assert_eq!(settings.set("max.partition.fetch.bytes", "100"), Ok(()));
         let changed =
             [(RECORD_BYTES, "100"), ("log.segment.bytes", "7"), ("max.partition.fetch.bytes", "100")];
         assert_eq!(settings.changed(), changed.map(|(key, value)| (key, value.into())));
         assert_eq!(settings.set(RECORD_BYTES, "0"), Ok(()));
-        assert_eq!((settings.batch_records, settings.log_segment_records.0), (16, 7));
+        assert_eq!((settings.batch_records, settings.log_segment_records), (16, 7));
     }
 }

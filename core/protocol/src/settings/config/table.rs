@@ -8,12 +8,10 @@
 use super::setting::{Bound, Group, Kind, Scope, Setting, Type};
 use super::value::Field;
 use super::{
-    Acks, CleanupPolicy, EnableIdempotence, ExplicitDefaults, GroupProtocol, IsolationLevel, LogNumber,
-    MAX_LONG, OffsetReset, Racks, ReadMode, ReplicaSelector, Semantics, Strategy, ThrottledRate,
-    TimestampType,
+    Acks, CleanupPolicy, EnableIdempotence, ExplicitDefaults, GroupProtocol, IsolationLevel, OffsetReset,
+    Racks, ReadMode, ReplicaSelector, Semantics, Strategy, ThrottledRate, TimestampType,
 };
 use crate::mode::ReplicationPlane;
-use crate::rare::Rare;
 use crate::release::Release;
 use crate::rule::Rule;
 use crate::switches::Features;
@@ -21,15 +19,23 @@ use crate::time::Span;
 use serde::{Deserialize, Serialize};
 
 /// The value that means "no limit" for retention and compaction lag. Kafka writes -1 or `Long.MAX_VALUE`.
-pub const UNLIMITED: u32 = i32::MAX as u32;
+pub const UNLIMITED: u64 = i32::MAX as u64;
 
 /// The value of a local retention limit that means "the same as the total limit". Kafka writes -2.
-pub const SAME_AS_TOTAL: u32 = UNLIMITED - 1;
+pub const SAME_AS_TOTAL: u64 = UNLIMITED - 1;
 
-/// The largest value of a setting. The `LONG` limits of logs go up to [`MAX_LONG`] and are packed if their field has 32
-/// bits. All others end at the largest `INT`: 24.8 days, or a count of about two billion.
+/// The largest `LONG` limit of a log: 31,000 years in milliseconds, or a petabyte.
+pub const MAX_LONG: u64 = 1_000_000_000_000_000;
+
+/// The limit that a value sets: `u64::MAX` for [`UNLIMITED`].
+pub const fn long_limit(value: u64) -> u64 {
+    if value == UNLIMITED { u64::MAX } else { value }
+}
+
+/// The largest value of a setting. All but the `LONG` limits of logs end at the largest `INT`: 24.8 days, or a count of
+/// about two billion.
 const fn max_of(kafka_type: Type, scope: Scope) -> u64 {
-    if matches!((kafka_type, scope), (Type::Long, Scope::Topic)) { MAX_LONG } else { UNLIMITED as u64 }
+    if matches!((kafka_type, scope), (Type::Long, Scope::Topic)) { MAX_LONG } else { UNLIMITED }
 }
 
 macro_rules! settings {
@@ -207,30 +213,30 @@ settings! {
     replica_selector: ReplicaSelector = ReplicaSelector::None;
         "replica.selector.class" Replication String ReplicaSelector 0.. Kafka Static "ReplicationConfigs";
     /// A segment is deleted once the later ones hold this many bytes. [`UNLIMITED`] (written -1) keeps all of them.
-    log_retention_records: u32 = UNLIMITED;
+    log_retention_records: u64 = UNLIMITED;
         "log.retention.bytes" Replication Long Records 0.. Simulator Topic "LogConfig";
     /// The maximum size of a segment; 0 means unlimited. Topics may override the log settings, except the check
     /// intervals.
-    log_segment_records: LogNumber<0, 0> = LogNumber::USUAL;
+    log_segment_records: u32 = 0;
         "log.segment.bytes" Replication Int Records 0.. Simulator Topic "LogConfig";
-    log_roll: LogNumber<1, 604_800_000> = LogNumber::USUAL;
+    log_roll: u64 = 604_800_000;
         "log.roll.ms" Replication Long Millis 1.. Kafka Topic "LogConfig";
-    log_retention: LogNumber<2, 604_800_000> = LogNumber::USUAL;
+    log_retention: u64 = 604_800_000;
         "log.retention.ms" Replication Long Millis 0.. Kafka Topic "LogConfig";
-    log_retention_check_interval: LogNumber<3, 300_000> = LogNumber::USUAL;
+    log_retention_check_interval: Span = Span::millis(300_000);
         "log.retention.check.interval.ms" Replication Long Millis 1.. Kafka Static "ServerLogConfigs";
-    log_cleanup_policy: Rare<CleanupPolicy> = Rare(CleanupPolicy::Delete);
+    log_cleanup_policy: CleanupPolicy = CleanupPolicy::Delete;
         "log.cleanup.policy" Replication String CleanupPolicy 0.. Kafka Topic "LogConfig";
     /// In hundredths.
-    log_cleaner_min_cleanable_ratio: LogNumber<4, 50> = LogNumber::USUAL;
+    log_cleaner_min_cleanable_ratio: u32 = 50;
         "log.cleaner.min.cleanable.ratio" Replication Double Ratio 0.. Kafka Topic "CleanerConfig";
-    log_cleaner_min_compaction_lag: LogNumber<5, 0> = LogNumber::USUAL;
+    log_cleaner_min_compaction_lag: u64 = 0;
         "log.cleaner.min.compaction.lag.ms" Replication Long Millis 0.. Kafka Topic "CleanerConfig";
     /// A record is eligible for cleaning after this time, whatever the dirty ratio (KIP-354).
-    log_cleaner_max_compaction_lag: Span = Span::millis(UNLIMITED as u64);
+    log_cleaner_max_compaction_lag: Span = Span::millis(UNLIMITED);
         "log.cleaner.max.compaction.lag.ms" Replication Long Millis 1.. Kafka Topic "CleanerConfig";
     /// How long a tombstone is retained after the cleaner first sees it.
-    log_cleaner_delete_retention: LogNumber<6, 86_400_000> = LogNumber::USUAL;
+    log_cleaner_delete_retention: u64 = 86_400_000;
         "log.cleaner.delete.retention.ms" Replication Long Millis 0.. Kafka Topic "CleanerConfig";
     /// The maximum size of a batch, after compression.
     message_max_bytes: u32 = 1_048_588, before V2_5 1_000_012;
@@ -238,13 +244,13 @@ settings! {
     log_message_timestamp_type: TimestampType = TimestampType::CreateTime;
         "log.message.timestamp.type" Replication String TimestampType 0.. Kafka Topic "ServerLogConfigs";
     /// How far in the past a producer's timestamp may be, in milliseconds (KIP-937).
-    log_message_timestamp_before_max: u32 = UNLIMITED;
+    log_message_timestamp_before_max: u64 = UNLIMITED;
         "log.message.timestamp.before.max.ms" Replication Long Millis 0.. Kafka Topic "ServerLogConfigs";
     /// How far in the future a producer's timestamp may be, in milliseconds (KIP-1030).
-    log_message_timestamp_after_max: u32 = 3_600_000, before V4_0 UNLIMITED;
+    log_message_timestamp_after_max: u64 = 3_600_000, before V4_0 UNLIMITED;
         "log.message.timestamp.after.max.ms" Replication Long Millis 0.. Kafka Topic "ServerLogConfigs";
     /// How long the cleaner waits after finding nothing to clean.
-    log_cleaner_backoff: LogNumber<7, 15_000> = LogNumber::USUAL;
+    log_cleaner_backoff: Span = Span::millis(15_000);
         "log.cleaner.backoff.ms" Replication Long Millis 1.. Simulator Static "CleanerConfig";
     /// Lets topics set `remote.storage.enable` (KIP-405, from 3.6).
     remote_log_storage_system_enable: bool = false;
@@ -256,10 +262,10 @@ settings! {
     remote_fetch_max_wait: Span = Span::millis(500);
         "remote.fetch.max.wait.ms" Replication Int Millis 1.. Kafka Static "RemoteLogManagerConfig";
     /// How long a broker keeps a segment of a tiered topic on its own disk, or [`SAME_AS_TOTAL`].
-    log_local_retention: u32 = SAME_AS_TOTAL;
+    log_local_retention: u64 = SAME_AS_TOTAL;
         "log.local.retention.ms" Replication Long Millis 0.. Kafka Topic "RemoteLogManagerConfig";
     /// The same limit in bytes.
-    log_local_retention_bytes: u32 = SAME_AS_TOTAL;
+    log_local_retention_bytes: u64 = SAME_AS_TOTAL;
         "log.local.retention.bytes" Replication Long Records 0.. Kafka Topic "RemoteLogManagerConfig";
     replica_fetch_backoff: Span = Span::millis(1000);
         "replica.fetch.backoff.ms" Replication Int Millis 0.. Kafka Static "ReplicationConfigs";
@@ -318,7 +324,7 @@ settings! {
     partitioner_ignore_keys: bool = false;
         "partitioner.ignore.keys" Producer Boolean Bool 0.. Kafka Client "ProducerConfig";
     /// Records without a key go to partitions whose leader is in the producer's rack (KIP-1123, 4.4).
-    partitioner_rack_aware: Rare<bool> = Rare(false);
+    partitioner_rack_aware: bool = false;
         "partitioner.rack.aware" Producer Boolean Bool 0.. Kafka Client "ProducerConfig";
     /// For producers and consumers; see [`Settings::of_consumer`] for consumers before 2.0.
     request_timeout: Span = Span::millis(30_000);
@@ -343,7 +349,7 @@ settings! {
     max_block: Span = Span::millis(60_000);
         "max.block.ms" Producer Long Millis 0.. Kafka Client "ProducerConfig";
     /// How long a transaction may be open, in milliseconds.
-    transaction_timeout: LogNumber<8, 60_000> = LogNumber::USUAL;
+    transaction_timeout: Span = Span::millis(60_000);
         "transaction.timeout.ms" Producer Int Millis 1.. Simulator Client "ProducerConfig";
     metadata_max_age: Span = Span::millis(300_000);
         "metadata.max.age.ms" Producer Long Millis 1.. Simulator Client "CommonClientConfigs";
@@ -362,7 +368,7 @@ settings! {
         "max.poll.records" Consumer Int Count 1.. Kafka Client "ConsumerConfig";
     auto_offset_reset: OffsetReset = OffsetReset::Latest;
         "auto.offset.reset" Consumer String OffsetReset 0.. Kafka Client "ConsumerConfig";
-    isolation_level: Rare<IsolationLevel> = Rare(IsolationLevel::ReadUncommitted);
+    isolation_level: IsolationLevel = IsolationLevel::ReadUncommitted;
         "isolation.level" Consumer String IsolationLevel 0.. Kafka Client "ConsumerConfig";
     /// The rack of each consumer, and of each producer for `partitioner.rack.aware`.
     client_rack: Racks = Racks::NONE;
@@ -389,7 +395,7 @@ settings! {
     /// Whether a consumer commits the leader epoch along with the offset, as Kafka's Java consumer does from 2.1 on
     /// (KIP-320). A consumer that resumes there first checks for log truncation. Many other clients do not commit the
     /// epoch.
-    commit_leader_epoch: Rare<bool> = Rare(true), before V2_3 Rare(false);
+    commit_leader_epoch: bool = true, before V2_3 false;
         "kraftscope.commit.leader.epoch" Coordinator Boolean Bool 0.. Simulator Client "kraftscope";
     /// The partition count of `__consumer_offsets`. The default is 3 to keep the display readable; Kafka's is 50.
     offsets_topic_num_partitions: u32 = 3;
@@ -427,11 +433,11 @@ settings! {
     group_consumer_assignment_interval: Span = Span::secs(1), before V4_3 Span::ZERO;
         "group.consumer.assignment.interval.ms" Coordinator Int Millis 0.. Kafka Static "GroupCoordinatorConfig";
     /// The partition count of `__transaction_state`. The default is 3 to keep the display readable; Kafka's is 50.
-    transaction_state_log_num_partitions: LogNumber<9, 3> = LogNumber::USUAL;
+    transaction_state_log_num_partitions: u32 = 3;
         "transaction.state.log.num.partitions" Coordinator Int Count 1.. Kafka Static "TransactionLogConfig";
     /// While this is unset, a cluster with fewer brokers uses all of them, like the sample configuration that ships
     /// with Kafka. Once it is set, the topic is not created until there are enough brokers.
-    transaction_state_log_replication_factor: LogNumber<10, 3> = LogNumber::USUAL;
+    transaction_state_log_replication_factor: u32 = 3;
         "transaction.state.log.replication.factor" Coordinator Int Count 1.. Kafka Static "TransactionLogConfig";
     /// `min.insync.replicas` of `__transaction_state`; see [`Settings::transaction_log_min_isr`].
     transaction_state_log_min_isr: u32 = 2;
@@ -446,7 +452,7 @@ settings! {
     transaction_remove_expired_interval: Span = Span::millis(3_600_000);
         "transaction.remove.expired.transaction.cleanup.interval.ms" Coordinator Int Millis 1.. Kafka Static "TransactionStateManagerConfig";
     /// How often a coordinator checks for timed-out transactions, in milliseconds.
-    transaction_abort_interval: LogNumber<11, 10_000> = LogNumber::USUAL, before V2_5 LogNumber(60_000);
+    transaction_abort_interval: Span = Span::millis(10_000), before V2_5 Span::millis(60_000);
         "transaction.abort.timed.out.transaction.cleanup.interval.ms" Coordinator Int Millis 1.. Kafka Static "TransactionStateManagerConfig";
 
     // ZooKeeper.

@@ -1,13 +1,13 @@
 //! Setting values: parsing, printing, and access by key.
 
+use super::error::ConfigError;
 use super::setting::{Kind, Setting, Type};
 use super::table::{find, settings};
 use super::{
-    Acks, CleanupPolicy, EnableIdempotence, GroupProtocol, IsolationLevel, LogNumber, MAX_LONG, OffsetReset,
+    Acks, CleanupPolicy, EnableIdempotence, GroupProtocol, IsolationLevel, MAX_LONG, OffsetReset,
     RECORD_BYTES, Racks, ReadMode, ReplicaSelector, SAME_AS_TOTAL, Settings, Strategy, ThrottledRate,
-    TimestampType, UNLIMITED, error::ConfigError, pack_long, unpack_long,
+    TimestampType, UNLIMITED,
 };
-use crate::rare::Rare;
 use crate::time::Span;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -111,8 +111,8 @@ const MAY_BE_UNLIMITED: [&str; 4] =
 /// The settings for which -2 means "the same as the total limit".
 const LOCAL_LIMITS: [&str; 2] = ["log.local.retention.ms", "log.local.retention.bytes"];
 
-const TOTAL_LIMIT: Value = Value::Number(SAME_AS_TOTAL as u64);
-const NO_LIMIT: Value = Value::Number(UNLIMITED as u64);
+const TOTAL_LIMIT: Value = Value::Number(SAME_AS_TOTAL);
+const NO_LIMIT: Value = Value::Number(UNLIMITED);
 
 /// How many units of its setting one unit of this key is: 60,000 for `log.retention.minutes`, 1 for most keys. When a
 /// setting is given in several units, Kafka uses the smallest (`KafkaConfig.logRetentionTimeMillis`).
@@ -317,13 +317,27 @@ impl Field for Span {
 }
 
 impl Field for u32 {
+    fn read(&self, kind: Kind) -> Value {
+        if kind == Kind::Ratio { Value::Ratio(*self) } else { Value::Number(u64::from(*self)) }
+    }
+
+    fn write(&mut self, _: Kind, value: Value) {
+        match value {
+            Value::Number(number) => *self = u32::try_from(number).unwrap_or(u32::MAX),
+            Value::Ratio(hundredths) => *self = hundredths,
+            _ => {}
+        }
+    }
+}
+
+impl Field for u64 {
     fn read(&self, _: Kind) -> Value {
-        Value::Number(unpack_long(*self))
+        Value::Number(*self)
     }
 
     fn write(&mut self, _: Kind, value: Value) {
         if let Value::Number(number) = value {
-            *self = pack_long(number);
+            *self = number;
         }
     }
 }
@@ -341,29 +355,6 @@ impl Field for bool {
 }
 
 impl Field for ThrottledRate {
-    fn read(&self, kind: Kind) -> Value {
-        self.0.read(kind)
-    }
-
-    fn write(&mut self, kind: Kind, value: Value) {
-        self.0.write(kind, value);
-    }
-}
-
-impl<const PLACE: u8, const USUAL: u32> Field for LogNumber<PLACE, USUAL> {
-    fn read(&self, kind: Kind) -> Value {
-        if kind == Kind::Ratio { Value::Ratio(self.0) } else { self.0.read(kind) }
-    }
-
-    fn write(&mut self, kind: Kind, value: Value) {
-        match value {
-            Value::Ratio(hundredths) => self.0 = hundredths,
-            other => self.0.write(kind, other),
-        }
-    }
-}
-
-impl<T: Field> Field for Rare<T> {
     fn read(&self, kind: Kind) -> Value {
         self.0.read(kind)
     }

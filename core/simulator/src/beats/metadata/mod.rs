@@ -1,4 +1,4 @@
-//! The facts of [`Subject::METADATA`](super::Subject::METADATA): how a change is stored, and how it reaches the brokers.
+//! The facts of [`Subject::Metadata`](super::Subject::Metadata): how a change is stored, and how it reaches the brokers.
 //!
 //! No note reports that a node has fetched or applied a record, or read a znode. An `Observer` finds that out from the
 //! nodes' positions (`log`) and from the delivered messages (`tree`). `step` stores it in a beat's parts, and `cause`

@@ -101,7 +101,7 @@ impl Search {
             && (records.are_in(part, self.replay.sim()) || self.earlier_read(history, part).is_some())
     }
 
-    pub(super) fn earlier_read(&self, history: &History, part: &Part) -> Option<Part> {
+    pub(super) fn earlier_read(&self, history: &History, part: &Part) -> Option<background::Background> {
         self.finder.key_records?;
         background::of_reread(part, &self.classifier.view, self.earlier_notes(history))
     }

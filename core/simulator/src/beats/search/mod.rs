@@ -107,13 +107,23 @@ impl Search {
         let parts = Vec::new();
         let pulses = Vec::new();
         let sites = Vec::new();
-        let beat = Beat { subject, kind: Kind::Idle, from, to: from, parts, countdown: None, pulses, sites };
+        let beat = Beat {
+            subject,
+            kind: Kind::Idle,
+            from,
+            to: from,
+            parts,
+            background: Vec::new(),
+            countdown: None,
+            pulses,
+            sites,
+        };
         let running = countdowns(&sim, &view, subject);
         let workload_is_routine = folds(&view, &running, stretch);
         Search {
             classifier: Classifier { subject, view },
             stretch,
-            metadata: (subject == Subject::METADATA).then(|| Observer::new(&sim)),
+            metadata: (subject == Subject::Metadata).then(|| Observer::new(&sim)),
             raft: RaftObserver::of(subject, &sim),
             replay: Replay::new(sim),
             beat,
@@ -348,19 +358,19 @@ impl Search {
         }
         let before = &self.classifier.view;
         let stopped_sender = background::stopped_sender(&self.beat, before);
-        self.beat.parts.extend(stopped_sender);
+        self.beat.background.extend(stopped_sender);
         let earlier_read = self.beat.main().find_map(|part| self.earlier_read(history, part));
-        self.beat.parts.extend(earlier_read);
+        self.beat.background.extend(earlier_read);
         if let Some(after) = &self.after {
-            let state: Vec<Part> =
+            let state: Vec<_> =
                 self.beat.main().filter_map(|part| background::of_state(part, before, after.sim())).collect();
-            self.beat.parts.extend(state);
+            self.beat.background.extend(state);
         }
         if self.beat.parts.iter().any(|part| matches!(part.kind, Some(Kind::Ballot | Kind::Truncate))) {
             let mut earlier: Vec<NoteLog> = self.diverged.iter().rev().copied().collect();
             earlier.extend(self.recent_notes(history));
             let background = background::of(&self.beat, before, &earlier);
-            self.beat.parts.extend(background);
+            self.beat.background.extend(background);
         }
         if let Some(after) = &self.after
             && self.beat.kind >= Kind::Action
@@ -428,7 +438,7 @@ impl Search {
                 .or_else(|| timer.partition(self.replay.sim(), &self.classifier.view));
             subject = partition.map_or(subject, Subject::Partition);
         }
-        let parts = match (kind, self.states.obstacle()) {
+        let background = match (kind, self.states.obstacle()) {
             (Kind::Idle, Some(obstacle)) => {
                 Vec::from([background::of_obstacle(obstacle, self.beat.from, to)])
             }
@@ -436,7 +446,18 @@ impl Search {
                 countdown.and_then(|it| background::of_former_member(it, &self.classifier.view, to)),
             ),
         };
-        Progress::Found(Box::new(Beat { subject, kind, to, countdown, parts, ..self.beat.clone() }), None)
+        Progress::Found(
+            Box::new(Beat {
+                subject,
+                kind,
+                to,
+                countdown,
+                parts: Vec::new(),
+                background,
+                ..self.beat.clone()
+            }),
+            None,
+        )
     }
 
     /// The time at which a search in an endless run gives up waiting for a fact.
@@ -475,7 +496,7 @@ impl Search {
 
 /// The view that a search needs. Segments matter only for the retention timer of a subject that shows them.
 fn outline(sim: &Sim, subject: Subject) -> ClusterView {
-    sim.view_in(if matches!(subject, Subject::Cluster | Subject::METADATA) {
+    sim.view_in(if matches!(subject, Subject::Cluster | Subject::Metadata) {
         Detail::Offsets
     } else {
         Detail::Entries(0)

@@ -6,7 +6,10 @@
 //! Runs in formats 1 and 2 also assume that placement ignores racks and that colliding topic names are allowed.
 //!
 //! Up to format 4, a run has the [`Semantics`] of kraftscope 0.1. Up to format 3, one that cuts a link also keeps the
-//! old cut links. When it is saved again, a line says so.
+//! old cut links. When it is saved again, a line says so. In those formats, `switch failed_startup_exits off` also
+//! stands for `switch unlisted_voters_accepted on`.
+//!
+//! What only a replay can find out is in `history/migrate.rs`.
 
 mod fragments;
 
@@ -44,7 +47,17 @@ pub fn to_current_format(text: &str) -> Cow<'_, str> {
     if text.contains(" pass broker-") {
         text = Cow::Owned(fragments::rewrite(&text));
     }
+    if text.contains(" RemoteDownload:") {
+        text = Cow::Owned(text.lines().map(with_lookup_timer).collect());
+    }
     text
+}
+
+/// Up to format 4, a broker's download timer for its own id stands for its lookup timer.
+fn with_lookup_timer(line: &str) -> String {
+    let words: Vec<&str> = line.split_whitespace().collect();
+    let own = words.windows(2).find(|pair| pair[1].strip_prefix("RemoteDownload:") == Some(pair[0]));
+    own.map_or_else(|| line.into(), |pair| line.replace(pair[1], "RemoteLookup")) + "\n"
 }
 
 fn with_unlimited_retention(text: &str) -> String {
@@ -79,6 +92,10 @@ pub fn genesis_of(case: &Case<'_>, text: &str, newest: Semantics) -> Result<Gene
         if format.is_some_and(|format| format < 3) {
             keep_old_topics(text, genesis);
         }
+        let features = &mut genesis.settings.features;
+        features.unlisted_voters_accepted |= format.is_some_and(|format| format < 5)
+            && !features.failed_startup_exits
+            && !genesis.voter_lists.is_empty();
     })?;
     let is_handwritten = format.is_none() && !text.contains(IMPORT_COMMENT);
     if is_handwritten && let Some(gap) = genesis.refusal() {
@@ -144,6 +161,13 @@ fn format_of(text: &str) -> Option<u32> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_download_from_the_broker_itself_becomes_a_lookup() {
+        let run = "@1s fire broker-1 RemoteDownload:broker-1\n@2s fire broker-1 RemoteDownload:broker-2\n";
+        let migrated = "@1s fire broker-1 RemoteLookup\n@2s fire broker-1 RemoteDownload:broker-2\n";
+        assert_eq!(to_current_format(run), migrated);
+    }
 
     #[test]
     fn zero_becomes_unlimited_only_in_old_recordings() {

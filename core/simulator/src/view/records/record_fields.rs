@@ -234,7 +234,7 @@ fn directories(assigned: Directories, replicas: NodeList) -> Field {
     field("directories", array(disks.map(|disk| disk.dir() + 1)))
 }
 
-fn of_config(names: &Names, topic: Option<TopicId>, key: TopicConfig, value: u32) -> Vec<Field> {
+fn of_config(names: &Names, topic: Option<TopicId>, key: TopicConfig, value: u64) -> Vec<Field> {
     let (topic_key, broker_key) = key.names();
     let (resource, name) =
         if topic.is_some() { (TOPIC_RESOURCE, topic_key) } else { (BROKER_RESOURCE, broker_key) };

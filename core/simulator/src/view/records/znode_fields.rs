@@ -74,7 +74,7 @@ pub fn znode_fields(sim: &Sim, path: Path, data: &Data) -> Vec<Field> {
 }
 
 /// Adds the settings that brokers create an internal topic with, which simulated nodes derive from its name.
-fn with_internal_settings(sim: &Sim, path: Path, stored: &[(TopicConfig, u32)]) -> Vec<(TopicConfig, u32)> {
+fn with_internal_settings(sim: &Sim, path: Path, stored: &[(TopicConfig, u64)]) -> Vec<(TopicConfig, u64)> {
     let mut settings = stored.to_vec();
     let (Path::TopicConfig(topic), Some(image)) = (path, sim.world().truth()) else { return settings };
     for key in

@@ -212,9 +212,11 @@ pub(super) fn command(line: &str, names: &Names) -> Result<Command, String> {
             Ok(Command::Reassign { partition: names.partition(partition)?, target: None })
         }
         ["unregister", node] => Ok(Command::UnregisterBroker(NodeId::parse(node)?)),
-        ["min-isr", topic, value] => configure(topic, TopicConfig::MinInsyncReplicas, words::number(value)?),
+        ["min-isr", topic, value] => {
+            configure(topic, TopicConfig::MinInsyncReplicas, words::number::<u32>(value)?.into())
+        }
         ["unclean", topic, state @ ("on" | "off")] => {
-            configure(topic, TopicConfig::UncleanLeaderElectionEnable, u32::from(*state == "on"))
+            configure(topic, TopicConfig::UncleanLeaderElectionEnable, u64::from(*state == "on"))
         }
         ["create-topic" | "delete-topic" | "add-partitions" | "config", ..] => of_topic(line, &parts, names),
         ["busy", long] => span(long).map(Command::Busy),
@@ -291,7 +293,7 @@ fn show_destination(topic: TopicId, partition: Option<u16>, names: &Names) -> St
     }
 }
 
-fn show_setting(topic: &str, key: TopicConfig, value: u32) -> String {
+fn show_setting(topic: &str, key: TopicConfig, value: u64) -> String {
     match key {
         TopicConfig::MinInsyncReplicas if !key.is_unset(value) => format!("min-isr {topic} {value}"),
         TopicConfig::UncleanLeaderElectionEnable if !key.is_unset(value) => {

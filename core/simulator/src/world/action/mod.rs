@@ -16,6 +16,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, PacketId, Text};
 use kraftscope_protocol::node::{Command, Loss, Timer};
 use kraftscope_protocol::replication::tiered::StoreCondition;
+use kraftscope_protocol::rule::WhatIf;
 use kraftscope_protocol::time::Span;
 use serde::Serialize;
 
@@ -71,6 +72,8 @@ pub enum Action {
     FailDisk(NodeId, u8),
     /// The broker dies, and the log directory at this index, which is not the first, gets an empty disk (F7).
     ReplaceDir(NodeId, u8),
+    /// The node gives another answer than Kafka's rule, once.
+    Override(WhatIf),
 }
 
 /// A change to the network conditions, clocks, fault rates, or the limits and settings of a node.
@@ -92,8 +95,7 @@ pub enum Change {
     Reorder(bool),
     /// Sets one of the node's limits; 0 lifts it.
     Limit(NodeId, Limit, u64),
-    /// Sets a key to a value for this node alone: at once on a broker, and from its next start on a client. It also
-    /// carries overrides; see [`Action::what_if`].
+    /// Sets a key to a value for this node alone: at once on a broker, and from its next start on a client.
     Setting(NodeId, Text, Text),
     /// Changes the health of the object store behind tiered storage.
     ObjectStore(StoreCondition),
@@ -206,6 +208,7 @@ impl Action {
             | Action::Rejoin(_)
             | Action::HealAll
             | Action::Baseline
+            | Action::Override(_)
             | Action::Roll => false,
         }
     }
@@ -233,6 +236,7 @@ impl Action {
             | Action::Resume(node)
             | Action::Isolate(node)
             | Action::Rejoin(node)
+            | Action::Override(WhatIf { node, .. })
             | Action::Call(node, _) => vec![node],
             Action::Cut(link) | Action::Heal(link) => vec![link.from, link.to],
             Action::Configure(change) => match change {

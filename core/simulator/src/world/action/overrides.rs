@@ -1,48 +1,16 @@
 //! The action that makes a node give another answer than Kafka's, once: `what-if broker-1 high-watermark orders-0 4`.
-//!
-//! [`Action`] is a public, exhaustive type, so an override is a [`Change::Setting`] with a key that `set` rejects. Its value
-//! is the rest of the line, with the topic's id in place of its name.
 
-use super::{Action, Change};
 use crate::world::World;
 use crate::world::words::{self, Names};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use kraftscope_protocol::id::{NodeId, Offset, Text, TopicId, TopicPartition};
+use kraftscope_protocol::id::{NodeId, Offset};
 use kraftscope_protocol::rule::{Case, WhatIf};
 
-const KEY: &str = "what-if";
-
-impl From<WhatIf> for Action {
-    fn from(what_if: WhatIf) -> Action {
-        let text = |text: &str| Text::new(text).expect("a few words and numbers fit into a text");
-        Action::Configure(Change::Setting(what_if.node, text(KEY), text(&show(what_if, &Names::default()))))
-    }
-}
-
-impl Action {
-    /// The override that this action sets up, if it is one.
-    pub fn what_if(&self) -> Option<WhatIf> {
-        let Action::Configure(Change::Setting(node, key, value)) = self else { return None };
-        if key.as_str() != KEY {
-            return None;
-        }
-        let words: Vec<&str> = value.as_str().split(' ').collect();
-        let by_id = |text: &str| {
-            let (topic, partition) = text.split_once('-').unwrap_or_default();
-            Ok(TopicPartition { topic: TopicId(words::number(topic)?), partition: words::number(partition)? })
-        };
-        parse(*node, &words, &by_id).ok()
-    }
-}
-
 /// Parses the words after the node.
-pub(super) fn parse(
-    node: NodeId,
-    words: &[&str],
-    partition: &dyn Fn(&str) -> Result<TopicPartition, String>,
-) -> Result<WhatIf, String> {
+pub(super) fn parse(node: NodeId, words: &[&str], names: &Names) -> Result<WhatIf, String> {
+    let partition = |name| names.partition(name);
     let (answer, case) = words.split_last().unwrap_or((&"", &[]));
     let case = match *case {
         ["vote", candidate] => Case::Vote(NodeId::parse(candidate)?),

@@ -93,9 +93,7 @@ pub fn parse(line: &str, names: &Names, controller: NodeId) -> Result<Vec<Action
         ("delete-group" | "reset-offsets" | "list-offsets" | "abort-transaction", _) => {
             Action::Ask(command(line, names)?)
         }
-        ("what-if", [id, rest @ ..]) => {
-            overrides::parse(node(id)?, rest, &|name| names.partition(name))?.into()
-        }
+        ("what-if", [id, rest @ ..]) => Action::Override(overrides::parse(node(id)?, rest, names)?),
         ("roll", []) => Action::Roll,
         ("baseline", []) => Action::Baseline,
         _ => return Err(no_action(line, instead(verb, rest))),
@@ -227,10 +225,8 @@ pub fn rate(name: &str) -> Result<Rate, String> {
 
 /// Formats an action for [`parse`].
 pub fn show(action: &Action, names: &Names) -> String {
-    if let Some(what_if) = action.what_if() {
-        return format!("what-if {} {}", what_if.node, overrides::show(what_if, names));
-    }
     match *action {
+        Action::Override(what_if) => format!("what-if {} {}", what_if.node, overrides::show(what_if, names)),
         Action::Deliver(id) => format!("deliver {id}"),
         Action::Drop(id) => format!("drop {id}"),
         Action::Duplicate(id) => format!("duplicate {id}"),

@@ -83,11 +83,11 @@ pub(in crate::api) fn to_simulated_value(name: &str, value: &str) -> String {
         matches!(simulated(name), Some(TopicConfig::LocalRetentionBytes | TopicConfig::LocalRetentionMs));
     match value.trim().parse::<i64>() {
         Ok(-2) if is_local => "-2".into(),
-        Ok(number) if is_local && (i64::from(SAME_AS_TOTAL)..=i64::from(UNLIMITED)).contains(&number) => {
+        Ok(number) if is_local && (SAME_AS_TOTAL as i64..=UNLIMITED as i64).contains(&number) => {
             (SAME_AS_TOTAL - 1).to_string()
         }
         Ok(..0) => UNLIMITED.to_string(),
-        Ok(number) if number == i64::from(UNLIMITED) => (UNLIMITED - 1).to_string(),
+        Ok(number) if number == UNLIMITED as i64 => (UNLIMITED - 1).to_string(),
         _ if simulated(name) == Some(TopicConfig::MinCleanableDirtyRatio) => {
             value.trim().parse::<f64>().map_or_else(|_| value.into(), |ratio| ratio.to_string())
         }

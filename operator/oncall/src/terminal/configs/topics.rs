@@ -45,7 +45,7 @@ fn checked_order(shift: &Shift, topic: TopicId, mut commands: Vec<Command>) -> R
         }
         logs
     };
-    let mut logs = shift.metadata()?.topics.get(&topic).map(|topic| *topic.logs).unwrap_or_default();
+    let mut logs = shift.metadata()?.topics.get(&topic).map(|topic| topic.logs).unwrap_or_default();
     let result = commands.iter().fold(logs, changed);
     if logs.is_tiered() && !result.is_tiered() {
         return Err(invalid(
@@ -69,7 +69,7 @@ fn invalid(why: &str) -> String {
 }
 
 /// Validates a value as this release does. `name` is the key as typed, for a topic or for the brokers.
-pub(super) fn parse_value(shift: &Shift, key: TopicConfig, name: &str, text: &str) -> Result<u32, String> {
+pub(super) fn parse_value(shift: &Shift, key: TopicConfig, name: &str, text: &str) -> Result<u64, String> {
     // KIP-1030 raised the minimum, and KAFKA-19080 began to enforce it for topics.
     let is_old = shift.history.genesis().settings.release.is_before(Release::V4_1);
     let min_segment_bytes = if is_old { 14 } else { 1 << 20 };

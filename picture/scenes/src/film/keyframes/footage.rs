@@ -2,7 +2,7 @@
 
 use super::{Motion, SAMPLE_MILLIS};
 use crate::clip::Items;
-use crate::{Animation, AnnotatedStage, Snapshot, Stage, motion_millis, time_at};
+use crate::{Animation, Snapshot, Stage, motion_millis, time_at};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
 use kraftscope_tutorials::RecordLabel;
@@ -71,7 +71,7 @@ impl Footage {
     }
 
     /// The animation of a beat in which something happens.
-    pub(crate) fn animate(&self, stage: &AnnotatedStage<'_>) -> Animation {
+    pub(crate) fn animate(&self, stage: &Stage<'_>) -> Animation {
         match &self.origin {
             Some(origin) => stage.animate_folded(&self.beat, origin, &self.snapshots[0], self.end()),
             None => stage.animate(&self.beat, &self.snapshots[0], self.end()),
@@ -85,7 +85,8 @@ impl Footage {
 
     /// The beat's keyframes on this stage. Their markup is added to `items`.
     pub fn motion(&self, stage: &Stage<'_>, items: &mut Items) -> Motion {
-        let stage = &AnnotatedStage::of(stage).with_record_label(self.record_label);
+        let stage =
+            &Stage { marks: crate::Marks { record_label: self.record_label, ..stage.marks }, ..*stage };
         let beat = &self.beat;
         if beat.is_lapse() {
             let frames = samples(beat).zip(&self.snapshots);

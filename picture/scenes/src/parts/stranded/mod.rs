@@ -74,7 +74,10 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, view: &ClusterView, script: &Script,
             add_token(canvas, flight, area, shapes);
         }
     }
-    let hides_followers = matches!(canvas.stage.subject, Subject::Log(_) | Subject::Logs | Subject::Group(_));
+    let hides_followers = matches!(
+        canvas.stage.subject,
+        Subject::Log(_) | Subject::Logs | Subject::Group(_) | Subject::Metadata
+    );
     if hides_followers && is_footer_free && !canvas.stage.hidden.contains(&Sign::Brokers) {
         strip::draw(canvas, unrouted);
     }

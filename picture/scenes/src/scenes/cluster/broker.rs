@@ -64,9 +64,9 @@ fn seconds(span: Span) -> String {
 fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Option<Phrase> {
     let is_recovering = state.scene.machine(broker.id).is_some_and(|machine| machine.task.is_some());
     let cause = match (broker.health, broker.phase) {
-        _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::WARNING)),
+        _ if is_recovering => return Some(Phrase::new([canvas.stage.text("recovering")], Paint::Warning)),
         (Health::Down, BrokerPhase::Starting) => {
-            return Some(Phrase::new([canvas.stage.text("cluster.starting")], Paint::WARNING));
+            return Some(Phrase::new([canvas.stage.text("cluster.starting")], Paint::Warning));
         }
         (Health::Down, _) => Some(canvas.stage.text("down")),
         (Health::Paused, _) => Some(canvas.stage.text("frozen")),
@@ -93,7 +93,7 @@ fn problem(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Optio
         _ if servers::is_shutting_down(broker) => {
             return Some(Phrase::new(
                 [canvas.stage.text("cluster.stopping"), canvas.stage.text("cluster.stopping.short")],
-                Paint::WARNING,
+                Paint::Warning,
             ));
         }
         _ if state.stale_leaders.contains(&broker.id) => {
@@ -210,7 +210,7 @@ pub(super) fn header(state: &State<'_>, drawing: &mut Drawing<'_>, broker: &Brok
         let texts = [rack.to_string(), sites::short(state.view, rack)]
             .map(|name| canvas.stage.count("site.rack", name));
         shapes
-            .extend([name, align_right(Phrase::new(texts, Paint::WARNING).optional().regular(title), title)]);
+            .extend([name, align_right(Phrase::new(texts, Paint::Warning).optional().regular(title), title)]);
     } else {
         shapes.push(place(name, header.name));
     }
@@ -247,7 +247,7 @@ fn gauge(state: &State<'_>, canvas: &mut Canvas<'_>, broker: &BrokerView, mut ar
 fn tile_status(state: &State<'_>, canvas: &Canvas<'_>, broker: &BrokerView) -> Phrase {
     let status = status(state, canvas, broker);
     match gauges::most_urgent(state.scene, canvas, broker.id) {
-        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::WARNING) => {
+        Some(gauge) if status.paint != Paint::Bad && matches!(gauge.paint, Paint::Bad | Paint::Warning) => {
             Phrase::new(gauge.texts, gauge.paint)
         }
         _ => status,

@@ -275,7 +275,7 @@ fn consumer(state: &State<'_>, canvas: &Canvas<'_>, client: &ConsumerView) -> Ca
                     lines.push(Phrase::new([read], Paint::Ink));
                     lines.push(Phrase::new(
                         [canvas.stage.count("has-skipped.long", count), skipped],
-                        Paint::WARNING,
+                        Paint::Warning,
                     ));
                 }
             }

@@ -351,7 +351,7 @@ fn group_name(state: &State<'_>, canvas: &mut Canvas<'_>, name: Text, line: Rect
                 &[("node", title.clone()), ("label", canvas.stage.text("cluster.rebalancing"))],
             )
         };
-        phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::WARNING);
+        phrase = Phrase::new(phrase.texts.iter().map(busy).chain(phrase.texts.clone()), Paint::Warning);
     }
     let mut text = phrase.regular(line.inset(space::HAIR, 0.0));
     if pose == Pose::Stacked {

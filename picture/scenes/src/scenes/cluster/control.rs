@@ -101,7 +101,7 @@ impl Band {
             None if !state.has_sites() => Some(ground::area(area, Membership::Controllers)),
             // The edges of the sites pass behind a heading.
             None => (self.heading_height > 0.0).then(|| {
-                Shape::rect(Rect { h: LINE + space::TIGHT, ..area }, space::NORMAL, Paint::HEART_BED)
+                Shape::rect(Rect { h: LINE + space::TIGHT, ..area }, space::NORMAL, Paint::HeartBed)
             }),
         };
         drawing.canvas.add("band", Layer::Ground, None, ground.into_iter().collect());
@@ -155,7 +155,7 @@ fn title(state: &State<'_>, canvas: &Canvas<'_>) -> [Phrase; 2] {
         ),
     };
     let name = match view.ensemble {
-        Some(_) => Phrase::new(["ZooKeeper".to_owned()], Paint::ZOOKEEPER),
+        Some(_) => Phrase::new(["ZooKeeper".to_owned()], Paint::ZooKeeper),
         None => Phrase::new([canvas.stage.text("controllers")], Paint::Heart),
     };
     [name, majority]
@@ -196,7 +196,7 @@ fn znodes(state: &State<'_>, canvas: &Canvas<'_>, ensemble: &EnsembleView) -> Ve
     let owner = match ensemble.controller() {
         // The race for the znode is shown when its winner learns of it.
         Some(owner) if is_unaware(owner) => {
-            Phrase::new([canvas.stage.text("cluster.contested")], Paint::WARNING)
+            Phrase::new([canvas.stage.text("cluster.contested")], Paint::Warning)
         }
         Some(owner) => Phrase::new([canvas.stage.words.node(owner)], Paint::Heart),
         None if state.scene.belief.is_some() => Phrase::new([second_hand::UNKNOWN.to_owned()], Paint::Heart),

@@ -42,7 +42,7 @@ pub(super) fn fault_of(state: &State<'_>, canvas: &Canvas<'_>, node: NodeId) -> 
     let link = faults(state).filter(is_own).min_by_key(|link| !link.cut)?;
     let (kind, paint) = match state.is_cut(link.from, link.to) {
         true => ("cut", Paint::Bad),
-        false => (if link.loss > 0 { "lossy" } else { "slow" }, Paint::WARNING),
+        false => (if link.loss > 0 { "lossy" } else { "slow" }, Paint::Warning),
     };
     let brief = canvas.stage.text(&format!("cluster.link.{kind}"));
     let is_only = faults(state).filter(is_own).all(|fault| other(fault) == other(link));
@@ -125,7 +125,7 @@ fn draw_fault(canvas: &mut Canvas<'_>, [a, b]: [NodeId; 2], path: Curve, along: 
     let before = path.until(along);
     let sign = before.end();
     let mut shapes =
-        vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::WARNING }, WIRE_WIDTH).dashed()];
+        vec![Shape::curve(path, if is_cut { Paint::Bad } else { Paint::Warning }, WIRE_WIDTH).dashed()];
     if is_cut {
         shapes.extend(cut_sign(sign, before.heading()));
     }

@@ -127,7 +127,7 @@ impl<'v> Window<'v> {
             self.framed.shown().map_or(0, |leader| leader.log.end.0.saturating_sub(copy.log.end.0));
         if is_behind && self.columns.first > 0 && distance > 0 {
             let texts = [canvas.stage.count("row.behind", distance), canvas.stage.text("row.behind.short")];
-            return Some(Phrase::new(texts, if copy.in_isr { Paint::WARNING } else { Paint::Bad }));
+            return Some(Phrase::new(texts, if copy.in_isr { Paint::Warning } else { Paint::Bad }));
         }
         let is_empty = own_end + self.columns.first == 0 || self.end == self.start;
         is_empty.then(|| Phrase::new([canvas.stage.text("row.empty")], Paint::Quiet))

@@ -345,7 +345,7 @@ fn column_ground(frame: Frame, column: Rect, health: Health) -> Shape {
         Shape::rect(
             column.grow(frame.spacing.column_gap / 2.0 - space::HAIR),
             radius::SHELF,
-            Paint::BROKER_BED,
+            Paint::BrokerBed,
         )
     };
     if health == Health::Down { Shape { fill: Paint::Bed, ..ground }.faded(DOWN_OPACITY) } else { ground }

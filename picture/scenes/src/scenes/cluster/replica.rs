@@ -94,7 +94,7 @@ impl Role {
     pub(super) fn shelf(self, area: Rect) -> Shape {
         let shelf = ground::shelf(area, if self.is_up { Health::Up } else { Health::Down });
         if self.paint == Paint::Lead {
-            Shape { fill: Paint::LeadBed, ..shelf.edged(Paint::GOLD, stroke::THIN) }
+            Shape { fill: Paint::LeadBed, ..shelf.edged(Paint::Gold, stroke::THIN) }
         } else {
             shelf
         }

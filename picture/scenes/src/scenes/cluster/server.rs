@@ -98,7 +98,7 @@ fn controller(canvas: &Canvas<'_>, view: &ClusterView, server: &ControllerView) 
 
 fn zookeeper(canvas: &Canvas<'_>, server: &ZooKeeperView) -> Server {
     let status = match server.role {
-        QuorumRole::Leader => Phrase::new([canvas.stage.text("leader")], Paint::ZOOKEEPER),
+        QuorumRole::Leader => Phrase::new([canvas.stage.text("leader")], Paint::ZooKeeper),
         QuorumRole::Follower => Phrase::new([canvas.stage.text("follower")], Paint::Quiet),
         _ => Phrase::new([canvas.stage.text("cluster.voting")], Paint::Blue),
     };

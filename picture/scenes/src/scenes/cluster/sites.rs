@@ -129,7 +129,7 @@ fn remark(state: &State<'_>, canvas: &Canvas<'_>, site: &SiteView) -> Phrase {
         }
         None => Vec::new(),
     };
-    Phrase { texts, paint: if site.powered { Paint::WARNING } else { Paint::Bad } }
+    Phrase { texts, paint: if site.powered { Paint::Warning } else { Paint::Bad } }
 }
 
 /// For each site, whether it is on the smaller side of a split network. `None` unless the split runs between sites.
@@ -236,7 +236,7 @@ fn round_trip(view: &ClusterView, canvas: &Canvas<'_>, site: &SiteView, other: &
         view.links.iter().filter(|link| ends.contains(&Some(link.from)) && ends.contains(&Some(link.to)));
     let delay: u64 = links.map(|link| link.delay.0).sum();
     let time = canvas.stage.words.span(Span(2 * distance.0 + delay));
-    Some(Phrase::new([time], if delay > 0 { Paint::WARNING } else { Paint::Ink }))
+    Some(Phrase::new([time], if delay > 0 { Paint::Warning } else { Paint::Ink }))
 }
 
 /// Lists as many round trips as fit into `area`.

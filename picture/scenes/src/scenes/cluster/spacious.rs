@@ -138,7 +138,7 @@ fn details(state: &State<'_>, row: &Row<'_>, copy: &ReplicaView, role: Role) -> 
         && state.scene.shows(Sign::Isr)
         && state.scene.belief.is_none()
     {
-        facts.push(Fact::new(stage.text("isr.listed"), Paint::WARNING));
+        facts.push(Fact::new(stage.text("isr.listed"), Paint::Warning));
     }
     facts
 }

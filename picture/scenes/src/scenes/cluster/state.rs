@@ -37,7 +37,7 @@ impl Condition {
     pub(super) const fn paint(self) -> Paint {
         match self {
             Condition::Unwritable => Paint::Bad,
-            Condition::Waiting | Condition::Degraded => Paint::WARNING,
+            Condition::Waiting | Condition::Degraded => Paint::Warning,
             Condition::Healthy => Paint::Ok,
         }
     }

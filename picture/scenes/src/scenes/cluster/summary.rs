@@ -102,8 +102,8 @@ fn draw_bar(canvas: &mut Canvas<'_>, mut shares: &[Share], mut area: Rect) {
         let ground = |paint| Shape::rect(part, radius::RECORD, paint);
         let ground = match share.condition {
             Condition::Unwritable => ground(Paint::BadBed).edged(Paint::Bad, stroke::THIN),
-            Condition::Waiting => ground(Paint::WARNING_BED).edged(Paint::WARNING, 1.0),
-            Condition::Degraded => ground(Paint::WARNING_BED),
+            Condition::Waiting => ground(Paint::WarningBed).edged(Paint::Warning, 1.0),
+            Condition::Degraded => ground(Paint::WarningBed),
             Condition::Healthy => ground(Paint::OkBed),
         };
         let text = share.phrase.bold(part.inset(GAP, 0.0)).moved_to(part.middle()).centred();

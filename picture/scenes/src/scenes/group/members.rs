@@ -103,7 +103,7 @@ fn area(canvas: &mut Canvas<'_>, group: &Group<'_>, areas: &GroupAreas) {
     let (fill, tone) = match group.state() {
         "Stable" => (usual.fill, Paint::Consumer),
         _ if group.is_empty() => (Paint::Bed, Paint::Quiet),
-        _ => (Paint::WARNING_BED, Paint::WARNING),
+        _ => (Paint::WarningBed, Paint::Warning),
     };
     canvas.add("group", Layer::Ground, None, vec![Shape { fill, stroke: (tone, usual.stroke.1), ..usual }]);
     let line = areas.title;
@@ -204,7 +204,7 @@ fn activity(canvas: &Canvas<'_>, group: &Group<'_>, consumer: &ConsumerView) -> 
         return Fact::new(canvas.stage.text("member.outside"), Paint::Quiet);
     }
     if matches!(state::phase(consumer), Some(Phase::Joining | Phase::Syncing)) {
-        return Fact::new(canvas.stage.text("member.waiting"), Paint::WARNING);
+        return Fact::new(canvas.stage.text("member.waiting"), Paint::Warning);
     }
     let owned = consumer.membership.as_ref().map_or(&[][..], |membership| &membership.owned);
     let paint = if owned.is_empty() { Paint::Quiet } else { Paint::Consumer };

@@ -95,7 +95,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, row: &Row<'_>
         let key = if row.skipped.start == copy.log.start { "group.skipped" } else { "group.skipped.later" };
         let text = canvas.stage.count(key, row.skipped.end.0 - row.skipped.start.0);
         let text =
-            Shape::text(areas.progress.at(1.0, 0.5), text, canvas.fonts.small, Paint::WARNING).aligned(1.0);
+            Shape::text(areas.progress.at(1.0, 0.5), text, canvas.fonts.small, Paint::Warning).aligned(1.0);
         let needed = text.text_area().unwrap_or_default().grow(space::WIDE);
         if texts.iter().filter_map(Shape::text_area).all(|other| other.right() <= needed.x) {
             canvas.add(format!("skipped {place}"), Layer::Front, None, vec![text]);

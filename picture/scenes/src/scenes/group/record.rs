@@ -50,7 +50,7 @@ impl Record<'_> {
         let (ground, ink) = match self.status {
             Status::Unread => (layer(colour), Paint::Ink),
             Status::Read => (layer(colour).faded(READ_OPACITY), Paint::Quiet),
-            Status::Skipped => (layer(Paint::WARNING_BED), Paint::WARNING),
+            Status::Skipped => (layer(Paint::WarningBed), Paint::Warning),
         };
         let is_unread = self.status == Status::Unread;
         let outline = layer(Paint::Hatch).edged(Paint::Blue, stroke::THIN);

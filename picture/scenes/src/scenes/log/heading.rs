@@ -91,7 +91,7 @@ fn details(canvas: &Canvas<'_>, log: Log<'_>, grid: Grid) -> Vec<Fact> {
     if let Some(stable) = log.last_stable()
         && (canvas.narrow || !grid.contains(stable))
     {
-        facts.push(Fact::new(format!("{} {stable}", canvas.stage.text("lso")), Paint::WARNING));
+        facts.push(Fact::new(format!("{} {stable}", canvas.stage.text("lso")), Paint::Warning));
     }
     let start = log.copy.log.start;
     if grid.first > start {
@@ -151,10 +151,10 @@ fn cleaner(canvas: &mut Canvas<'_>, mut area: Rect, foot: Option<Point>) {
     let square = card::cut_figure(&mut area, size);
     Figure::new(Kind::Cleaner).draw(canvas, Place::Cleaner, square);
     let stem = foot.map(|foot| Curve::upright(square.at(0.5, 1.0), foot));
-    let mut shapes = Vec::from_iter(stem.map(|stem| Shape::curve(stem, Paint::BROKER, stroke::MEDIUM)));
+    let mut shapes = Vec::from_iter(stem.map(|stem| Shape::curve(stem, Paint::Broker, stroke::MEDIUM)));
     if area.w > 0.0 {
         let name =
-            Shape::text(area.at(0.0, 0.5), canvas.stage.text("cleaner"), canvas.fonts.small, Paint::BROKER);
+            Shape::text(area.at(0.0, 0.5), canvas.stage.text("cleaner"), canvas.fonts.small, Paint::Broker);
         shapes.push(name.bold());
     }
     canvas.add("cleaner flag", Layer::Note, None, shapes);
@@ -164,8 +164,8 @@ fn stable_flag(canvas: &mut Canvas<'_>, area: Rect, foot: Point) {
     let area = Rect::around(area.middle(), area.w, area.h.min(canvas.fonts.label_height(1)));
     let stem = Curve::line(area.inset(radius::RECORD, 0.0).nearest(foot), foot);
     let shapes = vec![
-        Shape::curve(stem, Paint::WARNING, stroke::THICK),
-        Shape::rect(area, radius::RECORD, Paint::WARNING),
+        Shape::curve(stem, Paint::Warning, stroke::THICK),
+        Shape::rect(area, radius::RECORD, Paint::Warning),
         Shape::text(area.middle(), canvas.stage.text("lso"), canvas.fonts.small, Paint::Panel)
             .bold()
             .centred(),

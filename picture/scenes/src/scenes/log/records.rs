@@ -55,7 +55,7 @@ pub(super) fn draw(
     }
     if let Some(stable) = log.last_stable().filter(|stable| grid.contains(*stable)) {
         let line = Curve::line(grid.number(stable).at(0.0, 0.5), grid.column(stable).at(0.0, 1.0));
-        canvas.add("lso", Layer::Marker, None, vec![Shape::curve(line, Paint::WARNING, stroke::THICK)]);
+        canvas.add("lso", Layer::Marker, None, vec![Shape::curve(line, Paint::Warning, stroke::THICK)]);
         canvas.explain(Place::Scene, |canvas| format!("{} {stable}", canvas.stage.text("lso")));
     }
 }

@@ -60,7 +60,7 @@ pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, log: Log<'_>,
             .newest
             .map(|newest| Age::of(scene, newest))
             .filter(|age| age.is_future || !segment.active);
-        let edge = if segment.active { Paint::BROKER } else { Paint::Faint };
+        let edge = if segment.active { Paint::Broker } else { Paint::Faint };
         let ink = match &age {
             Some(age) if age.is_future => Paint::Bad,
             _ if segment.active => Paint::Ink,

@@ -130,7 +130,7 @@ fn draw_card(
     let mut top = head.cut_top(if canvas.narrow { label } else { head.h / 2.0 });
     let name = canvas.name(node);
     let at = top.cut_left(bold_width_of(&name, fonts.name) + space::NORMAL).at(0.0, 0.5);
-    let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::BROKER };
+    let ink = if broker.health == Health::Down { Paint::Quiet } else { Paint::Broker };
     let name = Shape::text(at, name, fonts.name, ink).bold();
     canvas.add(format!("name {node}"), Layer::Front, Some(node), vec![name]);
 

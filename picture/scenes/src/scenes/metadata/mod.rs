@@ -53,17 +53,17 @@ struct Context<'c> {
 }
 
 pub(crate) fn draw<'a>(scene: &Scene<'a, '_>) -> Canvas<'a> {
-    let Some(metadata) = Metadata::among(scene.machines) else { return crate::parts::absent(scene) };
+    let Some(metadata) = scene.metadata else { return crate::parts::absent(scene) };
     let outcome = scene.script.metadata.as_ref().map_or(metadata, |(_, after)| after);
     let names = if outcome.names.0.len() >= scene.stage.words.topics.0.len() {
         &outcome.names
     } else {
         scene.stage.words.topics
     };
-    let stage = Stage { words: Words { topics: names, ..scene.stage.words }, ..scene.stage.plain };
+    let stage = Stage { words: Words { topics: names, ..scene.stage.words }, ..*scene.stage };
     let (place, tone, ground) = match metadata.store {
         Store::Log(_) => (Place::Controllers, Paint::Heart, Paint::Record(3)),
-        Store::Tree(_) => (Place::ZooKeeper, Paint::ZOOKEEPER, Paint::Record(10)),
+        Store::Tree(_) => (Place::ZooKeeper, Paint::ZooKeeper, Paint::Record(10)),
     };
     let context = Context { scene, stage, metadata, outcome, focus: Focus::of(scene, outcome), tone, ground };
     let (mut canvas, plan) = Plan::new(scene);
@@ -100,7 +100,7 @@ fn draw_focus(context: &Context<'_>, canvas: &mut Canvas<'_>, ports: &Ports) {
 impl Context<'_> {
     /// The ground of a record, a znode or a value.
     fn tile(&self, area: Rect, is_dimmed: bool) -> Shape {
-        let strength = if self.tone == Paint::ZOOKEEPER { 0.55 } else { 0.75 };
+        let strength = if self.tone == Paint::ZooKeeper { 0.55 } else { 0.75 };
         crate::parts::record_box(area, self.ground).faded(if is_dimmed {
             DIMMED * strength
         } else {

@@ -51,7 +51,7 @@ pub(super) fn summary(context: &Context<'_>, copy: &BrokerCopy, keys: &[Key]) ->
         return vec![Fact::new(text, Paint::Quiet)];
     }
     let is_stale = !copy.stale.is_empty();
-    let tone = if is_stale { Paint::Bad } else { Paint::WARNING };
+    let tone = if is_stale { Paint::Bad } else { Paint::Warning };
     // A controller decides from its own context, and updates its cache with the same request as the others.
     let is_deciding = controller_broker(context.scene.view) == Some(copy.node)
         && context.scene.beat.is_some_and(|beat| beat.kind.is_metadata())
@@ -63,7 +63,7 @@ pub(super) fn summary(context: &Context<'_>, copy: &BrokerCopy, keys: &[Key]) ->
         (_, Some(pending), None) => Fact::new(stage.count("meta.pending", wording::offsets(pending)), tone)
             .or_brief(stage.count("meta.pending.brief", wording::offsets(pending))),
         (_, _, Some(missing)) => Fact::new(stage.count("meta.missing", wording::offsets(missing)), tone),
-        _ if is_deciding => Fact::new(stage.text("meta.stale.controller"), Paint::WARNING),
+        _ if is_deciding => Fact::new(stage.text("meta.stale.controller"), Paint::Warning),
         _ if is_stale => Fact::new(stage.text("meta.stale"), tone),
         _ => Fact::new(stage.text("meta.current"), Paint::Quiet),
     };

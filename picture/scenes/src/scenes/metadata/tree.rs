@@ -316,7 +316,7 @@ impl Panel<'_> {
         };
         let latest = self.facts(path).max_by_key(|part| part.at);
         if latest.is_some_and(|part| part.kind == Some(Kind::Watch)) {
-            return Some(fact("meta.fired", String::new(), Paint::ZOOKEEPER));
+            return Some(fact("meta.fired", String::new(), Paint::ZooKeeper));
         }
         let is_read = latest.is_some_and(|part| part.kind == Some(Kind::ZnodeRead));
         let Some(znode) = self.znode(path) else {
@@ -332,9 +332,9 @@ impl Panel<'_> {
             }
             Some(Note::ZnodeWriteRefused { .. }) => fact("meta.refused", version.to_string(), Paint::Bad),
             Some(Note::ZnodeChanged { .. }) if version > 0 => {
-                fact("meta.version", format!("{}→{version}", version - 1), Paint::ZOOKEEPER)
+                fact("meta.version", format!("{}→{version}", version - 1), Paint::ZooKeeper)
             }
-            Some(Note::ZnodeCreated { .. }) => fact("meta.created", String::new(), Paint::ZOOKEEPER),
+            Some(Note::ZnodeCreated { .. }) => fact("meta.created", String::new(), Paint::ZooKeeper),
             _ if watchers.is_empty() && znode.data == Data::Empty => return None,
             _ if watchers.is_empty() => fact("meta.version", version.to_string(), Paint::Quiet),
             _ if watchers == controller_broker(self.context.scene.view).as_slice() => {

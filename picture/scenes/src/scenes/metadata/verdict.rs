@@ -29,10 +29,10 @@ pub(super) fn draw(context: &Context<'_>, canvas: &mut Canvas<'_>, log: &LogStor
         (true, _) => ("meta.committed-to", Paint::Ink, Paint::Panel),
         // The leader learns what a follower has only from its next Fetch.
         (false, true) if 2 * holders > voters.clone().count() && fits("meta.unacknowledged") => {
-            ("meta.unacknowledged", Paint::WARNING_BED, Paint::Ink)
+            ("meta.unacknowledged", Paint::WarningBed, Paint::Ink)
         }
-        (false, true) => ("meta.uncommitted", Paint::WARNING_BED, Paint::Ink),
-        (false, false) => ("meta.unconfirmed", Paint::WARNING_BED, Paint::Ink),
+        (false, true) => ("meta.uncommitted", Paint::WarningBed, Paint::Ink),
+        (false, false) => ("meta.unconfirmed", Paint::WarningBed, Paint::Ink),
     };
 
     let count =

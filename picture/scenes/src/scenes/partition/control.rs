@@ -178,7 +178,7 @@ fn zookeeper(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView) ->
     if scene.shows(Sign::Isr) {
         facts.push(members(canvas, "isr-is", row.isr.sorted(), Paint::Quiet));
     }
-    Card { facts, ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::ZOOKEEPER) }
+    Card { facts, ..Card::new(Place::ZooKeeper, Health::Up, "ZooKeeper".to_owned(), Paint::ZooKeeper) }
 }
 
 fn leader(canvas: &Canvas<'_>, leader: Option<NodeId>) -> Fact {

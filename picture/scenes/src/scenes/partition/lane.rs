@@ -170,7 +170,7 @@ fn ring_width(scene: &Scene<'_, '_>, form: LaneForm) -> f64 {
 
 pub(super) fn has_long_drawn_log(scene: &Scene<'_, '_>) -> bool {
     let mut copies = scene.stage.subject.partitions(scene.framing).flat_map(|row| &row.copies);
-    scene.is_drawn() && copies.any(|copy| copy.log.end.0 > MAX_FLAT_RECORDS)
+    scene.is_drawn && copies.any(|copy| copy.log.end.0 > MAX_FLAT_RECORDS)
 }
 
 /// The height of a name above a status.

@@ -112,13 +112,13 @@ fn head(
 
 fn last_stable_offset(canvas: &mut Canvas<'_>, place: Place, lane: &LaneAreas, x: f64) {
     let mut shapes =
-        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::WARNING)];
+        vec![marks::vertical(x, lane.records.y, lane.records.bottom() + space::HAIR, Paint::Warning)];
     if let Some(line) = lane.notes {
         let size = canvas.fonts.small;
         let text = canvas.stage.text("lso");
         let left = x.min(line.right() - bold_width_of(&text, size) - space::TIGHT);
         shapes.push(
-            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::WARNING).bold(),
+            Shape::text(Point::new(left, line.middle().y - space::HAIR), text, size, Paint::Warning).bold(),
         );
     }
     canvas.add(format!("lso {place}"), Layer::Front, None, shapes);

@@ -98,10 +98,10 @@ fn shows_election(scene: &Scene<'_, '_>) -> bool {
 
 /// Whether epochs are named above the records. A drawing's records and labelled records name their own.
 fn names_epochs(scene: &Scene<'_, '_>) -> bool {
-    scene.shows(Sign::Epochs) && !scene.is_drawn() && scene.stage.record_label != Some(RecordLabel::Epoch)
+    scene.shows(Sign::Epochs) && !scene.is_drawn && scene.stage.marks.record_label != Some(RecordLabel::Epoch)
 }
 
 /// Whether a lesson's card is about the replicas' own offsets.
 fn names_log_ends(scene: &Scene<'_, '_>) -> bool {
-    scene.stage.record_label == Some(RecordLabel::LogEnds)
+    scene.stage.marks.record_label == Some(RecordLabel::LogEnds)
 }

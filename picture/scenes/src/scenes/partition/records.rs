@@ -54,7 +54,7 @@ impl Window {
         let least = if canvas.narrow { MIN_COUNT } else { MIN_COUNT.min((area.w / SQUEEZED_PITCH) as u64) };
         let mut count = if needed > usual { most.max(least) } else { usual };
         // A phone's low records have their number beside their name.
-        if canvas.narrow && canvas.stage.record_label.is_some_and(|it| it != RecordLabel::LogEnds) {
+        if canvas.narrow && canvas.stage.marks.record_label.is_some_and(|it| it != RecordLabel::LogEnds) {
             count = count.min(MIN_COUNT);
         }
         if canvas.is_drawn && needed > count {

@@ -290,8 +290,8 @@ fn head(
     }
     let badge = lane.draw_head(scene, canvas, head).badge;
     if has_tag {
-        let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::ON_GOLD).bold().centred();
-        let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::GOLD);
+        let text = Shape::text(badge.middle(), ELR, fonts.small, Paint::OnGold).bold().centred();
+        let ground = Shape::rect(badge.inset(0.0, 1.0), space::TIGHT, Paint::Gold);
         canvas.add(format!("elr {id}"), Layer::Front, Some(id), vec![ground, text]);
         canvas.landmark(Landmark::Membership(row.partition, id), badge);
     }

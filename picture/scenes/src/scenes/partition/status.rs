@@ -37,9 +37,9 @@ pub(super) fn facts(
         }
     }
     if shows_isr(scene) && copy.in_isr && row.isr.len() > 1 && is_fenced(scene, copy.broker) {
-        facts.push(Fact::new(canvas.stage.text("isr.pending"), Paint::WARNING));
+        facts.push(Fact::new(canvas.stage.text("isr.pending"), Paint::Warning));
     } else if shows_isr(scene) && copy.in_isr && copy.health == Health::Down && scene.belief.is_none() {
-        facts.push(Fact::new(canvas.stage.text("isr.listed"), Paint::WARNING));
+        facts.push(Fact::new(canvas.stage.text("isr.listed"), Paint::Warning));
     }
     if copy.log.diverges_at.is_some_and(|offset| offset < copy.log.end) {
         facts.push(Fact::new(canvas.stage.text("diverges"), Paint::Bad));
@@ -56,7 +56,7 @@ pub(super) fn facts(
     }
     if let Some(first) = marks::first_unflushed(scene, row, copy) {
         facts
-            .push(Fact::new(canvas.stage.count("unflushed.count", copy.log.end.0 - first.0), Paint::WARNING));
+            .push(Fact::new(canvas.stage.count("unflushed.count", copy.log.end.0 - first.0), Paint::Warning));
     }
     facts.extend(location(scene, canvas, row, copy.broker));
     facts
@@ -68,7 +68,7 @@ pub(super) fn awaited(canvas: &Canvas<'_>, copy: &ReplicaView) -> Option<Fact> {
     let behind = copy.followers.iter().filter(|follower| follower.counts && follower.leo < end);
     let brokers: NodeList = behind.map(|follower| follower.broker).collect();
     let text = canvas.stage.count("belief.waits-for", canvas.stage.words.nodes(&brokers.sorted()));
-    (copy.log.hw < end && !brokers.is_empty()).then(|| Fact::new(text, Paint::WARNING))
+    (copy.log.hw < end && !brokers.is_empty()).then(|| Fact::new(text, Paint::Warning))
 }
 
 fn is_fenced(scene: &Scene<'_, '_>, id: NodeId) -> bool {
@@ -110,11 +110,11 @@ fn status(scene: &Scene<'_, '_>, canvas: &Canvas<'_>, row: &PartitionView, copy:
         Some(RaftRoleView::Prospective) => ("prospective", Paint::Blue),
         // A broker learns from the metadata log which groups it belongs to.
         None if scene.is_raft_group() && !scene.is_peer(copy.broker) => {
-            (if is_registering { "unregistered" } else { "cluster.starting" }, Paint::WARNING)
+            (if is_registering { "unregistered" } else { "cluster.starting" }, Paint::Warning)
         }
         _ if is_fenced => (fencing_key, Paint::Bad),
         // A restarted broker cannot register, and so sends no heartbeats, while its old session lasts.
-        _ if is_registering && scene.shows(Sign::Sessions) => ("unregistered", Paint::WARNING),
+        _ if is_registering && scene.shows(Sign::Sessions) => ("unregistered", Paint::Warning),
         _ => ("follower", Paint::Quiet),
     };
     let role = canvas.stage.text(key);

@@ -96,7 +96,7 @@ fn draw_wire(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, wiring: &Wiring, no
     let is_reader = node.kind() == NodeKind::Consumer;
     let mut shapes = wires::shapes(if is_reader { route.path.reversed() } else { route.path }, current);
     if let Some(ends) = slow_ends {
-        shapes.push(Shape::icon(CLOCK, links::fault_point(canvas, route, ends), ICON, Paint::WARNING));
+        shapes.push(Shape::icon(CLOCK, links::fault_point(canvas, route, ends), ICON, Paint::Warning));
     }
     canvas.add(format!("link {node} {to}"), Layer::Wire, None, shapes);
     canvas.explain(node, |canvas| {

@@ -208,7 +208,7 @@ fn on_shelf(shelf: Rect) -> Rect {
 
 /// Whether the logs start from a drawing, and are shown whole.
 pub(super) fn is_drawn(scene: &Scene<'_, '_>) -> bool {
-    scene.is_drawn() && scene.stage.subject.partition().is_some()
+    scene.is_drawn && scene.stage.subject.partition().is_some()
 }
 
 /// The diamond that sets a metadata record with a decision apart from the empty ones.

@@ -38,7 +38,7 @@ pub(super) fn highlight(area: Rect) -> Shape {
 /// A piece of a lifeline. The states also differ in black and white.
 pub(super) const fn lifeline(curve: Curve, state: Lifeline) -> Shape {
     match state {
-        Lifeline::Leading => Shape::curve(curve, Paint::GOLD, LEADER_BAR),
+        Lifeline::Leading => Shape::curve(curve, Paint::Gold, LEADER_BAR),
         Lifeline::Up => Shape::curve(curve, Paint::Line, stroke::MEDIUM),
         Lifeline::Paused => Shape::curve(curve, Paint::Blue, stroke::THIN).dashed(),
         Lifeline::Down => Shape::curve(curve, Paint::Faint, stroke::MEDIUM).dotted(),

@@ -89,7 +89,7 @@ impl Sequence {
     /// The figure of a node in this state. ZooKeeper's servers share one, without a number.
     pub(super) fn figure(&self, node: NodeId, state: Lifeline) -> Figure {
         let figure = Figure::of_node(node);
-        let is_about_controllers = matches!(self.episode.subject, Subject::Quorum | Subject::METADATA);
+        let is_about_controllers = matches!(self.episode.subject, Subject::Quorum | Subject::Metadata);
         let rank = match (figure.kind, state) {
             (Kind::ZooKeeper, _) => return Figure::new(Kind::ZooKeeper),
             (Kind::Broker, Lifeline::Leading) => Rank::Leader,

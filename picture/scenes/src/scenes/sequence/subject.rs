@@ -48,7 +48,7 @@ fn choose(
 }
 
 const fn is_wide(scene: Subject) -> bool {
-    matches!(scene, Subject::Cluster | Subject::Logs | Subject::METADATA)
+    matches!(scene, Subject::Cluster | Subject::Logs | Subject::Metadata)
 }
 
 fn affected(history: &History) -> Vec<Subject> {

@@ -95,7 +95,7 @@ impl Panel {
         let [mut title, servers, znode, ids] =
             self.parts().map(|height| inner.cut_top(height + self.gap).cut_top(height));
         let has_majority = servers::has_majority(scene.view);
-        let tone = if has_majority { Paint::ZOOKEEPER } else { Paint::Bad };
+        let tone = if has_majority { Paint::ZooKeeper } else { Paint::Bad };
         let mut outline = ground::area(area, Membership::Location);
         outline.fill = Paint::None;
         outline.stroke.0 = tone;

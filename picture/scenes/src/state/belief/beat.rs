@@ -19,6 +19,7 @@ impl Snapshot {
         seen.pulses = beat.pulses.iter().filter_map(|pulse| belief.pulse(*pulse)).collect();
         seen.countdown = beat.countdown.filter(|timer| belief.runs(timer, &self.view));
         seen.sites.clear();
+        seen.background.clear();
         if !beat.is_lapse() && seen.main().next().is_none() {
             seen.kind = seen.parts.iter().filter_map(|part| part.kind).max().unwrap_or(Kind::Other);
         }

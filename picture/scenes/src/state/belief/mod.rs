@@ -70,7 +70,7 @@ fn roster(sim: &Sim) -> impl Iterator<Item = NodeId> {
     let producers = &sim.world().genesis.producers;
     let is_external = |node: NodeId| {
         let index = usize::from(node.number().saturating_sub(1));
-        node.kind() == NodeKind::Producer && producers.get(index).is_none_or(|spec| *spec.outside)
+        node.kind() == NodeKind::Producer && producers.get(index).is_none_or(|spec| spec.outside)
     };
     sim.world().slots.iter().map(|slot| slot.id).filter(move |node| !is_external(*node))
 }
@@ -105,13 +105,16 @@ impl Snapshot {
         Some(Snapshot {
             view: Rc::new(witness.view(subject, sim.event(), sim.now())),
             countdowns: Vec::new(),
-            machines: vec![Machine::of_witness(sim, witness.slot, subject, belief)],
+            machines: vec![Machine::of_witness(witness.slot, subject)],
+            metadata: None,
+            belief: Some(Arc::new(belief)),
+            is_drawn: kraftscope_tutorials::drawing::is_drawn(sim),
         })
     }
 
     /// Its point of view, unless it shows everything.
     pub(crate) fn belief(&self) -> Option<&Arc<Belief>> {
-        self.machines.first()?.belief.as_ref()
+        self.belief.as_ref()
     }
 }
 

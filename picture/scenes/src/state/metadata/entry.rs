@@ -28,7 +28,7 @@ pub(crate) enum Value {
     },
     Replicas(NodeList),
     /// `None` if the topic has the default.
-    Setting(TopicConfig, Option<u32>),
+    Setting(TopicConfig, Option<u64>),
     Brokers {
         live: Vec<NodeId>,
         fenced: Vec<NodeId>,

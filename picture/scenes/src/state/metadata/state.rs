@@ -2,7 +2,6 @@
 
 use super::entry::{self, Key, Value};
 use super::index;
-use crate::Machine;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicId};
 use kraftscope_core::kraft::QuorumDisk;
 use kraftscope_core::metadata::image::Image;
@@ -116,11 +115,6 @@ impl Metadata {
         let copies =
             world.of_kind(NodeKind::Broker).map(|slot| BrokerCopy::of(sim, slot.id, &store, committed));
         Some(Metadata { names, copies: copies.collect(), store })
-    }
-
-    /// The metadata of a snapshot that was taken for this scene.
-    pub(crate) fn among(machines: &[Machine]) -> Option<&Arc<Metadata>> {
-        machines.iter().find_map(|machine| machine.cluster_metadata.as_ref())
     }
 
     pub(crate) fn copy(&self, node: NodeId) -> Option<&BrokerCopy> {

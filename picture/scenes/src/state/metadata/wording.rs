@@ -61,7 +61,7 @@ fn named(stage: &Stage<'_>, name: String, value: String) -> String {
     stage.fill("named", &[("node", name), ("label", value)])
 }
 
-fn setting(key: TopicConfig, value: u32) -> String {
+fn setting(key: TopicConfig, value: u64) -> String {
     format!("{}={}", key.names().0, key.show(value))
 }
 

@@ -85,7 +85,7 @@ fn a_partition_stays_on_the_cards_after_a_snapshot() {
     let mut history = cluster(Mode::KRaft, 10, CLUSTER);
     play(&mut history, "create-topic bills on 2,3; run 1s; snapshot controller; run 1s");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
-    let stage = Stage::new(words, Subject::METADATA, DESKTOP);
+    let stage = Stage::new(words, Subject::Metadata, DESKTOP);
     let picture = stage.still(&Snapshot::of(history.sim(), stage.subject), history.now());
     assert_shows(&wording(&picture), &["Snapshot", "bills-0 leader 2", "orders-0 leader 2"]);
 }
@@ -107,7 +107,7 @@ fn a_brokers_wire_ends_where_its_log_does() {
     let mut history = cluster(Mode::KRaft, 10, CLUSTER);
     play(&mut history, "run 1s; isolate broker-1; run 1s; create-topic bills on 2,3; run 2s");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
-    let stage = Stage::new(words, Subject::METADATA, DESKTOP);
+    let stage = Stage::new(words, Subject::Metadata, DESKTOP);
     let picture = stage.still(&Snapshot::of(history.sim(), stage.subject), history.now());
     let end = |prefix: &str| {
         let wire = picture.items.iter().find(|item| item.key.starts_with(prefix)).expect(prefix);

@@ -59,7 +59,7 @@ fn last_frame(
         .find(|beat| beat.kind == kind)
         .unwrap_or_else(|| panic!("no {kind:?} in {}", steps(beats)));
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-    let stage = Stage { viewer, ..Stage::new(words, Subject::METADATA, size) };
+    let stage = Stage { viewer, ..Stage::new(words, Subject::Metadata, size) };
     stage.sample(history, beat, std::iter::once(1.0)).remove(0)
 }
 
@@ -109,7 +109,7 @@ fn a_phone_shows_the_first_partitions_state_instead_of_the_topics_settings() {
     let mut history = cluster(Mode::ZooKeeper, 10, genesis);
     play(&mut history, "run 5s");
     let words = Words { lang: Lang::English, mode: Mode::ZooKeeper, topics: &history.names() };
-    let stage = Stage::new(words, Subject::METADATA, (390.0, 353.0));
+    let stage = Stage::new(words, Subject::Metadata, (390.0, 353.0));
     let picture = stage.still(&Snapshot::of(history.sim(), stage.subject), history.now());
     let count = |wanted| texts(&picture).iter().filter(|(text, _)| *text == wanted).count();
     assert_eq!((count("/partitions/0/state"), count("orders-0")), (1, 3));
@@ -123,7 +123,7 @@ fn the_row_of_steps_never_goes_backwards_in_a_takeover_or_a_failover() {
             let mut history = cluster(Mode::ZooKeeper, seed, &genesis);
             let beats = story(&mut history, "metadata", &format!("crash {victim}; run 22s"));
             let words = Words { lang: Lang::English, mode: Mode::ZooKeeper, topics: &history.names() };
-            let stage = Stage::new(words, Subject::METADATA, (1400.0, 560.0));
+            let stage = Stage::new(words, Subject::Metadata, (1400.0, 560.0));
             let mut marked = Vec::new();
             for beat in beats.iter().filter(|beat| !beat.is_lapse()) {
                 let picture = stage.sample(&mut history, beat, std::iter::once(1.0)).remove(0);
@@ -204,7 +204,7 @@ fn records_that_outlive_their_controller_rest_on_the_wire_and_arrive_without_a_r
     let beats = story(&mut history, "metadata", "crash controller; run 1s");
     let words = Words { lang: Lang::English, mode: Mode::KRaft, topics: &history.names() };
     let crash =
-        Stage::new(words, Subject::METADATA, DESKTOP).sample(&mut history, &beats[0], std::iter::once(1.0));
+        Stage::new(words, Subject::Metadata, DESKTOP).sample(&mut history, &beats[0], std::iter::once(1.0));
     assert!(crash[0].items.iter().filter(|item| item.key.starts_with("wire")).count() >= 3);
     let fetch = shown(&mut history, &beats, Kind::LogFetch);
     assert_shows(&fetch, &["not active", "bills-0", "no commit known"]);
@@ -217,7 +217,7 @@ fn a_figure_of_an_article_keeps_the_scene() {
     let mut history = cluster(Mode::KRaft, 10, CLUSTER);
     let (from, _) = play(&mut history, FAILOVER);
     let source =
-        ClipSource::new(&history, from, Subject::METADATA, &[]).with_beats(vec!["key log-commit".to_owned()]);
+        ClipSource::new(&history, from, Subject::Metadata, &[]).with_beats(vec!["key log-commit".to_owned()]);
     let clip = source.open().unwrap();
     let frames = clip.last_frames(&mut history, &clip.stage(Lang::English, DESKTOP));
     assert!(texts(frames.last().unwrap()).iter().any(|(text, _)| text.starts_with("orders-0: leader 3")));
@@ -230,7 +230,7 @@ fn every_arrow_opens_a_message_of_the_run() {
     {
         let mut history = cluster(mode, 10, CLUSTER);
         let words = Words { lang: Lang::English, mode, topics: &history.names() };
-        let stage = Stage::new(words, Subject::METADATA, DESKTOP);
+        let stage = Stage::new(words, Subject::Metadata, DESKTOP);
         let mut count = 0;
         for beat in story(&mut history, "metadata", script).iter().filter(|beat| beat.kind.is_metadata()) {
             let ends: (Snapshot, Snapshot) = [beat.from, beat.to]
@@ -262,7 +262,7 @@ fn every_arrow_opens_a_message_of_the_run() {
 fn every_frame_follows_the_rules_of_scenes() {
     let mut findings = Findings::default();
     for (name, mut history, stretch) in test_support::sample(0..=17, 2).into_iter().map(run) {
-        findings.check_frames(&name, &mut history, Subject::METADATA, &[], stretch);
+        findings.check_frames(&name, &mut history, Subject::Metadata, &[], stretch);
     }
     findings.assert_none();
 }
@@ -272,13 +272,13 @@ fn every_drawn_value_and_every_caption_agrees_with_the_nodes() {
     let mut findings = Findings::default();
     let mut audit = captions::audit();
     for (name, mut history, stretch) in (0..6).chain(test_support::sample(6..=71, 4)).map(run) {
-        for beat in beats::between(&history, Subject::METADATA, stretch, false) {
+        for beat in beats::between(&history, Subject::Metadata, stretch, false) {
             let place = || format!("{name}, {:?} at {}", beat.kind, beat.to.time);
             history.seek(beat.from.event);
             let before = history.sim().clone();
             history.seek(beat.to.event);
             let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-            let stage = Stage::new(words, Subject::METADATA, (1400.0, 560.0));
+            let stage = Stage::new(words, Subject::Metadata, (1400.0, 560.0));
             let picture = stage.sample(&mut history, &beat, std::iter::once(1.0)).remove(0);
             for item in picture.painted() {
                 findings.check("values are true", place, values::check(history.sim(), &picture, item));

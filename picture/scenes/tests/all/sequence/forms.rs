@@ -143,7 +143,7 @@ fn a_head_does_not_crown_a_leader_that_is_still_hidden() {
         };
         let picture = sequence.draw(LAPTOP, options).picture;
         let head = picture.items.iter().find(|item| item.key == "header broker-2").unwrap();
-        head.shapes.iter().any(|shape| shape.fill == Paint::GOLD)
+        head.shapes.iter().any(|shape| shape.fill == Paint::Gold)
     };
     assert_eq!([None, Some(1)].map(is_gold), [true, false]);
 }

@@ -130,7 +130,7 @@ impl Model {
     fn waits_for_record(&self) -> bool {
         let view = self.session.view();
         let is_idle = sending::producer(&view).is_some_and(|it| it.queued == 0 && it.in_flight.is_empty());
-        let has_clients = !matches!(self.subject(), Subject::Quorum | Subject::Voters(_) | Subject::METADATA);
+        let has_clients = !matches!(self.subject(), Subject::Quorum | Subject::Voters(_) | Subject::Metadata);
         is_idle && has_clients && !sending::is_steady(&view) && experiment::scope(self) == Some(Scope::Free)
     }
 

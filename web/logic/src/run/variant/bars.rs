@@ -66,7 +66,7 @@ const fn family(kind: PhaseKind) -> (Paint, &'static str) {
         | PhaseKind::Leaderless
         | PhaseKind::MinIsr(_)
         | PhaseKind::SmallIsr => (Paint::Bad, "blocked"),
-        _ => (Paint::WARNING, "wait"),
+        _ => (Paint::Warning, "wait"),
     }
 }
 

@@ -77,7 +77,7 @@ fn repeat(own: &Session, history: History) -> History {
 impl Beside {
     /// `None` if the card's cluster has no such variant.
     pub fn of(own: &Session, variant: Variant, start: Time, subject: Subject) -> Option<Beside> {
-        let history = History::new(compared::cluster(&variant, own.genesis()).ok()?).ok()?;
+        let history = History::new(variant.of(own.genesis()).ok()?).ok()?;
         let mut session = Session::of(repeat(own, history));
         session.adopt();
         let [from, until] = [start, own.end_time()].map(|time| {
@@ -179,7 +179,7 @@ impl Beside {
 
     /// The titles of the card's own cluster and of this one.
     pub fn titles(&self, lang: Lang, own: &Genesis) -> [String; 2] {
-        if compared::partitions(&self.variant).is_some() {
+        if self.variant.max_partitions.is_some() {
             let counts = [own, self.session.genesis()].map(compared::partition_count);
             return counts.map(|count| t(lang, "compare.partition-count", &[("n", count.to_string())]));
         }
@@ -188,6 +188,7 @@ impl Beside {
             mode: self.variant.mode.map(|_| own.mode),
             release: self.variant.release.map(|_| own.settings.release),
             settings: self.variant.settings.iter().filter_map(|(key, _)| value(key)).collect(),
+            max_partitions: None,
         };
         [(&same, &self.variant), (&self.variant, &same)].map(|(side, other)| {
             let by_mode = side.mode.and_then(|mode| side_title(lang, mode, other.mode?));

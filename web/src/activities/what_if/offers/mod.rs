@@ -122,7 +122,7 @@ impl Situation<'_> {
     }
 
     fn shows_zookeeper(&self) -> bool {
-        matches!(self.subject, Subject::Quorum | Subject::METADATA) && !self.view.zookeepers.is_empty()
+        matches!(self.subject, Subject::Quorum | Subject::Metadata) && !self.view.zookeepers.is_empty()
     }
 
     fn is_up(&self, node: NodeId) -> bool {

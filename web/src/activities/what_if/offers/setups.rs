@@ -69,8 +69,7 @@ impl Situation<'_> {
 
     fn partition_variations(&self, row: &PartitionView) -> Vec<Variation> {
         let mut variations = Vec::new();
-        if self.history.genesis().producers.iter().all(|spec| spec.transactional.is_none() && !*spec.outside)
-        {
+        if self.history.genesis().producers.iter().all(|spec| spec.transactional.is_none() && !spec.outside) {
             variations.extend([Acks::All, Acks::One, Acks::Zero].map(Variation::Acks));
             variations.push(Variation::NoIdempotence);
         }

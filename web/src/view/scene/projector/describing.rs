@@ -2,19 +2,13 @@
 
 use super::{Inputs, Projector, SceneProps};
 use crate::run::reel::Shot;
-use kraftscope_scenes::AnnotatedStage;
+use kraftscope_scenes::Stage;
 
 /// A description costs a layout, so a moving picture gets one only after this many milliseconds.
 const INTERVAL_MS: f64 = 2_000.0;
 
 impl Projector {
-    pub(super) fn describe(
-        &mut self,
-        props: &SceneProps,
-        stage: &AnnotatedStage<'_>,
-        inputs: &Inputs,
-        wall: f64,
-    ) {
+    pub(super) fn describe(&mut self, props: &SceneProps, stage: &Stage<'_>, inputs: &Inputs, wall: f64) {
         if !inputs.is_paused && self.described_at.is_some_and(|last| wall - last < INTERVAL_MS) {
             return;
         }

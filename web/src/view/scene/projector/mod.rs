@@ -22,7 +22,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::time::Time;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::description::Section;
-use kraftscope_scenes::{Animation, AnnotatedStage, Hit, Landmarks, Picture, Snapshot, Stage, Viewer};
+use kraftscope_scenes::{Animation, Hit, Landmarks, Marks, Picture, Snapshot, Stage, Viewer};
 use prerendering::KeptLayout;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
@@ -97,16 +97,7 @@ impl Projector {
             progress: if tick.reduced_motion && !shot.beat.is_lapse() { 1.0 } else { shot.progress },
             ..shot
         });
-        let inputs = Inputs {
-            now: Snapshot {
-                view: Rc::clone(&tick.view),
-                countdowns: tick.countdowns.clone(),
-                machines: tick.machines.clone(),
-            },
-            time: tick.time,
-            shot,
-            is_paused: !tick.playing,
-        };
+        let inputs = Inputs { now: tick.now.clone(), time: tick.time, shot, is_paused: !tick.playing };
         // A frame that renews a layout does not simulate, so its inputs may be those of the last one.
         let is_renewing = tick.layout == Layout::Renewed && self.backdrop.is_kept();
         let is_shown = self
@@ -139,7 +130,7 @@ impl Projector {
             self.picture.items.push(marks);
         }
         let is_cluster = props.subject == Subject::Cluster;
-        if (is_cluster || props.subject == Subject::METADATA)
+        if (is_cluster || props.subject == Subject::Metadata)
             && props.frames_selection
             && let Some(hit) = selected
         {
@@ -170,13 +161,7 @@ impl Projector {
         kept.unwrap_or_else(|| props.fit.with_cards(props.subject, self.size))
     }
 
-    fn compose(
-        &mut self,
-        props: &SceneProps,
-        stage: &AnnotatedStage<'_>,
-        inputs: &Inputs,
-        tick: &Tick,
-    ) -> Picture {
+    fn compose(&mut self, props: &SceneProps, stage: &Stage<'_>, inputs: &Inputs, tick: &Tick) -> Picture {
         let reduced_motion = tick.reduced_motion;
         if inputs.shot.as_ref().is_none_or(|shot| shot.ends.is_some()) {
             self.backdrop.clear();
@@ -228,7 +213,7 @@ impl Projector {
 }
 
 impl SceneProps {
-    fn stage(&self, viewport: (f64, f64), inputs: &Inputs) -> AnnotatedStage<'_> {
+    fn stage(&self, viewport: (f64, f64), inputs: &Inputs) -> Stage<'_> {
         let words = Words { lang: self.lang, mode: inputs.now.view.mode, topics: &self.names };
         let viewer = Viewer {
             selected: self.selected.map(Selection::hit).or(self.causes.first().copied()),
@@ -240,11 +225,8 @@ impl SceneProps {
             lag: &self.lag,
             is_pane: self.is_pane,
         };
-        let stage = Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer };
-        AnnotatedStage::of(&stage)
-            .with_record_label(self.record_label)
-            .with_guesses(&self.guesses)
-            .with_mark_style(self.mark_style)
+        let marks = Marks { record_label: self.record_label, guesses: &self.guesses, style: self.mark_style };
+        Stage { words, subject: self.subject, room: viewport, hidden: &self.hidden, viewer, marks }
     }
 }
 

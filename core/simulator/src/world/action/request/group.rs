@@ -3,7 +3,6 @@
 use super::fields::{Entries, Reader, Writer};
 use alloc::string::String;
 use kraftscope_protocol::id::Text;
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::wire::{
     ConsumerGroupHeartbeatRequest, GroupMessage, HeartbeatRequest, JoinGroupRequest, LeaveGroupRequest,
     OffsetCommitRequest, OffsetDeleteRequest, OffsetFetchRequest, Subscription, SyncGroupRequest,
@@ -53,7 +52,7 @@ pub(super) fn parse(
             id: head.value("transactional id")?,
             producer: head.value("producer")?,
             commit: parse_commit(head, entries)?,
-            same_epoch: Rare(head.flag("same-epoch")),
+            same_epoch: head.flag("same-epoch"),
         }),
         "offset-fetch" => GroupMessage::OffsetFetchRequest(OffsetFetchRequest {
             group: head.value("group")?,
@@ -144,7 +143,7 @@ pub(super) fn show(text: &mut Writer<'_>, message: &GroupMessage) {
         }
         GroupMessage::OffsetCommitRequest(commit) => show_commit(text.word("offset-commit"), commit, false),
         GroupMessage::TxnOffsetCommitRequest(TxnOffsetCommitRequest { commit, id, producer, same_epoch }) => {
-            show_commit(text.word("txn-offset-commit").value(id).value(producer), commit, **same_epoch);
+            show_commit(text.word("txn-offset-commit").value(id).value(producer), commit, *same_epoch);
         }
         GroupMessage::OffsetFetchRequest(OffsetFetchRequest { group, member, partitions }) => {
             let (member, epoch) = member.unzip();

@@ -17,7 +17,6 @@ use alloc::vec::Vec;
 use fields::{Entries, Reader, Writer};
 use kraftscope_protocol::id::NodeId;
 use kraftscope_protocol::node::RequestHandle;
-use kraftscope_protocol::rare::Rare;
 use kraftscope_protocol::wire::{
     AddOffsetsToTxnRequest, AddPartitionsToTxnRequest, EndTxnRequest, FetchPartition, FetchRequest, Fetcher,
     InitTransactionsRequest, ListOffsetsRequest, Message, OffsetForLeaderEpochRequest,
@@ -111,7 +110,7 @@ fn parse_transaction(api: &str, head: &mut Reader<'_>) -> Result<Option<Transact
             id: head.value(ID)?,
             producer: head.value("producer")?,
             commit: api == "commit-txn",
-            same_epoch: Rare(head.flag("same-epoch")),
+            same_epoch: head.flag("same-epoch"),
         }),
         _ => return Ok(None),
     }))
@@ -167,7 +166,7 @@ fn show_transaction(text: &mut Writer<'_>, message: &TransactionMessage) {
         }
         TransactionMessage::EndTxnRequest(EndTxnRequest { id, producer, commit, same_epoch }) => {
             text.word(if *commit { "commit-txn" } else { "abort-txn" });
-            text.value(id).value(producer).flag("same-epoch", **same_epoch)
+            text.value(id).value(producer).flag("same-epoch", *same_epoch)
         }
         // Other messages have no handle.
         _ => text,

@@ -17,7 +17,7 @@ impl Labeller<'_> {
             GroupMessage::JoinGroupResponse(response) if response.error == ErrorCode::MemberIdRequired => {
                 wording.text("arrow.member-id")
             }
-            GroupMessage::JoinGroupResponse(response) if response.skips_assignment() => {
+            GroupMessage::JoinGroupResponse(response) if response.skip_assignment => {
                 wording.fill("arrow.generation-kept", &[("n", wording.value(response.generation))])
             }
             GroupMessage::JoinGroupResponse(response) => {
