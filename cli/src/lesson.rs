@@ -111,7 +111,8 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         };
         warn_about_format(file, level.format, "start it with 'level 2'");
         return Ok(level
-            .old_timing_reason()
+            .old_timing()
+            .map(|old| old.reason)
             .as_deref()
             .map(timing_problem)
             .into_iter()
@@ -135,7 +136,7 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         None => (chapter(file), language(file)),
     };
     let terms = glossary(language).map_err(|error| error.to_string())?;
-    let mut found = Vec::from_iter(lesson.old_timing_reason().map(timing_problem));
+    let mut found = Vec::from_iter(lesson.old_timing.as_ref().map(|old| timing_problem(&old.reason)));
     found.extend(lesson.review(chapter, &terms));
     found.extend(review_captions(&lesson, chapter, &terms, language));
     found.extend(lesson.review_other_actions(chapter));

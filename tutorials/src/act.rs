@@ -2,7 +2,7 @@
 //!
 //! It earns no points, and is not stored.
 
-use crate::entries::fail;
+use crate::blocks::fail;
 use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
 use crate::{LessonError, Run, Spot, Step, prose};
@@ -31,7 +31,8 @@ pub struct Target {
     pub is_right: bool,
     /// What the student reads after clicking it. It may be empty.
     pub explanation: Vec<Run>,
-    places: String,
+    /// Its [places](Target::spots), as the author wrote them.
+    pub places: String,
 }
 
 impl Target {
@@ -49,32 +50,21 @@ pub(crate) fn split_target(text: &str) -> Option<[&str; 3]> {
 }
 
 impl Step {
-    /// What the student does in the picture on this card.
-    #[doc(hidden)]
-    pub fn act(&self) -> Option<CardAct> {
-        let [_, _, text] = self.entries(KEYWORD).find(|[key, ..]| *key == "text")?;
-        let target = |[key, places, text]: [&str; 3]| {
-            let (label, explanation) = text.split_once(" ::").unwrap_or((text, ""));
-            Target {
-                label: label.to_owned(),
-                is_right: key == "right",
-                explanation: prose::line(explanation.trim()),
-                places: places.to_owned(),
-            }
-        };
-        let targets = self.entries(KEYWORD).filter(|[key, ..]| *key != "text").map(target).collect();
-        Some(CardAct { text: prose::line(text), targets })
-    }
-
     pub(crate) fn read_act(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
+        let mut texts = Vec::new();
+        let mut targets = Vec::new();
         for line in fence.entries() {
             match entry(line.text).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
-                Some(("text", text)) => self.push_entry(KEYWORD, "text", text),
+                Some(("text", text)) => texts.push(prose::line(text.trim())),
                 Some((key @ ("right" | "wrong"), rest))
                     if let Some([label, places, explanation]) = split_target(rest) =>
                 {
-                    let code = format!("{key} {}", fold_line(places));
-                    self.push_entry(KEYWORD, &code, &format!("{label} :: {explanation}"));
+                    targets.push(Target {
+                        label: label.trim().to_owned(),
+                        is_right: key == "right",
+                        explanation: prose::line(explanation.trim()),
+                        places: fold_line(places).trim().to_owned(),
+                    });
                 }
                 _ => {
                     let expected =
@@ -83,10 +73,11 @@ impl Step {
                 }
             }
         }
-        let count = |wanted| self.entries(KEYWORD).filter(|[key, ..]| *key == wanted).count();
-        if count("text") != 1 || count("right") != 1 {
+        let right = targets.iter().filter(|target| target.is_right).count();
+        let (Ok([text]), 1, None) = (<[_; 1]>::try_from(texts), right, &self.act) else {
             return fail(fence.line, "an 'act' block needs one 'text:' line and one 'right:' line");
-        }
+        };
+        self.act = Some(CardAct { text, targets });
         if self.goal.is_some() {
             return fail(fence.line, "a task already lets the student act: move this block to another card");
         }

@@ -58,7 +58,7 @@ impl Lesson {
     /// The number that this card shows on its records.
     #[doc(hidden)]
     pub fn record_label(&self, card: usize) -> Option<RecordLabel> {
-        extras(self.staging(card)).find_map(|extra| match extra {
+        extras(self.scene_block(card)).find_map(|extra| match extra {
             Extra::Label(label) => Some(label),
             Extra::Chart(_) => None,
         })
@@ -67,7 +67,7 @@ impl Lesson {
     /// The chart of this card. Unlike the rest of a `scene` block, it does not carry over to later cards.
     #[doc(hidden)]
     pub fn chart(&self, card: usize) -> Option<CardChart> {
-        extras(self.steps.get(card)?.scene_lines()).find_map(|extra| match extra {
+        extras(&self.steps.get(card)?.scene).find_map(|extra| match extra {
             Extra::Chart(chart) => Some(chart),
             Extra::Label(_) => None,
         })

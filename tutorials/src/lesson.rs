@@ -9,6 +9,8 @@ use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use crate::query::Query;
+use crate::timing::OldTiming;
+use crate::{AnswerStory, CardAct, Ending};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::{History, ScriptTiming, play_line};
@@ -27,6 +29,8 @@ pub struct Lesson {
     pub genesis: String,
     /// The cards, in order.
     pub steps: Vec<Step>,
+    /// Set if the lesson plays with the timing of an earlier release.
+    pub old_timing: Option<OldTiming>,
 }
 
 /// One card.
@@ -36,15 +40,28 @@ pub struct Step {
     pub title: String,
     /// A new cluster for this card, as scenario text; if empty, the card continues where the previous one ended.
     pub genesis: String,
-    /// The lines of the card's `scene` and `beats` blocks, followed by entries that start with three backticks,
-    /// such as its takeaway and the length of its premise.
-    pub staging: Vec<String>,
+    /// The lines of the card's `scene` block; empty if it keeps the previous card's scene. They can name topics, which
+    /// only the run knows.
+    pub scene: Vec<String>,
+    /// The lines of the card's `beats` block.
+    pub beats: Vec<String>,
+    /// Whether a student passes this card unless they ask for it. It keeps its place in the lesson, so links, ranges of
+    /// cards and points do not depend on this.
+    pub is_optional: bool,
     /// The content shown before the script runs.
     pub before: Scene,
     /// A question to be answered before the script runs.
     pub predict: Option<Predict>,
     /// The script lines that advance the run.
     pub script: Vec<String>,
+    /// How many of those lines are the [premise](Step::premise).
+    pub(crate) premise_lines: usize,
+    /// What the student does in the picture.
+    pub act: Option<CardAct>,
+    /// The stories of the question's wrong options.
+    pub stories: Vec<AnswerStory>,
+    /// What a summary adds to its list.
+    pub ending: Ending,
     /// The content shown after the script has run.
     pub after: Scene,
     /// A goal for the student to reach.
@@ -67,6 +84,8 @@ pub struct Scene {
 /// A multiple-choice question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Predict {
+    /// The premise in one line, for a room that does not see the card's paragraph.
+    pub given: Option<Vec<Run>>,
     /// The question.
     pub question: Vec<Run>,
     /// The answers; exactly one is correct.
@@ -82,6 +101,8 @@ pub struct Answer {
     pub right: bool,
     /// Why the answer is correct, or which misconception it reflects.
     pub explanation: Vec<Run>,
+    /// The [places](crate::Spot) in the picture that choose it.
+    pub places: Option<String>,
 }
 
 /// A state that the student must reach by acting on the cluster.
@@ -99,6 +120,9 @@ pub struct Goal {
     pub alternatives: Vec<String>,
     /// What ends an attempt without success.
     pub mistakes: Vec<Mistake>,
+    /// What the task showed. It gives away the solution, so it is kept apart from the card's prose, which articles and
+    /// handouts print.
+    pub takeaway: Option<Vec<Run>>,
 }
 
 /// A wrong way to approach a goal.
@@ -187,18 +211,18 @@ impl Lesson {
     /// This card's scene and the signs hidden in it. A lesson without a `scene` block shows the whole cluster. The
     /// error identifies what could not be parsed.
     pub fn scene(&self, step: usize, names: &Names) -> Result<(Subject, Vec<Sign>), String> {
-        read_scene(self.staging(step), names)
+        read_scene(self.scene_block(step), names)
     }
 
     /// The lines of the `scene` block that applies to this card.
-    pub(crate) fn staging(&self, step: usize) -> &[String] {
-        let staged = self.steps.iter().take(step + 1).rfind(|step| !step.scene_lines().is_empty());
-        staged.map_or(&[], Step::scene_lines)
+    pub(crate) fn scene_block(&self, step: usize) -> &[String] {
+        let staged = self.steps.iter().take(step + 1).rfind(|step| !step.scene.is_empty());
+        staged.map_or(&[], |step| &step.scene)
     }
 
     /// The variant of the cluster that this card shows beside its own, if its `scene` block has a `compare` line.
     pub fn compared(&self, step: usize) -> Option<Variant> {
-        self.staging(step)
+        self.scene_block(step)
             .iter()
             .rfind(|line| line.starts_with(COMPARE))
             .and_then(|line| read_variant(line).ok())
@@ -206,19 +230,19 @@ impl Lesson {
 
     /// The question of the Why card that this card opens, if its `scene` block has a `why` line.
     pub fn why(&self, step: usize, names: &Names) -> Option<Query> {
-        let text = self.staging(step).iter().rev().find_map(|line| argument(line, WHY))?;
+        let text = self.scene_block(step).iter().rev().find_map(|line| argument(line, WHY))?;
         Query::parse(text, names).ok()
     }
 
     /// The node whose point of view this card shows, if its `scene` block has a `see-as` line.
     pub fn viewpoint(&self, step: usize) -> Option<NodeId> {
-        let name = self.staging(step).iter().rev().find_map(|line| argument(line, SEE_AS))?;
+        let name = self.scene_block(step).iter().rev().find_map(|line| argument(line, SEE_AS))?;
         NodeId::parse(name).ok()
     }
 
     /// Whether this card opens as a sequence, because its `scene` block has the line `sequence`.
     pub fn shows_sequence(&self, step: usize) -> bool {
-        self.staging(step).iter().any(|line| argument(line, SEQUENCE).is_some())
+        self.scene_block(step).iter().any(|line| argument(line, SEQUENCE).is_some())
     }
 
     /// Whether this card is a summary that opens as a sequence.
@@ -258,8 +282,8 @@ pub(crate) struct SceneTracker<'a> {
 impl<'a> SceneTracker<'a> {
     /// Moves to the next card.
     pub(crate) fn enter(&mut self, step: &'a Step) {
-        if !step.scene_lines().is_empty() {
-            *self = SceneTracker { lines: step.scene_lines(), cache: None };
+        if !step.scene.is_empty() {
+            *self = SceneTracker { lines: &step.scene, cache: None };
         }
     }
 

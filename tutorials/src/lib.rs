@@ -27,6 +27,7 @@ mod act;
 mod answer_story;
 mod articles;
 mod beginning;
+mod blocks;
 #[doc(hidden)]
 pub mod card_names;
 mod cards;
@@ -39,7 +40,6 @@ pub mod consequence;
 pub mod drawing;
 pub mod drill;
 mod ending;
-mod entries;
 mod extras;
 mod files;
 mod focus;
@@ -54,7 +54,6 @@ mod lesson;
 mod level;
 pub mod markdown;
 mod moment;
-mod optional;
 mod packed;
 mod parse;
 #[doc(hidden)]
@@ -73,7 +72,6 @@ mod spot;
 #[doc(hidden)]
 pub mod storyboard;
 mod syllabus;
-mod takeaway;
 pub mod task;
 mod timing;
 mod title;
@@ -82,7 +80,7 @@ mod track;
 #[doc(hidden)]
 pub use act::{CardAct, Target};
 #[doc(hidden)]
-pub use answer_story::{AnswerStory, StoryRun};
+pub use answer_story::{AnswerStory, StoryLine, StoryRun};
 pub use articles::{ARTICLES, Article, ArticleIndex};
 #[doc(hidden)]
 pub use articles::{ArticleText, Control, ControlOption};
@@ -91,6 +89,7 @@ pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
 #[doc(hidden)]
+pub use ending::Ending;
 pub use extras::{CardChart, RecordLabel};
 #[doc(hidden)]
 pub use files::set_lesson_loader;
@@ -115,7 +114,7 @@ pub use review::count_words;
 #[doc(hidden)]
 pub use spot::Spot;
 pub use syllabus::{Syllabus, action_kind};
-pub use timing::FileFormat;
+pub use timing::{FileFormat, OldTiming};
 pub use track::{TRACKS, Track, TrackKind, course};
 
 /// One chapter.

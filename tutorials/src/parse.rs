@@ -12,7 +12,7 @@
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered; those above a line
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
-//! - `optional`: an empty block that takes the card out of the [main path](crate::optional)
+//! - `optional`: an empty block that takes the card out of the [main path](Step::is_optional)
 //! - `act`: what the student [does in the picture](crate::act)
 //! - `story`: how a wrong option [plays out](crate::answer_story)
 //! - `ending`: the [pins](crate::ending) of the summary
@@ -21,15 +21,15 @@
 //! Prose, `focus` and `holds` after the script or the question refer to the moment after the script has run. Text
 //! between `<details>` and `</details>` is optional further reading.
 
+use crate::blocks::{blocks, fail};
 use crate::card_names::heading;
-use crate::entries::blocks;
 use crate::keyboard::{entry, split_label};
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::{self, ASK};
 use crate::storyboard::{Direction, is_direction};
 use crate::timing::FileFormat;
-use crate::{act, answer_story, drawing, ending, optional, prose, script, spot, takeaway, timing};
+use crate::{act, answer_story, drawing, ending, prose, script, spot, timing};
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use kraftscope_core::world::words::fold_line;
 use std::collections::BTreeMap;
@@ -37,6 +37,9 @@ use std::fmt;
 
 /// The maximum size of a lesson's file, in bytes. The longest built-in lesson has about a hundredth of it.
 pub const MAX_LESSON_BYTES: usize = 1_000_000;
+
+/// The kind of the block that makes a card [optional](Step::is_optional).
+pub(crate) const OPTIONAL: &str = "optional";
 
 /// An error in a chapter's file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -116,7 +119,8 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
     let title = title(source)
         .ok_or_else(|| error(1, "the first line must be '# ' followed by the title"))?
         .to_string();
-    let mut lesson = Lesson { title, summary: Vec::new(), genesis: String::new(), steps: Vec::new() };
+    let mut lesson =
+        Lesson { title, summary: Vec::new(), genesis: String::new(), steps: Vec::new(), old_timing: None };
     // The scene that a drawing before the first card gives to that card.
     let mut opening_scene = None;
     let mut cards_by_name = BTreeMap::new();
@@ -131,8 +135,8 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                     ));
                 }
             }
-            let staging = Vec::from_iter(opening_scene.take());
-            lesson.steps.push(Step { title: title.to_string(), staging, ..Step::default() });
+            let scene = Vec::from_iter(opening_scene.take());
+            lesson.steps.push(Step { title: title.to_string(), scene, ..Step::default() });
         }
         for piece in pieces(section) {
             match (piece, lesson.steps.last_mut()) {
@@ -166,9 +170,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
         let is_first_or_last = is_last || lesson.steps.len() == 1;
         if let Some(step) = lesson.steps.last_mut() {
             read_optional(section, step, is_first_or_last)?;
-            read_takeaway(section, step)?;
             step.read_spots(block_lines(section, "predict"))?;
-            step.read_given(block_lines(section, "predict"));
             blocks(section, act::KEYWORD).try_for_each(|fence| step.read_act(fence))?;
             blocks(section, answer_story::KEYWORD).try_for_each(|fence| step.read_story(fence))?;
             blocks(section, ending::KEYWORD).try_for_each(|fence| step.read_ending(fence))?;
@@ -217,20 +219,14 @@ fn block_lines<'a>(section: &'a Section<'a>, kind: &'a str) -> impl Iterator<Ite
 }
 
 fn read_optional(section: &Section<'_>, step: &mut Step, is_first_or_last: bool) -> Result<(), LessonError> {
-    let Some(fence) = blocks(section, optional::KEYWORD).next() else { return Ok(()) };
-    step.set_optional(is_first_or_last)
-        .map_err(|message| LessonError { line: fence.line, message: message.into() })
-}
-
-fn read_takeaway(section: &Section<'_>, step: &mut Step) -> Result<(), LessonError> {
-    for line in block_lines(section, "goal") {
-        let Some((_, text)) = entry(line.raw).filter(|(key, _)| key == takeaway::KEY) else { continue };
-        if step.takeaway().is_some() {
-            let message = "a task has only one takeaway: join the two lines";
-            return Err(LessonError { line: line.number, message: message.into() });
-        }
-        step.set_takeaway(text.trim());
+    let Some(fence) = blocks(section, OPTIONAL).next() else { return Ok(()) };
+    if is_first_or_last || step.goal.is_some() {
+        return fail(
+            fence.line,
+            "the first card, the last card and a task cannot be optional: remove this block",
+        );
     }
+    step.is_optional = true;
     Ok(())
 }
 
@@ -245,7 +241,7 @@ fn read_premise(section: &Section<'_>, step: &mut Step) -> Result<(), LessonErro
             message: format!("write '{ASK}' once, between the premise and the lines that show the answer"),
         });
     }
-    step.set_premise(count);
+    step.premise_lines = count;
     Ok(())
 }
 
@@ -281,15 +277,15 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         || fence.entries().map(|line| fold_line(line.text.trim_start())).filter(|line| !line.is_empty());
     match fence.kind() {
         "genesis" => step.genesis = text(fence),
-        "scene" => step.staging = [scene_lines(fence)?.as_slice(), step.beat_lines()].concat(),
-        "beats" => step.staging.extend(beat_lines(fence)?),
+        "scene" => step.scene = scene_lines(fence)?,
+        "beats" => step.beats.extend(beat_lines(fence)?),
         "focus" => scene(step).focus = lines().collect::<Vec<_>>().join(" "),
         "holds" => scene(step).holds.extend(lines().map(String::from)),
         "scenario" => step.script.extend(lines().map(String::from)),
         "predict" => step.predict = Some(predict(fence)?),
         "goal" => step.goal = Some(goal(fence)?),
         // These are read when the card is complete.
-        optional::KEYWORD | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
+        OPTIONAL | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
         kind @ (timing::KEYWORD | timing::FORMAT_KEYWORD) => {
             let message =
                 format!("the {kind} applies to the whole lesson: move this block above the first card");
@@ -297,8 +293,8 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
         }
         _ if drawing::is_drawing(fence) => {
             step.genesis = drawing::scenario(fence)?;
-            if step.scene_lines().is_empty() {
-                step.staging.insert(0, drawing::SCENE.to_owned());
+            if step.scene.is_empty() {
+                step.scene.push(drawing::SCENE.to_owned());
             }
         }
         other => {
@@ -335,7 +331,9 @@ fn text(fence: &Fence<'_>) -> String {
 }
 
 fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
-    let mut predict = Predict { question: Vec::new(), answers: Vec::new() };
+    let given =
+        fence.entries().find_map(|line| premise::given(line.text)).map(|text| prose::line(text.trim()));
+    let mut predict = Predict { given, question: Vec::new(), answers: Vec::new() };
     let is_own = |line: &Line<'_>| spot::in_line(line.text).is_none() && premise::given(line.text).is_none();
     for line in fence.entries().filter(is_own) {
         let wrong = LessonError {
@@ -358,6 +356,7 @@ fn predict(fence: &Fence<'_>) -> Result<Predict, LessonError> {
             text: prose::line(text),
             right,
             explanation: prose::line(explanation.trim_end()),
+            places: None,
         });
     }
     if predict.answers.iter().filter(|answer| answer.right).count() != 1 {
@@ -381,8 +380,10 @@ fn goal(fence: &Fence<'_>) -> Result<Goal, LessonError> {
             }
             Some(("hint", rest)) => goal.hints.push(prose::line(rest.trim_end())),
             Some(("solution", rest)) => goal.solution.push(fold_line(rest.trim()).into()),
-            // `read_takeaway` stores it on the card.
-            Some((takeaway::KEY, _)) => {}
+            Some(("takeaway", _)) if goal.takeaway.is_some() => {
+                return fail(line.number, "a task has only one takeaway: join the two lines");
+            }
+            Some(("takeaway", text)) => goal.takeaway = Some(prose::line(text.trim())),
             Some(("also", rest)) => goal.alternatives.extend(action_list(rest)),
             Some((key @ ("avoid" | "wrong"), rest)) if let Some((text, when)) = split_label(rest) => {
                 let trigger = if key == "avoid" {

@@ -77,12 +77,12 @@ pub fn lesson_text(lesson: &Lesson, card: usize) -> Option<String> {
     let setup = [lesson.scenario_before(played).as_slice(), lesson.steps[played].premise()].concat();
     let mut text = format!("# {}\n\n{}\n\n", lesson.title, Lesson::FORMAT_BLOCK);
     text += &format!("{}## {title}\n\n", fence("genesis", &setup));
-    text += &fence("scene", lesson.staging(played));
+    text += &fence("scene", lesson.scene_block(played));
     let played = &lesson.steps[played];
     if !played.script.is_empty() {
         text += &markdown(&played.before.text);
         text += &fence("scenario", played.played_lines());
-        text += &fence("beats", played.beat_lines());
+        text += &fence("beats", &played.beats);
     }
     let answer = Vec::from_iter(answer(step));
     let parts: [&[Block]; 6] =

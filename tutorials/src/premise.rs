@@ -5,15 +5,11 @@
 
 use crate::keyboard::entry;
 use crate::level::{is_waiting, verb};
-use crate::markdown::Line;
-use crate::{Block, Lesson, Run, Step, prose};
+use crate::{Block, Lesson, Run, Step};
 use kraftscope_core::history::History;
 
 /// The line of a `scenario` block at which the question is asked.
 pub(crate) const ASK: &str = "ask";
-/// Starts the last entry of [`Step::staging`] on a card with a premise. The number of its lines follows.
-const MARK: &str = "```ask ";
-
 /// The key of the line that states the premise.
 const GIVEN: &str = "given";
 
@@ -35,43 +31,16 @@ pub(crate) fn given(line: &str) -> Option<&str> {
 }
 
 impl Step {
-    /// The question's premise in one line, if the author has written that.
-    #[doc(hidden)]
-    pub fn given(&self) -> Option<Vec<Run>> {
-        self.entries(GIVEN).next().map(|[_, _, text]| prose::line(text))
-    }
-
-    /// Reads the lines of the card's `predict` block.
-    pub(crate) fn read_given<'a>(&mut self, mut lines: impl Iterator<Item = Line<'a>>) {
-        if let Some(text) = lines.find_map(|line| given(line.text)) {
-            self.push_entry(GIVEN, "text", text);
-        }
-    }
-
     /// The script lines that have run when the card opens.
     #[doc(hidden)]
     pub fn premise(&self) -> &[String] {
-        self.script.get(..self.split_staging().1).unwrap_or_default()
+        self.script.get(..self.premise_lines).unwrap_or_default()
     }
 
     /// The script lines that the student watches.
     #[doc(hidden)]
     pub fn played_lines(&self) -> &[String] {
         &self.script[self.premise().len()..]
-    }
-
-    /// Makes the first `count` script lines the premise. The card's blocks must all have been read.
-    pub(crate) fn set_premise(&mut self, count: usize) {
-        self.staging.extend((count > 0).then(|| format!("{MARK}{count}")));
-    }
-
-    /// The lines of the `scene` and `beats` blocks, and the length of the premise.
-    pub(crate) fn split_staging(&self) -> (&[String], usize) {
-        let last = self.staging.split_last();
-        let split = last.and_then(|(mark, rest)| Some((rest, mark.strip_prefix(MARK)?.parse().ok()?)));
-        let (lines, premise) = split.unwrap_or((self.staging.as_slice(), 0));
-        let count = lines.iter().take_while(|line| !line.starts_with("```")).count();
-        (&lines[..count], premise)
     }
 
     /// A fault that the text before the question states, but that happens only after the answer.

@@ -99,19 +99,19 @@ impl Step {
 
     /// The text of the takeaway, the act, the stories and the ending.
     fn extra_runs(&self) -> Vec<Run> {
-        let mut all = self.takeaway().unwrap_or_default();
-        if let Some(act) = self.act() {
+        let mut all = self.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default();
+        if let Some(act) = self.act.clone() {
             all.extend(act.text);
             for target in act.targets {
                 all.push(Run::Text(target.label));
                 all.extend(target.explanation);
             }
         }
-        for story in self.stories() {
+        for story in &self.stories {
             all.extend(story.captions().map(|caption| Run::Text(caption.replace('*', ""))));
-            all.extend(story.harm);
+            all.extend_from_slice(&story.harm);
         }
-        all.extend(self.next_question().unwrap_or_default());
+        all.extend(self.ending.next_question.clone().unwrap_or_default());
         all
     }
 
@@ -136,7 +136,7 @@ impl Lesson {
             reading
                 + at(step.predict.is_some(), 20.0)
                 + at(!step.script.is_empty(), 12.0)
-                + at(step.act().is_some_and(|act| act.targets.len() > 1), 10.0)
+                + at(step.act.as_ref().is_some_and(|act| act.targets.len() > 1), 10.0)
                 + at(step.goal.is_some(), 60.0)
         });
         (seconds.sum::<f64>() / 60.0).ceil() as u32
@@ -155,7 +155,7 @@ impl Lesson {
         found.extend(self.check_run());
         found.extend(self.check_storyboards());
         for (card, step) in self.steps.iter().enumerate() {
-            for story in step.stories() {
+            for story in &step.stories {
                 let place =
                     format!("card {} '{}', the story of option {}", card + 1, step.title, story.option + 1);
                 found.extend(story.check(self, card).err().map(|problem| format!("{place}: {problem}")));
@@ -167,7 +167,7 @@ impl Lesson {
     /// The `beats` blocks that do not fit their cards. [`Lesson::check_run`] reports a card that does not run.
     fn check_storyboards(&self) -> Vec<String> {
         let mut found = Vec::new();
-        if self.steps.iter().all(|step| step.beat_lines().is_empty()) {
+        if self.steps.iter().all(|step| step.beats.is_empty()) {
             return found;
         }
         let _ = self.for_each_card_run(|card, run| {
@@ -253,7 +253,7 @@ impl Lesson {
             let card = format!("card {} '{}'", number + 1, step.title);
             let names = history.names();
             let subject = scenes.scene(&names).as_ref().map(|(subject, _)| *subject).unwrap_or_default();
-            if !(step.scene_lines().is_empty() && step.genesis.is_empty())
+            if !(step.scene.is_empty() && step.genesis.is_empty())
                 && let Some(variant) = self.compared(number)
             {
                 found.extend(
@@ -265,7 +265,7 @@ impl Lesson {
                 found.push(format!("{card}: {what}"));
                 return found;
             }
-            if !(step.scene_lines().is_empty() && step.genesis.is_empty()) {
+            if !(step.scene.is_empty() && step.genesis.is_empty()) {
                 let asked = self.why(number, &history.names()).and_then(|query| query.node);
                 for node in asked.into_iter().chain(self.viewpoint(number)) {
                     found.extend(check_node(node, &history).map(|problem| format!("{card}: {problem}")));

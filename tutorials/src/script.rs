@@ -1,8 +1,8 @@
 //! Extracts the executable parts of a lesson as scenario texts. The lines keep their distances from the lesson file, so
 //! that errors point to the right line.
 
+use crate::blocks::blocks;
 use crate::card_names::heading;
-use crate::entries::blocks;
 use crate::keyboard::{entry, split_label};
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
@@ -281,7 +281,7 @@ fn rehearse_stories(
     }
     let lesson = Lesson::read(source)?;
     for (card, section) in sections.iter().skip(1).enumerate() {
-        for (fence, story) in blocks(section, answer_story::KEYWORD).zip(lesson.steps[card].stories()) {
+        for (fence, story) in blocks(section, answer_story::KEYWORD).zip(&lesson.steps[card].stories) {
             let wrong =
                 |message| LessonError { line: fence.line, message: format!("in this story: {message}") };
             let begun = ScriptRunner::begin_with(&story.scenario(&lesson, card), timing);

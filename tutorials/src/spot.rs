@@ -8,9 +8,6 @@ use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::world::words::{Names, fold_line};
 use std::ops::RangeInclusive;
 
-/// Starts an entry of [`Step::staging`]. The index of an option and its spots follow.
-const MARK: &str = "```at ";
-
 /// Something that a student can point at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Spot {
@@ -115,11 +112,10 @@ impl Step {
     }
 
     fn spot_text(&self, option: usize) -> Option<&str> {
-        let mut entries = self.staging.iter().filter_map(|line| line.strip_prefix(MARK)?.split_once(' '));
-        entries.find(|(number, _)| number.parse() == Ok(option)).map(|(_, text)| text)
+        self.predict.as_ref()?.answers.get(option)?.places.as_deref()
     }
 
-    /// Reads the lines of the `predict` block, after all of the card's blocks and before its premise is set.
+    /// Reads the lines of the `predict` block.
     pub(crate) fn read_spots<'a>(
         &mut self,
         lines: impl Iterator<Item = Line<'a>>,
@@ -143,7 +139,9 @@ impl Step {
             if !text.split(',').all(|spot| taken.insert(spot.trim())) {
                 return Err(error(line.number, "a place can stand for only one option: choose another one"));
             }
-            self.staging.push(format!("{MARK}{option} {text}"));
+            if let Some(answer) = self.predict.as_mut().and_then(|predict| predict.answers.get_mut(option)) {
+                answer.places = Some(text.to_owned());
+            }
             numbers.push(line.number);
         }
         match numbers[..] {

@@ -1,4 +1,4 @@
-//! Chooses the semantics and the timing of a lesson, a challenge or stored work.
+//! Migrates lessons, challenges and stored work from earlier releases, by choosing their semantics and their timing.
 //!
 //! A file in format 2 always plays by the current rules. One in format 1 keeps the [`Semantics`] of kraftscope 0.1.
 //!
@@ -41,6 +41,15 @@ pub enum FileFormat {
     /// Format 2.
     #[default]
     Current,
+}
+
+/// The timing of an earlier release, with which a file has fewer problems.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OldTiming {
+    /// The timing.
+    pub timing: ScriptTiming,
+    /// What fails with exact times.
+    pub reason: String,
 }
 
 impl FileFormat {
@@ -114,28 +123,17 @@ impl Lesson {
         if Lesson::format_of(source) != FileFormat::Undeclared {
             return Ok(exact);
         }
-        let old = |timing, reason: &str| Lesson {
-            genesis: format!("{}{}{reason}", exact.genesis, comment(timing)),
-            ..exact.clone()
+        let problems = |timing| {
+            let old_timing = Some(OldTiming { timing, reason: String::new() });
+            Lesson { old_timing, ..exact.clone() }.problems(source)
         };
-        let repair = repair(source, exact.problems(source), |timing| old(timing, "").problems(source));
-        Ok(repair.map(|(timing, reason)| old(timing, &reason)).unwrap_or(exact))
-    }
-
-    /// What fails with exact times, if the lesson plays with an old timing.
-    #[doc(hidden)]
-    pub fn old_timing_reason(&self) -> Option<&str> {
-        self.old_timing().map(|(_, reason)| reason)
+        let repair = repair(source, exact.problems(source), problems);
+        Ok(Lesson { old_timing: repair, ..exact })
     }
 
     /// The timing with which the lesson plays.
-    #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
-        self.old_timing().map_or(ScriptTiming::Exact, |(timing, _)| timing)
-    }
-
-    fn old_timing(&self) -> Option<(ScriptTiming, &str)> {
-        OLDER.into_iter().find_map(|timing| Some((timing, self.genesis.rsplit_once(&comment(timing))?.1)))
+        self.old_timing.as_ref().map_or(ScriptTiming::Exact, |old| old.timing)
     }
 
     /// The [opening](Lesson::opening) of a card, with the timing that leads to a stored `run`.
@@ -171,16 +169,11 @@ impl Level {
     /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
-        self.old_timing().map_or(ScriptTiming::Exact, |(timing, _)| timing)
+        self.old_timing().map_or(ScriptTiming::Exact, |old| old.timing)
     }
 
-    /// What fails with exact times, if the challenge plays with the old timing.
-    #[doc(hidden)]
-    pub fn old_timing_reason(&self) -> Option<String> {
-        self.old_timing().map(|(_, reason)| reason)
-    }
-
-    fn old_timing(&self) -> Option<(ScriptTiming, String)> {
+    /// The timing of an earlier release, if the challenge needs it.
+    pub fn old_timing(&self) -> Option<OldTiming> {
         if self.format != FileFormat::Undeclared {
             return None;
         }
@@ -201,22 +194,13 @@ pub(crate) fn older(source: &str) -> &'static [ScriptTiming] {
     if may_cut { &OLDER } else { &OLDER[..1] }
 }
 
-/// The comment that ends [`Lesson::genesis`] if the lesson needs an old timing. The reason follows it.
-fn comment(timing: ScriptTiming) -> String {
-    format!("\n# old timing {timing:?}: ")
-}
-
 /// The `old` timing with the fewest problems, if it has fewer than `exact` times, and the first of theirs.
-fn repair(
-    source: &str,
-    exact: Problems,
-    old: impl Fn(ScriptTiming) -> Problems,
-) -> Option<(ScriptTiming, String)> {
+fn repair(source: &str, exact: Problems, old: impl Fn(ScriptTiming) -> Problems) -> Option<OldTiming> {
     let count = |problems: &Problems| problems.as_ref().map_or(usize::MAX, Vec::len);
     let first = exact.as_ref().map_or_else(Some, |problems| problems.first())?;
     let counts = older(source).iter().map(|&timing| (timing, count(&old(timing))));
     let (timing, fewest) = counts.min_by_key(|(_, count)| *count)?;
-    (fewest < count(&exact)).then(|| (timing, first.replace('\n', " ")))
+    (fewest < count(&exact)).then(|| OldTiming { timing, reason: first.replace('\n', " ") })
 }
 
 /// The `usual` start, unless `run` continues only the one that `play` gives with another timing.

@@ -77,7 +77,7 @@ fn answer_key(cards: &[CardText], lang: Lang) -> Markup {
 fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Markup, String> {
     let step = &lesson.steps[card];
     let has_question = step.predict.is_some();
-    let is_same = step.script.is_empty() && step.genesis.is_empty() && step.scene_lines().is_empty();
+    let is_same = step.script.is_empty() && step.genesis.is_empty() && step.scene.is_empty();
     if step.sums_up() || (is_same && card > 0 && !has_question) {
         return Ok(html! {});
     }

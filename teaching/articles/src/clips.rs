@@ -49,13 +49,13 @@ pub(crate) fn of_card(lesson: &Lesson, card: usize) -> Result<CardClips, String>
     let (subject, hidden) = lesson.scene(card, &history.names())?;
     let beats_from =
         |history: &History, from| beats::between(history, subject, (from, Position::of(history)), false);
-    let lines = if step.beat_lines().is_empty() {
+    let lines = if step.beats.is_empty() {
         default_lines(&beats_from(&history, from))
     } else if step.goal.is_some() {
         let run = lesson.card_run(card)?;
         lines_before_task(&run.storyboard(step)?.steps, &run.beats[..run.script_beats])
     } else {
-        step.beat_lines().to_vec()
+        step.beats.clone()
     };
     let source = ClipSource::new(&history, from, subject, &hidden)
         .with_beats(lines)

@@ -217,7 +217,8 @@ fn a_translation_has_the_same_runs_and_steps() {
                 let all = [&card.genesis]
                     .into_iter()
                     .chain(&card.script)
-                    .chain(&card.staging)
+                    .chain(&card.scene)
+                    .chain(&card.beats)
                     .chain(&card.after.holds);
                 lines.extend(all.filter_map(|line| line.split(" :: ").next()).map(str::to_owned));
             }

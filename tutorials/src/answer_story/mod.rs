@@ -9,7 +9,7 @@ mod tests;
 
 pub use run::StoryRun;
 
-use crate::{Run, Step, prose};
+use crate::{Run, Step};
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "story";
@@ -26,21 +26,25 @@ pub struct AnswerStory {
     pub setting: Option<String>,
     /// What has gone wrong at its end.
     pub harm: Vec<Run>,
-    condition: String,
+    /// The condition that holds then.
+    pub condition: String,
     /// The description of its own cluster. Without one, it continues from the card's question.
-    cluster: Option<String>,
-    lines: Vec<StoryLine>,
+    pub cluster: Option<String>,
+    /// Its script.
+    pub lines: Vec<StoryLine>,
     /// How many of the lines have run before its first step.
-    premise: usize,
+    pub premise: usize,
 }
 
+/// One line of a story's script.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct StoryLine {
-    script: String,
+pub struct StoryLine {
+    /// The line, as scenario text.
+    pub script: String,
     /// The caption of the step that it ends. It is empty inside a step.
-    caption: String,
+    pub caption: String,
     /// Whether it is an override or a setting.
-    is_departure: bool,
+    pub is_departure: bool,
 }
 
 impl AnswerStory {
@@ -51,44 +55,8 @@ impl AnswerStory {
 }
 
 impl Step {
-    /// The stories of this card's wrong options.
-    #[doc(hidden)]
-    pub fn stories(&self) -> Vec<AnswerStory> {
-        let mut stories: Vec<AnswerStory> = Vec::new();
-        for [key, code, text] in self.entries(KEYWORD) {
-            if key == "option" {
-                stories
-                    .push(AnswerStory { option: code.parse().unwrap_or_default(), ..AnswerStory::default() });
-            }
-            let Some(story) = stories.last_mut() else { continue };
-            let line = |caption: &str, is_departure| StoryLine {
-                script: code.to_owned(),
-                caption: caption.to_owned(),
-                is_departure,
-            };
-            match key {
-                "later" => story.is_deferred = true,
-                "cluster" => story.cluster.get_or_insert_default().extend([code, "\n"]),
-                "ask" => story.premise = story.lines.len(),
-                "line" => story.lines.push(line(text, false)),
-                "rule" => story.lines.push(line("", true)),
-                "setting" => {
-                    story.setting = Some(text.to_owned());
-                    story.lines.push(line("", true));
-                }
-                "harm" => {
-                    story.harm = prose::line(text);
-                    story.condition = code.to_owned();
-                }
-                _ => {}
-            }
-        }
-        stories
-    }
-
     /// The story of this option.
-    #[doc(hidden)]
-    pub fn story(&self, option: usize) -> Option<AnswerStory> {
-        self.stories().into_iter().find(|story| story.option == option)
+    pub fn story(&self, option: usize) -> Option<&AnswerStory> {
+        self.stories.iter().find(|story| story.option == option)
     }
 }

@@ -1,34 +1,37 @@
 //! Reads a `story` block. Its script lines are checked when the lesson is rehearsed.
 
-use super::KEYWORD;
-use crate::entries::fail;
+use super::{AnswerStory, StoryLine};
+use crate::blocks::fail;
 use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
 use crate::premise::ASK;
 use crate::script::SEPARATOR;
-use crate::{LessonError, Step, verb};
+use crate::{LessonError, Step, prose, verb};
 use kraftscope_core::world::words::fold_line;
 
 impl Step {
     pub(crate) fn read_story(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
-        let option = self.read_story_option(fence)?;
-        self.push_entry(KEYWORD, &format!("option {option}"), "");
+        let mut story = AnswerStory { option: self.read_story_option(fence)?, ..AnswerStory::default() };
         let mut is_cluster = fence.entries().any(|line| fold_line(line.text.trim()) == SEPARATOR);
         for line in fence.entries().skip(1) {
             let text = line.text.trim();
-            let (key, code, words) = match entry(text).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
-                _ if text == "later" => ("later", "", ""),
+            match entry(text).as_ref().map(|(key, rest)| (key.as_str(), *rest)) {
+                _ if text == "later" => story.is_deferred = true,
                 _ if is_cluster => {
                     is_cluster = fold_line(text) != SEPARATOR;
-                    ("cluster", text, "")
+                    story.cluster.get_or_insert_default().extend([&*fold_line(text), "\n"]);
                 }
-                _ if text == ASK => (ASK, "", ""),
-                Some(("rule", action)) if verb(&fold_line(action)) == Some("what-if") => ("rule", action, ""),
+                _ if text == ASK => story.premise = story.lines.len(),
+                Some(("rule", action)) if verb(&fold_line(action)) == Some("what-if") => {
+                    story.lines.push(StoryLine::departure(action));
+                }
                 Some(("setting", rest)) if let Some((name, action)) = split_label(rest) => {
-                    ("setting", action, name)
+                    story.setting = Some(name.trim().to_owned());
+                    story.lines.push(StoryLine::departure(action));
                 }
                 Some(("harm", rest)) if let Some((harm, condition)) = split_label(rest) => {
-                    ("harm", condition, harm)
+                    story.harm = prose::line(harm.trim());
+                    story.condition = fold_line(condition).trim().to_owned();
                 }
                 Some(("rule" | "setting" | "harm", _)) => {
                     let expected =
@@ -37,12 +40,13 @@ impl Step {
                 }
                 _ => {
                     let (script, caption) = split_label(text).unwrap_or((text, ""));
-                    ("line", script, caption)
+                    story.lines.push(StoryLine::new(script, caption));
                 }
-            };
-            self.push_entry(KEYWORD, &format!("{key} {}", fold_line(code)), words);
+            }
         }
-        self.check_story(option).map_err(|message| LessonError { line: fence.line, message: message.into() })
+        story.check_shape().map_err(|message| LessonError { line: fence.line, message: message.into() })?;
+        self.stories.push(story);
+        Ok(())
     }
 
     /// The index of the option that the block's first line names.
@@ -62,14 +66,26 @@ impl Step {
             ),
         }
     }
+}
 
-    fn check_story(&self, option: usize) -> Result<(), &'static str> {
-        let story = self.story(option).unwrap_or_default();
-        let (unseen, seen) = story.lines.split_at(story.premise);
-        let has_rule = story.lines.iter().any(|line| verb(&line.script) == Some("what-if"));
-        if story.condition.is_empty() {
+impl StoryLine {
+    fn new(script: &str, caption: &str) -> StoryLine {
+        let script = fold_line(script).trim().to_owned();
+        StoryLine { script, caption: caption.trim().to_owned(), is_departure: false }
+    }
+
+    fn departure(script: &str) -> StoryLine {
+        StoryLine { is_departure: true, ..StoryLine::new(script, "") }
+    }
+}
+
+impl AnswerStory {
+    fn check_shape(&self) -> Result<(), &'static str> {
+        let (unseen, seen) = self.lines.split_at(self.premise);
+        let has_rule = self.lines.iter().any(|line| verb(&line.script) == Some("what-if"));
+        if self.condition.is_empty() {
             Err("a story needs its result: add 'harm: text :: CONDITION'")
-        } else if !story.lines.iter().any(|line| line.is_departure) || has_rule == story.setting.is_some() {
+        } else if !self.lines.iter().any(|line| line.is_departure) || has_rule == self.setting.is_some() {
             Err(
                 "a story needs either 'rule:' lines or 'setting:' lines, which say how it departs from the lesson",
             )

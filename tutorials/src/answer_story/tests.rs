@@ -55,7 +55,7 @@ fn each_story_of_the_core_course_is_short_and_its_harm_needs_the_wrong_answer() 
         let lesson = chapter.lesson(Language::English).expect("a lesson");
         let mut count = 0;
         for (card, step) in lesson.steps.iter().enumerate() {
-            for story in step.stories() {
+            for story in &step.stories {
                 assert_eq!(story.check(&lesson, card), Ok(()), "{} {}", chapter.name, step.title);
                 assert!((2..=5).contains(&story.captions().count()), "{} {}", chapter.name, step.title);
                 count += 1;

@@ -91,7 +91,7 @@ fn error(line: u32, message: &str) -> LessonError {
 }
 
 fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> {
-    if card.genesis.is_empty() || card.scene_lines().is_empty() {
+    if card.genesis.is_empty() || card.scene.is_empty() {
         return Err(error(fence.line, "a card with a control needs its own 'genesis' and 'scene' blocks"));
     }
     let lines: Vec<Line<'_>> = fence.entries().collect();
@@ -117,7 +117,13 @@ fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> 
         step.predict = None;
         step.after.text = prose::read(outcome);
         let genesis = std::mem::take(&mut step.genesis);
-        let lesson = Lesson { title: label.to_owned(), summary: Vec::new(), genesis, steps: vec![step] };
+        let lesson = Lesson {
+            title: label.to_owned(),
+            summary: Vec::new(),
+            genesis,
+            steps: vec![step],
+            old_timing: None,
+        };
         options.push(ControlOption { label: prose::line(label), lesson });
     }
     Ok(Control { label: prose::line(label), options })
@@ -125,7 +131,7 @@ fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> 
 
 /// The card with an option's changes. Without beats of its own, the option has the card's.
 fn vary(card: &Step, changes: &[Line<'_>]) -> Result<Step, LessonError> {
-    let mut blocks = [card.genesis.clone(), card.script.join("\n"), card.scene_lines().join("\n")];
+    let mut blocks = [card.genesis.clone(), card.script.join("\n"), card.scene.join("\n")];
     let mut holds = Vec::new();
     let mut beats = Vec::new();
     for line in changes {
@@ -140,14 +146,14 @@ fn vary(card: &Step, changes: &[Line<'_>]) -> Result<Step, LessonError> {
         }
     }
     if beats.is_empty() {
-        beats = card.beat_lines().to_vec();
+        beats = card.beats.clone();
     }
     let [genesis, script, scene] = blocks;
     let mut step = card.clone();
     step.genesis = genesis;
     step.script = script.lines().map(str::to_owned).collect();
-    step.staging = scene.lines().map(str::to_owned).chain(beats).collect();
-    step.set_premise(card.premise().len());
+    step.scene = scene.lines().map(str::to_owned).collect();
+    step.beats = beats;
     step.after.holds = holds;
     Ok(step)
 }

@@ -40,11 +40,6 @@ impl Addition {
         name.contains(':')
     }
 
-    /// Whether a step's name has the names of cards.
-    pub(super) fn names_cards(name: &str) -> bool {
-        matches!(name.split(':').collect::<Vec<_>>()[..], ["lesson", _, _, _])
-    }
-
     /// Reads a step's name. `None` if it is not a valid addition.
     pub fn parse(name: &str) -> Option<Addition> {
         let lesson = |name| Chapter::named(name).map(|chapter| chapter.name.to_owned());

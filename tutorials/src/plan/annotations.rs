@@ -153,11 +153,6 @@ impl Annotations {
         self.texts.retain(|it| it.step != step);
     }
 
-    /// Whether they need format 6.
-    pub(super) fn has_choices_or_pictures(&self) -> bool {
-        self.texts.iter().any(|it| it.picture.is_some() || matches!(it.field, Field::Choices | Field::Right))
-    }
-
     /// Whether the lecturer has written anything.
     pub fn has_text(&self) -> bool {
         !self.title.is_empty() || !self.texts.is_empty()

@@ -12,7 +12,7 @@
 //! `step lesson:15-acks 8`, and format 4 a range of named cards (see `addition.rs`).
 //! Format 5 has the blank plan, text steps, rehearsed demonstrations and [`Annotations`], and format 6 the choices of a
 //! lecturer's question and the changes to single pictures.
-//! Edits are written in the lowest format that can hold them.
+//! Edits are written in the newest format.
 //!
 //! `step` and `skip` give a step's name and minutes, in teaching order. If any step is listed, the unlisted ones are
 //! skipped. A step takes 1 to 240 minutes. A topic name starts with a letter and has at most 16 characters.
@@ -21,17 +21,8 @@ use super::{Addition, Annotations, BLANK, Plan, PlanStep, StepKind, drill_named,
 use crate::LessonError;
 use kraftscope_core::scenario::abridge;
 
-const FIRST_FORMAT: &str = "1";
-/// The format of edits with a drill.
-const DRILL_FORMAT: &str = "2";
-/// The format of edits with an added lesson or run.
-const ADDITION_FORMAT: &str = "3";
-/// The format of edits that name cards.
-const NAMED_FORMAT: &str = "4";
-/// The format of a lecturer's own plan.
-const OWN_FORMAT: &str = "5";
-/// The format of a plan with choices or with changes to single pictures, and the latest one.
-const CHOICE_FORMAT: &str = "6";
+/// The format of new edits. Each earlier one is a subset of it.
+const FORMAT: u32 = 6;
 /// How much of a step's name an error repeats.
 const MAX_QUOTED_CHARS: usize = 60;
 /// The longest duration of one step.
@@ -111,14 +102,7 @@ impl Edits {
     /// The text that [`Edits::read`] parses.
     #[doc(hidden)]
     pub fn annotated_text(&self, annotations: &Annotations) -> String {
-        let format = if annotations.has_choices_or_pictures() {
-            CHOICE_FORMAT
-        } else if *annotations == Annotations::default() {
-            self.format()
-        } else {
-            OWN_FORMAT
-        };
-        let mut text = format!("plan {format}\nfrom {}\n{}", self.plan, annotations.header());
+        let mut text = format!("plan {FORMAT}\nfrom {}\n{}", self.plan, annotations.header());
         text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
         for StepEdit { name, minutes, skipped } in &self.steps {
             text += &format!("{} {name} {minutes}\n", if *skipped { "skip" } else { "step" });
@@ -137,30 +121,13 @@ impl Edits {
         self.steps.iter().any(|step| fits(&step.name))
     }
 
-    fn format(&self) -> &'static str {
-        if self.is_own() {
-            OWN_FORMAT
-        } else if self.has_step(Addition::names_cards) {
-            NAMED_FORMAT
-        } else if self.has_step(Addition::is_addition) {
-            ADDITION_FORMAT
-        } else if self.has_step(|name| drill_named(name).is_some()) {
-            DRILL_FORMAT
-        } else {
-            FIRST_FORMAT
-        }
-    }
-
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
-            []
-            | [
-                "plan",
-                FIRST_FORMAT | DRILL_FORMAT | ADDITION_FORMAT | NAMED_FORMAT | OWN_FORMAT | CHOICE_FORMAT,
-            ] => {}
+            [] => {}
+            ["plan", version] if matches!(version.parse(), Ok(1..=FORMAT)) => {}
             ["plan", version] => {
                 return Err(format!(
-                    "plan format '{version}' needs a newer kraftscope: this version supports format {CHOICE_FORMAT}"
+                    "plan format '{version}' needs a newer kraftscope: this version supports format {FORMAT}"
                 ));
             }
             ["from", plan] => plan.clone_into(&mut self.plan),

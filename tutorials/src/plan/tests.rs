@@ -75,7 +75,7 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
                     let mut lesson = lesson(name, language);
                     lesson.steps = lesson.steps[cards.start() - 1..*cards.end()].to_vec();
                     assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
-                    assert!(!lesson.steps.iter().any(crate::Step::is_optional), "{}", step.title);
+                    assert!(!lesson.steps.iter().any(|card| card.is_optional), "{}", step.title);
                     // A class needs longer than a student who reads alone.
                     assert!(step.minutes > lesson.minutes(), "{}", step.title);
                     let needed = lesson.class_minutes() + step.questions.len() as u32;
@@ -169,7 +169,7 @@ fn only_edits_that_add_a_drill_have_format_2() {
     let mut plan = Plan::open(text, Language::English).unwrap();
     assert!(Edits::of(&plan).text().starts_with(text));
     assert_eq!(plan.steps.remove(1).drill(), Some("isr-2".parse().unwrap()));
-    assert!(Edits::of(&plan).text().starts_with("plan 1\n"));
+    assert!(Edits::of(&plan).text().starts_with("plan 6\n"));
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn only_edits_that_add_a_lesson_or_a_run_have_format_3() {
     assert!(Edits::of(&plan).text().starts_with(&text));
     assert_eq!(plan.steps.remove(0).kind, StepKind::Lesson("15-acks".into(), 2..=5));
     assert_eq!(Addition::parse(&plan.steps.remove(0).name), Some(run));
-    assert!(Edits::of(&plan).text().starts_with("plan 1\n"));
+    assert!(Edits::of(&plan).text().starts_with("plan 6\n"));
 }
 
 #[test]
@@ -200,7 +200,7 @@ fn an_added_range_names_its_cards_in_format_4() {
     let addition = Addition::Lesson("15-acks".into(), Some(3..=7));
     let name = addition.step(8).name;
     assert_eq!((name.as_str(), Addition::parse(&name)), ("lesson:15-acks:cut-off:min-isr", Some(addition)));
-    assert!(Edits::of(&edited(&format!("step {name} 8\n")).unwrap()).text().starts_with("plan 4\n"));
+    assert!(Edits::of(&edited(&format!("step {name} 8\n")).unwrap()).text().starts_with("plan 6\n"));
 }
 
 #[test]
@@ -238,7 +238,7 @@ fn own_words_survive_a_link_even_if_they_look_like_its_keywords() {
     annotations.set("text-1", Field::Lines, "step isr 5\nend 0\n<b>宕机</b>".into());
     annotations.title = "plan 9".into();
     let text = crate::unpack(&crate::pack(&edits.annotated_text(&annotations))).unwrap();
-    assert!(text.starts_with("plan 5\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
+    assert!(text.starts_with("plan 6\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
     assert_eq!(Edits::read(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
 }
 
@@ -251,7 +251,7 @@ fn choices_and_single_pictures_need_format_6_and_stay_with_their_step() {
     assert_eq!(annotations.get_at("text-1", Some(9), Field::Question), "Now?");
     assert_eq!(annotations.get("text-2", Field::Question), "And?");
     annotations.remove("text-1");
-    assert!(edits.annotated_text(&annotations).starts_with("plan 5\n"));
+    assert!(edits.annotated_text(&annotations).starts_with("plan 6\n"));
 }
 
 #[test]
@@ -262,7 +262,11 @@ fn every_projected_question_has_its_premise_in_one_line() {
             for card in &lesson(name, language).steps[cards.start() - 1..*cards.end()] {
                 // A lesson that was written for the room keeps its own text.
                 let own = Vec::from_iter(card.before.text.iter().flat_map(Block::runs).cloned());
-                let premise = if name == FIRST_CLASS { Some(own) } else { card.given() };
+                let premise = if name == FIRST_CLASS {
+                    Some(own)
+                } else {
+                    card.predict.as_ref().and_then(|predict| predict.given.clone())
+                };
                 let words = premise.map(|runs| count_words(&Vec::from_iter(&runs)));
                 let fits = words.is_some_and(|words| (5.0..=22.0).contains(&words));
                 assert!(card.predict.is_none() || fits, "{name}, '{}': {words:?}", card.title);

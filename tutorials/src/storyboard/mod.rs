@@ -208,27 +208,12 @@ pub(crate) fn is_direction(line: &str) -> bool {
     matches!(line.split_once(' '), Some(("key" | "fold" | "caption", _)))
 }
 
-impl Step {
-    /// The lines of the card's `scene` block; empty if it keeps the previous card's scene.
-    #[doc(hidden)]
-    pub fn scene_lines(&self) -> &[String] {
-        let count = self.split_staging().0.iter().take_while(|line| !is_direction(line)).count();
-        &self.staging[..count]
-    }
-
-    /// The lines of the card's `beats` block.
-    #[doc(hidden)]
-    pub fn beat_lines(&self) -> &[String] {
-        &self.split_staging().0[self.scene_lines().len()..]
-    }
-}
-
 impl CardRun {
     /// The steps of `card`, whose run this is. A task starts where the script ends, so on a card with a task no step
     /// crosses that point, and the key beat is one at which the solution has reached the goal.
     #[doc(hidden)]
     pub fn storyboard(&self, card: &Step) -> Result<Storyboard, String> {
-        let storyboard = Storyboard::new(card.beat_lines(), &self.beats, Position::of(&self.history))?;
+        let storyboard = Storyboard::new(&card.beats, &self.beats, Position::of(&self.history))?;
         let Some(goal) = &card.goal else { return Ok(storyboard) };
         let crosses = |step: &BeatStep| {
             *step.covers.start() < self.script_beats && self.script_beats <= *step.covers.end()

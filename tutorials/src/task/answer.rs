@@ -50,12 +50,13 @@
 //! In `answer 4`, a line such as `item drill vote-2` is followed by `seed NUMBER`, and by `decided CHOICE SITUATION`
 //! for each question; `cli/tests/tasks/answer-4.txt` is an example.
 //!
-//! A run starts with the line `format 5`, which makes the answer format 7. Without that line, it is replayed with the
+//! A run starts with the line `format 5`, since answer format 7. Without that line, it is replayed with the
 //! semantics of kraftscope 0.1. If such a run cuts a link, it starts with `format 4`, as in answer format 6, or else has
-//! the cut links of 0.1.1. The line belongs to the run because homework can span releases.
+//! the cut links of 0.1.1. The line belongs to the run because homework can span releases. Every answer is
+//! written in format 7.
 
 use super::item::{read_shift, shift_lines};
-use super::{FORMATS, Item, ItemKind, Task, Work, abridge, format_version, one_line, starts_with_word};
+use super::{Item, ItemKind, Task, Work, abridge, one_line, starts_with_word};
 use crate::beginning::Beginning;
 use crate::card_names::is_number;
 use crate::parse::LessonError;
@@ -63,12 +64,8 @@ use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, seal};
 use kraftscope_core::scenario::cuts_links;
 
-/// The format of an answer that names the cards of its lessons.
-const NAMED_FORMAT: &str = "5";
-/// The format of an answer that has an [`OLD_RUN_LINE`].
-const OLD_RUN_FORMAT: &str = "6";
-/// The format of an answer that has a [`CURRENT_RUN_LINE`].
-const LATEST_FORMAT: &str = "7";
+/// The format of new answers.
+const FORMAT: u32 = 7;
 /// The first line of a run that cuts a link, and has the semantics of kraftscope 0.1.3.
 const OLD_RUN_LINE: &str = "format 4";
 /// The first line of a run with the current semantics.
@@ -179,12 +176,10 @@ impl Answer {
         }
         match key {
             "item" => self.work.push(Work::new(Item::read(value)?)),
-            "answer"
-                if FORMATS.contains(&value)
-                    || [NAMED_FORMAT, OLD_RUN_FORMAT, LATEST_FORMAT].contains(&value) => {}
+            "answer" if matches!(value.parse(), Ok(1..=FORMAT)) => {}
             "answer" => {
                 return Err(format!(
-                    "answer format '{value}' needs a newer kraftscope: this version supports format {LATEST_FORMAT}"
+                    "answer format '{value}' needs a newer kraftscope: this version supports format {FORMAT}"
                 ));
             }
             "task" => {
@@ -218,9 +213,10 @@ impl Answer {
 
     /// Whether this answer, which was read from `text`, was begun before cards had names.
     pub(super) fn predates_names(&self, text: &str) -> bool {
-        match text.split_whitespace().nth(1) {
-            Some(NAMED_FORMAT) => false,
-            Some(OLD_RUN_FORMAT | LATEST_FORMAT) => !self.names_cards(),
+        match text.split_whitespace().nth(1).and_then(|format| format.parse().ok()) {
+            // Homework in a later format may have been begun on numbered cards.
+            Some(6..=FORMAT) => !self.names_cards(),
+            Some(5) => false,
             _ => true,
         }
     }
@@ -234,28 +230,12 @@ impl Answer {
         lessons().next().is_some() && !is_numbered
     }
 
-    /// The oldest format that can hold this answer.
-    fn format(&self) -> &'static str {
-        let lines = || self.script.iter().chain(self.work.iter().flat_map(|work| &work.lines));
-        if lines().any(|line| line == CURRENT_RUN_LINE) {
-            return LATEST_FORMAT;
-        }
-        if lines().any(|line| line == OLD_RUN_LINE) {
-            return OLD_RUN_FORMAT;
-        }
-        if self.names_cards() {
-            return NAMED_FORMAT;
-        }
-        format_version(self.work.iter().map(|work| &work.item), self.shift().is_some())
-    }
-
     /// Serializes the answer in the format that [`Answer::read`] parses. The last line is a checksum that detects
     /// truncation.
     pub fn text(&self) -> String {
-        let format = self.format();
         // Lines are trimmed in transit, so a space before an empty title would break the checksum.
         let mut text =
-            format!("answer {format}\ntask {} {}", self.task, self.title).trim_end().to_owned() + "\n";
+            format!("answer {FORMAT}\ntask {} {}", self.task, self.title).trim_end().to_owned() + "\n";
         if !self.who.is_empty() {
             text += &format!("who {}\n", self.who);
         }

@@ -27,9 +27,8 @@ fn round(name: &str, right: u32) -> Work {
 }
 
 fn grade(who: &str, reply: Reply, work: Vec<Work>) -> Mark {
-    let has_lesson = work.iter().any(|work| work.item.kind == ItemKind::Lesson);
     let text = Answer::of_work(&task(), who, vec![reply], work).text();
-    assert!(text.starts_with(if has_lesson { "answer 5\n" } else { "answer 4\n" }), "{text}");
+    assert!(text.starts_with("answer 7\n"), "{text}");
     let handed = Submission { from: String::new(), who: String::new(), text: Ok(text) };
     Grader::new(task()).expect("known items").grade(&handed)
 }
@@ -52,7 +51,7 @@ fn only_a_task_with_a_drill_has_format_4() {
     let mut task = task();
     assert!(task.text().starts_with(TEXT));
     task.items[0] = Item::read("lab high-watermark").expect("a lab");
-    assert!(task.text().starts_with("task 3\n") && task.items[0].drill().is_none());
+    assert!(task.text().starts_with("task 5\n") && task.items[0].drill().is_none());
     for item in ["drill vote", "drill vote-4", "drill duplicate-1", "lab vote-2"] {
         assert!(Item::read(item).is_err_and(|error| error.contains("level")), "{item}");
     }

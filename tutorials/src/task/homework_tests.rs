@@ -56,6 +56,7 @@ fn solve(item: &Item) -> Work {
             work.play(&script(level.history().expect("a run"), &level.solutions[0]));
         }
         ItemKind::Lab => work.write_rule("min(\n  isr)"),
+        ItemKind::Drill => {}
         ItemKind::Incident => work.run_shift(7, &["fix 7".into()]),
     }
     work

@@ -27,12 +27,12 @@ fn grade(text: String) -> Mark {
 #[test]
 fn only_incidents_use_format_2() {
     let text = task().text();
-    assert!(text.starts_with("task 2\n"), "{text}");
+    assert!(text.starts_with("task 5\n"), "{text}");
     assert_eq!(Task::read(&text), Ok(task()));
     assert_ne!(Task::read(&TEXT.replace("01-disk", "02-lag")).expect("a task").id(), task().id());
     let challenge = Task::read(tests::TEXT).expect("a task");
-    assert!(challenge.incident().is_none() && challenge.text().starts_with("task 1\n"));
-    assert!(Answer::default().text().starts_with("answer 1\n"));
+    assert!(challenge.incident().is_none() && challenge.text().starts_with("task 5\n"));
+    assert!(Answer::default().text().starts_with("answer 7\n"));
     let both = tests::TEXT.replace("level 1", "incident 01-disk\nlevel 1");
     assert!(Task::read(&both).is_err_and(|error| error.message.contains("either")));
 }
@@ -41,7 +41,7 @@ fn only_incidents_use_format_2() {
 fn an_answer_keeps_commands_of_several_lines() {
     let commands = ["cat > a.json <<EOF\n  {}\n\nend of it\nEOF".to_owned(), "wait 1m".to_owned()];
     let text = Answer::of_shift(&task(), "Anna", Vec::new(), 7, &commands).text();
-    assert!(text.starts_with("answer 2\n"), "{text}");
+    assert!(text.starts_with("answer 7\n"), "{text}");
     assert_eq!(Answer::read(&text).expect("an answer").shift(), Some((7, commands.to_vec())));
 }
 

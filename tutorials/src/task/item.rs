@@ -20,9 +20,6 @@
 //!
 //! `chose behind 1` selects the first option on the card `behind`, and `goal task` precedes the run on the card `task`.
 //! The further lines of a rule or a command start with `> `.
-//!
-//! `ItemKind` and a plan's `StepKind` have no variant for drills, because they are public and exhaustive. A drill is
-//! identified by its name instead; use `Item::category` and `PlanStep::drill`.
 
 use crate::card_names::CardNames;
 use crate::drill::Drill;
@@ -35,8 +32,9 @@ pub enum ItemKind {
     Lesson,
     /// A challenge.
     Challenge,
-    /// Work on one rule of Kafka: a lab, in which the student writes it, or a [drill](Item::drill), in which the student
-    /// applies it. [`Item::category`] tells them apart.
+    /// A round of generated questions on one rule.
+    Drill,
+    /// A lab, in which the student writes one rule of Kafka.
     Lab,
     /// An incident.
     Incident,
@@ -44,48 +42,17 @@ pub enum ItemKind {
 
 impl ItemKind {
     /// All kinds.
-    pub const ALL: [ItemKind; 4] = [ItemKind::Lesson, ItemKind::Challenge, ItemKind::Lab, ItemKind::Incident];
+    pub const ALL: [ItemKind; 5] =
+        [ItemKind::Lesson, ItemKind::Drill, ItemKind::Challenge, ItemKind::Lab, ItemKind::Incident];
 
     /// The keyword in tasks, answers and links.
     pub const fn name(self) -> &'static str {
         match self {
             ItemKind::Lesson => "lesson",
+            ItemKind::Drill => "drill",
             ItemKind::Challenge => "challenge",
             ItemKind::Lab => "lab",
             ItemKind::Incident => "incident",
-        }
-    }
-}
-
-/// What an item is called in tasks and in the page. It is finer than [`ItemKind`], and later releases may extend it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Category {
-    /// A lesson's questions and goals.
-    Lesson,
-    /// A round of generated questions on one rule.
-    Drill,
-    /// A challenge.
-    Challenge,
-    /// A lab.
-    Lab,
-    /// An incident.
-    Incident,
-}
-
-impl Category {
-    /// All categories.
-    pub const ALL: &[Category] =
-        &[Category::Lesson, Category::Drill, Category::Challenge, Category::Lab, Category::Incident];
-
-    /// The keyword in tasks, answers and links.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Category::Lesson => ItemKind::Lesson.name(),
-            Category::Drill => "drill",
-            Category::Challenge => ItemKind::Challenge.name(),
-            Category::Lab => ItemKind::Lab.name(),
-            Category::Incident => ItemKind::Incident.name(),
         }
     }
 }
@@ -118,32 +85,21 @@ impl Item {
         }
     }
 
-    /// The drill, if the item is one. A drill is named after a rule and a level, and a lab after the rule alone.
+    /// The drill, if the item is one.
     pub fn drill(&self) -> Option<Drill> {
-        if self.kind == ItemKind::Lab { self.name.parse().ok() } else { None }
-    }
-
-    /// The item's category.
-    pub fn category(&self) -> Category {
-        match self.kind {
-            ItemKind::Lesson => Category::Lesson,
-            ItemKind::Challenge => Category::Challenge,
-            ItemKind::Lab if self.drill().is_some() => Category::Drill,
-            ItemKind::Lab => Category::Lab,
-            ItemKind::Incident => Category::Incident,
-        }
+        if self.kind == ItemKind::Drill { self.name.parse().ok() } else { None }
     }
 }
 
 impl From<Drill> for Item {
     fn from(drill: Drill) -> Item {
-        Item { kind: ItemKind::Lab, name: drill.to_string() }
+        Item { kind: ItemKind::Drill, name: drill.to_string() }
     }
 }
 
 impl fmt::Display for Item {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.category().name(), self.name)
+        write!(f, "{} {}", self.kind.name(), self.name)
     }
 }
 

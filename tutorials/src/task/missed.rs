@@ -3,7 +3,7 @@
 //! Free text counts as wrong if it got less than the full point, and a lab if its rule has a counterexample.
 
 use super::round::Round;
-use super::{Answer, Category, Item, ItemMark, Mark, Say, Task, Verdict, Work};
+use super::{Answer, Item, ItemKind, ItemMark, Mark, Say, Task, Verdict, Work};
 use crate::drill::Drill;
 use crate::{Chapter, Language, Run};
 use kraftscope_core::sort::Order;
@@ -39,11 +39,11 @@ pub fn missed(
         (0..task.questions.len()).map(|index| own_question(task, index, &marks, translate)).collect();
     for (index, item) in task.items.iter().enumerate() {
         let marks: Vec<&ItemMark> = marks.iter().filter_map(|mark| mark.items.get(index)).collect();
-        match item.category() {
-            Category::Lesson => topics.extend(lesson_questions(item, &marks, &answers, language, translate)),
-            Category::Drill => topics.extend(item.drill().map(|drill| drill_rule(drill, &marks, translate))),
-            Category::Lab => topics.push(lab_rule(item, &marks, translate)),
-            Category::Challenge | Category::Incident => {}
+        match item.kind {
+            ItemKind::Lesson => topics.extend(lesson_questions(item, &marks, &answers, language, translate)),
+            ItemKind::Drill => topics.extend(item.drill().map(|drill| drill_rule(drill, &marks, translate))),
+            ItemKind::Lab => topics.push(lab_rule(item, &marks, translate)),
+            ItemKind::Challenge | ItemKind::Incident => {}
         }
     }
     topics.retain(|topic| topic.wrong() > 0);

@@ -24,7 +24,7 @@
 //! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Format 3 is *homework*: in place
 //! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. Format 4 adds drills, as in
 //! `item drill vote-2`. Format 5 adds the [`Origin`], as in `origin 5f2c91ab 0`, which lets answers outlast a correction.
-//! A task is written in the oldest format that can hold it.
+//! Every task is written in that format.
 //!
 //! `enter` is `name`, `number` or `nothing`. An item is a `lesson`, `challenge`, `lab`, `incident` or `drill`, with
 //! the name that links use.
@@ -67,7 +67,7 @@ pub use gradebook::{
     Column, FillOptions, Filled, Gradebook, GradebookError, Note, Recipients, Remark, Target, UnknownColumn,
     UnknownMaximum,
 };
-pub use item::{Category, Item, ItemKind, Work};
+pub use item::{Item, ItemKind, Work};
 #[doc(hidden)]
 pub use lesson_rubric::LessonRubric;
 pub use missed::missed;
@@ -82,18 +82,8 @@ use crate::level::Level;
 use crate::parse::LessonError;
 use kraftscope_core::history::seal;
 
-/// The version of the task and answer formats for a challenge.
-const CHALLENGE_FORMAT: &str = "1";
-/// The version of both formats for an incident.
-const INCIDENT_FORMAT: &str = "2";
-/// The version of both formats for homework.
-const HOMEWORK_FORMAT: &str = "3";
-/// The version of both formats for homework with a drill.
-const DRILL_FORMAT: &str = "4";
-/// The version of a task with an [`Origin`], which is the latest one.
-const ORIGIN_FORMAT: &str = "5";
-/// The versions that tasks and answers have in common.
-const FORMATS: [&str; 4] = [CHALLENGE_FORMAT, INCIDENT_FORMAT, HOMEWORK_FORMAT, DRILL_FORMAT];
+/// The format of new tasks. Each earlier one is a subset of it.
+const FORMAT: u32 = 5;
 
 /// A task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -259,11 +249,11 @@ impl Task {
     fn read_line(&mut self, line: &str) -> Result<(), String> {
         let (key, value) = line.split_once(' ').unwrap_or((line, ""));
         match key {
-            "task" if FORMATS.contains(&value) || value == ORIGIN_FORMAT => {}
+            "task" if matches!(value.parse(), Ok(1..=FORMAT)) => {}
             "task" => {
                 return Err(format!(
                     "task format '{value}' needs a newer kraftscope: this version supports format \
-                     {ORIGIN_FORMAT}"
+                     {FORMAT}"
                 ));
             }
             "title" => self.title = value.to_owned(),
@@ -303,11 +293,7 @@ impl Task {
     /// Serializes the task in the format that [`Task::read`] parses. The last line is a checksum that detects a
     /// truncated link.
     pub fn text(&self) -> String {
-        let format = match self.origin {
-            Some(_) => ORIGIN_FORMAT,
-            None => format_version(self.items.iter(), self.incident().is_some()),
-        };
-        let mut text = format!("task {format}\n");
+        let mut text = format!("task {FORMAT}\n");
         let mut line = |key: &str, value: &str| {
             if !value.trim().is_empty() {
                 text += &format!("{key} {}\n", one_line(value));
@@ -333,12 +319,6 @@ impl Task {
         }
         seal(text)
     }
-}
-
-/// The oldest format that can hold a task or its answer.
-fn format_version<'a>(items: impl Iterator<Item = &'a Item>, is_incident: bool) -> &'static str {
-    let formats = items.map(|item| if item.drill().is_some() { DRILL_FORMAT } else { HOMEWORK_FORMAT });
-    formats.max().unwrap_or(if is_incident { INCIDENT_FORMAT } else { CHALLENGE_FORMAT })
 }
 
 /// Whether the text starts with this word and a space of any kind.

@@ -110,7 +110,7 @@ impl Exercise {
                 Exercise::challenge(level.map_err(|error| error.to_string())?)
             }
             ItemKind::Lab if Point::parse(&name).is_some() => Ok(Exercise::Lab(name)),
-            ItemKind::Lab => item.drill().map(Exercise::Drill).ok_or_else(unknown),
+            ItemKind::Lab | ItemKind::Drill => item.drill().map(Exercise::Drill).ok_or_else(unknown),
             ItemKind::Incident => {
                 let replay = incidents.ok_or_else(|| {
                     format!("the task sets the incident '{name}', which needs Grader::with_incidents")

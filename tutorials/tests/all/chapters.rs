@@ -9,6 +9,11 @@ fn lesson(chapter: &Chapter, language: Language) -> Lesson {
     chapter.lesson(language).unwrap_or_else(|error| panic!("{} {language:?}: {error}", chapter.name))
 }
 
+fn story_skeleton(story: &kraftscope_tutorials::AnswerStory) -> String {
+    let lines: Vec<_> = story.lines.iter().map(|line| (&line.script, line.is_departure)).collect();
+    format!("{:?}", (story.option, story.is_deferred, &story.cluster, lines, story.premise, &story.condition))
+}
+
 /// Everything except the prose, which must be the same in every language.
 fn skeleton(step: &Step) -> String {
     let right: Vec<bool> =
@@ -21,7 +26,18 @@ fn skeleton(step: &Step) -> String {
     let scene = |scene: &Scene| format!("{:?} {:?} {}", scene.focus, scene.holds, scene.more.is_empty());
     let before = scene(&step.before);
     let after = scene(&step.after);
-    let staging: Vec<_> = step.staging.iter().map(|line| line.split_inclusive(" :: ").next()).collect();
+    let beats: Vec<_> = step.beats.iter().map(|line| line.split_inclusive(" :: ").next()).collect();
+    let places = step.predict.iter().flat_map(|predict| &predict.answers).map(|answer| &answer.places);
+    let targets =
+        step.act.iter().flat_map(|act| &act.targets).map(|target| (target.is_right, &target.places));
+    let stories: Vec<_> = step.stories.iter().map(story_skeleton).collect();
+    let pointing = (Vec::from_iter(places), Vec::from_iter(targets), &step.ending.pins);
+    let has_lines = [
+        step.predict.as_ref().is_some_and(|predict| predict.given.is_some()),
+        step.goal.as_ref().is_some_and(|goal| goal.takeaway.is_some()),
+        step.ending.next_question.is_some(),
+    ];
+    let staging = (&step.scene, beats, step.premise(), step.is_optional, pointing, stories, has_lines);
     format!("{} {staging:?} {before} {:?} {after} {right:?} {goal:?}", step.genesis, step.script)
 }
 

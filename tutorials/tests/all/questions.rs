@@ -90,7 +90,7 @@ fn every_lesson_names_its_scene_and_has_long_paragraphs_only_for_new_ideas() {
     for chapter in course() {
         for language in Language::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
-            assert!(!lesson.steps[0].scene_lines().is_empty(), "{} has no scene", lesson.title);
+            assert!(!lesson.steps[0].scene.is_empty(), "{} has no scene", lesson.title);
             for step in lesson.steps.iter().filter(|step| !step.sums_up()) {
                 let texts: [Vec<&Run>; 2] = [&step.before, &step.after]
                     .map(|scene| scene.text.iter().flat_map(Block::runs).collect());

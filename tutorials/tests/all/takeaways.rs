@@ -33,7 +33,9 @@ fn every_built_in_task_has_a_short_takeaway() {
         for language in Language::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
             for step in lesson.steps.iter().filter(|step| step.goal.is_some()) {
-                let words = count_words(&Vec::from_iter(&step.takeaway().unwrap_or_default()));
+                let words = count_words(&Vec::from_iter(
+                    &step.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default(),
+                ));
                 assert!((1.0..=MAX_WORDS).contains(&words), "{}: {words} words", chapter.file(language));
             }
         }
@@ -44,10 +46,13 @@ fn every_built_in_task_has_a_short_takeaway() {
 fn a_takeaway_leaves_the_rest_of_its_card_unchanged() {
     let lesson = Lesson::read(LESSON).expect("a lesson");
     let step = &lesson.steps[0];
-    assert_eq!(step.takeaway(), Some(vec![Run::Text("Brokers can fail.".into())]));
-    assert_eq!(step.scene_lines(), ["quorum"]);
+    assert_eq!(
+        step.goal.as_ref().and_then(|goal| goal.takeaway.clone()),
+        Some(vec![Run::Text("Brokers can fail.".into())])
+    );
+    assert_eq!(step.scene, ["quorum"]);
     assert_eq!(step.premise(), ["run 1s"]);
-    assert!(step.beat_lines().is_empty());
+    assert!(step.beats.is_empty());
 }
 
 #[test]

@@ -158,12 +158,10 @@ const MAX_QUOTED_CHARS: usize = 40;
 
 impl From<Item> for Place {
     fn from(item: Item) -> Place {
-        if item.drill().is_some() {
-            return Place::Drill(item.name, None);
-        }
         let Item { kind, name } = item;
         match kind {
             ItemKind::Lesson => Place::Lesson(name, None),
+            ItemKind::Drill => Place::Drill(name, None),
             ItemKind::Challenge => Place::Challenge(name),
             ItemKind::Lab => Place::Lab(name, None),
             ItemKind::Incident => Place::Incident(name, None),

@@ -8,8 +8,8 @@ fn read(fragment: &str) -> Result<Address, AddressError> {
 
 #[test]
 fn a_homework_item_converts_to_a_place_and_back() {
-    for item in ItemKind::ALL.map(|kind| Item { kind, name: "a-name".into() }) {
-        assert_eq!(Place::from(item.clone()).to_string(), format!("{}=a-name", item.kind.name()));
+    for item in ItemKind::ALL.map(|kind| Item { kind, name: "vote-2".into() }) {
+        assert_eq!(Place::from(item.clone()).to_string(), format!("{}=vote-2", item.kind.name()));
         assert_eq!(Place::from(item.clone()).item(), Some(item));
     }
     assert_eq!([Place::Page(Page::Labs).item(), Place::Claim("1".into()).item()], [None, None]);

@@ -142,7 +142,7 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
         text: model.stored_text(),
         status: model.activity.status(),
         steps: run.steps,
-        story,
+        story: story.clone(),
         beats,
     };
     let mut origin = model.suspend(Some(MAIN_BUTTON));

@@ -51,7 +51,7 @@ fn every_story_can_be_stepped_through_in_both_directions() {
     for chapter in TRACKS[0].chapters() {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
         for (card, step) in lesson.steps.iter().enumerate() {
-            for option in step.stories().iter().map(|story| story.option) {
+            for option in step.stories.iter().map(|story| story.option) {
                 let mut model = open(chapter.name, card);
                 model.send(OpenStory(card, option));
                 let count = story(&model).expect("a story").beats.len();

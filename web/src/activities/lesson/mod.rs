@@ -346,7 +346,7 @@ fn stage_card(model: &mut Model) {
 /// question would find an earlier decision, or none.
 fn card_query(model: &Model) -> Option<Query> {
     let state = model.activity.get::<LessonState>()?;
-    let awaits_key_beat = !state.now().beat_lines().is_empty() && !state.progress().ran;
+    let awaits_key_beat = !state.now().beats.is_empty() && !state.progress().ran;
     if awaits_key_beat {
         return None;
     }

@@ -6,16 +6,16 @@ use crate::model::Model;
 impl LessonState {
     /// The indexes of those cards. Optional ones count if `takes_all`, or while the student is on one of them.
     pub(super) fn path(&self, takes_all: bool) -> Vec<usize> {
-        let takes_all = takes_all || self.now().is_optional();
-        (0..self.steps.len()).filter(|card| takes_all || !self.lesson.steps[*card].is_optional()).collect()
+        let takes_all = takes_all || self.now().is_optional;
+        (0..self.steps.len()).filter(|card| takes_all || !self.lesson.steps[*card].is_optional).collect()
     }
 
     /// The first of the optional cards directly before the open one, which offers them.
     pub(super) fn passed_card(&self) -> Option<usize> {
-        if self.now().is_optional() {
+        if self.now().is_optional {
             return None;
         }
-        (0..self.step).rev().take_while(|card| self.lesson.steps[*card].is_optional()).last()
+        (0..self.step).rev().take_while(|card| self.lesson.steps[*card].is_optional).last()
     }
 }
 

@@ -176,10 +176,9 @@ mod tests {
     fn each_core_lesson_has_an_act_before_its_task_and_every_act_and_pin_is_in_the_picture() {
         for chapter in TRACKS[0].chapters() {
             let steps = chapter.lesson(Lang::English).expect("a lesson").steps;
-            assert!(steps.iter().take_while(|step| step.goal.is_none()).any(|step| step.act().is_some()));
+            assert!(steps.iter().take_while(|step| step.goal.is_none()).any(|step| step.act.is_some()));
             assert!(steps.last().is_some_and(|step| step.has_pins()), "{}", chapter.name);
-            for (card, step) in steps.iter().enumerate().filter(|(_, it)| it.act().is_some() || it.has_pins())
-            {
+            for (card, step) in steps.iter().enumerate().filter(|(_, it)| it.act.is_some() || it.has_pins()) {
                 let mut model = open(Lang::English, chapter.name, card);
                 if let Some(right) = step.predict.iter().flat_map(|it| &it.answers).position(|it| it.right) {
                     model.send(LessonMsg::Answer(right));

@@ -202,7 +202,7 @@ impl LessonState {
 
     /// What the student is invited to do in the picture, between the answer and the script.
     pub fn open_act(&self) -> Option<CardAct> {
-        if self.open_question().is_some() || self.progress().ran { None } else { self.now().act() }
+        if self.open_question().is_some() || self.progress().ran { None } else { self.now().act.clone() }
     }
 
     /// Whether nothing remains to be done on the card.
@@ -245,7 +245,11 @@ impl LessonState {
 
     /// What the card's task showed, once its goal is reached.
     pub fn takeaway(&self) -> Option<Vec<Run>> {
-        if self.progress().reached { self.now().takeaway() } else { None }
+        if self.progress().reached {
+            self.now().goal.as_ref().and_then(|goal| goal.takeaway.clone())
+        } else {
+            None
+        }
     }
 
     /// The earlier cards whose goals have not been reached.

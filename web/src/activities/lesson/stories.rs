@@ -21,7 +21,7 @@ pub(crate) fn offered(state: &LessonState, is_homework: bool) -> Vec<OpenStory> 
     let mut offers = Vec::new();
     for (card, step) in state.lesson.steps.iter().enumerate() {
         let is_concluded = card == state.step && state.progress().ran;
-        let stories = step.stories().into_iter();
+        let stories = step.stories.iter();
         let due = stories.filter(|story| if story.is_deferred { is_ending } else { is_concluded });
         offers.extend(due.map(|story| OpenStory(card, story.option)));
     }

@@ -37,7 +37,7 @@ impl CardStoryboard {
 pub(super) fn load_storyboard(model: &mut Model) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
     state.storyboard = None;
-    if state.now().beat_lines().is_empty() {
+    if state.now().beats.is_empty() {
         return;
     }
     match CardStoryboard::of(&state.lesson, state.step) {

@@ -20,14 +20,14 @@ use crate::platform::files;
 use draft::{Draft, Relation};
 use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{Category, Enter, Item, Task};
+use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
 use question::DraftQuestion;
 
 /// Messages for the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AssignMsg {
     /// List the items of this kind.
-    Kind(Category),
+    Kind(ItemKind),
     /// Add or remove an item.
     Toggle(Item),
     /// Move the item at the first index to the second, or remove it.
@@ -69,7 +69,7 @@ pub enum AssignMsg {
 pub struct Assign {
     draft: Draft,
     is_loaded: bool,
-    kind: Option<Category>,
+    kind: Option<ItemKind>,
     /// The lesson whose questions are offered, and those questions with their answers.
     offers: (String, Vec<(String, Vec<String>)>),
     error: String,
@@ -124,7 +124,7 @@ impl Assign {
             }
         }
         draft.from = from;
-        self.kind = draft.items.first().map(Item::category);
+        self.kind = draft.items.first().map(|item| item.kind);
         draft.save();
     }
 

@@ -14,7 +14,7 @@ use crate::widgets::{
 };
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::grading::Published;
-use kraftscope_tutorials::task::{Category, Enter};
+use kraftscope_tutorials::task::{Enter, ItemKind};
 use yew::prelude::*;
 
 /// The page.
@@ -97,8 +97,8 @@ fn earlier_answers(relation: Relation, lang: Lang, link: &Link) -> Html {
 /// A checkbox for every built-in item of one kind.
 fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
-    let shown = assign.kind.unwrap_or(Category::Lesson);
-    let tab = |kind: Category| {
+    let shown = assign.kind.unwrap_or(ItemKind::Lesson);
+    let tab = |kind: ItemKind| {
         toggle(
             &format!("set-kind-{}", kind.name()),
             "",
@@ -108,7 +108,7 @@ fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
         )
     };
     let entries: Vec<&Entry> =
-        model.coursework.catalog.entries.iter().filter(|entry| entry.item.category() == shown).collect();
+        model.coursework.catalog.entries.iter().filter(|entry| entry.item.kind == shown).collect();
     let option = |Entry { item, title, .. }: &Entry| {
         let id = format!("set-{}-{}", shown.name(), item.name);
         widgets::checkbox(
@@ -121,16 +121,16 @@ fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
     let group = |entries: &[&Entry]| -> Html {
         let name = &entries[0].group;
         let title = match shown {
-            Category::Lesson => tr(lang, &format!("course.track.{name}")),
-            Category::Incident => tr(lang, &format!("oncall.level.{name}")),
-            Category::Drill => level_title(lang, name),
+            ItemKind::Lesson => tr(lang, &format!("course.track.{name}")),
+            ItemKind::Incident => tr(lang, &format!("oncall.level.{name}")),
+            ItemKind::Drill => level_title(lang, name),
             _ => name.clone(),
         };
         [text("p", "caps", title)].into_iter().chain(entries.iter().map(|entry| option(entry))).collect()
     };
     html! {
         <div class="stack">
-            { parent("div", "segments", Category::ALL.iter().copied().map(tab).collect()) }
+            { parent("div", "segments", ItemKind::ALL.iter().copied().map(tab).collect()) }
             <div class="hw-options" role="group" aria-label={tr(lang, "task.set.items")}>{ for entries.chunk_by(|a, b| a.group == b.group).map(group) }</div>
         </div>
     }
@@ -142,10 +142,9 @@ fn chosen(assign: &Assign, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let own_title =
         || Some(draft.own_title()).filter(|it| !it.is_empty()).unwrap_or_else(|| tr(lang, "task.set.own"));
-    let own = (!draft.own.is_empty()).then(|| (Category::Challenge, own_title()));
-    let all =
-        draft.items.iter().map(|item| (item.category(), model.coursework.catalog.title(item))).chain(own);
-    let line = |(index, (kind, title)): (usize, (Category, String))| {
+    let own = (!draft.own.is_empty()).then(|| (ItemKind::Challenge, own_title()));
+    let all = draft.items.iter().map(|item| (item.kind, model.coursework.catalog.title(item))).chain(own);
+    let line = |(index, (kind, title)): (usize, (ItemKind, String))| {
         let action = |name: &str, sign, to: Option<usize>| {
             let onclick =
                 to.is_none_or(|to| to < draft.items.len()).then(|| link.on_click(AssignMsg::Move(index, to)));
@@ -204,8 +203,7 @@ fn question(question: &DraftQuestion, index: usize, of: usize, lang: Lang, link:
 fn offers(assign: &Assign, model: &Model, link: &Link) -> Html {
     let (lesson, questions) = &assign.offers;
     let lang = model.lang;
-    let lessons =
-        model.coursework.catalog.entries.iter().filter(|entry| entry.item.category() == Category::Lesson);
+    let lessons = model.coursework.catalog.entries.iter().filter(|entry| entry.item.kind == ItemKind::Lesson);
     let options = [(String::new(), tr(lang, "task.set.from"))]
         .into_iter()
         .chain(lessons.map(|it| (it.item.name.clone(), it.title.clone())));

@@ -2,10 +2,10 @@
 //!
 //! Format 1 is the line `kraftscope work 1` and a JSON object with the `pieces` and their `checksum`. Line breaks within a
 //! piece are escaped, so an editor or a mail program that changes the file's line endings does not change the work.
-//! Format 2 adds the pieces `whiteboard` and `plan.NAME`. Format 3 can have a lecturer's own plans.
-//! A file is written in the lowest format that can hold it.
+//! Format 2 adds the pieces `whiteboard` and `plan.NAME`. Format 3 can have a lecturer's own plans, and format 4
+//! plans with choices. Every file is written in the newest format.
 
-use super::work::{PLAN, WHITEBOARD, Work, is_known};
+use super::work::{Work, is_known};
 use serde_json::{Value, json};
 
 pub(super) const NAME: &str = "kraftscope-work.txt";
@@ -27,19 +27,7 @@ pub fn is_backup(text: &str) -> bool {
 }
 
 pub(super) fn write(work: &Work) -> String {
-    let is_added = |name: &String| name == WHITEBOARD || matches!(name.split_once('.'), Some((PLAN, _)));
-    let has_plan =
-        |header| work.iter().any(|(name, text)| name.starts_with(PLAN) && text.starts_with(header));
-    let format = if has_plan("plan 6") {
-        FORMAT
-    } else if has_plan("plan 5") {
-        3
-    } else if work.keys().any(is_added) {
-        2
-    } else {
-        1
-    };
-    format!("{HEADER}{format}\n{:#}\n", json!({ "checksum": checksum(work), "pieces": work }))
+    format!("{HEADER}{FORMAT}\n{:#}\n", json!({ "checksum": checksum(work), "pieces": work }))
 }
 
 pub(super) fn read(text: &str) -> Result<Work, FileError> {

@@ -202,7 +202,7 @@ fn a_drawing_moves_to_another_browser_and_replaces_one_only_on_request() {
     let place = page.model.place();
     page.go("learn");
     let text = saved(&mut page);
-    assert!(text.starts_with("kraftscope work 2\n"), "{text}");
+    assert!(text.starts_with("kraftscope work 4\n"), "{text}");
     let mut other = other_browser("learn");
     drop_file(&mut other, &text);
     other.go("whiteboard");
@@ -306,7 +306,7 @@ fn a_lecturers_own_plan_moves_to_another_browser_in_format_3() {
     page.send(PlanEditorMsg::Title("Week 3".into()));
     let plans = crate::screens::plan::edited_plans();
     let text = saved(&mut TestPage::open("teach"));
-    assert!(text.starts_with("kraftscope work 3\n") && text.contains("title Week 3"), "{text}");
+    assert!(text.starts_with("kraftscope work 4\n") && text.contains("title Week 3"), "{text}");
     drop_file(&mut other_browser("teach"), &text);
     assert_eq!(storage::testing::Tab::default().enter(crate::screens::plan::edited_plans), plans);
 }

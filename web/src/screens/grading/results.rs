@@ -6,7 +6,7 @@ use crate::model::Model;
 use crate::screens::Link;
 use crate::widgets::{self, button, count, parent, share, tagged, text};
 use kraftscope_messages::grading::Report;
-use kraftscope_tutorials::task::{Category, Item, ItemMark, Mark, Question, Verdict};
+use kraftscope_tutorials::task::{Item, ItemKind, ItemMark, Mark, Question, Verdict};
 use yew::prelude::*;
 
 /// The columns are the name, solved, points and actions; the questions; the items; the remark and the origin.
@@ -61,7 +61,7 @@ fn item_details(item: &Item, mark: &ItemMark, lang: Lang, link: &Link) -> Html {
     let key = match mark.verdict {
         Verdict::Solved => "course.done".to_owned(),
         Verdict::Missing => "answers.not-started".to_owned(),
-        Verdict::Open if item.category() == Category::Lab => "answers.refuted".to_owned(),
+        Verdict::Open if item.kind == ItemKind::Lab => "answers.refuted".to_owned(),
         Verdict::Open if mark.detail.is_empty() => "answers.unfinished".to_owned(),
         other => format!("grade.{other:?}").to_ascii_lowercase(),
     };

@@ -3,7 +3,7 @@
 //! An erased attempt keeps its first answers, without the name or any text. They are never shown, unless a backup of
 //! that same attempt is loaded. Otherwise the backup would ask questions again whose solutions the student has seen.
 
-use super::state::{NEWEST_FORMAT, State};
+use super::state::{FORMAT, State};
 use crate::platform;
 use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::json::{self, object};
@@ -18,7 +18,6 @@ const MAX_ERASED: usize = 50;
 /// The work on a task since the last *Start over*.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Attempt {
-    format: u64,
     /// A random number that is drawn at the first change, followed by those of the backups that were loaded.
     ids: Vec<u64>,
     /// How often the task has been started over in this browser.
@@ -70,7 +69,6 @@ impl Attempt {
                 change(&mut stored.state);
             }
             if stored.state != before {
-                stored.format = stored.state.format(&task);
                 if stored.ids.is_empty() {
                     stored.ids.push(id);
                 }
@@ -81,11 +79,7 @@ impl Attempt {
     /// Erases the work, and returns the new attempt.
     pub(super) fn start_over(task: &Task) -> Attempt {
         let old = Attempt::load(task);
-        let new = Attempt {
-            format: State::default().format(task),
-            restarts: old.restarts + 1,
-            ..Attempt::default()
-        };
+        let new = Attempt { restarts: old.restarts + 1, ..Attempt::default() };
         // Erasing comes first, because it makes room for the answers in a full browser.
         let attempt = storage::discard(&key(task), new);
         let old = Attempt { state: old.state.first_answers(), ..old };
@@ -113,7 +107,6 @@ impl Attempt {
 
     fn from_json(entry: &Value) -> Attempt {
         Attempt {
-            format: entry["format"].as_u64().unwrap_or(0),
             ids: json::items(&entry["ids"]).iter().filter_map(Value::as_u64).collect(),
             restarts: json::index(&entry["restarts"]).unwrap_or(0) as u64,
             state: State::read(&entry["state"]).unwrap_or_default(),
@@ -122,7 +115,7 @@ impl Attempt {
 
     fn to_json(&self) -> Value {
         object(vec![
-            ("format", self.format.into()),
+            ("format", FORMAT.into()),
             ("ids", (!self.ids.is_empty()).then(|| self.ids.clone()).into()),
             ("restarts", (self.restarts > 0).then_some(self.restarts).into()),
             ("state", self.state.write()),
@@ -132,7 +125,7 @@ impl Attempt {
 
 impl Work for Attempt {
     fn read(text: &str) -> Result<Attempt, ReadError> {
-        Ok(Attempt::from_json(&storage::json_entry(text, NEWEST_FORMAT)?))
+        Ok(Attempt::from_json(&storage::json_entry(text, FORMAT)?))
     }
 
     fn write(&self) -> String {
@@ -140,7 +133,6 @@ impl Work for Attempt {
     }
 
     fn merge(&mut self, mut copy: Attempt) {
-        self.format = self.format.max(copy.format);
         copy.ids.retain(|id| !self.ids.contains(id));
         self.ids.extend(copy.ids);
         self.state.merge(copy.state);

@@ -36,7 +36,7 @@ use crate::widgets::HEADING;
 use attempt::Attempt;
 use challenge::ChallengeTask;
 use kraftscope_tutorials::card_names::CardNames;
-use kraftscope_tutorials::task::{Category, Enter, Item, ItemKind, Task};
+use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
 use state::State;
 use std::rc::Rc;
 use unfinished::Unfinished;
@@ -150,7 +150,7 @@ fn has_written_questions(task: &Task) -> bool {
 }
 
 fn item_id(item: &Item) -> String {
-    format!("item-{}-{}", item.category().name(), item.name)
+    format!("item-{}-{}", item.kind.name(), item.name)
 }
 
 impl Homework {
@@ -322,9 +322,9 @@ impl Homework {
             FormMsg::Save => cx.commands.extend(self.answer_link.iter().map(|link| self.form().file(link))),
             FormMsg::Erase => {
                 for item in &task.items {
-                    match item.category() {
-                        Category::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
-                        Category::Lab => Notebook::erase(&item.name),
+                    match item.kind {
+                        ItemKind::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
+                        ItemKind::Lab => Notebook::erase(&item.name),
                         _ => {}
                     }
                 }

@@ -10,8 +10,8 @@ use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::task::{self, Answer, Item, Rubric, Score, Task};
 use serde_json::Value;
 
-/// The highest result of [`State::format`].
-pub(super) const NEWEST_FORMAT: u64 = 3;
+/// The format of the state, in storage and in suspend data. Format 2 added drills, and format 3 the names of cards.
+pub(super) const FORMAT: u64 = 3;
 /// The limit of SCORM 1.2's `cmi.suspend_data`, less a space that `copy.js` may append.
 const MAX_SUSPEND_CHARS: usize = 4095;
 /// The most that suspend data may expand to.
@@ -104,17 +104,6 @@ fn write_work(work: &Work) -> Value {
 }
 
 impl State {
-    /// The format of the state, in both places. Format 2 adds drills, and format 3 the names of cards.
-    pub(super) fn format(&self, task: &Task) -> u64 {
-        if self.work.iter().any(|(_, work)| work.names_cards()) {
-            3
-        } else if task.items.iter().any(|item| item.drill().is_some()) {
-            2
-        } else {
-            1
-        }
-    }
-
     pub(super) fn read(value: &Value) -> Option<State> {
         let work =
             value["work"].as_object()?.iter().map(|(item, work)| (item.clone(), read_work(work))).collect();
@@ -270,12 +259,12 @@ impl State {
     /// Reads suspend data. `None` if it is damaged or belongs to another task.
     pub(super) fn resume(data: &str, task: &Task) -> Option<State> {
         let saved = decode(data)?;
-        let is_known = matches!(saved[0].as_u64(), Some(1..=NEWEST_FORMAT));
+        let is_known = matches!(saved[0].as_u64(), Some(1..=FORMAT));
         if is_known && saved[1] == task.id() { State::read(&saved[2]) } else { None }
     }
 
     fn encode(&self, task: &Task, is_abridged: bool) -> String {
-        let mut parts = vec![self.format(task).into(), task.id().into(), self.write()];
+        let mut parts = vec![FORMAT.into(), task.id().into(), self.write()];
         parts.extend(is_abridged.then_some(Value::Bool(true)));
         let json = Value::Array(parts).to_string();
         STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9))

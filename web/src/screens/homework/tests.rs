@@ -134,7 +134,7 @@ fn work_on_numbered_cards_keeps_its_score_in_the_list_a_course_system_and_the_gr
     let homework = &page.screens.homework;
     assert_eq!(homework.progress(&page.model), Progress { points: 4, max: 5, done: 1, total: 1 });
     let state = State::resume(&homework.attempt.state.suspend(&task), &task).expect("suspend data");
-    assert_eq!((&state, state.format(&task)), (&homework.attempt.state, 1));
+    assert_eq!(state, homework.attempt.state);
     let text = Ok(state.answer(&task).text());
     let handed = Submission { from: String::new(), who: String::new(), text };
     let mark = Grader::new(task).expect("a known lesson").grade(&handed);

@@ -103,7 +103,7 @@ fn item(homework: &Homework, item: &Item, index: usize, model: &Model, link: &Li
         (_, Some((_, minutes))) if item.kind == ItemKind::Lesson => count(lang, "course.minutes", minutes),
         _ => String::new(),
     };
-    let kind = tr(lang, &format!("homework.kind.{}", item.category().name()));
+    let kind = tr(lang, &format!("homework.kind.{}", item.kind.name()));
     let points = share(
         lang,
         if state == "new" { "homework.worth" } else { "homework.points" },

@@ -153,7 +153,7 @@ fn of_lesson(lesson: &Lesson, cards: &RangeInclusive<usize>, lang: Lang) -> Opti
     let planned = lesson.steps.iter().enumerate().filter(|(index, _)| cards.contains(&(index + 1)));
     let (index, card) = planned.max_by_key(|(index, card)| {
         (
-            !card.is_optional(),
+            !card.is_optional,
             lesson.compared(*index).is_none(),
             card.predict.is_some(),
             !card.script.is_empty(),

@@ -247,7 +247,7 @@ mod tests {
         let lesson =
             Chapter::named("03-leader-dies").expect("a chapter").lesson(Lang::English).expect("a lesson");
         let text = write(&lesson, None, Lang::English).expect("the lesson runs");
-        let lines = lesson.steps.iter().flat_map(|step| step.beat_lines());
+        let lines = lesson.steps.iter().flat_map(|step| &step.beats);
         for (_, own) in lines.filter_map(|line| line.split_once(" :: ")) {
             assert!(text.contains(&html_text(&own.replace('*', ""))), "{own}");
         }

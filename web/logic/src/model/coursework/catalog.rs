@@ -22,7 +22,10 @@ impl Catalog {
     pub fn receive(&mut self, response: Response) {
         match (response, self.lang) {
             (Ok(Reply::Catalog(mut entries)), Some(lang)) => {
-                for entry in entries.iter_mut().filter(|entry| entry.item.kind == ItemKind::Lab) {
+                for entry in entries
+                    .iter_mut()
+                    .filter(|entry| matches!(entry.item.kind, ItemKind::Lab | ItemKind::Drill))
+                {
                     entry.title = match entry.item.drill() {
                         Some(drill) => RoundKind::Drill(drill).title(lang),
                         None => tr(lang, &format!("lab.title.{}", entry.item.name)),

@@ -5,7 +5,7 @@
 
 use crate::address::Place;
 use crate::model::Model;
-use kraftscope_tutorials::card_names::{CardNames, is_number};
+use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::drill::Choice;
 use kraftscope_tutorials::task::{Item, LessonRubric, Rubric, Task};
 use std::rc::Rc;
@@ -70,12 +70,6 @@ impl Work {
     /// Whether a choice is recorded under this label.
     pub fn has_chosen(&self, label: &str) -> bool {
         self.chose.iter().any(|(of, _)| of == label)
-    }
-
-    /// Whether any card is labelled with its name.
-    pub fn names_cards(&self) -> bool {
-        self.chose.iter().any(|(label, _)| !is_number(label))
-            || self.goals.iter().any(|(label, _)| !is_number(label))
     }
 
     /// Applies the rubric of the named lesson to this work.

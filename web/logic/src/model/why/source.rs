@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use kraftscope_core::decision::Decision;
-use kraftscope_tutorials::task::{Category, Item};
+use kraftscope_tutorials::task::{Item, ItemKind};
 
 /// The asset with all functions. Each starts with a line `@ PATH PROCEDURE…`.
 pub(super) const FILE: &str = "rules.txt";
@@ -32,7 +32,7 @@ impl Model {
         let (head, text) =
             sections.find(|(head, _)| head.split(' ').any(|it| it == decision.procedure.name()))?;
         let asks_for_it = |item: &Item| {
-            let lab = (item.category() == Category::Lab).then_some(item.name.as_str());
+            let lab = (item.kind == ItemKind::Lab).then_some(item.name.as_str());
             let rule = item.drill().map(|drill| drill.rule.name()).or(lab);
             decision.rule.point().is_some_and(|point| rule == Some(point.name()))
         };

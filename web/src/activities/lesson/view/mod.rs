@@ -199,7 +199,7 @@ fn foreign_language(lang: Lang, lesson_state: &LessonState) -> Option<&'static s
 fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Html {
     let mut options = lesson_state.lesson.correct_options();
     options.retain(|&(card, _)| {
-        !lesson_state.lesson.steps[card].is_optional() || lesson_state.steps[card].answer.is_some()
+        !lesson_state.lesson.steps[card].is_optional || lesson_state.steps[card].answer.is_some()
     });
     let right = options
         .iter()
@@ -209,7 +209,7 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
         None
     } else if lesson_state.chapter.ends_core_course() {
         Some(tr(*lang, "lesson.core-end"))
-    } else if lesson_state.now().next_question().is_some() {
+    } else if lesson_state.now().ending.next_question.is_some() {
         None
     } else {
         let next = lesson_state.chapter.next();
@@ -246,7 +246,8 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
 
 /// Below a card's text: the buttons of its stories and of a summary's sequence, and the question of the next lesson.
 fn ending(props: &LessonProps, stories: Vec<Html>, renderer: &ProseRenderer<'_>) -> Html {
-    let question = if props.is_homework { None } else { props.lesson_state.now().next_question() };
+    let question =
+        if props.is_homework { None } else { props.lesson_state.now().ending.next_question.clone() };
     if stories.is_empty() && props.shows_recap.is_none() && question.is_none() {
         return Html::default();
     }

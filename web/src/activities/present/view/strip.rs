@@ -142,7 +142,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     let text = |scene: &Scene, figures| match stop {
         Stop::Asked
             if props.shows_headline
-                && let Some(given) = card.given() =>
+                && let Some(given) = card.predict.as_ref().and_then(|predict| predict.given.clone()) =>
         {
             tagged("p", "", "strip-given", ProseRenderer::presenting(figures).runs(&given))
         }
@@ -154,7 +154,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     };
     let opening = text(&card.before, &lesson_state.figures);
     let conclusion = text(&card.after, &lesson_state.figures_after);
-    let key_caption = if card.beat_lines().is_empty() { None } else { narration.caption.as_ref() };
+    let key_caption = if card.beats.is_empty() { None } else { narration.caption.as_ref() };
     let key_line = html! {
         if let Some(caption) = key_caption { <p class="strip-key">{ crate::view::caption::sentence(caption) }</p> }
     };

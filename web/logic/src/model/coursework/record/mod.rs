@@ -9,6 +9,8 @@
 //! reached unless `skipped` lists its card, and any other goal if `reached` does.
 //! Format 1 has no `v2` and refers to the cards and options of the earlier lessons.
 
+mod migrate;
+
 use crate::model::coursework::name_of;
 use kraftscope_tutorials::card_names::CardNames;
 
@@ -25,28 +27,6 @@ const PASSED: &str = "passed=";
 const SKIPPED: &str = "skipped=";
 /// Precedes the cards, from the open one on, whose goals were reached.
 const REACHED: &str = "reached=";
-
-/// The 0-based cards whose first two options were swapped in format 2.
-const SWAPPED: [(&str, usize); 11] = [
-    ("05-acknowledged-and-lost", 5),
-    ("06-epochs-all-the-way-down", 6),
-    ("07-last-replica-standing", 6),
-    ("08-unclean-election", 5),
-    ("09-zombie-leader", 1),
-    ("10-zookeeper", 4),
-    ("12-why-not-raft-per-partition", 2),
-    ("13-zombie-controllers", 2),
-    ("14-claims-checked", 1),
-    ("15-acks", 4),
-    ("16-retries", 5),
-];
-
-/// The cards that format 2 added: the lesson, the index of the first card, and the count.
-const INSERTED: (&str, usize, usize) = ("02-election", 7, 2);
-
-/// Each card that was added within format 2: the lesson, and the card's index. Older records have no answer for it, and end
-/// with the card that now follows it.
-const ADDED: [(&str, usize); 2] = [("21-when-a-record-goes", 6), ("12-why-not-raft-per-partition", 7)];
 
 /// Whether a later release has written this line.
 pub fn is_newer(line: &str) -> bool {
@@ -105,9 +85,7 @@ impl Record {
         let answer = |answer: &Option<usize>| answer.map_or_else(|| "-".to_owned(), |a| a.to_string());
         let answers: Vec<String> = self.answers.iter().map(answer).collect();
         let mut line = format!("{name} {NUMBERED_FORMAT} {} {}", self.card, answers.join(","));
-        // Earlier releases would not find `done` after `reached`.
-        let reached = if self.done { &[] } else { &self.reached[..] };
-        for (label, cards) in [(SKIPPED, &self.skipped[..]), (REACHED, reached)] {
+        for (label, cards) in [(SKIPPED, &self.skipped), (REACHED, &self.reached)] {
             if !cards.is_empty() {
                 let cards: Vec<String> = cards.iter().map(usize::to_string).collect();
                 line.extend([" ", label, &cards.join(",")]);
@@ -120,17 +98,11 @@ impl Record {
     pub fn read(line: &str) -> Record {
         let (name, rest) = line.split_once(' ').unwrap_or((line, ""));
         let names = CardNames::of(name);
-        let mut record = match rest.split_once(' ') {
-            Some((FORMAT, fields)) => return Record::read_names(&names, fields),
-            Some((NUMBERED_FORMAT, fields)) => Record::read_positions(fields),
-            _ => Record::read_positions(rest).migrate(name),
-        };
-        for (lesson, card) in ADDED {
-            if name == lesson && record.answers.len() == card + 1 {
-                record.insert_cards(card, 1);
-            }
+        match rest.split_once(' ') {
+            Some((FORMAT, fields)) => Record::read_names(&names, fields),
+            Some((NUMBERED_FORMAT, fields)) => Record::read_positions(fields).upgrade_format_2(name, &names),
+            _ => Record::read_positions(rest).upgrade_format_1(name).upgrade_format_2(name, &names),
         }
-        if names.count() == 0 { record } else { record.renumber(&names) }
     }
 
     fn read_names(names: &CardNames<'_>, fields: &str) -> Record {
@@ -145,15 +117,6 @@ impl Record {
         });
         let passed = passed.filter_map(|label| names.find_same(label));
         Record { done: fields.next() == Some("done"), ..Record::new(names.count(), card, choices, passed) }
-    }
-
-    /// Converts progress on the numbered cards to the current ones. A replaced question or task is open again.
-    fn renumber(&self, names: &CardNames<'_>) -> Record {
-        let same = |old: usize| names.find_same(&(old + 1).to_string());
-        let cards = 0..self.answers.len();
-        let choices = cards.clone().filter_map(|old| same(old).zip(self.answers[old]));
-        let passed = cards.filter(|old| self.has_reached(*old)).filter_map(same);
-        Record { done: self.done, ..Record::new(names.count(), names.renumber(self.card), choices, passed) }
     }
 
     /// Unfinished progress in a lesson of `count` cards.
@@ -208,32 +171,11 @@ impl Record {
             }
         }
     }
-
-    /// Converts format 1 to format 2.
-    fn migrate(mut self, name: &str) -> Record {
-        for (_, card) in SWAPPED.iter().filter(|(lesson, _)| *lesson == name) {
-            if let Some(Some(answer @ 0..=1)) = self.answers.get_mut(*card) {
-                *answer = 1 - *answer;
-            }
-        }
-        let (lesson, first, count) = INSERTED;
-        if name == lesson && self.answers.len() >= first {
-            self.insert_cards(first, count);
-        }
-        self
-    }
-
-    /// Makes room for `count` unanswered cards at the index `first`.
-    fn insert_cards(&mut self, first: usize, count: usize) {
-        self.answers.splice(first..first, vec![None; count]);
-        if self.card >= first {
-            self.card = self.card.saturating_add(count);
-        }
-    }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::migrate::{ADDED, SWAPPED};
     use super::*;
 
     #[test]
