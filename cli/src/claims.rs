@@ -1,7 +1,8 @@
 //! `kraftscope claims`: replays the runs for each claim and checks that they support its verdict.
 
 use crate::progress;
-use kraftscope_tutorials::{Claim, ClaimRun, Language, Run, claims};
+use kraftscope_tutorials::{Claim, ClaimRun, Run, claims};
+use kraftscope_words::Lang;
 
 /// Replays the runs behind common claims about Kafka and checks each verdict
 ///
@@ -35,7 +36,7 @@ struct RunResult {
 
 /// Returns whether every run had the expected result.
 pub(crate) fn command(options: &Options) -> Result<bool, String> {
-    let language = if options.zh { Language::Chinese } else { Language::English };
+    let language = if options.zh { Lang::Chinese } else { Lang::English };
     let (_, mut all) = claims(language).map_err(|error| error.to_string())?;
     let last = all.len();
     all.retain(|claim| options.number.is_none_or(|number| claim.number == number));

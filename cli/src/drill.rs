@@ -3,9 +3,9 @@
 use crate::decisions::json;
 use crate::progress;
 use kraftscope_core::mode::Mode;
+use kraftscope_tutorials::drill::wording::{FigureNode, choice, figure, prompt, reason};
 use kraftscope_tutorials::drill::{Drill, LEVELS, Question, Rule, Series};
 use kraftscope_words::Lang;
-use kraftscope_words::drill::{FigureNode, choice, figure, prompt, reason};
 use kraftscope_words::words::Words;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use crate::progress;
 use kraftscope_labs::{Brief, NAMES, Problem, Verdict, brief, judge};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 use std::process::ExitCode;
 
 const MALFORMED_STATUS: u8 = 2;
@@ -24,7 +24,7 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn command(options: &Options) -> ExitCode {
-    let lang = Language::English.tag();
+    let lang = Lang::English.tag();
     let Some(name) = &options.lab else {
         NAMES
             .iter()

@@ -3,12 +3,12 @@
 use crate::arguments::{one_of, read};
 use crate::progress;
 use kraftscope_oncall::Incident;
-use kraftscope_tutorials::storyboard::BeatName;
+use kraftscope_scenes::storyboard::BeatName;
 use kraftscope_tutorials::{
-    CHAPTERS, CardRun, Chapter, FileFormat, Format, Language, Lesson, LessonError, Level, Step, Syllabus,
-    drawing, glossary,
+    CHAPTERS, CardRun, Chapter, FileFormat, Format, Lesson, LessonError, Level, Step, Syllabus, glossary,
+    on_card, review_captions,
 };
-use kraftscope_words::caption::{on_card, review_captions};
+use kraftscope_words::Lang;
 use std::io::{IsTerminal, stdout};
 use std::path::{Path, PathBuf};
 
@@ -70,7 +70,7 @@ fn questions(format: Format, files: &[PathBuf]) -> Result<bool, String> {
 }
 
 fn parse(text: &str) -> Result<Lesson, LessonError> {
-    Lesson::read_custom(&drawing::with_histories(text)?)
+    Lesson::read_custom(&kraftscope_whiteboard::lesson::with_histories(text)?)
 }
 
 /// Warns about a file in the format of kraftscope 0.1. `remedy` says how to upgrade it.
@@ -154,7 +154,7 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
 }
 
 /// Prints a line for each beat: how the card shows it, its name and its caption.
-fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Language) {
+fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Lang) {
     let storyboard = run.storyboard(card).unwrap_or_default();
     let key = storyboard.key_step().map(|step| *step.covers.end());
     for (index, beat) in run.beats.iter().enumerate() {
@@ -177,13 +177,13 @@ fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Languag
 
 /// The built-in lesson that this one is a copy of, and its language. A copy has the same title, and keeps the headings of
 /// most cards.
-fn original(lesson: &Lesson) -> Option<(&'static Chapter, Language)> {
+fn original(lesson: &Lesson) -> Option<(&'static Chapter, Lang)> {
     let is_kept = |card: &&Step| lesson.steps.iter().any(|own| own.title == card.title);
     let keeps_most_cards =
         |original: Lesson| 2 * original.steps.iter().filter(is_kept).count() > original.steps.len();
     CHAPTERS
         .iter()
-        .flat_map(|chapter| Language::WRITTEN.map(|language| (chapter, language)))
+        .flat_map(|chapter| Lang::WRITTEN.map(|language| (chapter, language)))
         .filter(|(chapter, language)| chapter.title(*language) == lesson.title)
         .find(|(chapter, language)| chapter.lesson(*language).is_ok_and(keeps_most_cards))
 }
@@ -195,8 +195,8 @@ fn chapter(file: &Path) -> Option<&'static Chapter> {
     CHAPTERS.iter().find(|chapter| folder == chapter.name)
 }
 
-fn language(file: &Path) -> Language {
+fn language(file: &Path) -> Lang {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
-    let tags = name.split('.').find(|part| Language::ALL.iter().any(|language| language.tag() == *part));
-    tags.map_or(Language::English, Language::of_tag)
+    let tags = name.split('.').find(|part| Lang::ALL.iter().any(|language| language.tag() == *part));
+    tags.map_or(Lang::English, Lang::of_tag)
 }

@@ -6,8 +6,8 @@ use kraftscope_core::keyboard::fold;
 use kraftscope_oncall::{
     Breakdown, Damage, Debrief, INCIDENTS, Incident, IncidentResult, Shift, builtin, is_complete,
 };
-use kraftscope_tutorials::Language;
 use kraftscope_tutorials::keyboard::fold_shell;
+use kraftscope_words::Lang;
 use std::io::{BufRead, stdin};
 use std::path::Path;
 
@@ -28,13 +28,13 @@ pub(crate) struct Options {
 pub(crate) fn command(options: &Options) -> Result<bool, String> {
     let Some(name) = &options.incident else {
         for name in INCIDENTS {
-            let source = builtin(name, Language::English).expect("every listed incident has a file");
+            let source = builtin(name, Lang::English).expect("every listed incident has a file");
             let incident = Incident::read(source, 1).map_err(|error| error.to_string())?;
             outln!("{name}: {} (level {} of 3)", incident.title, incident.level);
         }
         return Ok(true);
     };
-    let source = match builtin(&fold(name), Language::English) {
+    let source = match builtin(&fold(name), Lang::English) {
         Some(source) => source.to_owned(),
         None => read(Path::new(name))
             .map_err(|error| format!("{error}; run 'kraftscope oncall' to list the incidents"))?,

@@ -5,8 +5,9 @@
 use crate::blocks::fail;
 use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
-use crate::{LessonError, Run, Spot, Step, prose};
+use crate::{LessonError, Run, Step, prose};
 use kraftscope_core::world::words::{Names, fold_line};
+use kraftscope_scenes::guess::Spot;
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "act";
@@ -38,7 +39,7 @@ pub struct Target {
 impl Target {
     /// Its places in the picture.
     pub fn spots(&self, names: &Names) -> Vec<Spot> {
-        Spot::parse_list(&self.places, names).unwrap_or_default()
+        crate::spot::parse_list(&self.places, names).unwrap_or_default()
     }
 }
 

@@ -1,13 +1,13 @@
 //! A lesson's cards as static text for use outside the web app, with placeholders filled in and the two moments in
 //! sequence.
 
-use crate::focus::Sign;
 use crate::lesson::{Lesson, Predict, SceneTracker, Step};
 use crate::moment::{Figure, Moment};
 use crate::prose::{Block, Run};
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
+use kraftscope_words::Sign;
 
 /// One card.
 #[derive(Clone, Debug, PartialEq, Eq)]

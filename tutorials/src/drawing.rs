@@ -7,15 +7,13 @@
 use crate::markdown::{self, Element, Fence};
 use crate::parse::{self, LessonError};
 use crate::timing::with_semantics;
-use crate::{pack, unpack};
 use kraftscope_core::beats::Position;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::FORMAT;
 use kraftscope_core::world::action::Action;
-use kraftscope_whiteboard::{Drawing, Solution, Verdict};
-
-pub use kraftscope_whiteboard::{Palette, is_drawn};
+use kraftscope_scenes::is_drawn;
+use kraftscope_words::packed::{pack, unpack};
 
 /// The scene that shows the drawn logs.
 pub const SCENE: &str = "partition orders-0";
@@ -42,11 +40,14 @@ pub fn needs_histories(source: &str) -> bool {
     blocks(source).iter().any(|fence| fence.kind() == KIND)
 }
 
-/// The lesson with a history for each drawing.
+/// The lesson with a history for each drawing. `solve` finds the scenario that leads to one.
 ///
 /// # Errors
 /// If a drawing is invalid or impossible, or no history is found.
-pub fn with_histories(source: &str) -> Result<String, LessonError> {
+pub fn with_histories(
+    source: &str,
+    solve: impl Fn(&str) -> Result<String, LessonError>,
+) -> Result<String, LessonError> {
     let blocks = blocks(source);
     if let Some(extra) = blocks.get(MAX_DRAWINGS) {
         let message =
@@ -55,9 +56,9 @@ pub fn with_histories(source: &str) -> Result<String, LessonError> {
     }
     let mut kinds = Vec::new();
     for fence in blocks.iter().filter(|fence| fence.kind() == KIND) {
-        let solution = solve(&markdown::join(fence.lines.iter().copied()))
+        let scenario = solve(&markdown::join(fence.lines.iter().copied()))
             .map_err(|error| LessonError { line: fence.line + error.line, ..error })?;
-        kinds.push((fence.line, format!("{WITH_HISTORY}{}", pack(&solution.scenario))));
+        kinds.push((fence.line, format!("{WITH_HISTORY}{}", pack(&scenario))));
     }
     Ok(replace_kinds(source, &kinds))
 }
@@ -66,27 +67,6 @@ pub fn with_histories(source: &str) -> Result<String, LessonError> {
 pub fn without_histories(source: &str) -> String {
     let kinds: Vec<_> = blocks(source).iter().map(|fence| (fence.line, KIND.to_owned())).collect();
     replace_kinds(source, &kinds)
-}
-
-/// A history for the text of one drawing. The search has no time limit, so every machine gets the same result.
-///
-/// # Errors
-/// See [`with_histories`]. An error about the whole drawing is at its first line.
-pub fn solve(text: &str) -> Result<Solution, LessonError> {
-    let drawing = Drawing::parse(text)
-        .map_err(|error| LessonError { line: error.line as u32, message: error.message() })?;
-    let message = match kraftscope_whiteboard::solve(&drawing, &|| false) {
-        Ok(Verdict::Possible(solution)) => return Ok(solution),
-        Ok(Verdict::Impossible(violation)) => {
-            format!("this cannot happen: {}; correct the rows, or try them on the whiteboard", violation.rule)
-        }
-        Ok(Verdict::NotFound(Some(hint))) => format!("no history found: {hint}"),
-        Ok(Verdict::NotFound(None)) => {
-            "no history found, although there may be one; try fewer flags or epochs".to_owned()
-        }
-        Err(limit) => limit.to_string(),
-    };
-    Err(LessonError { line: 1, message })
 }
 
 pub(crate) fn is_drawing(fence: &Fence<'_>) -> bool {

@@ -3,8 +3,9 @@
 use crate::blocks::fail;
 use crate::keyboard::entry;
 use crate::markdown::Fence;
-use crate::{Block, LessonError, Run, Spot, Step, prose};
+use crate::{Block, LessonError, Run, Step, prose};
 use kraftscope_core::world::words::{Names, fold_line};
+use kraftscope_scenes::guess::Spot;
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "ending";
@@ -26,7 +27,11 @@ impl Step {
 
     /// The places of each point of the summary.
     pub fn pins(&self, names: &Names) -> Vec<Vec<Spot>> {
-        self.ending.pins.iter().map(|places| Spot::parse_list(places, names).unwrap_or_default()).collect()
+        self.ending
+            .pins
+            .iter()
+            .map(|places| crate::spot::parse_list(places, names).unwrap_or_default())
+            .collect()
     }
 
     pub(crate) fn read_ending(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {

@@ -1,17 +1,7 @@
 //! What a `scene` block can add to its picture: a number on each record, or a chart in its place.
 
 use crate::Lesson;
-
-/// The number that records show below their values.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum RecordLabel {
-    /// `label epochs`: the leader epoch.
-    Epoch,
-    /// `label sequences`: an idempotent producer's sequence number.
-    Sequence,
-    /// `label log-ends`: no number on the records, but each replica's log end offset and own high watermark.
-    LogEnds,
-}
+use kraftscope_scenes::RecordLabel;
 
 /// A chart that takes the place of the picture.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -8,9 +8,10 @@ use crate::glossary::{Term, read_glossary};
 use crate::lesson::Lesson;
 use crate::parse::LessonError;
 use crate::prose::Block;
-use crate::{CHAPTER_FILES, CHAPTERS, Chapter, Language};
+use crate::{CHAPTER_FILES, CHAPTERS, Chapter};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::check;
+use kraftscope_words::Lang;
 use std::sync::OnceLock;
 
 /// The case file for one of a claim's runs.
@@ -131,13 +132,13 @@ pub(crate) fn english_source(chapter: &Chapter) -> Option<&'static str> {
         let mut files = [""; CHAPTERS.len()];
         let mut number = 0;
         while number < files.len() {
-            files[number] = CHAPTER_FILES[number][Language::English as usize];
+            files[number] = CHAPTER_FILES[number][Lang::English as usize];
             number += 1;
         }
         files
     };
     let number = chapter.number()?;
-    Some(if ARE_LESSONS_FETCHED { chapter.source(Language::English) } else { FILES[number - 1] })
+    Some(if ARE_LESSONS_FETCHED { chapter.source(Lang::English) } else { FILES[number - 1] })
 }
 
 /// Whether this is the page's worker. Native programs of its workspace get the feature too, and keep their lessons.
@@ -157,29 +158,29 @@ pub(crate) fn fetch(file: &str) -> &'static str {
 }
 
 /// The built-in challenges in a language. Errors include the line number.
-pub fn challenges(language: Language) -> Result<Vec<Group>, LessonError> {
-    let files: [&str; Language::WRITTEN.len()] =
+pub fn challenges(language: Lang) -> Result<Vec<Group>, LessonError> {
+    let files: [&str; Lang::WRITTEN.len()] =
         [include_str!("../levels/en.md"), include_str!("../levels/zh.md")];
     read_challenges(files[language.of_lessons() as usize])
 }
 
 /// The introduction and the claims in a language. Errors include the line number.
-pub fn claims(language: Language) -> Result<(Vec<Block>, Vec<Claim>), LessonError> {
-    let files: [&str; Language::WRITTEN.len()] =
+pub fn claims(language: Lang) -> Result<(Vec<Block>, Vec<Claim>), LessonError> {
+    let files: [&str; Lang::WRITTEN.len()] =
         [include_str!("../claims/en.md"), include_str!("../claims/zh.md")];
     read_claims(files[language.of_lessons() as usize])
 }
 
 /// The glossary in a language. Errors include the line number.
-pub fn glossary(language: Language) -> Result<Vec<Term>, LessonError> {
-    let files: [&str; Language::WRITTEN.len()] =
+pub fn glossary(language: Lang) -> Result<Vec<Term>, LessonError> {
+    let files: [&str; Lang::WRITTEN.len()] =
         [include_str!("../glossary/en.md"), include_str!("../glossary/zh.md")];
     read_glossary(files[language.of_lessons() as usize])
 }
 
 impl Chapter {
     /// The chapter's Markdown source.
-    pub fn source(&self, language: Language) -> &'static str {
+    pub fn source(&self, language: Lang) -> &'static str {
         let number = CHAPTERS.iter().position(|chapter| chapter.name == self.name);
         if ARE_LESSONS_FETCHED {
             return number.map_or("", |_| fetch(&self.file(language)));
@@ -189,7 +190,7 @@ impl Chapter {
     }
 
     /// Parses the chapter. Errors include the line number.
-    pub fn lesson(&self, language: Language) -> Result<Lesson, LessonError> {
+    pub fn lesson(&self, language: Lang) -> Result<Lesson, LessonError> {
         Lesson::read(self.source(language))
     }
 }

@@ -7,6 +7,7 @@ use crate::moment::Moment;
 use crate::prose::{Block, Run};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::world::words::Names;
+use kraftscope_words::Sign;
 use std::collections::BTreeSet;
 
 /// One thing on the stage.
@@ -22,60 +23,6 @@ pub enum Thing {
     Message(String),
     /// A kind of indicator that the simplified view omits.
     Sign(Sign),
-}
-
-macro_rules! signs {
-    ($($(#[$doc:meta])* $name:ident $word:literal;)+) => {
-        /// A kind of indicator on the stage. The simplified view shows those that a card requests; the full view shows
-        /// all.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum Sign {
-            $($(#[$doc])* $name,)+
-        }
-
-        impl Sign {
-            /// All kinds.
-            pub const ALL: &[Sign] = &[$(Sign::$name),+];
-
-            /// The keyword in a `focus` block.
-            pub const fn word(self) -> &'static str {
-                match self {
-                    $(Sign::$name => $word,)+
-                }
-            }
-        }
-    };
-}
-
-signs! {
-    /// The high watermark flag.
-    HighWatermark "hw";
-    /// The followers' log end offsets, as known to the leader.
-    LogEnds "log-ends";
-    /// The leader epoch of each record.
-    Epochs "epochs";
-    /// The time remaining in a broker's session.
-    Sessions "sessions";
-    /// The members of the ISR, and the partition's counters.
-    Isr "isr";
-    /// The consumers' positions.
-    Readers "readers";
-    /// The metadata log of the controllers.
-    MetadataLog "metadata-log";
-    /// The time remaining until a controller's election timeout, and its vote.
-    Votes "votes";
-    /// The log's segments, and the cleaner's effect on them.
-    Segments "segments";
-    /// The records that belong to transactions, and each transaction's outcome.
-    Transactions "transactions";
-    /// The controller's card in the Partition scene.
-    Controller "controller";
-    /// The `acks` setting of producers.
-    Acks "acks";
-    /// Which broker a log is on.
-    Brokers "brokers";
-    /// Which replicas outside the ISR are eligible to lead.
-    Elr "elr";
 }
 
 impl Thing {

@@ -1,6 +1,7 @@
 //! Renders prose as HTML for printing and for learning management systems. All text is escaped.
 
 use crate::prose::{Block, Run, without_links};
+use kraftscope_scenes::svg::html_text;
 
 /// Renders paragraphs and lists.
 pub fn html(blocks: &[Block]) -> String {
@@ -26,19 +27,4 @@ pub fn html_line(runs: &[Run]) -> String {
         }
     };
     runs.iter().map(run).collect()
-}
-
-/// Escapes text for use between tags or in an attribute, dropping characters that XML forbids.
-pub fn html_text(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for letter in text.chars().filter(|letter| !letter.is_control()) {
-        match letter {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            letter => out.push(letter),
-        }
-    }
-    out
 }

@@ -1,18 +1,18 @@
 //! The files of the built-in incidents, `incidents/NAME/{en,zh}.md`. The crate `kraftscope-oncall` plays them.
 
-use crate::Language;
+use kraftscope_words::Lang;
 
 macro_rules! incidents {
     ($($name:literal),+ $(,)?) => {
         /// The names of the built-in incidents, easiest first.
         pub const INCIDENTS: &[&str] = &[$($name),+];
 
-        const TITLES: &[[&str; Language::WRITTEN.len()]] = &[$([
+        const TITLES: &[[&str; Lang::WRITTEN.len()]] = &[$([
             crate::title::title!(concat!("../incidents/", $name, "/en.md")),
             crate::title::title!(concat!("../incidents/", $name, "/zh.md")),
         ]),+];
 
-        const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
+        const FILES: &[[&str; Lang::WRITTEN.len()]] = &[$([
             include_str!(concat!("../incidents/", $name, "/en.md")),
             include_str!(concat!("../incidents/", $name, "/zh.md")),
         ]),+];
@@ -37,13 +37,13 @@ incidents![
 ];
 
 /// The file of a built-in incident, by its name or its number.
-pub fn builtin(name: &str, language: Language) -> Option<&'static str> {
+pub fn builtin(name: &str, language: Lang) -> Option<&'static str> {
     let number = name.parse::<usize>().ok();
     let index = (0..INCIDENTS.len()).find(|&index| INCIDENTS[index] == name || number == Some(index + 1))?;
     Some(FILES[index][language.of_lessons() as usize])
 }
 
 /// The title of a built-in incident. Unlike [`builtin`], this does not link the files into a program.
-pub fn title(name: &str, language: Language) -> Option<&'static str> {
+pub fn title(name: &str, language: Lang) -> Option<&'static str> {
     Some(TITLES[INCIDENTS.iter().position(|known| *known == name)?][language.of_lessons() as usize])
 }

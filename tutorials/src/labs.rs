@@ -1,7 +1,7 @@
 //! The files of the labs, in `labs/`. The crate `kraftscope-labs` parses them and judges a student's rule.
 
-use crate::Language;
 use kraftscope_core::rule::Point;
+use kraftscope_words::Lang;
 
 macro_rules! labs {
     ($($name:literal),+) => {
@@ -10,7 +10,7 @@ macro_rules! labs {
 
         const DEFINITIONS: [&str; NAMES.len()] = [$(include_str!(concat!("../labs/", $name, "/lab.txt"))),+];
 
-        const TEXTS: [[&str; Language::WRITTEN.len()]; NAMES.len()] = [$([
+        const TEXTS: [[&str; Lang::WRITTEN.len()]; NAMES.len()] = [$([
             include_str!(concat!("../labs/", $name, "/en.md")),
             include_str!(concat!("../labs/", $name, "/zh.md")),
         ]),+];
@@ -19,7 +19,7 @@ macro_rules! labs {
 
 labs!("high-watermark", "leader", "isr", "truncation", "vote", "acknowledgement", "duplicate");
 
-const MESSAGES: [&str; Language::ALL.len()] =
+const MESSAGES: [&str; Lang::ALL.len()] =
     [include_str!("../labs/en.json"), include_str!("../labs/zh.json"), include_str!("../labs/pt.json")];
 
 /// A lab's `lab.txt`: its cluster, rules and attacks.
@@ -28,11 +28,11 @@ pub fn definition(point: Point) -> &'static str {
 }
 
 /// A lab's Markdown file: its task, hints and explanations.
-pub fn text(point: Point, language: Language) -> &'static str {
+pub fn text(point: Point, language: Lang) -> &'static str {
     TEXTS[point as usize][language.of_lessons() as usize]
 }
 
 /// The sentences that all labs share, as a JSON object of strings.
-pub fn messages(language: Language) -> &'static str {
+pub fn messages(language: Lang) -> &'static str {
     MESSAGES[language as usize]
 }

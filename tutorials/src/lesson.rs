@@ -5,10 +5,8 @@
 
 use crate::compared::read_variant;
 use crate::extras::Extra;
-use crate::focus::Sign;
 use crate::moment::Moment;
 use crate::prose::{Block, Run};
-use crate::query::Query;
 use crate::timing::OldTiming;
 use crate::{AnswerStory, CardAct, Ending};
 use kraftscope_core::beats::Subject;
@@ -17,6 +15,8 @@ use kraftscope_core::history::{History, ScriptTiming, play_line};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{Condition, Line};
 use kraftscope_core::world::words::{Names, fold_line};
+use kraftscope_scenes::Query;
+use kraftscope_words::Sign;
 
 /// A chapter in one language.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,7 +101,7 @@ pub struct Answer {
     pub right: bool,
     /// Why the answer is correct, or which misconception it reflects.
     pub explanation: Vec<Run>,
-    /// The [places](crate::Spot) in the picture that choose it.
+    /// The [places](kraftscope_scenes::guess::Spot) in the picture that choose it.
     pub places: Option<String>,
 }
 

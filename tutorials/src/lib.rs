@@ -3,11 +3,12 @@
 //! Start with [`Chapter`], which finds a built-in lesson, and [`Lesson`], which parses and runs one:
 //!
 //! ```
-//! use kraftscope_tutorials::{Chapter, Language};
+//! use kraftscope_tutorials::Chapter;
+//! use kraftscope_words::Lang;
 //!
 //! let chapter = Chapter::named("01-partition").unwrap();
-//! let lesson = chapter.lesson(Language::English).unwrap();
-//! assert_eq!(lesson.title, chapter.title(Language::English));
+//! let lesson = chapter.lesson(Lang::English).unwrap();
+//! assert_eq!(lesson.title, chapter.title(Lang::English));
 //! ```
 //!
 //! A chapter consists of prose, executable scenario blocks, Predict cards and goals; a test runs every chapter in both
@@ -28,6 +29,7 @@ mod answer_story;
 mod articles;
 mod beginning;
 mod blocks;
+mod captions;
 #[doc(hidden)]
 pub mod card_names;
 mod cards;
@@ -35,7 +37,6 @@ mod challenges;
 mod claims;
 #[doc(hidden)]
 pub mod compared;
-pub mod consequence;
 #[doc(hidden)]
 pub mod drawing;
 pub mod drill;
@@ -49,19 +50,16 @@ mod html;
 pub mod incidents;
 pub mod keyboard;
 pub mod labs;
-mod language;
 mod lesson;
 mod level;
 pub mod markdown;
 mod moment;
-mod packed;
 mod parse;
 #[doc(hidden)]
 pub mod passage;
 pub mod plan;
 mod premise;
 mod prose;
-mod query;
 mod questions;
 pub mod rename;
 mod reproduction;
@@ -69,8 +67,7 @@ mod review;
 pub mod scorm;
 mod script;
 mod spot;
-#[doc(hidden)]
-pub mod storyboard;
+mod storyboard;
 mod syllabus;
 pub mod task;
 mod timing;
@@ -85,44 +82,42 @@ pub use articles::{ARTICLES, Article, ArticleIndex};
 #[doc(hidden)]
 pub use articles::{ArticleText, Control, ControlOption};
 pub use beginning::Beginning;
+pub use captions::{on_card, review_captions};
 pub use cards::{CardRun, CardText};
 pub use challenges::{Challenge, Group, read_challenges};
 pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
 #[doc(hidden)]
 pub use ending::Ending;
-pub use extras::{CardChart, RecordLabel};
+pub use extras::CardChart;
 #[doc(hidden)]
 pub use files::set_lesson_loader;
 pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary, level};
-pub use focus::{Sign, Thing, things};
+pub use focus::{Thing, things};
 pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use goal::{Clickable, actions_since};
-pub use html::{html, html_line, html_text};
-pub use language::Language;
+pub use html::{html, html_line};
 pub use lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
 pub use level::{Level, verb};
 pub use moment::{Figure, Moment, fill};
-pub use packed::{Broken, pack, unpack};
 pub use parse::{LessonError, MAX_LESSON_BYTES};
 pub use prose::{Block, Run, first_sentence, read as read_prose};
 #[doc(hidden)]
 pub use prose::{PageLink, without_links};
-pub use query::Query;
 pub use questions::{Format, Question, Quiz};
 pub use reproduction::Reproduction;
 pub use review::count_words;
-#[doc(hidden)]
-pub use spot::Spot;
 pub use syllabus::{Syllabus, action_kind};
 pub use timing::{FileFormat, OldTiming};
 pub use track::{TRACKS, Track, TrackKind, course};
+
+use kraftscope_words::Lang;
 
 /// One chapter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Chapter {
     /// The chapter's directory: `01-partition`.
     pub name: &'static str,
-    titles: [&'static str; Language::WRITTEN.len()],
+    titles: [&'static str; Lang::WRITTEN.len()],
 }
 
 /// Defines the list of chapters with their titles, and the list of their files.
@@ -138,7 +133,7 @@ macro_rules! chapters {
         }),+];
 
         /// The chapters' files, indexed by chapter and then by language.
-        const CHAPTER_FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
+        const CHAPTER_FILES: &[[&str; Lang::WRITTEN.len()]] = &[$([
             include_str!(concat!("../chapters/", $name, "/en.md")),
             include_str!(concat!("../chapters/", $name, "/zh.md")),
         ]),+];
@@ -187,7 +182,7 @@ chapters![
 
 impl Chapter {
     /// The placeholder chapter for a custom lesson.
-    pub const OWN: &'static Chapter = &Chapter { name: "own", titles: [""; Language::WRITTEN.len()] };
+    pub const OWN: &'static Chapter = &Chapter { name: "own", titles: [""; Lang::WRITTEN.len()] };
 
     /// Looks up a chapter by name.
     pub fn named(name: &str) -> Option<&'static Chapter> {
@@ -195,12 +190,12 @@ impl Chapter {
     }
 
     /// The path of the chapter's file: `chapters/01-partition/en.md`.
-    pub fn file(&self, language: Language) -> String {
+    pub fn file(&self, language: Lang) -> String {
         format!("chapters/{}/{}.md", self.name, language.of_lessons().tag())
     }
 
     /// The chapter's title.
-    pub const fn title(&self, language: Language) -> &'static str {
+    pub const fn title(&self, language: Lang) -> &'static str {
         self.titles[language.of_lessons() as usize]
     }
 }

@@ -201,7 +201,7 @@ mod tests {
 
     #[test]
     fn any_kind_of_space_may_follow_the_signs_of_a_heading() {
-        let source = crate::CHAPTERS[0].source(crate::Language::English);
+        let source = crate::CHAPTERS[0].source(kraftscope_words::Lang::English);
         for space in ['\u{a0}', '\u{202f}', '\u{3000}'] {
             let typed =
                 source.replacen("# ", &format!("#{space}"), 1).replace("\n## ", &format!("\n##{space}"));

@@ -27,11 +27,11 @@ use crate::keyboard::{entry, split_label};
 use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scene, Step, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::premise::{self, ASK};
-use crate::storyboard::{Direction, is_direction};
 use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending, prose, script, spot, timing};
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use kraftscope_core::world::words::fold_line;
+use kraftscope_scenes::storyboard::{Direction, is_direction};
 use std::collections::BTreeMap;
 use std::fmt;
 

@@ -3,7 +3,8 @@
 //! It plays as a lesson of one card, which states the answer instead of asking for a prediction. Cards count from 1, and
 //! card 0 is an article's introduction with its first figure.
 
-use crate::{ARTICLES, ArticleText, Block, Chapter, Language, Lesson, Run, Step, course, files};
+use crate::{ARTICLES, ArticleText, Block, Chapter, Lesson, Run, Step, course, files};
+use kraftscope_words::Lang;
 
 /// A built-in lesson or article.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,13 +46,13 @@ impl Source {
     }
 
     /// The path of its file: `articles/questions/en.md`.
-    pub fn file(self, language: Language) -> String {
+    pub fn file(self, language: Lang) -> String {
         let folder = if self.is_lesson() { "chapters" } else { "articles" };
         format!("{folder}/{}/{}.md", self.name, language.of_lessons().tag())
     }
 
     /// Parses it. The page fetches [`Source::file`] instead.
-    pub fn read(self, language: Language) -> Result<Lesson, String> {
+    pub fn read(self, language: Lang) -> Result<Lesson, String> {
         if files::ARE_LESSONS_FETCHED {
             return parse(files::fetch(&self.file(language)));
         }
@@ -164,7 +165,7 @@ mod tests {
     fn a_passage_starts_where_its_card_does_and_asks_nothing() {
         let mut failures = Vec::new();
         for source in Source::all() {
-            let lesson = source.read(Language::English).expect("a built-in text");
+            let lesson = source.read(Lang::English).expect("a built-in text");
             for (index, step) in lesson.steps.iter().enumerate() {
                 let check = |text: String| {
                     let passage = parse(&text)?;

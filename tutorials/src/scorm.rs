@@ -25,8 +25,8 @@
 //! Source: the SCORM 1.2 Content Aggregation Model. Left out: the schema files and LOM metadata, and a mastery score,
 //! with which a course system would mark unfinished homework as failed.
 
-use crate::html_text;
 use crate::questions::zip::zip;
+use kraftscope_scenes::svg::html_text;
 
 /// The page's name in the package.
 const PAGE: &str = "index.html";

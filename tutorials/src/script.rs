@@ -9,9 +9,8 @@ use crate::markdown::{Element, Fence, Line, Section};
 use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
-use crate::spot::{self, Spot};
 use crate::timing::FileFormat;
-use crate::{act, answer_story, drawing, ending};
+use crate::{act, answer_story, drawing, ending, spot};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptRunner, ScriptTiming};
@@ -150,7 +149,7 @@ impl Script {
         let names = history.names();
         for (line, text) in &self.spots {
             let wrong = |message| LessonError { line: *line, message };
-            let spots = Spot::parse_list(text, &names).map_err(wrong)?;
+            let spots = crate::spot::parse_list(text, &names).map_err(wrong)?;
             if let Some(problem) = spots.iter().find_map(|spot| check_node(spot.node()?, history)) {
                 return Err(wrong(problem));
             }
@@ -324,7 +323,8 @@ impl Budget {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{CHAPTERS, Language};
+    use crate::CHAPTERS;
+    use kraftscope_words::Lang;
 
     /// The error reported for a lesson with these lines in a card.
     fn wrong(card: &str) -> String {
@@ -404,7 +404,7 @@ mod tests {
     #[test]
     fn a_renamed_topic_is_reported_at_the_first_line_that_uses_the_old_name() {
         let chapter = crate::Chapter::named("03-leader-dies").expect("a chapter");
-        let text = chapter.source(Language::English).replacen("topic orders", "topic grades", 1);
+        let text = chapter.source(Lang::English).replacen("topic orders", "topic grades", 1);
         let error = Lesson::read(&text).expect_err("the clients use the old name");
         let line = text.lines().nth(error.line as usize - 1).expect("a line");
         assert!(line.starts_with("producer topics orders"), "{error}");
@@ -413,7 +413,7 @@ mod tests {
     #[test]
     fn every_built_in_lesson_passes_the_checks_for_custom_lessons() {
         for chapter in CHAPTERS {
-            for language in Language::WRITTEN {
+            for language in Lang::WRITTEN {
                 let played = Lesson::rehearse_with(chapter.source(language), 100_000, ScriptTiming::Exact);
                 assert_eq!(played, Ok(()), "{} {}", chapter.name, language.tag());
             }

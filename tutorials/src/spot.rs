@@ -4,61 +4,35 @@
 
 use crate::markdown::Line;
 use crate::{LessonError, Step, Thing};
-use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
+use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::world::words::{Names, fold_line};
-use std::ops::RangeInclusive;
+use kraftscope_scenes::guess::Spot;
 
-/// Something that a student can point at.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Spot {
-    /// `broker-2`: a process.
-    Node(NodeId),
-    /// `orders-0@3..5 on broker-2`: offsets, whether or not they have records yet.
-    Offsets {
-        /// Their partition.
-        partition: TopicPartition,
-        /// The first and the last.
-        offsets: RangeInclusive<Offset>,
-        /// The replica, unless every replica is meant.
-        broker: Option<NodeId>,
-    },
+/// Parses the text after `at`.
+pub(crate) fn parse_list(text: &str, names: &Names) -> Result<Vec<Spot>, String> {
+    fold_line(text).split(',').map(|spot| parse(spot.trim(), names)).collect()
 }
 
-impl Spot {
-    /// Parses the text after `at`.
-    pub(crate) fn parse_list(text: &str, names: &Names) -> Result<Vec<Spot>, String> {
-        fold_line(text).split(',').map(|spot| Spot::parse(spot.trim(), names)).collect()
-    }
-
-    fn parse(text: &str, names: &Names) -> Result<Spot, String> {
-        let expected = || {
-            format!(
-                "cannot point at '{text}': expected broker-1, orders-0@3, orders-0@3..5 or orders-0@3 on broker-1"
-            )
-        };
-        let (thing, broker) = match text.split_once(" on ") {
-            Some((thing, name)) => {
-                let broker = NodeId::parse(name.trim()).ok().filter(|node| node.kind() == NodeKind::Broker);
-                (thing.trim(), Some(broker.ok_or_else(expected)?))
-            }
-            None => (text, None),
-        };
-        match Thing::parse(thing, names) {
-            Ok(Thing::Node(node)) if broker.is_none() => Ok(Spot::Node(node)),
-            Ok(Thing::Records(partition, first, last)) if first <= last => {
-                Ok(Spot::Offsets { partition, offsets: first..=last, broker })
-            }
-            Err(error) if thing.contains('@') => Err(error),
-            _ => Err(expected()),
+fn parse(text: &str, names: &Names) -> Result<Spot, String> {
+    let expected = || {
+        format!(
+            "cannot point at '{text}': expected broker-1, orders-0@3, orders-0@3..5 or orders-0@3 on broker-1"
+        )
+    };
+    let (thing, broker) = match text.split_once(" on ") {
+        Some((thing, name)) => {
+            let broker = NodeId::parse(name.trim()).ok().filter(|node| node.kind() == NodeKind::Broker);
+            (thing.trim(), Some(broker.ok_or_else(expected)?))
         }
-    }
-
-    /// The process that it is or belongs to.
-    pub const fn node(&self) -> Option<NodeId> {
-        match *self {
-            Spot::Node(node) => Some(node),
-            Spot::Offsets { broker, .. } => broker,
+        None => (text, None),
+    };
+    match Thing::parse(thing, names) {
+        Ok(Thing::Node(node)) if broker.is_none() => Ok(Spot::Node(node)),
+        Ok(Thing::Records(partition, first, last)) if first <= last => {
+            Ok(Spot::Offsets { partition, offsets: first..=last, broker })
         }
+        Err(error) if thing.contains('@') => Err(error),
+        _ => Err(expected()),
     }
 }
 
@@ -87,7 +61,7 @@ impl Step {
     /// What this option stands for. [`Lesson::rehearse`](crate::Lesson::rehearse) reports an invalid line.
     #[doc(hidden)]
     pub fn spots(&self, option: usize, names: &Names) -> Vec<Spot> {
-        self.spot_text(option).and_then(|text| Spot::parse_list(text, names).ok()).unwrap_or_default()
+        self.spot_text(option).and_then(|text| parse_list(text, names).ok()).unwrap_or_default()
     }
 
     /// The indexes of the question's options, in the order in which they are listed and lettered beside a picture.

@@ -120,12 +120,13 @@ impl Lesson {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Language, glossary};
+    use crate::glossary;
+    use kraftscope_words::Lang;
 
     fn syllabus(name: &str, card: usize) -> Syllabus {
         let chapter = Chapter::named(name).expect("a chapter");
-        let terms = glossary(Language::English).expect("a glossary");
-        chapter.lesson(Language::English).expect("a lesson").syllabus(card, Some(chapter), &terms)
+        let terms = glossary(Lang::English).expect("a glossary");
+        chapter.lesson(Lang::English).expect("a lesson").syllabus(card, Some(chapter), &terms)
     }
 
     #[test]

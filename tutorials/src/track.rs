@@ -164,7 +164,8 @@ mod tests {
         let core: Vec<_> = course().take(7).collect();
         assert!(core.iter().filter_map(|chapter| chapter.number()).eq([1, 3, 4, 2, 15, 9, 8]));
         assert_eq!(course().position(Chapter::ends_core_course), Some(6));
-        let lessons = core.iter().map(|chapter| chapter.lesson(crate::Language::English).expect("a lesson"));
+        let lessons =
+            core.iter().map(|chapter| chapter.lesson(kraftscope_words::Lang::English).expect("a lesson"));
         let minutes: u32 = lessons.map(|lesson| lesson.minutes()).sum();
         assert!((50..=65).contains(&minutes), "{minutes} minutes");
     }

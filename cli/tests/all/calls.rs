@@ -1,7 +1,8 @@
 //! End-to-end tests of the command line: every command and option, and the errors for invalid usage.
 
 use kraftscope_tutorials::task::{Answer, Task};
-use kraftscope_tutorials::{Beginning, Lesson, pack};
+use kraftscope_tutorials::{Beginning, Lesson};
+use kraftscope_words::packed::pack;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

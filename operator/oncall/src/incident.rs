@@ -315,12 +315,12 @@ pub(crate) fn fill(text: &str, variables: &[(String, String)]) -> String {
 mod tests {
     use super::*;
     use crate::{INCIDENTS, builtin};
-    use kraftscope_tutorials::Language;
+    use kraftscope_words::Lang;
 
     #[test]
     fn a_bom_crlf_and_trailing_spaces_are_ignored() {
         for name in INCIDENTS {
-            let clean = builtin(name, Language::English).expect("a built-in incident");
+            let clean = builtin(name, Lang::English).expect("a built-in incident");
             let variant = format!("\u{feff}{}", clean.replace('\n', " \r\n"));
             assert!(Incident::is_incident(&variant));
             assert_eq!(Incident::read(&variant, 1), Ok(Incident::read(clean, 1).expect("a valid incident")));

@@ -4,9 +4,9 @@
 //!
 //! ```
 //! use kraftscope_oncall::{Incident, Shift, builtin};
-//! use kraftscope_tutorials::Language;
+//! use kraftscope_words::Lang;
 //!
-//! let source = builtin("01-missing-copies", Language::English).unwrap();
+//! let source = builtin("01-missing-copies", Lang::English).unwrap();
 //! let mut shift = Shift::start(Incident::read(source, 7).unwrap()).unwrap();
 //! let entry = shift.enter("kafka-topics.sh --describe --under-replicated-partitions");
 //! assert!(entry.output.contains("Isr:"));

@@ -9,7 +9,8 @@ use crate::metrics::name_of;
 use crate::shift::{Entry, HOLD, IncidentResult, Shift};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::task::ReplayedShift;
-use kraftscope_tutorials::{Language, html, read_prose};
+use kraftscope_tutorials::{html, read_prose};
+use kraftscope_words::Lang;
 use serde::Serialize;
 
 /// An incident in a list.
@@ -284,8 +285,7 @@ impl Shift {
     /// # Errors
     /// If there is no such incident.
     pub fn grade(name: &str, seed: u64, commands: &[String]) -> Result<ReplayedShift, String> {
-        let source =
-            builtin(name, Language::English).ok_or_else(|| format!("there is no incident '{name}'"))?;
+        let source = builtin(name, Lang::English).ok_or_else(|| format!("there is no incident '{name}'"))?;
         let shift = Incident::read(source, seed).and_then(|incident| Shift::replay(incident, commands));
         let shift = shift.map_err(|error| error.to_string())?;
         let failure = match shift.outcome() {

@@ -8,10 +8,11 @@
 
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::History;
+use kraftscope_scenes::svg::html_text;
 use kraftscope_scenes::{Snapshot, Stage, Viewer, lag_history, svg};
-use kraftscope_tutorials::{Lesson, Sign, html, html_line, html_text};
-use kraftscope_words::Lang;
+use kraftscope_tutorials::{Lesson, html, html_line};
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 const STYLE: [&str; 3] = [
     include_str!("../../../static/css/font.css"),

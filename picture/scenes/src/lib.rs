@@ -35,7 +35,7 @@ mod scenes;
 
 mod film;
 
-pub use film::clip;
+pub use film::{clip, storyboard};
 #[doc(hidden)]
 pub use film::{keyframes, welcome};
 #[doc(hidden)]
@@ -58,6 +58,7 @@ pub use picture::icons::GAP;
 pub use picture::icons::{CROWN, HEART};
 #[doc(hidden)]
 pub use picture::layout::{SIDE_BY_SIDE, THREE_COLUMNS, enlargement};
+pub use picture::palette::Palette;
 pub use picture::place::CELLS;
 pub use picture::timing::{hold_millis, motion_millis, states_result, time_at};
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
@@ -66,7 +67,8 @@ pub use scenes::Backdrop;
 pub use scenes::group::lag::lag_history;
 pub use scenes::journey::thumbnail;
 pub use state::machine::Machine;
+pub use state::query::Query;
 #[doc(hidden)]
 pub use state::servers::is_shutting_down;
-pub use state::snapshot::Snapshot;
-pub use state::stage::{Marks, Reply, Stage, Viewer, caption};
+pub use state::snapshot::{DRAWING_CLIENT_ID, Snapshot, is_drawn};
+pub use state::stage::{Marks, RecordLabel, Reply, Stage, Viewer, caption};

@@ -18,13 +18,14 @@
 
 pub mod actions;
 pub mod caption;
+pub mod consequence;
 pub mod decision;
-pub mod drill;
 pub mod goal;
 pub mod keys;
 pub mod message;
 #[doc(hidden)]
 pub mod outcome;
+pub mod packed;
 pub mod sentence;
 #[doc(hidden)]
 pub mod story;
@@ -33,7 +34,11 @@ pub mod transcript;
 pub mod what_if;
 pub mod words;
 
-pub use kraftscope_tutorials::Language as Lang;
+mod lang;
+mod sign;
+
+pub use lang::Lang;
+pub use sign::Sign;
 
 use kraftscope_core::mode::Mode;
 use kraftscope_core::release::Release;

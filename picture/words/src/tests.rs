@@ -2,9 +2,11 @@
 
 use super::words::Words;
 use super::{Lang, Texts, fill, sentence, t, texts};
+use kraftscope_core::history::{History, play_line};
 use kraftscope_core::id::{LeaderEpoch, NodeId, NodeList, Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::{KEYS, Note};
+use kraftscope_core::scenario::Line;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::words::Names;
 use std::sync::LazyLock;
@@ -166,4 +168,13 @@ fn a_setting_keeps_its_spelling_at_the_start_of_a_sentence() {
         assert_eq!(super::capital(text), text);
     }
     assert_eq!(super::capital("done."), "Done.");
+}
+
+/// Runs script lines. The error identifies the line.
+pub(crate) fn play<'a>(history: &mut History, lines: impl Iterator<Item = &'a str>) -> Result<(), String> {
+    for line in lines {
+        let played = Line::parse(line, &history.names()).and_then(|parsed| play_line(history, &parsed));
+        played.map_err(|error| format!("'{line}': {error}"))?;
+    }
+    Ok(())
 }

@@ -1,13 +1,13 @@
 //! Texts about an answer that replaces Kafka's: the question, the harm that it does, or why it does none.
 
 use crate::caption::{Caption, Phrase, link};
+use crate::consequence::Harm;
 use crate::words::Words;
 use crate::{Lang, capital, tr};
 use kraftscope_core::beats::{Beat, Kind};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::rule::{Answer, Case, WhatIf};
-use kraftscope_tutorials::consequence::Harm;
 
 /// What the node does, as a clause: "broker 1 sets the high watermark to 4".
 pub fn deed(words: &Words<'_>, what_if: WhatIf) -> String {

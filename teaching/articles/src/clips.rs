@@ -11,8 +11,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::Time;
 use kraftscope_scenes::clip::ClipSource;
+use kraftscope_scenes::storyboard::{BeatName, BeatStep};
 use kraftscope_scenes::{CELLS, choice};
-use kraftscope_tutorials::storyboard::{BeatName, BeatStep};
 use kraftscope_tutorials::{Lesson, compared};
 
 /// The most beats that a claim's figure shows before its point of interest.

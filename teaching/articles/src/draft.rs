@@ -1,7 +1,7 @@
 //! Checks an article's file while it is being written, without compiling it into the program.
 
 use kraftscope_scenes::caption;
-use kraftscope_tutorials::storyboard::BeatName;
+use kraftscope_scenes::storyboard::BeatName;
 use kraftscope_tutorials::{ArticleText, Lesson};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;

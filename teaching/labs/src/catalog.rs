@@ -4,8 +4,9 @@
 //! read every part in every language.
 
 use kraftscope_core::rule::Point;
+use kraftscope_tutorials::labs;
 use kraftscope_tutorials::markdown::{self, Section, Syntax};
-use kraftscope_tutorials::{Language, labs};
+use kraftscope_words::Lang;
 use std::collections::BTreeMap;
 
 pub use kraftscope_tutorials::labs::NAMES;
@@ -19,7 +20,7 @@ pub(crate) struct LabText {
 
 impl LabText {
     pub(crate) fn of(point: Point, lang: &str) -> LabText {
-        let source = labs::text(point, Language::of_tag(lang));
+        let source = labs::text(point, Lang::of_tag(lang));
         LabText { point, sections: markdown::sections(source, Syntax::headings(1..=2)) }
     }
 
@@ -62,7 +63,7 @@ pub(crate) struct Messages(BTreeMap<String, String>);
 
 impl Messages {
     pub(crate) fn of(lang: &str) -> Messages {
-        let json = labs::messages(Language::of_tag(lang));
+        let json = labs::messages(Lang::of_tag(lang));
         Messages(serde_json::from_str(json).expect("the messages of the labs must be a flat map of strings"))
     }
 
@@ -92,7 +93,7 @@ mod tests {
     #[test]
     fn every_historical_mistake_has_a_section_in_every_language() {
         for (point, language) in
-            Point::ALL.iter().flat_map(|&point| Language::ALL.map(|language| (point, language)))
+            Point::ALL.iter().flat_map(|&point| Lang::ALL.map(|language| (point, language)))
         {
             let lab = crate::lab::Lab { point };
             for line in lab.values("mistake").chain(lab.values("resembles")) {

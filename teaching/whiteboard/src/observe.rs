@@ -6,20 +6,10 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::process::Broker;
 use kraftscope_core::replication::{Partition, ReplicaLog};
 use kraftscope_core::sim::Sim;
-use kraftscope_core::world::limits::CLIENT_ID;
 use serde::{Deserialize, Serialize};
 
 /// `orders-0`, the only partition of a drawing's scenario.
 pub(crate) const ORDERS: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };
-
-/// The `client.id` of the producer in a drawing's scenario. It changes no behaviour, and stays in saved runs and links.
-pub(crate) const PRODUCER_NAME: &str = "kraftscope-draw";
-
-/// Whether a run was made for a drawing.
-pub fn is_drawn(sim: &Sim) -> bool {
-    let name = sim.world().machines.configs.setting(NodeId::producer(1), CLIENT_ID);
-    name.is_some_and(|name| name.as_str() == PRODUCER_NAME)
-}
 
 /// Why a moment of a run cannot be drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,7 +6,7 @@
 use crate::drawing::Epoch;
 use crate::handover::Handover;
 use crate::message_filter::MessageFilter;
-use crate::observe::{ORDERS, PRODUCER_NAME, is_serving, log_end, node, observe};
+use crate::observe::{ORDERS, is_serving, log_end, node, observe};
 use crate::step::{Change, Step};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::Note;
@@ -17,6 +17,7 @@ use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::message_description::MessageDescription;
 use kraftscope_core::world::words::{Names, show_span};
+use kraftscope_scenes::DRAWING_CLIENT_ID;
 
 const PRODUCER: NodeId = NodeId::producer(1);
 /// The longest wait for a condition. It covers the start of a cluster, a heartbeat interval and a fetcher's backoff.
@@ -47,8 +48,9 @@ pub(crate) struct Recorder<'a> {
 impl<'a> Recorder<'a> {
     /// Starts a cluster, and runs until its `rows` replicas and its producer are up.
     pub(crate) fn start(cluster: &str, rows: usize, stop: Stop<'a>) -> Option<Recorder<'a>> {
-        let script =
-            format!("{cluster}\nproducer topics orders\nset {PRODUCER} client.id {PRODUCER_NAME}\n----\n");
+        let script = format!(
+            "{cluster}\nproducer topics orders\nset {PRODUCER} client.id {DRAWING_CLIENT_ID}\n----\n"
+        );
         let mut genesis = Scenario::parse(&script).ok()?.genesis;
         // The replay checks the invariants.
         genesis.checks = false;

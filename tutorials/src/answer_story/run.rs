@@ -1,11 +1,12 @@
 //! Runs a story, and the same faults under the lesson's own rules.
 
 use super::AnswerStory;
-use crate::storyboard::BeatStep;
-use crate::{Lesson, Sign};
+use crate::Lesson;
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::{History, Intervention, MAX_EVENTS_PER_LINE};
 use kraftscope_core::scenario::Condition;
+use kraftscope_scenes::storyboard::BeatStep;
+use kraftscope_words::Sign;
 
 /// A story, computed to its end.
 #[derive(Clone, Debug)]

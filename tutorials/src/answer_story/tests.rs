@@ -1,4 +1,5 @@
-use crate::{Language, Lesson, TRACKS};
+use crate::{Lesson, TRACKS};
+use kraftscope_words::Lang;
 
 const STORY: &str = "option: 2
 cut broker-1 broker-2
@@ -52,7 +53,7 @@ fn a_mistake_in_a_story_is_reported_with_its_place() {
 fn each_story_of_the_core_course_is_short_and_its_harm_needs_the_wrong_answer() {
     let mut counts = Vec::new();
     for chapter in TRACKS[0].chapters() {
-        let lesson = chapter.lesson(Language::English).expect("a lesson");
+        let lesson = chapter.lesson(Lang::English).expect("a lesson");
         let mut count = 0;
         for (card, step) in lesson.steps.iter().enumerate() {
             for story in &step.stories {

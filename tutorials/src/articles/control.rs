@@ -15,7 +15,7 @@ use crate::lesson::{Lesson, Step};
 use crate::markdown::{self, Element, Fence, Line};
 use crate::parse::{self, LessonError};
 use crate::prose::{self, Run};
-use crate::storyboard::is_direction;
+use kraftscope_scenes::storyboard::is_direction;
 use std::collections::BTreeMap;
 
 /// An article in one language.

@@ -8,7 +8,8 @@ pub use control::{ArticleText, Control, ControlOption};
 
 use crate::markdown::{self, Syntax};
 use crate::prose::{self, Block};
-use crate::{Language, Lesson, LessonError};
+use crate::{Lesson, LessonError};
+use kraftscope_words::Lang;
 
 /// A text that is published only as an article.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,7 +20,7 @@ pub struct Article {
     pub lesson: &'static str,
     /// The English glossary term that it explains, if any.
     pub term: Option<&'static str>,
-    files: [&'static str; Language::WRITTEN.len()],
+    files: [&'static str; Lang::WRITTEN.len()],
 }
 
 macro_rules! articles {
@@ -57,13 +58,13 @@ impl Article {
     pub const ESSAY: &str = "how-kafka-keeps-your-data";
 
     /// Parses the article. Errors include the line number.
-    pub fn read(&self, language: Language) -> Result<Lesson, LessonError> {
+    pub fn read(&self, language: Lang) -> Result<Lesson, LessonError> {
         Ok(self.text(language)?.lesson)
     }
 
     /// Parses the article with the controls of its figures.
     #[doc(hidden)]
-    pub fn text(&self, language: Language) -> Result<ArticleText, LessonError> {
+    pub fn text(&self, language: Lang) -> Result<ArticleText, LessonError> {
         ArticleText::read(self.files[language.of_lessons() as usize])
     }
 }
@@ -81,8 +82,8 @@ pub struct ArticleIndex {
 
 impl ArticleIndex {
     /// The index in a language.
-    pub fn of(language: Language) -> ArticleIndex {
-        let files: [&str; Language::WRITTEN.len()] =
+    pub fn of(language: Lang) -> ArticleIndex {
+        let files: [&str; Lang::WRITTEN.len()] =
             [include_str!("../../articles/en.md"), include_str!("../../articles/zh.md")];
         let sections = markdown::sections(files[language.of_lessons() as usize], Syntax::headings(1..=2));
         let intro = sections[1].lines().filter(|line| !prose::is_translation(line.text));

@@ -1,7 +1,8 @@
 use super::*;
+use crate::Lesson;
 use crate::passage::Source;
 use crate::task::{LessonRubric, Rubric};
-use crate::{Language, Lesson};
+use kraftscope_words::Lang;
 
 /// A lesson that has gained a card, moved its task, and replaced the question `b`.
 fn rewritten() -> CardNames<'static> {
@@ -51,7 +52,7 @@ fn every_built_in_card_has_the_same_names_in_every_language() {
     for source in Source::all() {
         let names = CardNames::of(source.name);
         assert!(!names.cards.contains(&Vec::new()), "{} has a card without a name", source.name);
-        for file in Language::WRITTEN.map(|language| source.file(language)) {
+        for file in Lang::WRITTEN.map(|language| source.file(language)) {
             let text = std::fs::read_to_string(format!("{}/{file}", env!("CARGO_MANIFEST_DIR"))).unwrap();
             assert_eq!(CardNames::in_text(&text).cards, names.cards, "{file}");
         }
@@ -63,7 +64,7 @@ fn every_numbered_card_has_a_successor_and_a_kept_question_keeps_its_correct_opt
     let mut problems = Vec::new();
     for source in Source::all() {
         let names = CardNames::of(source.name);
-        let questions = source.read(Language::English).unwrap().correct_options();
+        let questions = source.read(Lang::English).unwrap().correct_options();
         for NumberedCard { name, correct_option, .. } in names.numbered() {
             if names.find(name).is_none() {
                 problems.push(format!("{}: add '#{name}' to the card that replaces it", source.name));

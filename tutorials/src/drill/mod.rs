@@ -10,7 +10,7 @@
 //! ```
 //!
 //! A small run is steered towards a *case* (`deck.rs`), and one of its decisions that fits is picked. The *situation*
-//! is that decision's inputs. `picture/words/src/drill` builds the figure from the situation alone, so it cannot reveal the
+//! is that decision's inputs. `wording` builds the figure from the situation alone, so it cannot reveal the
 //! result. Stored answers contain situations, so `Situation::solution` must keep its results.
 //!
 //! A `Series` deals a round's questions, and a `Blueprint` an exam's. `first_edition` keeps the questions that stored
@@ -32,6 +32,7 @@ mod quorum_runs;
 mod run;
 mod series;
 mod situation;
+pub mod wording;
 
 pub use blueprint::Blueprint;
 pub use choice::Choice;

@@ -6,8 +6,9 @@
 //! [numbers](crate::card_names) of a lesson's first and last cards instead of their names: `lesson:15-acks:3-7`.
 
 use super::{PlanStep, StepKind};
+use crate::Chapter;
 use crate::card_names::CardNames;
-use crate::{Chapter, pack, unpack};
+use kraftscope_words::packed::{pack, unpack};
 use std::ops::RangeInclusive;
 
 /// A lesson that gained a card just before its summary, and the number that the summary has in earlier plans.

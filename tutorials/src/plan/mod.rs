@@ -17,7 +17,8 @@ pub use annotations::{Annotations, Field};
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
 use crate::drill::Drill;
-use crate::{Block, Chapter, Language, Run};
+use crate::{Block, Chapter, Run};
+use kraftscope_words::Lang;
 use std::ops::RangeInclusive;
 
 macro_rules! plans {
@@ -26,7 +27,7 @@ macro_rules! plans {
         pub const PLANS: &[&str] = &[$($name),+];
 
         /// Their files, indexed by plan and then by language.
-        const FILES: &[[&str; Language::WRITTEN.len()]] = &[$([
+        const FILES: &[[&str; Lang::WRITTEN.len()]] = &[$([
             include_str!(concat!("../../plans/", $name, "/en.md")),
             include_str!(concat!("../../plans/", $name, "/zh.md")),
         ]),+];
@@ -38,12 +39,12 @@ plans!["first-class", "replication", "designs", "elections", "operations"];
 /// The name of the plan without steps, from which lecturers build their own. It is not one of [`PLANS`].
 #[doc(hidden)]
 pub const BLANK: &str = "blank";
-const BLANK_FILES: [&str; Language::WRITTEN.len()] =
+const BLANK_FILES: [&str; Lang::WRITTEN.len()] =
     [include_str!("../../plans/blank/en.md"), include_str!("../../plans/blank/zh.md")];
 /// The plan for a first class, and the lesson that only this plan presents: `classes/first-class/{en,zh}.md`.
 #[doc(hidden)]
 pub const FIRST_CLASS: &str = "first-class";
-const FIRST_CLASS_FILES: [&str; Language::WRITTEN.len()] =
+const FIRST_CLASS_FILES: [&str; Lang::WRITTEN.len()] =
     [include_str!("../../classes/first-class/en.md"), include_str!("../../classes/first-class/zh.md")];
 /// The start of the name of a step that shows only the lecturer's text.
 const TEXT_PREFIX: &str = "text-";
@@ -53,14 +54,14 @@ pub const TOPIC: &str = "orders";
 const DRILL_PREFIX: &str = "drill-";
 
 /// The lines of a built-in plan's closing summary, each with the name of the step that teaches it.
-pub fn takeaways(name: &str, language: Language) -> Vec<(String, Vec<Run>)> {
+pub fn takeaways(name: &str, language: Lang) -> Vec<(String, Vec<Run>)> {
     source(name, language).map(parse::takeaways).unwrap_or_default()
 }
 
 /// The items of a built-in plan's homework that practise this step, such as `lab vote`.
 #[doc(hidden)]
 pub fn practice(name: &str, step: &str) -> Vec<String> {
-    parse::block(source(name, Language::English).unwrap_or_default(), "practice")
+    parse::block(source(name, Lang::English).unwrap_or_default(), "practice")
         .filter_map(|line| line.split_once(": "))
         .filter(|(steps, _)| steps.split(' ').any(|other| other == step))
         .map(|(_, item)| item.to_owned())
@@ -70,19 +71,19 @@ pub fn practice(name: &str, step: &str) -> Vec<String> {
 /// The names of the lessons that students should take before a built-in plan.
 #[doc(hidden)]
 pub fn preparation(name: &str) -> Vec<String> {
-    parse::block(source(name, Language::English).unwrap_or_default(), "before").map(str::to_owned).collect()
+    parse::block(source(name, Lang::English).unwrap_or_default(), "before").map(str::to_owned).collect()
 }
 
 /// The text of the lesson that a step names: a lesson of the course, or the lesson of [`FIRST_CLASS`].
 #[doc(hidden)]
-pub fn lesson_source(name: &str, language: Language) -> Option<&'static str> {
+pub fn lesson_source(name: &str, language: Lang) -> Option<&'static str> {
     if name == FIRST_CLASS {
         return Some(FIRST_CLASS_FILES[language.of_lessons() as usize]);
     }
     Chapter::named(name).map(|chapter| chapter.source(language))
 }
 
-fn source(name: &str, language: Language) -> Option<&'static str> {
+fn source(name: &str, language: Lang) -> Option<&'static str> {
     let files =
         if name == BLANK { BLANK_FILES } else { FILES[PLANS.iter().position(|known| *known == name)?] };
     Some(files[language.of_lessons() as usize])
@@ -181,7 +182,7 @@ impl Plan {
     ///
     /// # Errors
     /// If there is no such plan.
-    pub fn built_in(name: &str, language: Language) -> Result<Plan, String> {
+    pub fn built_in(name: &str, language: Lang) -> Result<Plan, String> {
         let source = source(name, language)
             .ok_or_else(|| format!("there is no plan '{name}': choose one of {}", PLANS.join(", ")))?;
         let plan = parse::plan(source, language);
@@ -192,7 +193,7 @@ impl Plan {
     ///
     /// # Errors
     /// If the text is invalid, or names an unknown plan or step.
-    pub fn open(address: &str, language: Language) -> Result<Plan, String> {
+    pub fn open(address: &str, language: Lang) -> Result<Plan, String> {
         if !Edits::is_edits(address) {
             return Plan::built_in(address, language);
         }

@@ -3,10 +3,11 @@
 use super::{Plan, PlanStep, StepKind};
 use crate::card_names::CardNames;
 use crate::markdown::{self, Element, Line, Syntax};
-use crate::{Language, LessonError, Run, prose};
+use crate::{LessonError, Run, prose};
+use kraftscope_words::Lang;
 
 /// Parses a plan. Errors include the line number.
-pub(super) fn plan(source: &str, language: Language) -> Result<Plan, LessonError> {
+pub(super) fn plan(source: &str, language: Lang) -> Result<Plan, LessonError> {
     let mut plan = Plan::default();
     for section in markdown::sections(source, Syntax::headings(1..=2)) {
         match section.level {
@@ -35,7 +36,7 @@ fn read_line(
     plan: &mut Plan,
     text: &mut String,
     (block, line): (&str, Line<'_>),
-    language: Language,
+    language: Lang,
 ) -> Result<(), String> {
     match (block, plan.steps.last_mut()) {
         ("task", _) => plan.homework.extend([line.text, "\n"]),
@@ -77,7 +78,7 @@ fn marked_line(step: &mut PlanStep, line: &str) -> Result<bool, String> {
 }
 
 /// Applies one line of a `step` block.
-fn setting(step: &mut PlanStep, line: &str, language: Language) -> Result<(), String> {
+fn setting(step: &mut PlanStep, line: &str, language: Lang) -> Result<(), String> {
     let invalid = || format!("'{line}' is not a setting of a step");
     match line.split(' ').collect::<Vec<_>>()[..] {
         ["name", name] => name.clone_into(&mut step.name),

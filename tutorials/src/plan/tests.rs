@@ -4,8 +4,8 @@ use crate::{Chapter, Lesson, Level, count_words};
 use std::collections::BTreeSet;
 use std::path::Path;
 
-fn all() -> impl Iterator<Item = (Plan, Language)> {
-    let languages = |name: &'static &str| Language::WRITTEN.map(|language| (*name, language));
+fn all() -> impl Iterator<Item = (Plan, Lang)> {
+    let languages = |name: &'static &str| Lang::WRITTEN.map(|language| (*name, language));
     PLANS
         .iter()
         .flat_map(languages)
@@ -13,16 +13,16 @@ fn all() -> impl Iterator<Item = (Plan, Language)> {
 }
 
 fn edited(lines: &str) -> Result<Plan, String> {
-    Plan::open(&format!("plan 1\nfrom replication\n{lines}"), Language::English)
+    Plan::open(&format!("plan 1\nfrom replication\n{lines}"), Lang::English)
 }
 
-fn lesson(name: &str, language: Language) -> Lesson {
+fn lesson(name: &str, language: Lang) -> Lesson {
     Lesson::read(lesson_source(name, language).expect(name)).unwrap()
 }
 
 fn has_vote(step: &PlanStep) -> bool {
     let StepKind::Lesson(name, cards) = &step.kind else { return false };
-    let lesson = lesson(name, Language::English);
+    let lesson = lesson(name, Lang::English);
     lesson.steps[cards.start() - 1..*cards.end()].iter().any(|card| card.predict.is_some())
 }
 
@@ -59,8 +59,7 @@ fn translations_differ_only_in_their_text() {
         (items.collect::<String>(), plan.steps.iter().map(step).collect::<Vec<_>>())
     };
     for name in PLANS {
-        let [english, chinese] =
-            Language::WRITTEN.map(|language| shape(Plan::built_in(name, language).unwrap()));
+        let [english, chinese] = Lang::WRITTEN.map(|language| shape(Plan::built_in(name, language).unwrap()));
         assert_eq!(english, chinese);
     }
 }
@@ -157,7 +156,7 @@ fn invalid_edits_are_rejected_with_the_reason() {
 
 #[test]
 fn a_bom_crlf_and_trailing_spaces_in_a_plan_are_ignored() {
-    let read = |source: &str| super::parse::plan(source, Language::English).expect("a valid plan");
+    let read = |source: &str| super::parse::plan(source, Lang::English).expect("a valid plan");
     for [clean, ..] in super::FILES {
         assert_eq!(read(&format!("\u{feff}{}", clean.replace('\n', " \r\n"))), read(clean));
     }
@@ -166,7 +165,7 @@ fn a_bom_crlf_and_trailing_spaces_in_a_plan_are_ignored() {
 #[test]
 fn only_edits_that_add_a_drill_have_format_2() {
     let text = "plan 2\nfrom replication\nstep isr 10\nstep drill-isr-2 6\n";
-    let mut plan = Plan::open(text, Language::English).unwrap();
+    let mut plan = Plan::open(text, Lang::English).unwrap();
     assert!(Edits::of(&plan).text().starts_with(text));
     assert_eq!(plan.steps.remove(1).drill(), Some("isr-2".parse().unwrap()));
     assert!(Edits::of(&plan).text().starts_with("plan 6\n"));
@@ -176,7 +175,7 @@ fn only_edits_that_add_a_drill_have_format_2() {
 fn only_edits_that_add_a_lesson_or_a_run_have_format_3() {
     let run = Addition::Run { title: "宕机: 1".into(), scene: "quorum".into(), text: "brokers 5\n".into() };
     let text = format!("plan 3\nfrom replication\nstep lesson:15-acks:2-5 8\nstep {} 5\n", run.step(5).name);
-    let mut plan = Plan::open(&text, Language::English).unwrap();
+    let mut plan = Plan::open(&text, Lang::English).unwrap();
     assert!(Edits::of(&plan).text().starts_with(&text));
     assert_eq!(plan.steps.remove(0).kind, StepKind::Lesson("15-acks".into(), 2..=5));
     assert_eq!(Addition::parse(&plan.steps.remove(0).name), Some(run));
@@ -224,7 +223,7 @@ fn the_steps_that_shorter_ones_have_replaced_keep_their_cards_and_questions() {
         ("designs", "kafkaraft", 1..=6),
     ] {
         let text = format!("plan 1\nfrom {plan}\nstep {step} 9\nstep homework 1\n");
-        let plan = Plan::open(&text, Language::English).unwrap();
+        let plan = Plan::open(&text, Lang::English).unwrap();
         assert!(matches!(&plan.steps[0].kind, StepKind::Lesson(_, found) if *found == cards), "{step}");
         assert!(plan.minutes() == 10 && !plan.steps[0].questions.is_empty(), "{step}");
         assert_eq!(Edits::read(&text).unwrap().1, Annotations::default());
@@ -237,8 +236,11 @@ fn own_words_survive_a_link_even_if_they_look_like_its_keywords() {
     let mut annotations = Annotations::default();
     annotations.set("text-1", Field::Lines, "step isr 5\nend 0\n<b>宕机</b>".into());
     annotations.title = "plan 9".into();
-    let text = crate::unpack(&crate::pack(&edits.annotated_text(&annotations))).unwrap();
-    assert!(text.starts_with("plan 6\n") && Plan::open(&text, Language::Chinese).unwrap().steps[0].is_text());
+    let text = kraftscope_words::packed::unpack(&kraftscope_words::packed::pack(
+        &edits.annotated_text(&annotations),
+    ))
+    .unwrap();
+    assert!(text.starts_with("plan 6\n") && Plan::open(&text, Lang::Chinese).unwrap().steps[0].is_text());
     assert_eq!(Edits::read(&text.replace('\n', "\r\n")).unwrap(), (edits, annotations));
 }
 
@@ -277,7 +279,7 @@ fn every_projected_question_has_its_premise_in_one_line() {
 
 #[test]
 fn the_first_class_is_one_run_with_one_rewind_and_passes_the_review() {
-    let [english, chinese] = Language::WRITTEN.map(|language| lesson(FIRST_CLASS, language));
+    let [english, chinese] = Lang::WRITTEN.map(|language| lesson(FIRST_CLASS, language));
     let rewinds = english.steps.iter().enumerate().filter(|(_, card)| !card.genesis.is_empty());
     let [(rewind, card)] = Vec::from_iter(rewinds)[..] else { panic!("expected one rewind") };
     let crash = crate::card_names::CardNames::of(FIRST_CLASS).find("crash").unwrap();
@@ -287,7 +289,7 @@ fn the_first_class_is_one_run_with_one_rewind_and_passes_the_review() {
     assert_eq!((card.title.as_str(), rewound.digest()), ("Rewind", before_crash.digest()));
     let last = english.steps.len() - 1;
     assert_eq!(english.scenario_before(last), chinese.scenario_before(last));
-    for (lesson, language) in [english, chinese].iter().zip(Language::WRITTEN) {
+    for (lesson, language) in [english, chinese].iter().zip(Lang::WRITTEN) {
         assert_eq!(lesson.review(None, &crate::glossary(language).unwrap()), [""; 0]);
     }
 }

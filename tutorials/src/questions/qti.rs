@@ -2,9 +2,10 @@
 
 use super::zip::zip;
 use super::{Question, Quiz};
-use crate::html::{html, html_line, html_text};
+use crate::html::{html, html_line};
 use crate::prose::Block;
 use kraftscope_core::digest::Digest;
+use kraftscope_scenes::svg::html_text;
 use std::hash::{Hash, Hasher};
 
 pub(super) fn write(quizzes: &[Quiz]) -> Vec<u8> {

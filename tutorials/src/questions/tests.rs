@@ -44,7 +44,7 @@ fn qti_is_a_zip_file_in_which_the_correct_answer_scores() {
 #[test]
 fn the_questions_of_every_lesson_can_be_exported() {
     for chapter in crate::CHAPTERS {
-        for language in crate::Language::WRITTEN {
+        for language in kraftscope_words::Lang::WRITTEN {
             let quiz = chapter.lesson(language).expect("a lesson").quiz().expect("the lesson runs");
             let text = String::from_utf8_lossy(&Format::Gift.write(&[quiz])).into_owned();
             assert!(!text.contains("\\{"), "{}: a figure is missing: {text}", chapter.name);

@@ -1,6 +1,7 @@
 //! Each check finds its defect in a small lesson, and accepts the corrected one.
 
-use crate::{Chapter, Language, Lesson, glossary};
+use crate::{Chapter, Lesson, glossary};
+use kraftscope_words::Lang;
 
 const CLUSTER: &str = "controllers 1\nbrokers 3\ntopic orders replicas 3 first-broker 1\n\
     producer topics orders interval 0ms\nconsumer topics orders group billing\n----\nuntil ready\nrun 6s";
@@ -116,7 +117,7 @@ fn a_comparison_must_name_another_cluster_that_exists() {
 
 #[test]
 fn labels_and_mistakes_may_not_use_later_terms() {
-    let terms = glossary(Language::English).expect("a glossary");
+    let terms = glossary(Lang::English).expect("a glossary");
     let card = goal(&format!("{NEW_LEADER}\navoid: It needs a tombstone. :: crash"));
     let found = lesson(&card).review(Chapter::named("16-retries"), &terms);
     assert!(found[0].contains("'tombstone' is not introduced until 22-compaction"), "{found:?}");

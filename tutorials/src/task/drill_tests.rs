@@ -1,8 +1,8 @@
 //! Drills in homework, and the table of what a class missed.
 
 use super::*;
-use crate::Language;
 use crate::drill::{self, Drill};
+use kraftscope_words::Lang;
 
 const TEXT: &str = "task 4\n? Who?\n- [x] a\n- [ ] b\nitem drill high-watermark-2\nitem lesson 04-isr\n";
 
@@ -114,7 +114,7 @@ fn what_the_class_missed_most_comes_first_and_each_student_counts_once() {
         grade("Anna", Reply::Chose(0), vec![round("high-watermark-2", 5)]),
         grade("Ben", Reply::Chose(1), vec![round("high-watermark-2", 1), lesson]),
     ];
-    let rows = missed(&task(), &marks, &[], Language::English, &translate).split_off(1);
+    let rows = missed(&task(), &marks, &[], Lang::English, &translate).split_off(1);
     let shares: Vec<&str> = rows.iter().map(|row| row[0].as_str()).collect();
     assert_eq!(shares, ["missed.share 100 1 1", "missed.share 50 1 2", "missed.share 40 4 10"]);
     assert!(rows[0][1].ends_with(&format!(" {}", options[1].0 + 1)) && rows[0][2].ends_with('?'), "{rows:?}");

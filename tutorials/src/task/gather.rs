@@ -12,8 +12,8 @@ use super::archive::{Archive, MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, SkipReason, is_
 use super::encoding::decode;
 use super::headings::{self, Role};
 use super::{Answer, Task, cells, moodle, plain_spaces};
-use crate::packed::{Broken, unpack};
 use kraftscope_core::history::is_whole;
+use kraftscope_words::packed::{Broken, unpack};
 use std::collections::{HashMap, HashSet};
 
 /// One submission.

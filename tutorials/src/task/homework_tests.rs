@@ -1,8 +1,9 @@
 //! Homework: every kind of item is answered and graded, with stand-ins for the incidents and the labs.
 
 use super::*;
-use crate::{Beginning, CHAPTERS, Language, Lesson, challenges, files};
+use crate::{Beginning, CHAPTERS, Lesson, challenges, files};
 use kraftscope_core::history::History;
+use kraftscope_words::Lang;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 const TEXT: &str = "task 3
@@ -172,7 +173,7 @@ fn the_table_flags_another_name_and_a_copied_item() {
 #[test]
 fn every_lesson_and_challenge_earns_full_points_with_its_solution() {
     let lessons = CHAPTERS.iter().map(|chapter| format!("lesson {}", chapter.name));
-    let groups = challenges(Language::English).expect("the challenges").into_iter();
+    let groups = challenges(Lang::English).expect("the challenges").into_iter();
     let levels =
         groups.flat_map(|group| group.challenges).map(|challenge| format!("challenge {}", challenge.name));
     for item in lessons.chain(levels) {

@@ -5,8 +5,9 @@
 use super::round::Round;
 use super::{Answer, Item, ItemKind, ItemMark, Mark, Say, Task, Verdict, Work};
 use crate::drill::Drill;
-use crate::{Chapter, Language, Run};
+use crate::{Chapter, Run};
 use kraftscope_core::sort::Order;
+use kraftscope_words::Lang;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,7 +29,7 @@ pub fn missed(
     task: &Task,
     marks: &[Mark],
     answers: &[String],
-    language: Language,
+    language: Lang,
     translate: &Say<'_>,
 ) -> Vec<Vec<String>> {
     let best = best_submissions(marks);
@@ -83,7 +84,7 @@ fn lesson_questions(
     item: &Item,
     marks: &[&ItemMark],
     answers: &[Answer],
-    language: Language,
+    language: Lang,
     translate: &Say<'_>,
 ) -> Vec<Topic> {
     let Some(Ok(lesson)) = Chapter::named(&item.name).map(|chapter| chapter.lesson(language)) else {

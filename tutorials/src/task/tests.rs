@@ -4,7 +4,7 @@ use super::archive::tests::archive;
 use super::*;
 use crate::Lesson;
 use crate::beginning::Beginning;
-use crate::packed::pack;
+use kraftscope_words::packed::pack;
 
 /// A task that asks for a new partition leader.
 pub(super) const TEXT: &str = "task 1

@@ -1,8 +1,8 @@
 //! Answers in the files that learning management systems, ZIP writers and office software produce. `archives/make.sh`
 //! writes the samples.
 
-use kraftscope_tutorials::pack;
 use kraftscope_tutorials::task::{Found, Submission, gather};
+use kraftscope_words::packed::pack;
 
 fn sample(name: &str) -> Vec<u8> {
     std::fs::read(format!("{}/tests/archives/{name}", env!("CARGO_MANIFEST_DIR"))).expect("a sample")

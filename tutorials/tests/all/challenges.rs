@@ -1,7 +1,8 @@
 //! Checks that every challenge's solutions work, and that its text exists in every language.
 
 use kraftscope_core::history::ScriptTiming;
-use kraftscope_tutorials::{Challenge, Language, Level, read_challenges};
+use kraftscope_tutorials::{Challenge, Level, read_challenges};
+use kraftscope_words::Lang;
 use std::path::Path;
 use test_support::parallel;
 
@@ -10,7 +11,7 @@ fn read(file: &str) -> String {
     std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-fn words(language: Language) -> Vec<Challenge> {
+fn words(language: Lang) -> Vec<Challenge> {
     let groups = read_challenges(&read(&format!("levels/{}.md", language.tag()))).expect("they can be read");
     groups.into_iter().flat_map(|group| group.challenges).collect()
 }
@@ -24,7 +25,7 @@ fn every_solution_solves_its_challenge_and_none_is_shorter_than_par() {
         assert_eq!(level.timing(), ScriptTiming::Exact, "{name} fails with exact times");
         level.review().into_iter().map(|line| format!("{name}: {line}")).collect::<Vec<_>>()
     };
-    let names: Vec<String> = words(Language::English).into_iter().map(|challenge| challenge.name).collect();
+    let names: Vec<String> = words(Lang::English).into_iter().map(|challenge| challenge.name).collect();
     assert_eq!(parallel::map(&names, review).concat(), Vec::<String>::new());
 }
 
@@ -35,7 +36,7 @@ fn every_challenge_has_a_file_and_text_in_every_language() {
     let names = folder.map(|entry| entry.expect("it can be read").file_name().into_string().expect("a name"));
     let mut files: Vec<String> = names.filter_map(|name| Some(name.strip_suffix(".txt")?.into())).collect();
     files.sort();
-    for language in Language::WRITTEN {
+    for language in Lang::WRITTEN {
         let words = words(language);
         let names: Vec<&str> = words.iter().map(|challenge| challenge.name.as_str()).collect();
         assert_eq!(names, files, "{language:?}");

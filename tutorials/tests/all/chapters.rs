@@ -1,11 +1,10 @@
 //! Runs every chapter from start to end, and checks that its translations match.
 
-use kraftscope_tutorials::{
-    CHAPTERS, CLAIMS, Chapter, Goal, Language, Lesson, Scene, Step, Term, course, glossary,
-};
+use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, Goal, Lesson, Scene, Step, Term, course, glossary};
+use kraftscope_words::Lang;
 use test_support::parallel;
 
-fn lesson(chapter: &Chapter, language: Language) -> Lesson {
+fn lesson(chapter: &Chapter, language: Lang) -> Lesson {
     chapter.lesson(language).unwrap_or_else(|error| panic!("{} {language:?}: {error}", chapter.name))
 }
 
@@ -45,7 +44,7 @@ fn skeleton(step: &Step) -> String {
 fn every_chapter_has_the_same_structure_in_every_language() {
     let skeletons = |lesson: &Lesson| lesson.steps.iter().map(skeleton).collect::<Vec<_>>();
     for chapter in CHAPTERS {
-        let [first, others @ ..] = Language::WRITTEN.map(|language| lesson(chapter, language));
+        let [first, others @ ..] = Lang::WRITTEN.map(|language| lesson(chapter, language));
         for other in others {
             assert_eq!(first.genesis, other.genesis, "{}", chapter.name);
             assert_eq!(skeletons(&first), skeletons(&other), "{}", chapter.name);
@@ -56,7 +55,7 @@ fn every_chapter_has_the_same_structure_in_every_language() {
 #[test]
 fn every_chapter_has_a_question_and_a_goal() {
     for chapter in CHAPTERS {
-        let lesson = lesson(chapter, Language::English);
+        let lesson = lesson(chapter, Lang::English);
         assert!(lesson.steps.iter().any(|step| step.predict.is_some()), "{} has no question", chapter.name);
         assert!(lesson.steps.iter().any(|step| step.goal.is_some()), "{} has no goal", chapter.name);
     }
@@ -66,7 +65,7 @@ fn every_chapter_has_a_question_and_a_goal() {
 /// in advance, and reachable goals.
 #[test]
 fn every_chapter_passes_review_in_every_language() {
-    let review = |chapter: &'static Chapter, language: Language| {
+    let review = |chapter: &'static Chapter, language: Lang| {
         let terms = glossary(language).expect("the glossary can be read");
         let found = lesson(chapter, language).review(Some(chapter), &terms);
         found
@@ -74,9 +73,8 @@ fn every_chapter_passes_review_in_every_language() {
             .map(|line| format!("{} {}: {line}", chapter.name, language.tag()))
             .collect::<Vec<_>>()
     };
-    let found = parallel::map(CHAPTERS, |chapter| {
-        Language::WRITTEN.map(|language| review(chapter, language)).concat()
-    });
+    let found =
+        parallel::map(CHAPTERS, |chapter| Lang::WRITTEN.map(|language| review(chapter, language)).concat());
     assert_eq!(found.concat(), Vec::<String>::new());
 }
 
@@ -84,7 +82,7 @@ fn every_chapter_passes_review_in_every_language() {
 #[test]
 fn no_goal_is_reached_by_an_action_that_its_lesson_has_not_considered() {
     let review = |chapter: &Chapter| {
-        let found = lesson(chapter, Language::English).review_other_actions(Some(chapter));
+        let found = lesson(chapter, Lang::English).review_other_actions(Some(chapter));
         found.iter().map(|line| format!("{}: {line}", chapter.name)).collect::<Vec<_>>()
     };
     assert_eq!(
@@ -95,7 +93,7 @@ fn no_goal_is_reached_by_an_action_that_its_lesson_has_not_considered() {
 
 #[test]
 fn every_glossary_term_has_a_lesson_and_exists_in_every_language() {
-    let all = Language::WRITTEN.map(|language| glossary(language).expect("the glossary can be read"));
+    let all = Lang::WRITTEN.map(|language| glossary(language).expect("the glossary can be read"));
     let chapters = |terms: &[Term]| terms.iter().map(|term| term.chapter.clone()).collect::<Vec<_>>();
     for terms in &all {
         assert_eq!(chapters(terms), chapters(&all[0]));
@@ -110,10 +108,10 @@ fn the_manual_lists_every_chapter_in_order() {
     let page = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/lessons.md"));
     let page = page.expect("docs/lessons.md exists");
     let lines: Vec<&str> = page.lines().filter(|line| line.contains("](../tutorials/chapters/")).collect();
-    let title = |chapter: &Chapter| chapter.title(Language::English);
+    let title = |chapter: &Chapter| chapter.title(Lang::English);
     let expected = course().map(|chapter| {
         let number = chapter.number().expect("it is built in");
-        format!("| {number} | [{}](../tutorials/{})", title(chapter), chapter.file(Language::English))
+        format!("| {number} | [{}](../tutorials/{})", title(chapter), chapter.file(Lang::English))
     });
     assert_eq!(lines.len(), CHAPTERS.len());
     expected.zip(lines).for_each(|(begins, line)| assert!(line.starts_with(&begins), "{line}: not {begins}"));
@@ -140,7 +138,7 @@ fn every_chapter_folder_and_claim_file_is_listed() {
 fn no_question_is_asked_before_its_premise() {
     let mut found = Vec::new();
     for chapter in CHAPTERS {
-        for language in Language::WRITTEN {
+        for language in Lang::WRITTEN {
             let warnings = lesson(chapter, language).premise_warnings().into_iter();
             found.extend(warnings.map(|line| format!("{} {}: {line}", chapter.name, language.tag())));
         }
@@ -151,7 +149,7 @@ fn no_question_is_asked_before_its_premise() {
 #[test]
 fn every_recap_is_the_run_at_the_end_of_an_earlier_card() {
     for chapter in CHAPTERS {
-        let lesson = lesson(chapter, Language::English);
+        let lesson = lesson(chapter, Lang::English);
         let last = lesson.steps.len() - 1;
         if lesson.has_recap(last) {
             let mut ends = Vec::new();

@@ -1,8 +1,9 @@
 //! Runs every claim, and checks that its translations match.
 
-use kraftscope_tutorials::{CLAIMS, Claim, ClaimRun, Language, MARK, claims};
+use kraftscope_tutorials::{CLAIMS, Claim, ClaimRun, MARK, claims};
+use kraftscope_words::Lang;
 
-fn all(language: Language) -> Vec<Claim> {
+fn all(language: Lang) -> Vec<Claim> {
     claims(language).unwrap_or_else(|error| panic!("{language:?}: {error}")).1
 }
 
@@ -21,19 +22,19 @@ fn every_run_meets_the_expectations_in_its_file() {
 
 #[test]
 fn every_claim_has_the_same_structure_in_every_language() {
-    let [first, others @ ..] = Language::WRITTEN.map(|language| all(language).iter().map(skeleton).collect());
+    let [first, others @ ..] = Lang::WRITTEN.map(|language| all(language).iter().map(skeleton).collect());
     others.into_iter().for_each(|other: Vec<String>| assert_eq!(first, other));
 }
 
 #[test]
 fn the_claims_are_numbered_without_a_gap() {
-    let numbers: Vec<u32> = all(Language::English).iter().map(|claim| claim.number).collect();
+    let numbers: Vec<u32> = all(Lang::English).iter().map(|claim| claim.number).collect();
     assert_eq!(numbers, (1..).take(numbers.len()).collect::<Vec<u32>>());
 }
 
 #[test]
 fn every_claim_has_an_explanation_and_an_annotated_run() {
-    for claim in Language::WRITTEN.map(all).iter().flatten() {
+    for claim in Lang::WRITTEN.map(all).iter().flatten() {
         assert!(!claim.said.is_empty() && !claim.why.is_empty(), "claim {}", claim.number);
         assert!(!claim.runs.is_empty(), "claim {} has no run", claim.number);
         assert!(
@@ -46,7 +47,7 @@ fn every_claim_has_an_explanation_and_an_annotated_run() {
 
 #[test]
 fn every_run_belongs_to_a_claim_and_names_its_number() {
-    let shown: Vec<String> = all(Language::English)
+    let shown: Vec<String> = all(Lang::English)
         .iter()
         .flat_map(|claim| claim.runs.iter().map(|run| format!("{:02} {}", claim.number, run.name)))
         .collect();

@@ -4,7 +4,8 @@ use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::Count;
 use kraftscope_tutorials::task::Task;
-use kraftscope_tutorials::{CHAPTERS, Language, Lesson, Level};
+use kraftscope_tutorials::{CHAPTERS, Lesson, Level};
+use kraftscope_words::Lang;
 
 const CLUSTER: &str = "controllers 1\nbrokers 1\n----\nrun 5123ms";
 
@@ -117,7 +118,7 @@ fn a_new_lesson_gets_its_format_once() {
 #[test]
 fn every_built_in_lesson_declares_its_timing() {
     for chapter in CHAPTERS {
-        for language in Language::WRITTEN {
+        for language in Lang::WRITTEN {
             assert!(chapter.source(language).contains(Lesson::FORMAT_BLOCK), "{}", chapter.file(language));
         }
     }

@@ -1,9 +1,12 @@
 //! Lessons that start from a `drawing` block.
 
 use kraftscope_core::history::History;
-use kraftscope_tutorials::drawing::{needs_histories, start_of, with_histories, without_histories};
+use kraftscope_tutorials::drawing::{needs_histories, start_of, without_histories};
 use kraftscope_tutorials::plan::{Addition, StepKind};
-use kraftscope_tutorials::{Chapter, Language, Lesson, LessonError, pack};
+use kraftscope_tutorials::{Chapter, Lesson, LessonError};
+use kraftscope_whiteboard::lesson::with_histories;
+use kraftscope_words::Lang;
+use kraftscope_words::packed::pack;
 
 const LESSON: &str = "\
 # Two drawings
@@ -89,7 +92,7 @@ fn the_baseline_of_an_imported_cluster_is_not_a_drawn_state() {
 #[test]
 fn lesson_12_goes_from_frame_b_of_figure_8_to_frame_d() {
     let chapter = Chapter::named("12-why-not-raft-per-partition").expect("a chapter");
-    let lesson = chapter.lesson(Language::English).expect("a lesson");
+    let lesson = chapter.lesson(Lang::English).expect("a lesson");
     let logs_after = |card: usize| {
         let mut history = lesson.history(card).expect("a run");
         Lesson::play(&mut history, &lesson.steps[card].script).expect("the script runs");

@@ -1,8 +1,7 @@
 //! Checks that Markdown files read the same however an editor saved them, and that errors are standard errors.
 
-use kraftscope_tutorials::{
-    CHAPTERS, Language, Lesson, MAX_LESSON_BYTES, read_challenges, read_claims, read_glossary,
-};
+use kraftscope_tutorials::{CHAPTERS, Lesson, MAX_LESSON_BYTES, read_challenges, read_claims, read_glossary};
+use kraftscope_words::Lang;
 use std::fmt::Debug;
 
 /// Checks that a BOM, CRLF line endings and trailing whitespace do not change what `read` returns.
@@ -16,7 +15,7 @@ fn assert_reads_like_clean<T: Debug + PartialEq>(clean: &str, read: fn(&str) -> 
 
 #[test]
 fn a_bom_crlf_and_trailing_spaces_are_ignored() {
-    for language in Language::WRITTEN {
+    for language in Lang::WRITTEN {
         CHAPTERS.iter().for_each(|chapter| assert_reads_like_clean(chapter.source(language), Lesson::read));
     }
     assert_reads_like_clean("# A\n\n## B\n\n```scenario\nfly away\n```\n", Lesson::read);
@@ -50,7 +49,7 @@ fn a_lesson_above_the_size_limit_is_rejected_with_the_limit_and_the_remedy() {
 
 #[test]
 fn continuing_from_the_previous_card_gives_the_same_run_as_replaying_it() {
-    let lesson = CHAPTERS[4].lesson(Language::English).expect("a lesson");
+    let lesson = CHAPTERS[4].lesson(Lang::English).expect("a lesson");
     let mut count = 0;
     let compare = |card, run: &kraftscope_tutorials::CardRun| {
         let replayed = lesson.card_run(card).expect("the card runs");

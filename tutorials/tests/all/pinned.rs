@@ -16,7 +16,8 @@ use kraftscope_core::scenario::show_note;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::action;
 use kraftscope_core::world::genesis::Genesis;
-use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Language, Lesson};
+use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Lesson};
+use kraftscope_words::Lang;
 use std::hash::Hasher;
 use test_support::parallel;
 
@@ -98,7 +99,7 @@ fn behaviour(history: &History) -> u64 {
 
 /// Each cluster of a lesson, at its end.
 fn lesson(chapter: &Chapter) -> String {
-    let lesson = chapter.lesson(Language::English).expect("a lesson");
+    let lesson = chapter.lesson(Lang::English).expect("a lesson");
     let mut history = lesson.history(0).expect("a cluster");
     let mut all = String::new();
     for (number, step) in lesson.steps.iter().enumerate() {

@@ -1,7 +1,8 @@
 //! Checks that the built-in lessons have little text between pictures, and that their answers cannot be guessed from
 //! their form.
 
-use kraftscope_tutorials::{Block, CHAPTERS, Language, Lesson, Run, count_words, course};
+use kraftscope_tutorials::{Block, CHAPTERS, Lesson, Run, count_words, course};
+use kraftscope_words::Lang;
 
 /// The maximum score for any blind strategy. Random guessing scores one third.
 const MAX_BLIND_SCORE: f64 = 0.42;
@@ -10,7 +11,7 @@ const MAX_WORDS_BETWEEN_PICTURES: f64 = 40.0;
 /// The same on a card that introduces an idea, whose name is in bold.
 const MAX_INTRODUCTION_WORDS: f64 = 60.0;
 
-fn lessons(language: Language) -> impl Iterator<Item = Lesson> {
+fn lessons(language: Lang) -> impl Iterator<Item = Lesson> {
     CHAPTERS.iter().map(move |chapter| chapter.lesson(language).expect("a lesson"))
 }
 
@@ -54,7 +55,7 @@ fn strategies() -> Vec<(String, Strategy)> {
 
 #[test]
 fn no_blind_strategy_answers_more_than_42_percent_of_the_questions() {
-    for language in Language::WRITTEN {
+    for language in Lang::WRITTEN {
         let questions: Vec<_> =
             lessons(language).flat_map(|lesson| lesson.steps).filter_map(|step| step.predict).collect();
         assert!(questions.len() >= 100);
@@ -88,7 +89,7 @@ fn no_blind_strategy_answers_more_than_42_percent_of_the_questions() {
 fn every_lesson_names_its_scene_and_has_long_paragraphs_only_for_new_ideas() {
     let mut found = Vec::new();
     for chapter in course() {
-        for language in Language::WRITTEN {
+        for language in Lang::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
             assert!(!lesson.steps[0].scene.is_empty(), "{} has no scene", lesson.title);
             for step in lesson.steps.iter().filter(|step| !step.sums_up()) {

@@ -1,6 +1,7 @@
 //! The sentences with which a task ends.
 
-use kraftscope_tutorials::{CHAPTERS, Language, Lesson, Run, count_words};
+use kraftscope_tutorials::{CHAPTERS, Lesson, Run, count_words};
+use kraftscope_words::Lang;
 
 /// A takeaway replaces the task's text, and has to fit in about the same space.
 const MAX_WORDS: f64 = 30.0;
@@ -30,7 +31,7 @@ run 2s
 #[test]
 fn every_built_in_task_has_a_short_takeaway() {
     for chapter in CHAPTERS {
-        for language in Language::WRITTEN {
+        for language in Lang::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
             for step in lesson.steps.iter().filter(|step| step.goal.is_some()) {
                 let words = count_words(&Vec::from_iter(

@@ -4,7 +4,8 @@ use anyhow::{Context, Result, bail};
 use kraftscope_core::scenario::case::RULE;
 use kraftscope_core::scenario::{Line, Scenario};
 use kraftscope_oncall::INCIDENTS;
-use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, Language, MARK};
+use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, ClaimRun, MARK};
+use kraftscope_words::Lang;
 use std::ops::RangeInclusive;
 
 /// The main cards of each lesson, and the reason for everything that Kafka has not confirmed.
@@ -127,7 +128,7 @@ impl Run {
 }
 
 fn of_lesson(chapter: &Chapter) -> Result<Vec<Run>> {
-    let lesson = chapter.lesson(Language::English)?;
+    let lesson = chapter.lesson(Lang::English)?;
     let mut runs: Vec<Run> = Vec::new();
     for (index, step) in lesson.steps.iter().enumerate() {
         // A summary's own cluster has no statements to confirm.

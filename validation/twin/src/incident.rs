@@ -12,7 +12,8 @@ use kraftscope_core::world::action;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::words::show_span;
 use kraftscope_oncall::{Incident, Shift, builtin};
-use kraftscope_tutorials::{Language, MARK};
+use kraftscope_tutorials::MARK;
+use kraftscope_words::Lang;
 
 const SEED: u64 = 1;
 /// The time that the cluster gets to recover after the solution's last command.
@@ -22,7 +23,7 @@ const LONGEST_RUN: Span = Span::secs(300);
 
 /// The scenario of a built-in incident. Its last line states the outcome.
 pub(crate) fn solution(name: &str) -> Result<String> {
-    let source = builtin(name, Language::English).context("no such incident")?;
+    let source = builtin(name, Lang::English).context("no such incident")?;
     // An offset in a command means the same record on both sides only if no count depends on the clock.
     let is_steady = !source.contains("--reset-offsets");
     let lighter: Vec<String> = source.lines().map(|line| lighten(line, is_steady)).collect();

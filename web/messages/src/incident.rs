@@ -1,6 +1,6 @@
 //! Incidents. Times of day are seconds since midnight, and fields that end in `html` have all text escaped.
 
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 use serde::{Deserialize, Serialize};
 
 /// Everything that determines a shift.
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 pub struct Attempt {
     pub name: String,
     pub seed: u64,
-    pub lang: Language,
+    pub lang: Lang,
     pub commands: Vec<String>,
 }
 

@@ -1,6 +1,6 @@
 //! Labs. Fields that end in `html` are markup with all text escaped.
 
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 use serde::{Deserialize, Serialize};
 
 /// A student's rule for a lab.
@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 pub struct Rule {
     pub lab: String,
     pub text: String,
-    pub lang: Language,
+    pub lang: Lang,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@
 //! ```
 //! use kraftscope_messages::{Envelope, Request};
 //!
-//! let sent = Envelope { id: 7, body: Request::Advise("brokers 3".into(), kraftscope_tutorials::Language::English) };
+//! let sent = Envelope { id: 7, body: Request::Advise("brokers 3".into(), kraftscope_words::Lang::English) };
 //! assert_eq!(Envelope::decode(&sent.encode()), Ok(sent));
 //! ```
 #![allow(missing_docs, reason = "most fields repeat documented fields of the crates that the worker calls")]
@@ -22,7 +22,7 @@ pub mod incident;
 pub mod lab;
 pub mod plan;
 
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
@@ -44,13 +44,13 @@ pub type Response = Result<Reply, String>;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Request {
     /// List all lessons, challenges, labs and incidents.
-    Catalog(Language),
+    Catalog(Lang),
     /// List the passages that search ranks.
-    Passages(Language),
+    Passages(Lang),
     /// List the questions of the named lesson that make sense without its run.
-    Questions(String, Language),
+    Questions(String, Lang),
     /// Describe the named lab.
-    Brief(String, Language),
+    Brief(String, Lang),
     /// Evaluate a rule on its lab's example.
     Preview(lab::Rule),
     /// Complete the identifier at the end of a rule.
@@ -72,7 +72,7 @@ pub enum Request {
     /// Build the table of grades, and fill in the gradebook.
     Report(Box<grading::ReportQuery>),
     /// List the built-in teaching plans.
-    Plans(Language),
+    Plans(Lang),
     /// Open a plan's name or edited text. With `rehearse`, also check that its material runs.
     Plan { address: String, texts: Texts, rehearse: bool },
     /// Check a lesson or a run that is added to a plan with this topic.
@@ -94,11 +94,11 @@ pub enum Request {
     /// Recognise what these files contain.
     Classify(Vec<files::File>),
     /// Convert the output of Kafka's tools to a run.
-    Import(Vec<files::File>, Language),
+    Import(Vec<files::File>, Lang),
     /// The same, with each rack as a site.
-    ImportSites(Vec<files::File>, Language),
+    ImportSites(Vec<files::File>, Lang),
     /// Simulate what stops if one more broker fails at the end of this run.
-    Advise(String, Language),
+    Advise(String, Lang),
     /// Run one of Kafka's tools at this event of a run.
     Describe { run: String, event: u64, tool: files::Tool },
     /// Generate a file.
@@ -183,7 +183,7 @@ pub struct QrCode {
 /// A language and its translation file, for requests whose reply contains the page's own texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Texts {
-    pub lang: Language,
+    pub lang: Lang,
     pub json: String,
 }
 

@@ -16,11 +16,11 @@ use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, LinkMsg, Model, Msg, PageMsg, RunMsg};
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::scenario::stand_ins;
-use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::plan::Edits;
 use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{Lesson, Level};
 use kraftscope_whiteboard::Drawing;
+use kraftscope_words::consequence::Consequence;
 
 /// Messages that may open any activity.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -19,7 +19,7 @@ use kraftscope_core::decision::Decision;
 use kraftscope_core::decision::{Conclusion, Origin, RuleKind};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 const CLUSTER: &str = "brokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
     producer topics orders interval 2000ms\n----\nuntil ready\nrun 5s\n";

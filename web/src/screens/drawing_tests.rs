@@ -13,14 +13,13 @@ use crate::model::{ActMsg, Model, PresentMsg, Theme, TimeMsg};
 use crate::platform::storage;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::drawing;
 
 const PARTITION: &str = "partition\n1 1 3 3  leader\n1 1 3\n1 1 2    out\n";
 const RAFT: &str = "raft\n1 2 4 down\n1 2\n1 2\n1\n1 3\n";
 
 fn open_run(text: &str) -> Model {
     let mut model = Model::sample();
-    model.send(OpenMsg::Text(drawing::solve(text).expect("a history").scenario));
+    model.send(OpenMsg::Text(kraftscope_whiteboard::lesson::solve(text).expect("a history").scenario));
     model
 }
 

@@ -11,8 +11,8 @@ use crate::platform::storage::run::{LESSON, OWN, SCENE, SESSION};
 use crate::platform::{dom, files, storage};
 use crate::run::session::has_actions;
 use kraftscope_core::compare::Dimension;
-use kraftscope_tutorials::consequence::Consequence;
 use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_words::consequence::Consequence;
 
 /// The version of a stored scene. The scene follows, as a link names it.
 pub const SCENE_FORMAT: &str = "v1 ";

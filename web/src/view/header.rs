@@ -66,7 +66,7 @@ fn bar(HeaderProps { lang, section, title, has_clock, back_link, send }: &Header
             <button class="button search" data-testid="palette" aria-label={tr(lang, "nav.search")} onclick={send.on_click(PageMsg::Open(Overlay::Search))}>
                 { icon("search") }<span class="wide">{ tr(lang, "nav.search") }</span><kbd class="wide" aria-hidden="true">{ "/" }</kbd>
             </button>
-            { popup_button(Popup::Language, "language-menu", "quiet", format!("{}: {}", tr(lang, "header.language"), lang.own_name()), html! { <>{ icon("language") }<span class="wide">{ lang.own_name() }</span></> }, send) }
+            { popup_button(Popup::Lang, "language-menu", "quiet", format!("{}: {}", tr(lang, "header.language"), lang.own_name()), html! { <>{ icon("language") }<span class="wide">{ lang.own_name() }</span></> }, send) }
             { popup_button(Popup::More, "more-open", "quiet icon", tr(lang, "header.more"), icon("more"), send) }
         </header>
     }

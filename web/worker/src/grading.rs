@@ -7,7 +7,8 @@ use kraftscope_oncall::Shift;
 use kraftscope_tutorials::task::{
     Found, Gradebook, GradebookError, Grader, ItemKind, Mark, Submission, Task,
 };
-use kraftscope_tutorials::{Level, level, pack};
+use kraftscope_tutorials::{Level, level};
+use kraftscope_words::packed::pack;
 use std::rc::Rc;
 
 pub(crate) fn read(text: &str) -> Result<Task, String> {

@@ -4,7 +4,7 @@ use crate::dashboard::latest;
 use crate::terminal::{output, start};
 use kraftscope_core::history::History;
 use kraftscope_oncall::{Incident, IncidentResult, Shift, builtin};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 
 const RATE: &str = "kafka-configs --alter --entity-type brokers --entity-default \
                     --add-config leader.replication.throttled.rate=500000";
@@ -50,7 +50,7 @@ fn the_reassignment_tool_sets_and_clears_rates_and_lists() {
 
 #[test]
 fn a_rate_in_an_incidents_scenario_throttles_every_replica() {
-    let source = builtin("8", Language::English).expect("built in");
+    let source = builtin("8", Lang::English).expect("built in");
     let source = source.replace("mark moved", "set brokers leader.replication.throttled.rate 500000");
     let mut shift = Incident::read(&source, 1).and_then(Shift::start).expect("it starts");
     shift.enter("app stop checkout");

@@ -2,7 +2,7 @@
 
 use crate::terminal::{output, start};
 use kraftscope_oncall::{INCIDENTS, Incident, IncidentResult, Shift, builtin};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 
 /// The current value of each series of a metric that has one, as `metrics` prints it.
 pub(crate) fn latest(shift: &mut Shift, metric: &str) -> Vec<f64> {
@@ -42,7 +42,7 @@ fn a_leader_counts_the_isr_changes_that_it_requests() {
     assert!(sum(&mut shift, "machine restart broker-1", "IsrExpandsPerSec") > 0.0);
     assert_eq!(sum(&mut shift, "status", "IsrShrinksPerSec"), 0.0, "the controller removed the broker");
 
-    let source = builtin("6", Language::English).expect("built in");
+    let source = builtin("6", Lang::English).expect("built in");
     let source = source.replace("limit broker-{B} disk-speed 1200kB/s", "cut broker-1 broker-2");
     let mut shift = Incident::read(&source, 1).and_then(Shift::start).expect("it starts");
     assert!(sum(&mut shift, "status", "IsrShrinksPerSec") > 0.0, "a follower cannot reach its leader");

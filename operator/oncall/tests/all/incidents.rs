@@ -1,11 +1,11 @@
 //! Plays every built-in incident on twenty seeds in a full run, on two in CI, and on one otherwise.
 
 use kraftscope_oncall::{INCIDENTS, Incident, builtin, review};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 
 const SEEDS: u64 = 20;
 
-fn source(name: &str, language: Language) -> &'static str {
+fn source(name: &str, language: Lang) -> &'static str {
     builtin(name, language).expect("a built-in incident")
 }
 
@@ -17,7 +17,7 @@ macro_rules! incidents {
             let current = u64::from(kraftscope_tutorials::task::INCIDENT_SEEDS.start);
             let seeds = [1, current].map(|first| test_support::sample(first..first + SEEDS, 1));
             for seed in seeds.into_iter().flatten() {
-                assert_eq!(review(source($number, Language::English), seed), Vec::<String>::new(), "seed {seed}");
+                assert_eq!(review(source($number, Lang::English), seed), Vec::<String>::new(), "seed {seed}");
             }
         }
     )+
@@ -40,11 +40,7 @@ incidents! {
 fn both_languages_have_the_same_blocks() {
     let blocks = |text: &'static str| text.split("```").skip(1).step_by(2).collect::<Vec<_>>();
     for name in INCIDENTS {
-        assert_eq!(
-            blocks(source(name, Language::English)),
-            blocks(source(name, Language::Chinese)),
-            "{name}"
-        );
+        assert_eq!(blocks(source(name, Lang::English)), blocks(source(name, Lang::Chinese)), "{name}");
     }
 }
 
@@ -52,7 +48,7 @@ fn both_languages_have_the_same_blocks() {
 fn the_seed_varies_the_cause() {
     for name in INCIDENTS {
         let read = |seed| {
-            let mut incident = Incident::read(source(name, Language::English), seed).expect("it parses");
+            let mut incident = Incident::read(source(name, Lang::English), seed).expect("it parses");
             incident.seed = 0;
             incident
         };
@@ -62,7 +58,7 @@ fn the_seed_varies_the_cause() {
 
 #[test]
 fn a_faulty_incident_is_reported() {
-    let good = source("2", Language::English);
+    let good = source("2", Lang::English);
     for (from, to, problem) in [
         ("--shift-by 1", "--shift-by 0", "the solution does not work"),
         ("--to-latest", "--to-earliest", "the mistake does no harm"),

@@ -2,7 +2,7 @@
 
 use crate::terminal::{output, start};
 use kraftscope_oncall::{Incident, Shift, builtin};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 
 /// Source: `LogDirFailureChannel`, `handleLogDirFailure` of `ReplicaManager` and `LogManager`, `appendToLocalLog`.
 #[test]
@@ -15,7 +15,7 @@ fn a_failed_disk_is_logged_at_kafkas_levels() {
     assert!(stopping.is_some_and(|line| line.contains("] WARN ")), "{two_dirs}");
     assert!(!two_dirs.contains("Error processing append") && !two_dirs.contains("NOT_LEADER"), "{two_dirs}");
 
-    let source = builtin("1", Language::English).expect("built in").replace(" log-dirs 2", "");
+    let source = builtin("1", Lang::English).expect("built in").replace(" log-dirs 2", "");
     let source = source.replace(" dir 2", "").replace("until note LogDirOffline", "until note LogDirFailed");
     let one_dir = logs(&mut Incident::read(&source, 1).and_then(Shift::start).expect("it starts"));
     assert!(

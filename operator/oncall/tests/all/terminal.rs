@@ -3,10 +3,10 @@
 use kraftscope_core::history::History;
 use kraftscope_core::rng::Rng;
 use kraftscope_oncall::{Incident, IncidentResult, Shift, builtin};
-use kraftscope_tutorials::Language;
+use kraftscope_words::Lang;
 
 pub(crate) fn incident(number: &str) -> Incident {
-    Incident::read(builtin(number, Language::English).expect("built in"), 1).expect("it parses")
+    Incident::read(builtin(number, Lang::English).expect("built in"), 1).expect("it parses")
 }
 
 pub(crate) fn start(number: &str) -> Shift {

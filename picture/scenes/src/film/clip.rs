@@ -4,19 +4,20 @@
 
 use crate::geometry::{Point, Rect};
 use crate::keyframes::Footage;
+use crate::storyboard::{BeatStep, Storyboard};
 use crate::{
-    Form, Item, Paint, Picture, Shape, Snapshot, Stage, Viewer, belief, lag_history, motion_millis, svg,
+    Form, Item, Paint, Picture, RecordLabel, Shape, Snapshot, Stage, Viewer, belief, lag_history,
+    motion_millis, svg,
 };
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::time::Time;
 use kraftscope_core::world::words::Names;
-use kraftscope_tutorials::storyboard::{BeatStep, Storyboard};
-use kraftscope_tutorials::{RecordLabel, Sign, pack, unpack};
-use kraftscope_words::Lang;
 use kraftscope_words::caption::{self, Caption};
+use kraftscope_words::packed::{pack, unpack};
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 

@@ -4,4 +4,5 @@ pub mod clip;
 #[doc(hidden)]
 pub mod keyframes;
 #[doc(hidden)]
+pub mod storyboard;
 pub mod welcome;

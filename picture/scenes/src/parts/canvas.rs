@@ -1,6 +1,5 @@
 //! A picture under construction, with the places that messages travel between.
 
-use crate::Stage;
 use crate::belief::Belief;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::conventions::Conventions;
@@ -15,15 +14,14 @@ use crate::picture::{Hit, Item, Layer, Paint, Picture, Shape, Target, idle_key};
 use crate::script::{self, Answer, Script, Trip};
 use crate::state::insight::Insight;
 use crate::state::machine::Machine;
+use crate::{Palette, Stage};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{CellView, ClusterView, ConsumerView, Health, ReplicaView};
 use kraftscope_core::world::limits::Limit;
-use kraftscope_tutorials::Sign;
-use kraftscope_tutorials::drawing::Palette;
-use kraftscope_words::capital;
 use kraftscope_words::caption::Sides;
+use kraftscope_words::{Sign, capital};
 use std::rc::Rc;
 use std::sync::Arc;
 

@@ -16,7 +16,7 @@ use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{ConsumerView, Health, PartitionView, ProducerView, ReplicaRole};
 use kraftscope_core::wire::Api;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use kraftscope_words::caption::rounded;
 
 /// The diameter of the sign on an unreadable record, and the scale of its cross.

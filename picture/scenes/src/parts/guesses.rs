@@ -1,13 +1,12 @@
 //! Marks the options of a question. A mark is part of the layout, so it moves with its process or its offsets.
 
 use crate::geometry::{Curve, Point, Rect};
-use crate::guess::{Guess, GuessStatus, MarkStyle, letter};
+use crate::guess::{Guess, GuessStatus, MarkStyle, Spot, letter};
 use crate::parts::canvas::{Canvas, Cell};
 use crate::picture::icons::{DIAMOND, POINTER, TICK};
 use crate::picture::layout::{space, stroke};
 use crate::picture::place::Place;
 use crate::picture::{Form, Layer, Paint, Picture, Shape};
-use kraftscope_tutorials::Spot;
 
 /// Starts the key of a mark. The indexes of its option and of its area follow.
 const KEY: &str = "guess ";

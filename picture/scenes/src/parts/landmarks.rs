@@ -1,5 +1,6 @@
 //! The things in a picture that a student can ask about, and that a decision compares.
 
+use crate::Query;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Anchor, Canvas, Cell};
 use crate::parts::ground;
@@ -8,7 +9,6 @@ use crate::picture::place::Place;
 use crate::picture::{Item, Layer, Paint, Shape, icons};
 use kraftscope_core::decision::{Check, Decision, Operand, Origin, RuleKind, Status, Value};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
-use kraftscope_tutorials::Query;
 
 const POSITION_SCALE: f64 = 0.8;
 

@@ -9,7 +9,7 @@ use crate::parts::{Look, numbered};
 use crate::picture::place::{Place, Replica};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, TransactionFate};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::collections::BTreeMap;
 
 /// What a layout has recorded for its description.

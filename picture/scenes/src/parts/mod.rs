@@ -50,7 +50,7 @@ use kraftscope_core::client::transactional::Phase;
 use kraftscope_core::id::{NodeId, Offset, Text, TopicPartition};
 use kraftscope_core::time::Time;
 use kraftscope_core::view::{CellView, Health, PartitionView, ProducerView, ReplicaView, TransactionFate};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::ops::RangeInclusive;
 
 /// The width of a session ring's line, as a part of its radius.

@@ -1,5 +1,6 @@
 //! The text of a record in a lesson about its leader epoch or its sequence number.
 
+use crate::RecordLabel;
 use crate::geometry::Rect;
 use crate::parts::canvas::Canvas;
 use crate::picture::layout::{line_height, space};
@@ -7,7 +8,6 @@ use crate::picture::{Paint, Shape};
 use crate::state::partitions::record_name;
 use crate::text::width_of;
 use kraftscope_core::view::CellView;
-use kraftscope_tutorials::RecordLabel;
 
 /// The number in full and in short, if the lesson shows one and the record has it.
 pub(super) fn wordings(canvas: &Canvas<'_>, cell: &CellView) -> Option<[String; 2]> {

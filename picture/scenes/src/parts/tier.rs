@@ -18,7 +18,7 @@ use kraftscope_core::node::Timer;
 use kraftscope_core::view::{
     ClusterView, Health, LogView, PartitionView, RemoteSegmentView, SegmentState, StoreCondition,
 };
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The symbol for the remote tier.
 pub(crate) const CLOUD: &str = "M-7 7A5 5 0 0 1-7-3A7 7 0 0 1 6-3A5 5 0 0 1 7 7Z";

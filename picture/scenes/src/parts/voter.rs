@@ -14,7 +14,7 @@ use kraftscope_core::time::Time;
 use kraftscope_core::view::{
     CellView, ClusterView, ControllerView, Health, LogView, QuorumRole, RaftRoleView, ReplicaView,
 };
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::ops::Range;
 
 /// A timer turns red when less than this fraction of it is left.

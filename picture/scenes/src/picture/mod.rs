@@ -4,6 +4,7 @@ pub(crate) mod blend;
 pub mod geometry;
 pub(crate) mod icons;
 pub(crate) mod layout;
+pub(crate) mod palette;
 pub(crate) mod place;
 pub(crate) mod strobe;
 pub mod svg;

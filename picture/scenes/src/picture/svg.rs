@@ -1,10 +1,9 @@
 //! Writes pictures as SVG markup. All text is escaped here, and nowhere else.
 
+use crate::Palette;
 use crate::geometry::{Curve, Point, Rect};
 use crate::picture::{Form, Item, Layer, Paint, Picture, Shape};
 use kraftscope_core::id::NodeKind;
-use kraftscope_tutorials::drawing::Palette;
-use kraftscope_tutorials::html_text;
 use std::fmt::{Display, Formatter, Write};
 
 /// What every picture refers to.
@@ -345,6 +344,21 @@ const fn name(paint: Paint) -> &'static str {
             NAMES[number as usize % NAMES.len()]
         }
     }
+}
+
+/// Escapes text for use between tags or in an attribute, dropping characters that XML forbids.
+pub fn html_text(text: &str) -> String {
+    let mut out = String::with_capacity(text.len());
+    for letter in text.chars().filter(|letter| !letter.is_control()) {
+        match letter {
+            '&' => out.push_str("&amp;"),
+            '<' => out.push_str("&lt;"),
+            '>' => out.push_str("&gt;"),
+            '"' => out.push_str("&quot;"),
+            letter => out.push(letter),
+        }
+    }
+    out
 }
 
 #[cfg(test)]

@@ -1,5 +1,6 @@
 //! Small pictures of the stages of a record's journey, with the figures and records of the scenes.
 
+use crate::Palette;
 use crate::geometry::{Curve, Point, Rect};
 use crate::parts::figure::{Figure, Kind, Rank};
 use crate::parts::record_body;
@@ -8,7 +9,6 @@ use crate::picture::{Item, Layer, Paint, Picture, Shape};
 use crate::text::fit_number;
 use kraftscope_core::account::journey::{self, Journey};
 use kraftscope_core::note::Note;
-use kraftscope_tutorials::drawing::Palette;
 
 /// A record's width, and the distance from one record to the next.
 const CELL: f64 = 19.0;

@@ -13,7 +13,7 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::view::{ClusterView, QuorumRole};
 use kraftscope_core::wire::Api;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use kraftscope_words::caption::Ballot;
 use kraftscope_words::keys::Key;
 

@@ -11,7 +11,7 @@ use kraftscope_core::id::{NodeId, NodeKind, NodeList, TopicPartition};
 use kraftscope_core::note::{LeaderChoice, Note};
 use kraftscope_core::wire::Api;
 use kraftscope_core::znode::Path;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 const ALTER_PARTITION: &str = Api::AlterPartition.name();
 

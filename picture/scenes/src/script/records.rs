@@ -13,7 +13,7 @@ use kraftscope_core::sequence::{ProducerId, Sequence};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{CellView, ClusterView, ConsumerView, ReplicaView, TransactionFate};
 use kraftscope_core::wire::{Api, ErrorCode};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 const PRODUCE: &str = Api::Produce.name();
 const FETCH: &str = Api::Fetch.name();

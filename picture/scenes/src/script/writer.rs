@@ -11,8 +11,7 @@ use kraftscope_core::explain::partition_of;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{CellView, ClusterView, Health, PartitionView, ReplicaView};
-use kraftscope_tutorials::Sign;
-use kraftscope_words::caption;
+use kraftscope_words::{Sign, caption};
 
 /// A script in the making.
 pub(super) struct Writer<'w> {

@@ -1,7 +1,33 @@
 //! The options of a question that are marked in the picture.
 
-use kraftscope_core::id::NodeId;
-use kraftscope_tutorials::Spot;
+use kraftscope_core::id::{NodeId, Offset, TopicPartition};
+use std::ops::RangeInclusive;
+
+/// Something that a student can point at.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Spot {
+    /// `broker-2`: a process.
+    Node(NodeId),
+    /// `orders-0@3..5 on broker-2`: offsets, whether or not they have records yet.
+    Offsets {
+        /// Their partition.
+        partition: TopicPartition,
+        /// The first and the last.
+        offsets: RangeInclusive<Offset>,
+        /// The replica, unless every replica is meant.
+        broker: Option<NodeId>,
+    },
+}
+
+impl Spot {
+    /// The process that it is or belongs to.
+    pub const fn node(&self) -> Option<NodeId> {
+        match *self {
+            Spot::Node(node) => Some(node),
+            Spot::Offsets { broker, .. } => broker,
+        }
+    }
+}
 
 /// One such option.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -11,6 +11,7 @@ pub(crate) mod network;
 pub mod packet;
 pub(crate) mod partitions;
 pub(crate) mod pin;
+pub(crate) mod query;
 pub(crate) mod servers;
 pub(crate) mod snapshot;
 pub(crate) mod stage;

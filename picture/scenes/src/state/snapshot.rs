@@ -4,12 +4,22 @@ use super::belief::Belief;
 use super::metadata::Metadata;
 use crate::{CELLS, Machine};
 use kraftscope_core::beats::{self, Countdown, Subject, Timeout};
+use kraftscope_core::id::NodeId;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 use kraftscope_core::view::ClusterView;
-use kraftscope_tutorials::drawing;
+use kraftscope_core::world::limits::CLIENT_ID;
 use std::rc::Rc;
 use std::sync::Arc;
+
+/// The `client.id` of the producer in a drawing's scenario. It changes no behaviour, and stays in saved runs and links.
+pub const DRAWING_CLIENT_ID: &str = "kraftscope-draw";
+
+/// Whether a run was made for a drawing.
+pub fn is_drawn(sim: &Sim) -> bool {
+    let name = sim.world().machines.configs.setting(NodeId::producer(1), CLIENT_ID);
+    name.is_some_and(|name| name.as_str() == DRAWING_CLIENT_ID)
+}
 
 /// What a scene knows of the cluster at one event.
 #[derive(Clone, Debug, PartialEq)]
@@ -41,7 +51,7 @@ impl Snapshot {
             machines: Machine::all(sim, subject),
             metadata: (subject == Subject::Metadata).then(|| Metadata::of(sim)).flatten().map(Arc::new),
             belief: None,
-            is_drawn: drawing::is_drawn(sim),
+            is_drawn: is_drawn(sim),
             view,
         }
     }

@@ -8,10 +8,9 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Note;
 use kraftscope_core::rule::Rule;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::{RecordLabel, Sign};
 use kraftscope_words::caption::{self, Caption};
 use kraftscope_words::words::Words;
-use kraftscope_words::{capital, has, t};
+use kraftscope_words::{Sign, capital, has, t};
 
 /// What the first screen hides. No lesson lists these in this order.
 pub(crate) const PLAIN: [Sign; 7] = [
@@ -39,6 +38,17 @@ pub struct Stage<'a> {
     pub viewer: Viewer<'a>,
     /// What a lesson's card adds to the scene.
     pub marks: Marks<'a>,
+}
+
+/// The number that records show below their values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub enum RecordLabel {
+    /// `label epochs`: the leader epoch.
+    Epoch,
+    /// `label sequences`: an idempotent producer's sequence number.
+    Sequence,
+    /// `label log-ends`: no number on the records, but each replica's log end offset and own high watermark.
+    LogEnds,
 }
 
 /// The marks of a lesson's card.

@@ -12,9 +12,8 @@ use kraftscope_scenes::geometry::Rect;
 use kraftscope_scenes::{
     Animation, Form, Hit, Item, Marks, Picture, Snapshot, Stage, Viewer, lag_history, time_at,
 };
-use kraftscope_tutorials::Sign;
-use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 use std::collections::BTreeMap;
 
 pub(crate) const DESKTOP: (f64, f64) = (1366.0, 520.0);
@@ -32,7 +31,7 @@ pub(crate) struct Findings {
     /// Whether to check the beats and the details that only the sandbox shows.
     is_sandbox: bool,
     /// The number that a lesson shows on each record.
-    pub(crate) record_label: Option<kraftscope_tutorials::RecordLabel>,
+    pub(crate) record_label: Option<kraftscope_scenes::RecordLabel>,
 }
 
 pub(crate) type CheckResult = Result<(), String>;

@@ -9,9 +9,9 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::rng::Rng;
 use kraftscope_scenes::{Form, GAP, Hit, Paint, Picture, Snapshot, Stage, Viewer};
-use kraftscope_tutorials::{Lesson, Sign};
-use kraftscope_words::Lang;
+use kraftscope_tutorials::Lesson;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 fn still(history: &History, size: (f64, f64), viewer: Viewer<'_>) -> Picture {
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };

@@ -8,9 +8,9 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::description::Section;
 use kraftscope_scenes::{Form, GAP, Item, Paint, Picture, Shape, Snapshot, Stage};
-use kraftscope_tutorials::{CHAPTERS, Lesson, Sign};
-use kraftscope_words::Lang;
+use kraftscope_tutorials::{CHAPTERS, Lesson};
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 use std::collections::BTreeMap;
 
 const ROOM: (f64, f64) = (1366.0, 640.0);

@@ -6,7 +6,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_scenes::{Hit, Item, Paint, Picture, Snapshot, Stage};
-use kraftscope_tutorials::{Lesson, drawing};
+use kraftscope_tutorials::Lesson;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 use std::collections::BTreeSet;
@@ -33,7 +33,8 @@ const FULL_PARTITION: &str = "partition
 1 1 2 out down";
 
 fn run(text: &str) -> History {
-    History::from_text(&drawing::solve(text).expect("a history").scenario).expect("a run")
+    History::from_text(&kraftscope_whiteboard::lesson::solve(text).expect("a history").scenario)
+        .expect("a run")
 }
 
 /// The texts of a broker's records, from left to right.
@@ -122,7 +123,7 @@ fn each_drawn_epoch_has_its_own_colour() {
                 .still(&Snapshot::of(history.sim(), subject), history.now());
             let records = picture.items.iter().filter(|item| item.key.starts_with("record "));
             let colours = records.flat_map(|item| item.shapes.iter()).filter_map(|shape| match shape.fill {
-                Paint::Record(colour) => Some(usize::from(colour) % drawing::Palette::COLOURS),
+                Paint::Record(colour) => Some(usize::from(colour) % kraftscope_scenes::Palette::COLOURS),
                 _ => None,
             });
             assert_eq!(colours.collect::<BTreeSet<_>>().len(), epochs, "{subject:?}");

@@ -7,9 +7,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::{Item, Paint, Picture, Snapshot, Stage};
-use kraftscope_tutorials::Sign;
-use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 const ORDERS: &str = "brokers 3; topic orders partitions 1 replicas 3 first-broker 1";
 

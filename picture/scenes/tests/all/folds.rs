@@ -2,8 +2,8 @@
 
 use crate::rules;
 use kraftscope_core::beats::Position;
+use kraftscope_scenes::storyboard::BeatStep;
 use kraftscope_scenes::{Layer, Picture, Snapshot, Stage};
-use kraftscope_tutorials::storyboard::BeatStep;
 use kraftscope_tutorials::{CHAPTERS, CardRun};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;

@@ -8,9 +8,9 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, Offset, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::guess::{Guess, GuessStatus};
+use kraftscope_scenes::guess::{Guess, GuessStatus, Spot};
 use kraftscope_scenes::{Form, Hit, Item, Marks, Picture, Snapshot, Stage, Target, Viewer};
-use kraftscope_tutorials::{Chapter, Lesson, Spot};
+use kraftscope_tutorials::{Chapter, Lesson};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 

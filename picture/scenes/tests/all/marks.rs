@@ -9,9 +9,8 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{ClusterView, Health, LogView, QuorumRole, ReplicaRole};
 use kraftscope_scenes::{CELLS, CROWN, Form, Item, Paint, Picture, Snapshot, Stage};
-use kraftscope_tutorials::Sign;
-use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 use std::collections::BTreeSet;
 use test_support::sentences::random_run;
 

@@ -6,9 +6,8 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::geometry::{Point, Rect};
-use kraftscope_scenes::guess::{Guess, GuessStatus};
+use kraftscope_scenes::guess::{Guess, GuessStatus, Spot};
 use kraftscope_scenes::{Form, Item, Marks, Paint, Picture, Shape, Snapshot, Stage};
-use kraftscope_tutorials::Spot;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 

@@ -9,9 +9,9 @@ use kraftscope_core::id::{NodeId, NodeKind, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::node::Timer;
 use kraftscope_core::note::Note;
+use kraftscope_scenes::storyboard::Storyboard;
 use kraftscope_scenes::wire::Wire;
 use kraftscope_scenes::{CELLS, Form, Hit, Picture, Stage};
-use kraftscope_tutorials::storyboard::Storyboard;
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 

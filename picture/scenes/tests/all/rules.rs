@@ -6,7 +6,7 @@ use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::note::Value;
 use kraftscope_scenes::geometry::{Point, Rect};
 use kraftscope_scenes::{Form, Hit, Item, Layer, Paint, Picture, Shape, Stage};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 pub(crate) fn shifted(area: Rect, item: &Item) -> Rect {
     Rect { x: area.x + item.shift.x, y: area.y + item.shift.y, ..area }

@@ -8,7 +8,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_scenes::{Form, Hit, Picture};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The script that cuts these servers off from the others.
 fn split(history: &History, side: &[NodeId]) -> String {

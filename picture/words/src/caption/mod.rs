@@ -24,7 +24,7 @@ mod tiers;
 
 pub use action_group::ActionGroup;
 pub use election::Ballot;
-pub use lesson::{authored, in_lesson, on_card, plain, review_captions, without_hidden};
+pub use lesson::{authored, in_lesson, plain, without_hidden};
 pub use metadata::principal_request;
 pub use pending::pending;
 pub use sites::site_label;
@@ -121,7 +121,7 @@ pub fn from_key(words: &Words<'_>, key: &str, args: &[(&str, String)], nodes: &[
 }
 
 /// The number of words in a text. Two Chinese characters count as one word.
-pub(crate) fn length(text: &str) -> usize {
+pub fn length(text: &str) -> usize {
     let is_han = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
     let words = text.split(|c: char| c.is_whitespace() || is_han(c));
     words.filter(|word| word.contains(char::is_alphanumeric)).count()

@@ -5,7 +5,6 @@ use crate::words::Words;
 use crate::{Lang, sentence};
 use kraftscope_core::beats::{self, Position, Subject};
 use kraftscope_core::history::History;
-use kraftscope_tutorials::Lesson;
 
 const CLUSTER: &str = "controllers 1
 brokers 3
@@ -26,8 +25,7 @@ fn narration(script: &str) -> String {
 fn narration_in(cluster: &str, scene: &str, script: &str) -> String {
     let mut history = History::from_text(cluster).expect("a cluster");
     let from = Position::of(&history);
-    let lines: Vec<String> = script.split("; ").map(str::to_owned).collect();
-    Lesson::play(&mut history, &lines).expect("the script runs");
+    crate::tests::play(&mut history, script.split("; ")).expect("the script runs");
     let until = Position::of(&history);
     let names = history.names();
     let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };

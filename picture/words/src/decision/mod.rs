@@ -15,12 +15,11 @@ pub use remark::{delay, remark};
 pub use values::Fact;
 
 use crate::words::{Word, Words};
-use crate::{capital, has, t, tr};
+use crate::{Sign, capital, has, t, tr};
 use kraftscope_core::decision::{
     Check, Conclusion, Decision, Formula, Operand, Origin, Question, RuleKind, Status, Value,
 };
 use kraftscope_core::id::{NodeId, NodeKind};
-use kraftscope_tutorials::Sign;
 use std::cmp::Ordering;
 
 /// The explanation of one decision.

@@ -10,7 +10,7 @@ use kraftscope_core::rule::Case;
 use kraftscope_core::sim::{Sim, Step};
 use kraftscope_core::time::Time;
 use kraftscope_core::world::action::Action;
-use kraftscope_tutorials::consequence::{Harm, HarmKind};
+use kraftscope_words::consequence::{Harm, HarmKind};
 use std::collections::VecDeque;
 
 const INVARIANTS: [(&str, HarmKind); 3] =

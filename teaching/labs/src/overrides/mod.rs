@@ -37,7 +37,7 @@ use kraftscope_core::rule::WhatIf;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::action::Action;
-use kraftscope_tutorials::consequence::{Consequence, Harm};
+use kraftscope_words::consequence::{Consequence, Harm};
 
 /// The events that one search may simulate in a cluster with few partitions.
 const MAX_EVENTS: u64 = 150_000;

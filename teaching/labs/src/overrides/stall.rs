@@ -6,7 +6,7 @@ use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::rule::{Answer, Case};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::action::Action;
-use kraftscope_tutorials::consequence::{Harm, HarmKind};
+use kraftscope_words::consequence::{Harm, HarmKind};
 
 /// The shortest delay that counts. The branches draw different latencies, which can shift progress by one Fetch wait.
 const MIN_STALL: Span = Span::secs(1);

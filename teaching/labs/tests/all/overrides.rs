@@ -7,8 +7,8 @@ use kraftscope_core::rule::{Answer, WhatIf};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, LogView, QuorumRole, ReplicaRole};
 use kraftscope_labs::consequence;
-use kraftscope_tutorials::consequence::{Consequence, Harm, HarmKind};
 use kraftscope_tutorials::drill::{Choice, Drill, LEVELS, Question, Rule, Series};
+use kraftscope_words::consequence::{Consequence, Harm, HarmKind};
 use std::collections::BTreeMap;
 
 /// The questions of each level. Every twenty have the same mix of cases.

@@ -1,7 +1,8 @@
 //! Published problems and their published answers. Raft's sources count entries from 1.
 
 use crate::{answers, drawing, replay, solution, state_of};
-use kraftscope_whiteboard::{Answers, EXAMPLES, Example, Palette, Row, Rule};
+use kraftscope_scenes::Palette;
+use kraftscope_whiteboard::{Answers, EXAMPLES, Example, Row, Rule};
 
 fn example(id: &str, frame: usize) -> &'static str {
     Example::find(id).expect("an example").frames[frame]

@@ -3,7 +3,8 @@
 use crate::address::Address;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::world::genesis::Genesis;
-use kraftscope_tutorials::{Lesson, unpack};
+use kraftscope_tutorials::Lesson;
+use kraftscope_words::packed::unpack;
 use std::error::Error;
 
 fn message<T, E: Error + Send + Sync + 'static>(result: Result<T, E>) -> String {

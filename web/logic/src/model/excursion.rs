@@ -17,7 +17,7 @@ use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::mem;
 use std::rc::Rc;
 

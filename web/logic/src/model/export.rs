@@ -10,7 +10,8 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::words::Names;
 use kraftscope_scenes::{Picture, Snapshot, Stage};
-use kraftscope_tutorials::{CardRun, Sign};
+use kraftscope_tutorials::CardRun;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// A kind of export and its formats. The translations of both

@@ -177,7 +177,7 @@ impl Overlay {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Popup {
     /// The languages.
-    Language,
+    Lang,
     /// The page's settings, and rarely used actions.
     More,
     /// The modes and the releases.

@@ -8,7 +8,7 @@ use crate::run::reel::Skip;
 use kraftscope_core::history::MAX_EVENTS_PER_LINE;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 /// Messages for playback.
 #[derive(Clone, Debug, PartialEq)]

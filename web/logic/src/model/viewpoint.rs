@@ -9,7 +9,7 @@ use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::Health;
 use kraftscope_core::world::action::Action;
 use kraftscope_scenes::belief::{self, Aspect, Difference};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// How far the search looks ahead. An idle client refreshes its metadata after five minutes (`metadata.max.age.ms`).
 const HORIZON: Span = Span::secs(360);

@@ -8,9 +8,8 @@ use kraftscope_core::id::{NodeId, Offset, PacketId, Text, TopicPartition};
 use kraftscope_core::node::Timer;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::znode::Path;
-use kraftscope_scenes::Hit;
 use kraftscope_scenes::controls::Setting;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::{Hit, Query};
 
 /// A selectable part of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

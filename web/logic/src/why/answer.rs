@@ -12,7 +12,7 @@ use kraftscope_core::id::{Offset, StepId, TopicPartition};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::LogView;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 use std::collections::BTreeSet;
 
 /// The most decisions that an answer offers.

@@ -10,7 +10,7 @@ use kraftscope_core::history::NoteLog;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::note::{Note, Value};
 use kraftscope_core::time::Time;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 /// One link of a chain of causes, in words.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use kraftscope_core::decision::RuleKind;
 use kraftscope_core::explain::{Clue, partition_of};
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 /// The question that explains a note of this node.
 pub(super) fn of_note(clue: &Clue, node: Option<NodeId>) -> Query {

@@ -10,7 +10,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::records::MetadataLog;
 use kraftscope_core::znode::Path;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 /// How long before a write its decision is looked for, and in how many events.
 const MAX_DELAY: Span = Span::secs(1);

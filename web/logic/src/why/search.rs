@@ -8,7 +8,7 @@ use kraftscope_core::history::NoteLog;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::Health;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 use std::collections::BTreeSet;
 
 /// Some notes have no decision, such as a coordinator's appends. Each costs a replay, so a search stops after this many.

@@ -21,7 +21,7 @@ use crate::run::reel::{Next, Timing};
 use crate::run::session::Session;
 use kraftscope_core::account::Story;
 use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
-use kraftscope_tutorials::storyboard::BeatStep;
+use kraftscope_scenes::storyboard::BeatStep;
 use kraftscope_tutorials::{AnswerStory, Run, StoryRun};
 use std::rc::Rc;
 

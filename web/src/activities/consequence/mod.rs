@@ -20,7 +20,7 @@ use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Span;
-use kraftscope_tutorials::consequence::{Consequence, Harm};
+use kraftscope_words::consequence::{Consequence, Harm};
 
 /// The prefix of the bookmark. The address to return to follows, and then the run on the next line.
 pub(crate) const BOOKMARK: &str = "what-if";

@@ -22,7 +22,7 @@ use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_messages::demonstration::{BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord};
 use kraftscope_scenes::Hit;
 use kraftscope_scenes::chart::Chart;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// A demonstration on the stage.

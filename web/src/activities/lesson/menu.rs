@@ -6,7 +6,8 @@ use crate::input::menu::task::SPECIALISED;
 use crate::model::Model;
 use crate::run::select::Selection;
 use kraftscope_core::id::NodeKind;
-use kraftscope_tutorials::{Clickable, Goal, Sign, action_kind};
+use kraftscope_tutorials::{Clickable, Goal, action_kind};
+use kraftscope_words::Sign;
 
 /// Variants of a taught action that would only lengthen a menu. They are offered if the goal has no other way.
 const VARIANTS: [&str; 7] =

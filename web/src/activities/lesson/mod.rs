@@ -49,7 +49,8 @@ use crate::run::variant::beside::Beside;
 use goal::parts;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::StepId;
-use kraftscope_tutorials::{Chapter, Lesson, Query, course};
+use kraftscope_scenes::Query;
+use kraftscope_tutorials::{Chapter, Lesson, course};
 use std::rc::Rc;
 
 /// Messages for lessons.

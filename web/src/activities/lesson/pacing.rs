@@ -6,7 +6,7 @@
 //! needs another action.
 
 use super::{LessonState, storyboard};
-use crate::i18n::caption::{self, Caption};
+use crate::i18n::caption::Caption;
 use crate::model::Model;
 use crate::model::experiment;
 use crate::run::player::Pace;
@@ -81,8 +81,7 @@ impl LessonState {
     /// Adapts a caption: no untaught words, and no explanation that has been given.
     pub(super) fn reword(&self, model: &Model, beat: &Beat, usual: Caption) -> Caption {
         let is_scripted = model.playback.end().is_some() || !self.is_acting() || self.progress().shown;
-        let mut caption =
-            model.words(|words| caption::in_lesson(words, beat, usual, &self.syllabus, is_scripted));
+        let mut caption = model.words(|words| self.syllabus.caption(words, beat, usual, is_scripted));
         // An attempt and a finished task show only the sentence, so there would be no time to read more.
         let ends_task = self.now().goal.is_some() && storyboard::key_beat(model) == Some(beat);
         if !is_scripted || ends_task || self.familiarity(&caption.why, beat) != Familiarity::New {

@@ -12,9 +12,9 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{
-    Block, CardAct, Chapter, Figure, Lesson, LessonError, Moment, Predict, Run, Scene, Sign, Step, Syllabus,
-    Term,
+    Block, CardAct, Chapter, Figure, Lesson, LessonError, Moment, Predict, Run, Scene, Step, Syllabus, Term,
 };
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// The student's progress on one card.

@@ -10,8 +10,8 @@ use crate::run::reel::{Next, Shot};
 use crate::run::same::Same;
 use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
 use kraftscope_core::history::Intervention;
+use kraftscope_scenes::storyboard::{BeatStep, Storyboard};
 use kraftscope_tutorials::Lesson;
-use kraftscope_tutorials::storyboard::{BeatStep, Storyboard};
 use std::rc::Rc;
 
 /// A card's storyboard, and the run that it describes.

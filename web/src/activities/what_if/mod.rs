@@ -22,7 +22,7 @@ pub mod view;
 pub use assumption::Assumption;
 
 use crate::address::Place;
-use crate::i18n::caption::{self, Caption};
+use crate::i18n::caption::Caption;
 use crate::i18n::{capital, t, tr};
 use crate::model::activity::{
     Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
@@ -40,7 +40,8 @@ use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::world::action::Action;
-use kraftscope_tutorials::{Sign, Syllabus};
+use kraftscope_tutorials::Syllabus;
+use kraftscope_words::Sign;
 use offers::Situation;
 use outcome::Comparison;
 use route::Route;
@@ -166,7 +167,7 @@ impl Activity for WhatIfState {
     }
 
     fn caption(&self, model: &Model, beat: &Beat, usual: Caption) -> Caption {
-        model.words(|words| caption::in_lesson(words, beat, usual, &self.syllabus, true))
+        model.words(|words| self.syllabus.caption(words, beat, usual, true))
     }
 }
 

@@ -3,14 +3,13 @@
 use super::open_question;
 use crate::activities::lesson::LessonState;
 use crate::activities::lesson::stops::{self, Stop};
-use crate::i18n::drill;
 use crate::i18n::words::Words;
 use crate::model::Model;
 use crate::screens::Screens;
 use crate::screens::drill::OpenQuestion;
 use crate::screens::plan::{AskedQuestion, plain};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::Choice;
+use kraftscope_tutorials::drill::{Choice, wording};
 use kraftscope_tutorials::{Block, Run};
 
 #[derive(Debug)]
@@ -49,10 +48,10 @@ impl Ballot {
         Ballot {
             id: place.to_string(),
             premise: Vec::new(),
-            question: vec![Run::Text(drill::prompt(&words, situation).question)],
+            question: vec![Run::Text(wording::prompt(&words, situation).question)],
             options: choices
                 .iter()
-                .map(|choice| vec![Run::Text(drill::choice(&words, situation, *choice))])
+                .map(|choice| vec![Run::Text(wording::choice(&words, situation, *choice))])
                 .collect(),
             answers: Vec::new(),
             is_open: !is_answered,

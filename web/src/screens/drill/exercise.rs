@@ -2,11 +2,11 @@
 
 use super::figure::Figure;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, decision, drill};
+use crate::i18n::{Lang, decision};
 use crate::platform::dom;
 use crate::widgets::{heading, parent, text, values};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::{Choice, Question};
+use kraftscope_tutorials::drill::{Choice, Question, wording};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -44,7 +44,7 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
         }
     });
     let words = Words { lang: *lang, mode: Mode::KRaft, topics: &question.topics };
-    let prompt = drill::prompt(&words, &question.situation);
+    let prompt = wording::prompt(&words, &question.situation);
     let head = vec![heading(prompt.title), props.progress.clone(), text("p", "lead", prompt.context)];
     html! {
         <div class="drill-exercise" data-testid="drill-exercise">
@@ -66,13 +66,13 @@ pub fn Exercise(props: &ExerciseProps) -> Html {
 
 fn feedback(words: &Words<'_>, question: &Question, chosen: Option<Choice>) -> Html {
     let (result, title, detail) = if let Some(chosen) = chosen {
-        let feedback = drill::feedback(words, &question.situation, chosen);
+        let feedback = wording::feedback(words, &question.situation, chosen);
         // The rule is folded below.
-        let is_rule = feedback.text == drill::stated_rule(words, &question.situation);
+        let is_rule = feedback.text == wording::stated_rule(words, &question.situation);
         let detail = if is_rule && question.key != Choice::Fail { String::new() } else { feedback.text };
         (if chosen == question.key { "right" } else { "wrong" }, feedback.heading, detail)
     } else {
-        let answer = drill::choice(words, &question.situation, question.key);
+        let answer = wording::choice(words, &question.situation, question.key);
         ("unanswered", words.tell("drill.figure.key", &[("answer", answer)]), String::new())
     };
     html! {
@@ -86,10 +86,10 @@ fn feedback(words: &Words<'_>, question: &Question, chosen: Option<Choice>) -> H
 /// Kafka's reason, and the values that decided.
 fn explanation(words: &Words<'_>, question: &Question) -> Html {
     let card = decision::card(words, &question.decision);
-    let mut parts = vec![text("p", "", drill::reason(words, question)), values(&card.values)];
+    let mut parts = vec![text("p", "", wording::reason(words, question)), values(&card.values)];
     let rule = vec![
         text("summary", "", words.tell("drill.show-rule", &[])),
-        text("p", "", drill::stated_rule(words, &question.situation)),
+        text("p", "", wording::stated_rule(words, &question.situation)),
     ];
     parts.push(parent("details", "drill-rule", rule));
     parent("div", "drill-why", parts)

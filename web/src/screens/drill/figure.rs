@@ -2,13 +2,13 @@
 
 use super::digits::digit;
 use crate::i18n::Lang;
-use crate::i18n::drill::{self, FigureNode, Mark, Message, Record};
 use crate::i18n::words::Words;
 use crate::widgets::{emblem, parent, text};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::mode::Mode;
 use kraftscope_core::world::words::Names;
 use kraftscope_scenes::emblem::Emblem;
+use kraftscope_tutorials::drill::wording::{self, FigureNode, Mark, Message, Record};
 use kraftscope_tutorials::drill::{Choice, Situation};
 use yew::prelude::*;
 
@@ -40,7 +40,7 @@ pub struct FigureProps {
 #[function_component]
 pub fn Figure(props: &FigureProps) -> Html {
     let words = Words { lang: props.lang, mode: Mode::KRaft, topics: &Names::default() };
-    let mut contents = drill::figure(&words, &props.situation, props.level);
+    let mut contents = wording::figure(&words, &props.situation, props.level);
     let key = props.key_shown.then(|| props.situation.solution());
     if let Some(Choice::Offset(offset)) = props.chosen
         && props.key_shown
@@ -57,7 +57,7 @@ pub fn Figure(props: &FigureProps) -> Html {
 struct FigureView<'a> {
     props: &'a FigureProps,
     words: &'a Words<'a>,
-    contents: &'a drill::Figure,
+    contents: &'a wording::Figure,
     key: Option<Choice>,
 }
 
@@ -82,7 +82,7 @@ impl FigureView<'_> {
         let verdicts =
             situation.choices().into_iter().filter(|it| !matches!(it, Choice::Offset(_) | Choice::Broker(_)));
         let buttons = verdicts
-            .map(|it| self.button(it, "drill-answer", drill::choice(self.words, situation, it).into()));
+            .map(|it| self.button(it, "drill-answer", wording::choice(self.words, situation, it).into()));
         parts.push(parent("div", "drill-answers", buttons.collect()));
         html! {
             <div class="drill-figure" data-testid="drill-figure" data-rule={situation.rule().name()}
@@ -179,7 +179,7 @@ impl FigureView<'_> {
             Some(_) if self.props.chosen == Some(choice) => ("chosen", "drill.figure.chosen"),
             _ => ("open", ""),
         };
-        let mut label = drill::choice(self.words, &self.props.situation, choice);
+        let mut label = wording::choice(self.words, &self.props.situation, choice);
         if !caption.is_empty() {
             label = self.words.tell(caption, &[("answer", label)]);
         } else if matches!(choice, Choice::Broker(_)) {

@@ -11,8 +11,9 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::{Conclusion, Decision};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
+use kraftscope_tutorials::Lesson;
 use kraftscope_tutorials::drill::Question;
-use kraftscope_tutorials::{Lesson, Sign};
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// Divides a story's scenario into its preparation and the part that is played.

@@ -4,11 +4,11 @@ use super::Exam;
 use super::paper::{Paper, Settings, check_code};
 use crate::address::round::rule_title;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, drill, t, tr};
+use crate::i18n::{Lang, t, tr};
 use crate::screens::drill::figure::Figure;
 use crate::widgets::{self, count, note, parent, tagged, text};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::{Question, Rule};
+use kraftscope_tutorials::drill::{Question, Rule, wording};
 use yew::prelude::*;
 
 /// The name of the key's sheets. A version's sheet is named after its letter.
@@ -64,7 +64,7 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
 
 fn question(label: &str, question: &Question, lang: Lang) -> Html {
     let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
-    let prompt = drill::prompt(&words, &question.situation);
+    let prompt = wording::prompt(&words, &question.situation);
     // At level 1, this figure marks the high watermark, which would show how to answer the questions about it.
     let level = if question.situation.rule() == Rule::Acknowledgement {
         question.level.max(2)
@@ -84,8 +84,8 @@ fn solution(label: &str, question: &Question, lang: Lang) -> Html {
     let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
     let cells = vec![
         text("td", "", label),
-        text("td", "exam-answer", drill::choice(&words, &question.situation, question.key)),
-        text("td", "", drill::reason(&words, question)),
+        text("td", "exam-answer", wording::choice(&words, &question.situation, question.key)),
+        text("td", "", wording::reason(&words, question)),
     ];
     parent("tr", "", cells)
 }

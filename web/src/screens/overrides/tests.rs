@@ -7,7 +7,7 @@ use crate::screens::test_page::TestPage;
 use crate::screens::{Client, Command, Input};
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::{Span, Time};
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 
 /// Broker 3 has left the ISR and lacks an acknowledged record when the leader fails.
 const FAILOVER: &str = "controllers 1\nbrokers 4\ntopic orders partitions 1 replicas 4 first-broker 1\nproducer topics orders\n\

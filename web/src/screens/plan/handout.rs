@@ -17,9 +17,10 @@ use kraftscope_core::beats::{Kind, RecordCopy};
 use kraftscope_core::history::History;
 use kraftscope_messages::demonstration::{Demonstration, Frame};
 use kraftscope_messages::plan::OpenPlan;
+use kraftscope_scenes::svg::html_text;
 use kraftscope_scenes::{Hit, Picture, svg};
 use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
-use kraftscope_tutorials::{Chapter, Lesson, html_line, html_text};
+use kraftscope_tutorials::{Chapter, Lesson, html_line};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 

@@ -4,13 +4,13 @@
 use super::PlanEditorMsg;
 use crate::address::round::RoundKind;
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, drill, t, tr};
+use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::screens::drill::exercise::Exercise;
 use crate::screens::overrides::Overrides;
 use crate::widgets::{message, share, tagged, text};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::{Choice, Question};
+use kraftscope_tutorials::drill::{Choice, Question, wording};
 use kraftscope_tutorials::plan::{Plan, PlanStep};
 use kraftscope_tutorials::read_prose;
 use std::rc::Rc;
@@ -82,8 +82,8 @@ impl Poll {
         let Ok(question) = &self.question else { return Html::default() };
         let words = Words { lang, mode: Mode::KRaft, topics: &question.topics };
         let parts = [
-            text("b", "", drill::choice(&words, &question.situation, question.key)),
-            text("p", "", drill::reason(&words, question)),
+            text("b", "", wording::choice(&words, &question.situation, question.key)),
+            text("p", "", wording::reason(&words, question)),
         ];
         tagged("div", "", "plan-drill-key", parts.into_iter().collect())
     }

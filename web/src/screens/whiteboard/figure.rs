@@ -12,8 +12,9 @@ use crate::widgets::{count, emblem, parent, text};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::keyboard::fold;
 use kraftscope_core::view::Health;
+use kraftscope_scenes::Palette;
 use kraftscope_scenes::emblem::Emblem;
-use kraftscope_whiteboard::{Cell, Drawing, Epoch, Kind, MAX_RECORDS, Palette, Row};
+use kraftscope_whiteboard::{Cell, Drawing, Epoch, Kind, MAX_RECORDS, Row};
 use yew::prelude::*;
 
 /// The picture grows by this many columns at a time, so that it rarely rescales.

@@ -11,7 +11,8 @@ use crate::model::{BoardMenu, LinkMsg, Model, PresentMsg};
 use crate::screens::Link;
 use crate::widgets::icon::icon;
 use crate::widgets::{button, count, heading, parent, sign_button, text, toggle};
-use kraftscope_whiteboard::{Cell, Change, Drawing, Epoch, Kind, MAX_EPOCH, Palette, Step, Verdict};
+use kraftscope_scenes::Palette;
+use kraftscope_whiteboard::{Cell, Change, Drawing, Epoch, Kind, MAX_EPOCH, Step, Verdict};
 use yew::prelude::*;
 
 /// The page.

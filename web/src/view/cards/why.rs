@@ -11,7 +11,8 @@ use crate::why::{self, WhyLink};
 use crate::widgets;
 use kraftscope_core::decision::{Check, Decision, Operand, RuleKind};
 use kraftscope_core::id::NodeId;
-use kraftscope_tutorials::{Query, Sign};
+use kraftscope_scenes::Query;
+use kraftscope_words::Sign;
 use yew::prelude::*;
 
 /// The button beside a caption.

@@ -50,7 +50,7 @@ pub(super) fn popup(
 ) -> Html {
     let mut list = List { lang: model.lang, send, entries: Vec::new() };
     let (id, key) = match popup {
-        Popup::Language => ("languages", list.languages()),
+        Popup::Lang => ("languages", list.languages()),
         Popup::More => ("more", list.more(model, at)),
         Popup::Mode => ("modes", list.modes(model)),
         Popup::Faults => ("faults", list.faults(model)),

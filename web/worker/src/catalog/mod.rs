@@ -17,7 +17,8 @@ use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::incidents::{self, INCIDENTS};
 use kraftscope_tutorials::plan::{PLANS, Plan};
 use kraftscope_tutorials::task::{Item, ItemKind, Rubric};
-use kraftscope_tutorials::{Block, Chapter, Language as Lang, Lesson, Run, Step, TRACKS, challenges, labs};
+use kraftscope_tutorials::{Block, Chapter, Lesson, Run, Step, TRACKS, challenges, labs};
+use kraftscope_words::Lang;
 use std::collections::BTreeMap;
 
 /// The reply to every request that has a [file](Request::file), by the name of that file.

@@ -7,8 +7,9 @@ use kraftscope_messages::catalog::{Passage, PassageKind, PassageRun};
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::passage::{self, Source, markdown_line};
 use kraftscope_tutorials::{
-    ArticleIndex, Block, Claim, Language as Lang, Lesson, Moment, Run, Step, Term, claims, glossary, places,
+    ArticleIndex, Block, Claim, Lesson, Moment, Run, Step, Term, claims, glossary, places,
 };
+use kraftscope_words::Lang;
 
 /// How well a paragraph stands for its passage. Most cards open with an experiment and end with its point.
 const POINT: f32 = 1.0;

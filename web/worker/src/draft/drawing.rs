@@ -3,13 +3,13 @@
 //! Its conclusions take their values from the run, so they stay true when the author changes the rows.
 
 use super::recording::fence;
-use kraftscope_tutorials::{Block, Lesson, Run, drawing};
+use kraftscope_tutorials::{Block, Lesson, Run};
 use kraftscope_whiteboard::{Drawing, Kind, SettledRun};
 use kraftscope_words::{Lang, t, tr};
 
 /// The lesson as an author would write it, without histories.
 pub(crate) fn lesson(text: &str, title: &str, lang: Lang) -> Result<String, String> {
-    let solution = drawing::solve(text).map_err(|error| error.to_string())?;
+    let solution = kraftscope_whiteboard::lesson::solve(text).map_err(|error| error.to_string())?;
     let answers = solution.answers().ok_or("this drawing cannot be continued: try fewer flags or epochs")?;
     let title = if title.is_empty() { tr(lang, "drawn.lesson.title") } else { title.to_owned() };
     // Pasted text may have code fences of its own.
@@ -36,7 +36,7 @@ pub(crate) fn lesson(text: &str, title: &str, lang: Lang) -> Result<String, Stri
 
 /// The lesson with a history for each of its drawings.
 pub(crate) fn with_histories(lesson: &str) -> Result<String, String> {
-    drawing::with_histories(lesson).map_err(|error| error.to_string())
+    kraftscope_whiteboard::lesson::with_histories(lesson).map_err(|error| error.to_string())
 }
 
 /// A plan's notes on a lesson: the lines of its first drawing, if it has one.

@@ -8,9 +8,10 @@ use kraftscope_core::beats::Kind;
 use kraftscope_core::id::NodeId;
 use kraftscope_scenes::Stage;
 use kraftscope_scenes::sequence::{self, Horizon, Sequence};
-use kraftscope_tutorials::storyboard::BeatStep;
+use kraftscope_scenes::storyboard::BeatStep;
+use kraftscope_scenes::svg::html_text;
 use kraftscope_tutorials::{
-    Block, CardRun, CardText, Chapter, Lesson, Predict, Syllabus, glossary, html, html_line, html_text,
+    Block, CardRun, CardText, Chapter, Lesson, Predict, Syllabus, glossary, html, html_line,
 };
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, caption, cluster_caveat, t, tr};
@@ -143,7 +144,7 @@ impl Card<'_> {
                 None => {
                     let rule = history.genesis().settings.rule;
                     let usual = kraftscope_scenes::caption(&words, *subject, hidden, rule, beat);
-                    caption::in_lesson(&words, beat, usual, &self.syllabus, true)
+                    self.syllabus.caption(&words, beat, usual, true)
                 }
             };
             items += &format!("<li>{}</li>", html_text(&caption.sentence()));

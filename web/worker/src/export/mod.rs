@@ -7,8 +7,9 @@ use crate::learn;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_messages::files::{Export, Table};
+use kraftscope_scenes::svg::html_text;
 use kraftscope_tools::commands::commands;
-use kraftscope_tutorials::{Chapter, Format, Lesson, html_text, scorm};
+use kraftscope_tutorials::{Chapter, Format, Lesson, scorm};
 
 /// The element of the single-file build after which a package has its task.
 const HEAD: &str = "<meta charset=\"utf-8\">";

@@ -2,11 +2,10 @@
 
 use super::{Motion, SAMPLE_MILLIS};
 use crate::clip::Items;
-use crate::{Animation, Snapshot, Stage, motion_millis, time_at};
+use crate::storyboard::BeatStep;
+use crate::{Animation, RecordLabel, Snapshot, Stage, motion_millis, time_at};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::history::History;
-use kraftscope_tutorials::RecordLabel;
-use kraftscope_tutorials::storyboard::BeatStep;
 
 /// A beat that has been simulated, and can be drawn in any size and language.
 #[derive(Clone, Debug)]

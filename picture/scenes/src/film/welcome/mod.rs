@@ -20,9 +20,8 @@ use kraftscope_core::view::{ClusterView, Health};
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::words::Names;
-use kraftscope_tutorials::Sign;
-use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 /// The signs that the first screen hides, because they need an explanation.
 pub const HIDDEN: [Sign; 7] = PLAIN;

@@ -19,7 +19,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, NodeKind, Offset};
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{CellView, ClusterView, FlightView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The most messages that are drawn.
 const MAX_MESSAGES: usize = 12;

@@ -17,7 +17,7 @@ use crate::text::width_of;
 use kraftscope_core::config::Acks;
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::view::{ConsumerView, Health, ProducerView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// From this number of lines, a producer has one for `acks`.
 pub(super) const LINES_WITH_ACKS: usize = 3;

@@ -12,7 +12,7 @@ use crate::picture::layout::{extent, space};
 use crate::picture::{Hit, Layer, Paint, Shape};
 use kraftscope_core::id::{NodeId, NodeKind, Text};
 use kraftscope_core::sort::Order;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use kraftscope_words::caption::distinct;
 
 /// The width of a client beside the rows, and the least and the greatest below them.

@@ -10,9 +10,8 @@ use kraftscope_core::view::{
 };
 use kraftscope_core::world::words::show_timer;
 use kraftscope_core::znode::Path;
-use kraftscope_tutorials::Sign;
 use kraftscope_words::keys::Key;
-use kraftscope_words::t;
+use kraftscope_words::{Sign, t};
 
 /// The text under `stage.KEY`.
 fn text(canvas: &Canvas<'_>, key: &str, args: &[(&str, String)]) -> String {

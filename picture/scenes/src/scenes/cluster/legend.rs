@@ -12,7 +12,7 @@ use crate::{Stage, parts};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::CellView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The height of the line.
 pub(super) const HEIGHT: f64 = 28.0;

@@ -17,7 +17,7 @@ use crate::state::partitions::{crowned, framed, high_watermark};
 use crate::text::{bold_width_of, fit_number, width_of};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 const RECORD_GAP: f64 = 3.0;
 /// The least width of a record in a log.

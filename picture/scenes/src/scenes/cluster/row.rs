@@ -18,7 +18,7 @@ use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
 use crate::text::fit_partition;
 use kraftscope_core::id::NodeId;
 use kraftscope_core::view::ReplicaView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The usual width of a row's name and status, and the space before them.
 pub(super) const NAME_WIDTH: f64 = 150.0;

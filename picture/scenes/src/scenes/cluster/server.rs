@@ -15,7 +15,7 @@ use crate::picture::{Hit, Layer, Paint, Shape, idle_key};
 use kraftscope_core::id::NodeId;
 use kraftscope_core::node::Timer;
 use kraftscope_core::view::{ClusterView, ControllerView, Health, QuorumRole, TimerView, ZooKeeperView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The width of a server that has its full name.
 pub(super) const NAME_WIDTH: f64 = 108.0;

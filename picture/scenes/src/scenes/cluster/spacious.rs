@@ -16,7 +16,7 @@ use crate::picture::{Layer, Paint};
 use crate::state::partitions::{crowned, high_watermark};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{Health, ReplicaRole, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// More rows fit no screen.
 pub(super) const MAX_ROWS: usize = 6;

@@ -5,7 +5,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::Scene;
 use crate::parts::card;
 use crate::picture::layout::{Fonts, Viewport, extent, line_height, space};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The heights of a layout.
 #[derive(Clone, Copy, Debug)]

@@ -17,7 +17,7 @@ use crate::state::{network, partitions};
 use crate::text::{bold_width_of, fit_number, fit_partition, width_of};
 use kraftscope_core::id::{Offset, TopicPartition};
 use kraftscope_core::view::{Health, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The least distance from one record to the next.
 const WIDE_PITCH: f64 = 58.0;

@@ -10,7 +10,7 @@ use crate::state::partitions::record_name;
 use crate::text::{fit_number, width_of};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::CellView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// A record that was read is paler, but not grey: grey is dead.
 const READ_OPACITY: f64 = 0.45;

@@ -10,7 +10,7 @@ use kraftscope_core::id::{NodeId, Offset, Text, TopicId, TopicPartition};
 use kraftscope_core::view::{
     BrokerView, ClusterView, ConsumerView, GroupMemberView, GroupView, Health, PartitionView, ProducerView,
 };
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::ops::Range;
 
 const MAX_ROWS: usize = 6;

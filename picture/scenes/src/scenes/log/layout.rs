@@ -11,7 +11,7 @@ use crate::parts::card::{self, CardForm};
 use crate::parts::{figure, gauges, tier};
 use crate::picture::layout::{Viewport, line_height, space};
 use crate::state::partitions;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// How a client is arranged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use kraftscope_core::id::Offset;
 use kraftscope_core::time::Timestamp;
 use kraftscope_core::view::CellView;
 use kraftscope_core::world::limits::Limit;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The height that each line of a record's own text takes, in ems of small print.
 const CONTENT_EMS: f64 = 1.85;

@@ -9,7 +9,7 @@ use crate::text::bold_width_of;
 use kraftscope_core::beats::{Beat, Cause, Kind, Part, Position};
 use kraftscope_core::note::Note;
 use kraftscope_core::znode::Path;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// Draws the row in `line`, or else in the footer while that has no label.
 pub(super) fn draw(scene: &Scene<'_, '_>, canvas: &mut Canvas<'_>, line: Option<Rect>) {

@@ -10,7 +10,7 @@ use crate::parts::card::{self, CardForm};
 use crate::parts::clients;
 use crate::picture::layout::{Fonts, Viewport, space};
 use kraftscope_core::view::{ConsumerView, PartitionView, ProducerView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The size of a client in the Logs scene, which has little else.
 const LONE_FIGURE: f64 = 64.0;

@@ -16,7 +16,7 @@ use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::sort::Order;
 use kraftscope_core::view::{Health, PartitionView, ReplicaRole, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 pub(super) const HEIGHT: f64 = 22.0;
 const CHIP_WIDTH: f64 = 30.0;

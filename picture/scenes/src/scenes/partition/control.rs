@@ -12,7 +12,7 @@ use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeKind, NodeList};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::{ClusterView, Health, PartitionView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use kraftscope_words::caption::distinct;
 
 /// The longest list of replicas that fits a card. A larger Raft group goes without, because its order decides nothing.

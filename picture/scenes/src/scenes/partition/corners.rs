@@ -20,7 +20,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::{THREE_COLUMNS, Viewport, space};
 use kraftscope_core::view::PartitionView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// The width of the left column on a stage that needs the room of its labels for records.

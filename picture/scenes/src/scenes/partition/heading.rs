@@ -19,7 +19,7 @@ use crate::state::partitions::high_watermark;
 use crate::text::{bold_width_of, fit_partition};
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::PartitionView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The most of its line that the partition's name takes in a single column.
 const NAME_SHARE: f64 = 0.35;

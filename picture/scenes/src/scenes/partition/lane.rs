@@ -24,7 +24,7 @@ use crate::picture::place::Place;
 use crate::picture::{Layer, Paint, Shape};
 use crate::text::{bold_width_of, fit_partition, width_of};
 use kraftscope_core::id::Offset;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// From this width, the head has room for the word for an election timer.
 const TIMER_FROM: f64 = 740.0;

@@ -17,7 +17,7 @@ use crate::state::network;
 use crate::state::partitions::{crowned, framed};
 use crate::text::bold_width_of;
 use kraftscope_core::view::{PartitionView, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The leader's log of each partition.
 pub(super) fn draw(

@@ -12,7 +12,7 @@ use kraftscope_core::beats::Part;
 use kraftscope_core::id::Offset;
 use kraftscope_core::switches::Truncation;
 use kraftscope_core::view::{Health, PartitionView, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 pub(super) fn vertical(x: f64, top: f64, bottom: f64, paint: Paint) -> Shape {
     Shape::curve(Curve::line(Point::new(x, top), Point::new(x, bottom)), paint, stroke::THICK)

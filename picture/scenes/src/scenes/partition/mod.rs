@@ -25,12 +25,13 @@ mod timer;
 mod wires;
 mod wiring;
 
+use crate::RecordLabel;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::picture::layout::space;
 use gutter::SharedTrack;
 use kraftscope_core::mode::ReplicationPlane;
 use kraftscope_core::view::{Health, PartitionView};
-use kraftscope_tutorials::{RecordLabel, Sign};
+use kraftscope_words::Sign;
 use plan::Plan;
 use ports::NARROW_TOKEN_WIDTH;
 use std::rc::Rc;

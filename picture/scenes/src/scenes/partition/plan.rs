@@ -9,7 +9,7 @@ use crate::parts::canvas::Scene;
 use crate::parts::{gauges, tier};
 use crate::picture::layout::{Viewport, extent, space};
 use kraftscope_core::view::PartitionView;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The sizes of a scene.
 pub(super) struct Plan<'v> {

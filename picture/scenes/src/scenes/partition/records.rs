@@ -1,7 +1,6 @@
 //! The records of a lane, and the ruler above them.
 
 use super::lane::LaneAreas;
-use crate::CELLS;
 use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Cell, Scene};
 use crate::parts::columns::{self, Columns};
@@ -12,9 +11,10 @@ use crate::picture::{Layer, Paint, Shape};
 use crate::script::Target;
 use crate::state::partitions::{crowned, high_watermark};
 use crate::text::{fit_number, width_of};
+use crate::{CELLS, RecordLabel};
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{CellView, PartitionView, ReplicaView};
-use kraftscope_tutorials::{RecordLabel, Sign};
+use kraftscope_words::Sign;
 
 const GAP: f64 = space::SNUG;
 /// The distance from one record to the next, in ems of small print. Records get narrower before a log scrolls.

@@ -24,7 +24,7 @@ use crate::text::bold_width_of;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::Offset;
 use kraftscope_core::view::{PartitionView, ReplicaRole, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The width of an election's steps. They are above the lanes' heads, clear of the commit's pill.
 const STEPS_WIDTH: f64 = 270.0;

@@ -10,7 +10,7 @@ use crate::state::partitions::crowned;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::id::{NodeId, NodeList};
 use kraftscope_core::view::{BrokerPhase, Health, PartitionView, RaftRoleView, ReplicaRole, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// A replica's status, followed by the details that matter at the moment.
 pub(super) fn facts(

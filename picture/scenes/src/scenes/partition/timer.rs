@@ -16,7 +16,7 @@ use crate::wire;
 use kraftscope_core::beats::Kind;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{Health, QuorumRole, ReplicaView};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 const RIM: f64 = 4.0;
 const SMALL_RIM: f64 = 3.5;

@@ -12,7 +12,7 @@ use crate::geometry::Rect;
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::election::draw_steps;
 use crate::parts::voter::Voter;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 pub(super) fn draw<'a>(
     scene: &Scene<'a, '_>,

@@ -7,7 +7,7 @@ use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::tally;
 use crate::parts::tracks::Gutter;
 use crate::picture::layout::{Viewport, extent, line_height, space};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::ops::Range;
 
 /// The heights of a row. On a narrow stage, its log has a line of its own.

@@ -8,7 +8,7 @@ use crate::geometry::{Point, Rect};
 use crate::parts::canvas::{Canvas, Scene};
 use crate::parts::card;
 use crate::picture::layout::{Fonts, Viewport, line_height, space};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The sizes of a voter's parts.
 #[derive(Clone, Copy)]

@@ -14,7 +14,7 @@ use crate::parts::tracks::Gutter;
 use crate::parts::voter::Voter;
 use crate::parts::{card, tally};
 use crate::picture::layout::{line_height, space};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 const WIDE_RING: f64 = 68.0;

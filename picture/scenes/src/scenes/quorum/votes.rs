@@ -8,7 +8,7 @@ use crate::parts::voter::Voter;
 use crate::picture::{Layer, Paint, Shape};
 use kraftscope_core::beats::Kind;
 use kraftscope_core::view::Health;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 
 /// The tallies of one moment.
 pub(super) struct Votes(Vec<Tally>);

@@ -3,7 +3,7 @@
 use super::plan::{LINE_HEIGHT, Plan};
 use super::{Options, Sequence};
 use crate::svg;
-use kraftscope_tutorials::html_text;
+use crate::svg::html_text;
 use kraftscope_words::tr;
 use std::ops::Range;
 

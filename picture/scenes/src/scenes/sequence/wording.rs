@@ -2,8 +2,7 @@
 
 use crate::Stage;
 use kraftscope_core::id::{NodeId, NodeList, TopicPartition};
-use kraftscope_tutorials::Sign;
-use kraftscope_words::{capital, t};
+use kraftscope_words::{Sign, capital, t};
 
 /// The most partitions that are listed instead of counted.
 const MAX_LISTED_PARTITIONS: usize = 6;

@@ -18,7 +18,7 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::Health;
 use kraftscope_core::znode::Path;
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 const MAX_WIDTH: f64 = 1120.0;

@@ -108,7 +108,7 @@ impl Snapshot {
             machines: vec![Machine::of_witness(witness.slot, subject)],
             metadata: None,
             belief: Some(Arc::new(belief)),
-            is_drawn: kraftscope_tutorials::drawing::is_drawn(sim),
+            is_drawn: super::snapshot::is_drawn(sim),
         })
     }
 

@@ -8,9 +8,8 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::world::action::Action;
 use kraftscope_scenes::sequence::{self, Horizon, MAX_ROWS, Options, Sequence, Spot};
 use kraftscope_scenes::{Form, GAP, Paint, Stage, svg};
-use kraftscope_tutorials::Sign;
-use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, Sign};
 
 #[test]
 fn an_election_a_write_and_a_failover_fit_a_laptop() {

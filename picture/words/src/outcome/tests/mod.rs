@@ -9,7 +9,6 @@ use crate::{Lang, transcript};
 use conditions::Truth;
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::time::Span;
-use kraftscope_tutorials::Lesson;
 use test_support::sentences::{Audit, random_run};
 
 const SPLIT_VOTE: &str =
@@ -32,7 +31,7 @@ fn scripted(line: &str) -> Result<(History, Position), String> {
     );
     let mut history = History::from_text(&text).map_err(|error| error.to_string())?;
     let start = Position::of(&history);
-    Lesson::play(&mut history, &parts[2].lines().map(str::to_owned).collect::<Vec<_>>())?;
+    crate::tests::play(&mut history, parts[2].lines())?;
     Ok((settled(history), start))
 }
 

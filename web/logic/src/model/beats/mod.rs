@@ -18,7 +18,7 @@ use crate::run::select::Selection;
 use kraftscope_core::beats::{Beat, Fact, Kind, Position, Stretch, Subject};
 use kraftscope_core::id::{NodeKind, StepId, TopicPartition};
 use kraftscope_scenes::{Hit, Viewer, choice, welcome};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::rc::Rc;
 
 /// The number of search slices that run synchronously on a key press. The rest run in the following frames.

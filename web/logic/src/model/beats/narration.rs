@@ -72,7 +72,7 @@ impl Model {
         });
         if let Some(syllabus) = self.profile().syllabus {
             if !is_skipping && !states_result(beat) {
-                pending = self.words(|words| caption::in_lesson(words, beat, pending, syllabus, true));
+                pending = self.words(|words| syllabus.caption(words, beat, pending, true));
             }
             if syllabus.untaught(&pending.sentence()).is_some() {
                 pending = plain(tr(self.lang, "moment.pending"), String::new());

@@ -214,7 +214,7 @@ pub fn stops_at_result(model: &Model) -> bool {
 /// Whether the next beat waits for an open menu, whose action is meant for the picture on the screen.
 pub(super) fn waits_for_menu(model: &Model) -> bool {
     let has_menu = match model.overlay {
-        Some(Overlay::Popup(popup, _)) => !matches!(popup, Popup::Speed | Popup::Language | Popup::More),
+        Some(Overlay::Popup(popup, _)) => !matches!(popup, Popup::Speed | Popup::Lang | Popup::More),
         ref other => matches!(other, Some(Overlay::Menu(..))),
     };
     has_menu && model.player.has_stops && !model.playback.is_stepping() && scope(model).is_some()

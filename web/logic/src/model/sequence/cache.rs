@@ -8,7 +8,7 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::world::words::Names;
 use kraftscope_scenes::sequence::{self, Episode, Horizon, Sequence};
 use kraftscope_scenes::{Stage, Viewer};
-use kraftscope_tutorials::Sign;
+use kraftscope_words::Sign;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

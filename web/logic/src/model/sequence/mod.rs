@@ -17,8 +17,8 @@ use super::{Effect, Model, Notice};
 use crate::i18n::caption::Caption;
 use cache::Cache;
 use kraftscope_core::id::StepId;
+use kraftscope_scenes::Query;
 use kraftscope_scenes::sequence::{Horizon, Options, Sequence, Spot, Transfer};
-use kraftscope_tutorials::Query;
 use std::rc::Rc;
 
 /// The element id of the rows.

@@ -18,8 +18,7 @@ use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::decision::{Decision, Operand};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::view::ClusterView;
-use kraftscope_scenes::belief;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::{Query, belief};
 use std::cell::RefCell;
 use std::rc::Rc;
 

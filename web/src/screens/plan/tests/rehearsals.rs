@@ -228,7 +228,7 @@ fn a_stored_demonstration_plays_by_its_times_and_a_damaged_one_keeps_its_place()
 fn a_demonstration_that_was_rehearsed_with_0_1_2_shows_each_of_its_beats() {
     let stored = include_str!("../../../../../tutorials/tests/release-0.1.2/plan.txt");
     let packed = stored.split_whitespace().find_map(|word| word.strip_prefix("shown:")).expect("a step");
-    let text = kraftscope_tutorials::unpack(packed).expect("a demonstration");
+    let text = kraftscope_words::packed::unpack(packed).expect("a demonstration");
     let expected =
         Vec::from_iter(text.split(r#""beat":{"kind":""#).skip(1).filter_map(|rest| rest.split('"').next()));
     let mut page = TestPage::open(&Page::Plan(stored.to_owned()).to_string());

@@ -3,10 +3,9 @@
 use super::{Projector, SceneProps};
 use crate::run::select::{Ask, Selection, WindowPoint};
 use kraftscope_core::beats::Subject;
-use kraftscope_scenes::Target;
 use kraftscope_scenes::controls::Control;
 use kraftscope_scenes::geometry::Point;
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::{Query, Target};
 use yew::prelude::*;
 
 /// The greatest width of a tooltip, as in the style sheet.

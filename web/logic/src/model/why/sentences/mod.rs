@@ -23,7 +23,7 @@ use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{StepId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::{Span, Time};
-use kraftscope_tutorials::Query;
+use kraftscope_scenes::Query;
 use kraftscope_words::transcript::{keys, record};
 use std::collections::{BTreeSet, HashSet};
 use test_support::sentences::{Audit, random_run};

@@ -4,13 +4,9 @@
 //! picture first catches up with the beats that it skips.
 
 mod name;
-#[cfg(test)]
-mod tests;
 
 pub use name::BeatName;
 
-use crate::cards::CardRun;
-use crate::lesson::Step;
 use kraftscope_core::beats::{Beat, Kind, Position, Subject};
 use kraftscope_core::time::Span;
 use kraftscope_core::wire::Api;
@@ -46,7 +42,7 @@ pub struct BeatStep {
 
 impl BeatStep {
     /// One step for all of these beats, which lie between two positions. It shows the last of them that is not a wait.
-    pub(crate) fn folding(beats: &[Beat], [from, to]: [Position; 2], caption: &str) -> Option<BeatStep> {
+    pub fn folding(beats: &[Beat], [from, to]: [Position; 2], caption: &str) -> Option<BeatStep> {
         let shown = beats.iter().rfind(|beat| !beat.is_lapse()).or(beats.last())?;
         Some(BeatStep {
             beat: Beat { from, to, ..shown.clone() },
@@ -59,7 +55,7 @@ impl BeatStep {
 
 /// A line of a `beats` block.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Direction<'a> {
+pub struct Direction<'a> {
     role: Role,
     /// The beat that is drawn.
     beat: BeatName,
@@ -187,7 +183,8 @@ impl<'a> Direction<'a> {
         }
     }
 
-    pub(crate) fn parse(line: &'a str) -> Result<Direction<'a>, String> {
+    /// Parses the line. The error says what was expected.
+    pub fn parse(line: &'a str) -> Result<Direction<'a>, String> {
         let (command, caption) = match line.split_once(" :: ") {
             Some((command, caption)) => (command, Some(caption.trim())),
             None => (line, None),
@@ -204,32 +201,6 @@ impl<'a> Direction<'a> {
 }
 
 /// Whether a line belongs in a `beats` block.
-pub(crate) fn is_direction(line: &str) -> bool {
+pub fn is_direction(line: &str) -> bool {
     matches!(line.split_once(' '), Some(("key" | "fold" | "caption", _)))
-}
-
-impl CardRun {
-    /// The steps of `card`, whose run this is. A task starts where the script ends, so on a card with a task no step
-    /// crosses that point, and the key beat is one at which the solution has reached the goal.
-    #[doc(hidden)]
-    pub fn storyboard(&self, card: &Step) -> Result<Storyboard, String> {
-        let storyboard = Storyboard::new(&card.beats, &self.beats, Position::of(&self.history))?;
-        let Some(goal) = &card.goal else { return Ok(storyboard) };
-        let crosses = |step: &BeatStep| {
-            *step.covers.start() < self.script_beats && self.script_beats <= *step.covers.end()
-        };
-        if storyboard.steps.iter().any(crosses) {
-            return Err("a fold joins the script and the solution: end it at the script's last beat".into());
-        }
-        if let Some(key) = storyboard.key_step() {
-            let mut history = self.history.clone();
-            history.seek(key.beat.to.event);
-            if *key.covers.end() < self.script_beats || !goal.is_reached(&history) {
-                return Err(
-                    "the goal is not reached at the key beat: name a later beat of the solution".into()
-                );
-            }
-        }
-        Ok(storyboard)
-    }
 }

@@ -3,10 +3,10 @@
 //! Each solver is looked up by its rule's wording, so a rule cannot be reworded without checking its solver.
 
 use super::{Figure, FigureNode, figure, stated_rule};
-use crate::Lang;
-use crate::words::Words;
+use crate::drill::{Choice, Drill, LEVELS, Rule, Series};
 use kraftscope_core::mode::Mode;
-use kraftscope_tutorials::drill::{Choice, Drill, LEVELS, Rule, Series};
+use kraftscope_words::Lang;
+use kraftscope_words::words::Words;
 
 type Solver = fn(&Figure) -> Choice;
 
@@ -190,7 +190,7 @@ fn the_manual_states_the_same_rules() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/drills.md");
     let manual = std::fs::read_to_string(path).expect("the manual").replace('`', "").replace('\'', "’");
     for rule in Rule::ALL {
-        let stated = crate::tr(Lang::English, &format!("drill.summary.{}", rule.name()));
+        let stated = kraftscope_words::tr(Lang::English, &format!("drill.summary.{}", rule.name()));
         assert!(manual.contains(&stated), "{stated}");
     }
 }

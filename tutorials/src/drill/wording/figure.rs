@@ -1,11 +1,11 @@
 //! The contents of a drill's figure. It is built from the situation alone, so it cannot depend on the decision.
 
-use crate::capital;
-use crate::words::Words;
-use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_tutorials::drill::{
+use crate::drill::{
     Acknowledgement, Choice, Election, Membership, Replica, Replication, Situation, Truncation, Vote, Voter,
 };
+use kraftscope_core::id::{NodeId, Offset};
+use kraftscope_words::capital;
+use kraftscope_words::words::Words;
 use std::ops::Range;
 
 /// What the deciding node sees.

@@ -8,9 +8,9 @@ mod sentence_tests;
 
 pub use figure::{Figure, FigureNode, Mark, Message, Record, Tag, figure};
 
-use crate::capital;
-use crate::words::Words;
-use kraftscope_tutorials::drill::{Choice, Question, Situation};
+use crate::drill::{Choice, Question, Situation};
+use kraftscope_words::capital;
+use kraftscope_words::words::Words;
 
 /// The text around a figure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -103,7 +103,7 @@ pub fn reason(words: &Words<'_>, question: &Question) -> String {
         Situation::Acknowledgement(write) if write.is_frozen() => {
             words.tell("decision.conclusion.watermark-frozen", &[])
         }
-        _ => crate::decision::card(words, &question.decision).conclusion,
+        _ => kraftscope_words::decision::card(words, &question.decision).conclusion,
     }
 }
 
@@ -118,9 +118,9 @@ fn variant(situation: &Situation) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Lang;
+    use crate::drill::{Drill, LEVELS, Rule, Series};
     use kraftscope_core::mode::Mode;
-    use kraftscope_tutorials::drill::{Drill, LEVELS, Rule, Series};
+    use kraftscope_words::Lang;
 
     /// Everything that a student can read about a question.
     fn all_text(lang: Lang, question: &Question) -> String {
@@ -130,7 +130,7 @@ mod tests {
         let answers: Vec<_> = answers
             .map(|answer| (choice(&words, situation, answer), feedback(&words, situation, answer)))
             .collect();
-        let values = crate::decision::card(&words, &question.decision).values;
+        let values = kraftscope_words::decision::card(&words, &question.decision).values;
         let reason = reason(&words, question);
         format!(
             "{:?} {:?} {answers:?} {reason} {values:?}",

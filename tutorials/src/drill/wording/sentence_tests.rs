@@ -1,14 +1,14 @@
 //! Checks what a question and its feedback say about the cluster against the state of the question's run.
 
 use super::{feedback, prompt};
-use crate::words::Words;
-use crate::{Lang, transcript};
+use crate::drill::{Choice, Drill, LEVELS, Question, Rule, Series};
 use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::{NodeId, Offset};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::Note;
 use kraftscope_core::view::{ClusterView, ReplicaRole, ReplicaView};
-use kraftscope_tutorials::drill::{Choice, Drill, LEVELS, Question, Rule, Series};
+use kraftscope_words::words::Words;
+use kraftscope_words::{Lang, transcript};
 use test_support::sentences::{Audit, Sentence};
 
 /// The corrections that state only a rule.

@@ -37,7 +37,7 @@ impl BeatName {
         BeatName { rank: if is_last { Rank::Last } else { Rank::After(earlier) }, ..plain }
     }
 
-    pub(super) fn parse(text: &str) -> Result<BeatName, String> {
+    pub fn parse(text: &str) -> Result<BeatName, String> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let rank = words.first().and_then(|word| Rank::parse(word));
         let (kind, actor) = match words[usize::from(rank.is_some())..] {
@@ -64,7 +64,7 @@ impl BeatName {
     }
 
     /// The index of the beat with this name.
-    pub(super) fn find(self, beats: &[Beat]) -> Result<usize, String> {
+    pub fn find(self, beats: &[Beat]) -> Result<usize, String> {
         let found = match self.rank {
             Rank::After(earlier) => self.matches(beats).nth(earlier),
             Rank::Last => self.matches(beats).next_back(),
