@@ -2,11 +2,12 @@
 
 use crate::arguments::{one_of, read};
 use crate::progress;
+use kraftscope_grading::Format;
 use kraftscope_oncall::Incident;
 use kraftscope_scenes::storyboard::BeatName;
 use kraftscope_tutorials::{
-    CHAPTERS, CardRun, Chapter, FileFormat, Format, Lesson, LessonError, Level, Step, Syllabus, glossary,
-    on_card, review_captions,
+    CHAPTERS, CardRun, Chapter, FileFormat, Lesson, LessonError, Level, Step, Syllabus, glossary, on_card,
+    review_captions,
 };
 use kraftscope_words::Lang;
 use std::io::{IsTerminal, stdout};
@@ -61,7 +62,7 @@ fn questions(format: Format, files: &[PathBuf]) -> Result<bool, String> {
     let quiz = |file: &PathBuf| {
         let place = |what: String| format!("{}: {what}", file.display());
         let lesson = parse(&read(file)?).map_err(|error| place(error.to_string()))?;
-        lesson.quiz().map_err(place)
+        kraftscope_grading::Quiz::of(&lesson).map_err(place)
     };
     let quizzes: Vec<_> =
         progress::track("running lessons", files.iter()).map(quiz).collect::<Result<_, String>>()?;

@@ -47,3 +47,18 @@ pub fn builtin(name: &str, language: Lang) -> Option<&'static str> {
 pub fn title(name: &str, language: Lang) -> Option<&'static str> {
     Some(TITLES[INCIDENTS.iter().position(|known| *known == name)?][language.of_lessons() as usize])
 }
+
+/// The seeds that new attempts at an incident draw. Lower ones have the semantics of kraftscope 0.1, which drew them, so
+/// that stored attempts, answers and links keep their results.
+pub const INCIDENT_SEEDS: std::ops::Range<u32> = 1_000_000..2_000_000;
+
+/// The result of replaying a student's shift.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ReplayedShift {
+    /// Why the incident is not solved; `None` if it is.
+    pub failure: Option<String>,
+    /// The number of commands that changed the cluster.
+    pub decisions: u32,
+    /// The run, as scenario text.
+    pub run: String,
+}

@@ -196,7 +196,8 @@ impl Lesson {
         self.goal_start_with(step, self.timing())
     }
 
-    pub(crate) fn goal_start_with(&self, step: usize, timing: ScriptTiming) -> Result<History, String> {
+    /// Like [`Lesson::goal_start`], with this timing.
+    pub fn goal_start_with(&self, step: usize, timing: ScriptTiming) -> Result<History, String> {
         let mut history = self.history_with(step, timing)?;
         Lesson::play(&mut history, self.steps.get(step).map_or(&[], |step| &step.script))?;
         Ok(history)

@@ -171,7 +171,7 @@ impl Level {
     }
 
     /// Like [`Level::history`], but tries this timing first.
-    pub(crate) fn history_preferring(&self, timing: ScriptTiming) -> Result<History, String> {
+    pub fn history_preferring(&self, timing: ScriptTiming) -> Result<History, String> {
         let is_open = |start: &History| self.reached(start).contains(&false);
         let exact = self.history_with(timing);
         if self.format != FileFormat::Undeclared || exact.as_ref().is_ok_and(is_open) {

@@ -16,9 +16,7 @@
 //!
 //! The crate also contains the claims: common statements about Kafka, each with a verdict and runs that demonstrate it.
 //!
-//! A [`task`] is an assignment that an instructor builds from this material and grades, and [`scorm`] packages it
-//! for a course system. A [`plan`] arranges the material as a whole class. [`labs`] and [`incidents`] hold the files
-//! that other crates play.
+//! A [`plan`] arranges the material as a whole class. [`labs`] and [`incidents`] hold the files that other crates play.
 //!
 //! Chapter names and titles are always compiled in. The files are included only in programs that use the `files`
 //! module, such as the command line and the tests; the web app fetches the files that it needs and parses them with
@@ -48,6 +46,7 @@ mod glossary;
 mod goal;
 mod html;
 pub mod incidents;
+mod item;
 pub mod keyboard;
 pub mod labs;
 mod lesson;
@@ -60,16 +59,13 @@ pub mod passage;
 pub mod plan;
 mod premise;
 mod prose;
-mod questions;
 pub mod rename;
 mod reproduction;
 mod review;
-pub mod scorm;
 mod script;
 mod spot;
 mod storyboard;
 mod syllabus;
-pub mod task;
 mod timing;
 mod title;
 mod track;
@@ -96,6 +92,7 @@ pub use focus::{Thing, things};
 pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use goal::{Clickable, actions_since};
 pub use html::{html, html_line};
+pub use item::{Item, ItemKind};
 pub use lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
 pub use level::{Level, verb};
 pub use moment::{Figure, Moment, fill};
@@ -103,7 +100,6 @@ pub use parse::{LessonError, MAX_LESSON_BYTES};
 pub use prose::{Block, Run, first_sentence, read as read_prose};
 #[doc(hidden)]
 pub use prose::{PageLink, without_links};
-pub use questions::{Format, Question, Quiz};
 pub use reproduction::Reproduction;
 pub use review::count_words;
 pub use syllabus::{Syllabus, action_kind};

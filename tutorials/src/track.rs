@@ -3,7 +3,7 @@
 //! A lesson keeps its name and number wherever it is placed, because links, stored progress and the glossary refer to
 //! them.
 
-use crate::task::Item;
+use crate::Item;
 use crate::{CHAPTERS, Chapter};
 
 /// A track's part in the course.

@@ -5,11 +5,11 @@ mod score;
 use crate::arguments::write;
 use crate::progress;
 use crate::work::{parallel_for, processors};
-use kraftscope_oncall::Shift;
-use kraftscope_tutorials::task::{
+use kraftscope_grading::{
     Answer, FillOptions, Found, Gradebook, Grader, MAX_ARCHIVE_BYTES, Mark, Note, Target, Task, Verdict, csv,
     max_points, missed, table, with_maximum,
 };
+use kraftscope_oncall::Shift;
 use score::Score;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;

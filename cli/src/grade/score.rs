@@ -1,6 +1,6 @@
 //! `--score`: the instructor's score for a free-text reply.
 
-use kraftscope_tutorials::task::{GradedReply, Mark};
+use kraftscope_grading::{GradedReply, Mark};
 use std::str::FromStr;
 
 /// One `NAME:QUESTION=POINTS`.

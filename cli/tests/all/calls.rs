@@ -1,6 +1,6 @@
 //! End-to-end tests of the command line: every command and option, and the errors for invalid usage.
 
-use kraftscope_tutorials::task::{Answer, Task};
+use kraftscope_grading::{Answer, Task};
 use kraftscope_tutorials::{Beginning, Lesson};
 use kraftscope_words::packed::pack;
 use serde_json::Value;

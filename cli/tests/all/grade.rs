@@ -2,7 +2,7 @@
 //!
 //! The files in `tests/tasks` were saved from the page when their format was the latest. Never regenerate them.
 
-use kraftscope_tutorials::task::{Answer, Found, Mark, Task, Work};
+use kraftscope_grading::{Answer, Found, Mark, Task, Work};
 
 /// Grades the stored answer in this format. Returns whether that succeeded, the output, and the standard error.
 fn grade(format: u8, options: &[&str]) -> (bool, String, String) {

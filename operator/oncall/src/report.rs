@@ -8,7 +8,7 @@ use crate::metrics::METRICS;
 use crate::metrics::name_of;
 use crate::shift::{Entry, HOLD, IncidentResult, Shift};
 use kraftscope_core::time::{Span, Time};
-use kraftscope_tutorials::task::ReplayedShift;
+use kraftscope_tutorials::incidents::ReplayedShift;
 use kraftscope_tutorials::{html, read_prose};
 use kraftscope_words::Lang;
 use serde::Serialize;

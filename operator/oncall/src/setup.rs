@@ -9,7 +9,7 @@ use kraftscope_core::id::NodeId;
 use kraftscope_core::scenario::{self, Line, genesis};
 use kraftscope_core::world::limits::{CLIENT_ID, parse_setting};
 use kraftscope_tutorials::LessonError;
-use kraftscope_tutorials::task::INCIDENT_SEEDS;
+use kraftscope_tutorials::incidents::INCIDENT_SEEDS;
 
 /// The number of events that an `until` line may take.
 const MAX_WAIT_EVENTS: u32 = 300_000;

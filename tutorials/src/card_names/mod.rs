@@ -13,6 +13,8 @@ use std::ops::RangeInclusive;
 
 const CURRENT: &str = include_str!(concat!(env!("OUT_DIR"), "/card-names.txt"));
 const NUMBERED: &str = include_str!("../../numbered/cards.txt");
+/// The task of each numbered card, below a line `== LESSON CARD`.
+pub const NUMBERED_TASKS: &str = include_str!("../../numbered/tasks.txt");
 
 /// The names of the cards of one lesson or article.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -65,10 +67,8 @@ impl CardNames<'static> {
     /// The names in a built-in lesson or article. Any other `source` has none, so its numbers are positions.
     pub fn of(source: &str) -> CardNames<'static> {
         let cards = row(CURRENT, source, '\t').into_iter();
-        CardNames {
-            cards: cards.map(|names| names.split_whitespace().collect()).collect(),
-            numbered: row(NUMBERED, source, ' ').into_iter().map(NumberedCard::parse).collect(),
-        }
+        let cards = cards.map(|names| names.split_whitespace().collect()).collect();
+        CardNames { cards, numbered: Vec::new() }.with_numbered(row(NUMBERED, source, ' '))
     }
 }
 
@@ -78,6 +78,11 @@ impl<'a> CardNames<'a> {
         let sections = parse::sections(text).unwrap_or_default();
         let cards = sections.iter().skip(1).map(|section| heading::split(section.title).1).collect();
         CardNames { cards, numbered: Vec::new() }
+    }
+
+    /// The same names, for a lesson whose cards were numbered as in these entries of `numbered/cards.txt`.
+    pub fn with_numbered(self, entries: impl IntoIterator<Item = &'a str>) -> CardNames<'a> {
+        CardNames { numbered: entries.into_iter().map(NumberedCard::parse).collect(), ..self }
     }
 
     /// The number of cards.
@@ -116,7 +121,7 @@ impl<'a> CardNames<'a> {
     }
 
     /// The card that had this number. `None` for a name.
-    pub(crate) fn numbered_card(&self, label: &str) -> Option<&NumberedCard<'a>> {
+    pub fn numbered_card(&self, label: &str) -> Option<&NumberedCard<'a>> {
         self.numbered.get(index_of_number(label)?)
     }
 

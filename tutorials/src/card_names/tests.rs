@@ -1,15 +1,15 @@
 use super::*;
 use crate::Lesson;
 use crate::passage::Source;
-use crate::task::{LessonRubric, Rubric};
 use kraftscope_words::Lang;
 
 /// A lesson that has gained a card, moved its task, and replaced the question `b`.
 fn rewritten() -> CardNames<'static> {
-    CardNames {
-        numbered: ["a:1", "b:2", "task:task"].map(NumberedCard::parse).into(),
-        ..CardNames::in_text("# T\n## N {#new}\n## T {#task}\n## A {#a}\n## C {#c #b}\n")
-    }
+    CardNames::in_text("# T\n## N {#new}\n## T {#task}\n## A {#a}\n## C {#c #b}\n").with_numbered([
+        "a:1",
+        "b:2",
+        "task:task",
+    ])
 }
 
 #[test]
@@ -21,21 +21,6 @@ fn numbers_and_former_names_follow_their_cards() {
     let same = [Some(2), None, Some(1), Some(2), None, Some(3), None, None];
     assert_eq!(labels.map(|label| names.find_same(label)), same);
     assert_eq!(names.span(&["1", "2", "3"]), Some(2..=4));
-}
-
-#[test]
-fn work_on_numbered_cards_keeps_its_points_in_a_rewritten_lesson() {
-    let rubric = Rubric::Cards { questions: vec![(0, 2), (2, 0), (3, 0)], goals: vec![1] };
-    let score = |choices: &[(&str, usize)], goals: &[&str]| {
-        let score = LessonRubric::new(&rewritten(), &rubric, choices, goals).score(|_| true);
-        (score.points, score.max, score.is_done)
-    };
-    assert_eq!(score(&[], &[]), (0, 4, false));
-    assert_eq!(score(&[("2", 1)], &[]), (1, 3, false));
-    assert_eq!(score(&[("1", 0), ("2", 1)], &["3"]), (3, 3, true));
-    assert_eq!(score(&[("1", 0), ("2", 1), ("new", 0)], &["3"]), (3, 3, true), "finished work is final");
-    assert_eq!(score(&[("2", 1), ("new", 2), ("a", 0), ("c", 0)], &["task"]), (5, 5, true));
-    assert_eq!(score(&[("a", 0), ("1", 2)], &[]), (0, 4, false), "the numbered answer came first");
 }
 
 #[test]

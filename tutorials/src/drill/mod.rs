@@ -38,8 +38,7 @@ pub use blueprint::Blueprint;
 pub use choice::Choice;
 pub use misconception::Misconception;
 pub use question::Question;
-pub(crate) use series::MIN_HOMEWORK_SEED;
-pub use series::Series;
+pub use series::{MIN_HOMEWORK_SEED, Series};
 pub use situation::{
     Acknowledgement, Candidate, Election, Epoch, Membership, Replica, Replication, Situation, Truncation,
     Vote, Voter,

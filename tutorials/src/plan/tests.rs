@@ -1,5 +1,4 @@
 use super::*;
-use crate::task::Task;
 use crate::{Chapter, Lesson, Level, count_words};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -92,10 +91,11 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
 }
 
 #[test]
-fn the_homework_is_a_task_whose_items_exist() {
+fn the_items_of_the_homework_exist() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     for (plan, _) in all() {
-        let items = Task::read(&plan.homework).unwrap().items;
+        let lines = plan.homework.lines().filter_map(|line| line.strip_prefix("item "));
+        let items: Vec<_> = lines.map(|item| crate::Item::read(item).unwrap()).collect();
         assert!(items.len() >= 4, "{}", plan.name);
         for item in items.iter().map(ToString::to_string) {
             let exists = match item.split_once(' ').unwrap() {

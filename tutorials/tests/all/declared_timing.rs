@@ -3,7 +3,7 @@
 use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::Count;
-use kraftscope_tutorials::task::Task;
+use kraftscope_grading::Task;
 use kraftscope_tutorials::{CHAPTERS, Lesson, Level};
 use kraftscope_words::Lang;
 

@@ -4,7 +4,6 @@ use kraftscope_core::history::History;
 use kraftscope_core::rule::{Program, Value};
 use kraftscope_tutorials::drill::{Blueprint, Choice, Drill, LEVELS, Question, Rule, Series, Situation};
 use kraftscope_tutorials::labs;
-use kraftscope_tutorials::task::{Grader, Submission, Task};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
@@ -272,20 +271,6 @@ fn stored_situations_keep_their_solution_and_name_the_mistake() {
         assert_eq!(situation.misconception(situation.solution()), None);
         let found = situation.misconception(wrong.parse().expect("an answer"));
         assert_eq!(found.map(|candidate| candidate.name()), Some(misconception), "{stored}");
-    }
-}
-
-/// The files were saved from a page that had only the first edition. Never regenerate them.
-#[test]
-fn first_edition_answers_to_every_drill_keep_their_points_and_are_confirmed_by_replay() {
-    let task = Task::read(include_str!("../first-edition/task.txt")).expect("a task");
-    let text = Ok(include_str!("../first-edition/answer.txt").to_owned());
-    let handed = Submission { from: String::new(), who: String::new(), text };
-    let mark = Grader::new(task).expect("known items").grade(&handed);
-    let points: Vec<u32> = mark.items.iter().map(|item| item.points).collect();
-    assert_eq!(points, [3, 3, 2, 0, 0, 1, 0, 0, 0, 5, 3, 2, 1, 4, 2, 0, 0, 0]);
-    for item in &mark.items {
-        assert_eq!(item.unconfirmed(), 0, "{}", item.item);
     }
 }
 

@@ -2,8 +2,6 @@
 //!
 //! They share one binary, which compiles faster than many.
 
-mod answers;
-mod archives;
 mod challenges;
 mod chapters;
 mod chinese_terms;
@@ -12,7 +10,6 @@ mod declared_timing;
 mod drawings;
 mod drills;
 mod formats;
-mod named_answers;
 mod old_timing;
 mod pinned;
 mod questions;

@@ -1,6 +1,7 @@
 //! The built-in material.
 
-use kraftscope_tutorials::task::{Item, Rubric};
+use kraftscope_grading::Rubric;
+use kraftscope_tutorials::Item;
 use serde::{Deserialize, Serialize};
 
 /// A lesson, a drill, a challenge, a lab or an incident.

@@ -1,7 +1,7 @@
 //! Files that the user opens or saves, and the output of Kafka's tools.
 
 use crate::Texts;
-use kraftscope_tutorials::task::{MAX_FILE_BYTES, is_archive};
+use kraftscope_grading::{MAX_FILE_BYTES, is_archive};
 use serde::{Deserialize, Serialize};
 
 /// A chosen or dropped file, or pasted text.

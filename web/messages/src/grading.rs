@@ -1,7 +1,7 @@
 //! Setting homework and grading it.
 
 use crate::{QrCode, Texts};
-use kraftscope_tutorials::task::{Mark, Target};
+use kraftscope_grading::{Mark, Target};
 use serde::{Deserialize, Serialize};
 
 /// A task that is ready to hand out.

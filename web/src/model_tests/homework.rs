@@ -6,8 +6,7 @@ use crate::activities::challenge::task::TaskMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::model::Model;
 use crate::model::{ActMsg, TimeMsg};
-use kraftscope_tutorials::task::Task;
-use kraftscope_tutorials::task::{Answer, Grader, Submission, Verdict, Work};
+use kraftscope_grading::{Answer, Grader, Submission, Task, Verdict, Work};
 
 const TEXT: &str = "task 3\nitem lesson 04-isr\nitem challenge 02-another-leader\n";
 

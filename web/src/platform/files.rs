@@ -1,8 +1,8 @@
 //! Text input and output: downloads, files and the URL.
 
 use super::{dom, storage, window};
+use kraftscope_grading::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_messages::files::File;
-use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 

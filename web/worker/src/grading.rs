@@ -1,13 +1,11 @@
 //! Creates a task's link, and grades answers by replaying them one at a time.
 
+use kraftscope_grading::{Found, Gradebook, GradebookError, Grader, Mark, Submission, Task};
 use kraftscope_messages::Reply;
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, Published};
 use kraftscope_oncall::Shift;
-use kraftscope_tutorials::task::{
-    Found, Gradebook, GradebookError, Grader, ItemKind, Mark, Submission, Task,
-};
-use kraftscope_tutorials::{Level, level};
+use kraftscope_tutorials::{ItemKind, Level, level};
 use kraftscope_words::packed::pack;
 use std::rc::Rc;
 

@@ -1,10 +1,10 @@
 //! Turns graded answers into the table and the filled-in gradebook. Nothing is replayed, so the page asks again
 //! whenever the instructor scores a reply or chooses a column.
 
-use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
-use kraftscope_tutorials::task::{
+use kraftscope_grading::{
     FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv, max_points, missed, table, with_maximum,
 };
+use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
 use std::collections::{HashMap, HashSet};
 
 pub(crate) fn report(

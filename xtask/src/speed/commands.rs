@@ -81,7 +81,7 @@ fn import(program: &str, folder: &Path) -> Result<()> {
 
 /// Grades an answer to every challenge and lesson.
 fn grade(program: &str, _: &Path) -> Result<()> {
-    let files = ["tutorials/tests/answers/task.txt", "tutorials/tests/answers/at-once.txt"];
+    let files = ["teaching/grading/tests/answers/task.txt", "teaching/grading/tests/answers/at-once.txt"];
     shell::output(shell::command(program).arg("grade").args(files)).map(drop)
 }
 

@@ -14,7 +14,7 @@ macro_rules! incidents {
         /// Doing nothing fails, the mistake does harm, and the solution works.
         #[test]
         fn $test() {
-            let current = u64::from(kraftscope_tutorials::task::INCIDENT_SEEDS.start);
+            let current = u64::from(kraftscope_tutorials::incidents::INCIDENT_SEEDS.start);
             let seeds = [1, current].map(|first| test_support::sample(first..first + SEEDS, 1));
             for seed in seeds.into_iter().flatten() {
                 assert_eq!(review(source($number, Lang::English), seed), Vec::<String>::new(), "seed {seed}");

@@ -16,7 +16,7 @@ use kraftscope_core::history::{is_whole, seal};
 use kraftscope_core::scenario::moment::Moment;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::drill::Drill;
-use kraftscope_tutorials::task::{Item, ItemKind};
+use kraftscope_tutorials::{Item, ItemKind};
 use kraftscope_words::packed::{Broken, pack, unpack};
 use percent_encoding::percent_decode_str;
 use std::fmt;

@@ -19,8 +19,8 @@ use crate::model::{ActivityMsg, Effect, Model, Msg, Notice, PresentMsg, TimeMsg,
 use crate::run::session::Session;
 use authoring::Draft;
 use kraftscope_core::time::{Span, Time};
+use kraftscope_grading::Answer;
 use kraftscope_scenes::Hit;
-use kraftscope_tutorials::task::Answer;
 use kraftscope_tutorials::{Beginning, Block, Challenge, Level, Run, verb};
 use std::rc::Rc;
 use task::TaskState;

@@ -13,8 +13,8 @@ use crate::model::coursework::homework::{Homework, Start};
 use crate::model::coursework::record::record_of;
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, Notice, coursework};
-use kraftscope_tutorials::task::{Answer, Enter, Item, Question, Reply, Task};
-use kraftscope_tutorials::{Beginning, Challenge, Level};
+use kraftscope_grading::{Answer, Enter, Question, Reply, Task};
+use kraftscope_tutorials::{Beginning, Challenge, Item, Level};
 use std::rc::Rc;
 
 /// The prefix of the bookmark, which continues with the progress and the text.
@@ -317,7 +317,7 @@ mod tests {
     use super::*;
     use crate::activities::States;
     use crate::model::{ActMsg, TimeMsg};
-    use kraftscope_tutorials::task::{Grader, Submission, Verdict};
+    use kraftscope_grading::{Grader, Submission, Verdict};
 
     const TEXT: &str = "task 1\ntitle Failover\nenter name\n? Who chooses the next leader?\n- [ ] The brokers\n\
         - [x] The controller\n? Why?\nchallenge 02-another-leader\nlevel 1\ngoal leader orders-0 = broker-2\npar 1\n\
@@ -345,7 +345,7 @@ mod tests {
         model
     }
 
-    fn grade(effects: &[Effect]) -> kraftscope_tutorials::task::Mark {
+    fn grade(effects: &[Effect]) -> kraftscope_grading::Mark {
         let [Effect::HandIn(Place::Answer(text))] = effects else { panic!("{effects:?}") };
         let handed = Submission { from: String::new(), who: String::new(), text: Ok(text.clone()) };
         Grader::new(Task::read(TEXT).expect("a task")).expect("a cluster").grade(&handed)

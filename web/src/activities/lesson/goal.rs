@@ -7,7 +7,7 @@ use crate::run::player::Pace;
 use crate::run::session::Session;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, ReplicaRole};
-use kraftscope_tutorials::task::Answer;
+use kraftscope_grading::Answer;
 use kraftscope_tutorials::{Beginning, Goal, Part, actions_since};
 
 /// How long the run continues after a goal is reached. Conditions read the controller's metadata, and the picture

@@ -8,8 +8,7 @@ use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Model, Msg};
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::passage::{self, Source};
-use kraftscope_tutorials::task::{Item, ItemKind};
-use kraftscope_tutorials::{Chapter, Lesson};
+use kraftscope_tutorials::{Chapter, Item, ItemKind, Lesson};
 
 /// The prefix of the bookmark, which no chapter has as its name.
 pub(crate) const BOOKMARK: &str = "passage";

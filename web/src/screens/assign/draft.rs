@@ -3,8 +3,8 @@
 use super::question::{DraftQuestion, lines};
 use crate::platform::{self, storage};
 use crate::screens::json::{self, object};
-use kraftscope_tutorials::Level;
-use kraftscope_tutorials::task::{Enter, Item, Origin, Question, Task};
+use kraftscope_grading::{Enter, Origin, Question, Task};
+use kraftscope_tutorials::{Item, Level};
 use serde_json::Value;
 
 /// The storage key of the form's contents.

@@ -18,9 +18,10 @@ use crate::model::Model;
 use crate::model::coursework::homework::Start;
 use crate::platform::files;
 use draft::{Draft, Relation};
+use kraftscope_grading::{Enter, Task};
 use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
+use kraftscope_tutorials::{Item, ItemKind};
 use question::DraftQuestion;
 
 /// Messages for the form.

@@ -1,6 +1,6 @@
 //! A question in the form, and the order in which students see its answers.
 
-use kraftscope_tutorials::task::{Choice, Question};
+use kraftscope_grading::{Choice, Question};
 
 /// A question as it is entered.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -12,9 +12,10 @@ use crate::screens::{Link, Screens, practice, teach};
 use crate::widgets::{
     self, button, labelled, message, note, parent, qr_code, row, share, sign_button, tagged, text, toggle,
 };
+use kraftscope_grading::Enter;
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::grading::Published;
-use kraftscope_tutorials::task::{Enter, ItemKind};
+use kraftscope_tutorials::ItemKind;
 use yew::prelude::*;
 
 /// The page.

@@ -8,7 +8,7 @@ use crate::platform::retention;
 use crate::screens::files::{Accept, chooser};
 use crate::screens::{Link, assign};
 use crate::widgets::{button, dialog, message, note, parent, row, tagged, text};
-use kraftscope_tutorials::task::Task;
+use kraftscope_grading::Task;
 use yew::prelude::*;
 
 /// Says whether the browser keeps the user's work, and offers the dialog.

@@ -8,7 +8,7 @@ use crate::run::session::{Session, has_actions};
 use crate::screens::whiteboard::Whiteboard;
 use crate::screens::{Screens, assign, drill, editor, plan};
 use kraftscope_core::world::genesis::Genesis;
-use kraftscope_tutorials::task::Task;
+use kraftscope_grading::Task;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -343,7 +343,7 @@ fn no_control_shows_a_decision_before_its_answer() {
 #[test]
 fn a_drill_of_the_open_homework_is_graded_only_if_it_is_opened_from_the_list() {
     use crate::screens::homework::HomeworkMsg;
-    let task = kraftscope_tutorials::task::Task::read("task 4\nitem drill vote-2\n").expect("a task");
+    let task = kraftscope_grading::Task::read("task 4\nitem drill vote-2\n").expect("a task");
     let is_graded = |page: &TestPage| page.screens.drill.active_round.as_ref().expect("a round").is_homework;
     let reload = |page: &mut TestPage| {
         let bookmark = page.model.bookmark().expect("an open round");

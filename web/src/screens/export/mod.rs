@@ -5,10 +5,10 @@ use crate::activities::lesson;
 use crate::address::{Address, Place};
 use crate::i18n::{t, tr};
 use crate::platform::field;
+use kraftscope_grading::Task;
 use kraftscope_messages::files::{Export as Order, Table};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_scenes::sequence::{self, Options};
-use kraftscope_tutorials::task::Task;
 
 /// Messages for exports.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -15,10 +15,10 @@ use crate::platform::files::{self, ReadError};
 use crate::widgets::{button, text};
 use kraftscope_core::keyboard::fold;
 use kraftscope_core::scenario::{Scenario, decode};
+use kraftscope_grading::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_messages::files::{Contents, File};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::plan::Edits;
-use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_tutorials::{Lesson, Level};
 use yew::prelude::*;
 

@@ -4,8 +4,8 @@ use super::{Grading, GradingMsg, Marks};
 use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::widgets::{self, message, parent, row, share, tagged, text};
+use kraftscope_grading::Target;
 use kraftscope_messages::grading::{GradebookState, Report};
-use kraftscope_tutorials::task::Target;
 use yew::prelude::*;
 
 /// The number of notes whose list of students is filled at once. The others wait until they are used.

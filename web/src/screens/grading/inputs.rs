@@ -2,8 +2,8 @@
 
 use crate::platform::storage;
 use crate::screens::json::{self, object};
+use kraftscope_grading::{Target, Task, is_archive};
 use kraftscope_messages::files::File;
-use kraftscope_tutorials::task::{Target, Task, is_archive};
 use serde_json::Value;
 use std::rc::Rc;
 

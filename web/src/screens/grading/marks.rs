@@ -7,8 +7,8 @@
 use super::Decisions;
 use crate::screens::json;
 use kraftscope_core::digest::Digest;
+use kraftscope_grading::{Mark, Task, Verdict};
 use kraftscope_messages::grading::Report;
-use kraftscope_tutorials::task::{Mark, Task, Verdict};
 use serde_json::{Value, json};
 use std::hash::Hasher;
 

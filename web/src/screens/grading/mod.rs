@@ -23,10 +23,10 @@ use crate::platform::files::ReadError;
 use crate::widgets::share;
 use inputs::{Gradebook, Inputs};
 use kraftscope_core::keyboard::fold;
+use kraftscope_grading::{MAX_ARCHIVE_BYTES, Mark, Target};
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, ReportQuery, SheetQuery};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{MAX_ARCHIVE_BYTES, Mark, Target};
 use marks::Marks;
 use std::rc::Rc;
 

@@ -5,8 +5,9 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::screens::Link;
 use crate::widgets::{self, button, count, parent, share, tagged, text};
+use kraftscope_grading::{ItemMark, Mark, Question, Verdict};
 use kraftscope_messages::grading::Report;
-use kraftscope_tutorials::task::{Item, ItemKind, ItemMark, Mark, Question, Verdict};
+use kraftscope_tutorials::{Item, ItemKind};
 use yew::prelude::*;
 
 /// The columns are the name, solved, points and actions; the questions; the items; the remark and the origin.

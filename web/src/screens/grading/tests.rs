@@ -1,7 +1,8 @@
 use super::*;
 use crate::address::Place;
 use crate::screens::test_page::TestPage;
-use kraftscope_tutorials::task::{Answer, Item, MAX_FILE_BYTES, Reply as Written, Task, Work};
+use kraftscope_grading::{Answer, MAX_FILE_BYTES, Reply as Written, Task, Work};
+use kraftscope_tutorials::Item;
 
 fn task() -> Task {
     Task::read("task 3\ntitle Week 1\nenter name\n? Why?\nitem challenge 02-another-leader\n")

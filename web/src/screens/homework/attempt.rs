@@ -7,7 +7,7 @@ use super::state::{FORMAT, State};
 use crate::platform;
 use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::json::{self, object};
-use kraftscope_tutorials::task::Task;
+use kraftscope_grading::Task;
 use serde_json::Value;
 
 /// Format 2 adds the names of cards.

@@ -8,7 +8,7 @@ use crate::activities::challenge::{ChallengeState, task};
 use crate::model::Model;
 use crate::model::coursework::homework::Work;
 use crate::screens::{Command, Context};
-use kraftscope_tutorials::task::{Answer, Reply};
+use kraftscope_grading::{Answer, Reply};
 use std::rc::Rc;
 
 /// The name of the work whose script is the text of the answer that solved the challenge.

@@ -3,8 +3,8 @@ use crate::model::coursework::homework::{DrillAnswer, Work};
 use crate::platform::storage;
 use crate::screens::drill::{DrillMsg, Reply};
 use crate::screens::test_page::TestPage;
+use kraftscope_grading::{DRILL_QUESTIONS, Grader, Mark, Rubric, Submission};
 use kraftscope_tutorials::drill::Series;
-use kraftscope_tutorials::task::{DRILL_QUESTIONS, Grader, Mark, Rubric, Submission};
 
 fn task() -> Task {
     Task::read("task 4\nitem drill truncation-2\n").expect("a task")

@@ -6,7 +6,8 @@ use crate::model::coursework::homework::{DrillAnswer, Work};
 use crate::platform;
 use crate::screens::Context;
 use crate::screens::drill::{Assignment, FirstAnswer};
-use kraftscope_tutorials::task::{DRILL_QUESTIONS, DRILL_SEEDS, Item, seed_without_repeats};
+use kraftscope_grading::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
+use kraftscope_tutorials::Item;
 
 impl Homework {
     /// Stores the student's seed when a drill first opens, so that a reload brings no other questions.

@@ -5,7 +5,7 @@ use crate::i18n::{Lang, tr};
 use crate::screens::incident::IncidentMsg;
 use crate::screens::{AppMsg, Command, Link, json};
 use crate::widgets::{self, button, note, row, text};
-use kraftscope_tutorials::task::{Enter, Question, Reply, Task};
+use kraftscope_grading::{Enter, Question, Reply, Task};
 use serde_json::Value;
 use yew::prelude::*;
 

@@ -6,8 +6,9 @@ use crate::model::coursework::homework::{DrillAnswer, Work};
 use crate::screens::json::{self, object};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use kraftscope_grading::{Answer, Rubric, Score, Task};
 use kraftscope_messages::catalog::Entry;
-use kraftscope_tutorials::task::{self, Answer, Item, Rubric, Score, Task};
+use kraftscope_tutorials::Item;
 use serde_json::Value;
 
 /// The format of the state, in storage and in suspend data. Format 2 added drills, and format 3 the names of cards.
@@ -223,7 +224,7 @@ impl State {
     pub(super) fn answer(&self, task: &Task) -> Answer {
         let work = |item: &Item| {
             let stored = self.work_on(item).cloned().unwrap_or_default();
-            let mut work = task::Work::new(item.clone());
+            let mut work = kraftscope_grading::Work::new(item.clone());
             stored.chose.iter().for_each(|(card, option)| work.choose_on(card, *option));
             stored.goals.iter().for_each(|(card, script)| work.reach_on(card, script));
             work.play(&stored.script.unwrap_or_default());

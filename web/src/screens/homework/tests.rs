@@ -7,7 +7,7 @@ use crate::model::{ActMsg, TimeMsg};
 use crate::platform::storage;
 use crate::screens::lab::LabMsg;
 use crate::screens::test_page::TestPage;
-use kraftscope_tutorials::task::{Grader, Submission};
+use kraftscope_grading::{Grader, Submission};
 
 const TEXT: &str = "task 3\nenter name\n? Who?\n- [ ] a\n- [x] b\n? Why?\nitem lesson 04-isr\n\
     item challenge 02-another-leader\nitem lab high-watermark\n";

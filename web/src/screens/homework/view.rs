@@ -8,7 +8,8 @@ use crate::model::Model;
 use crate::platform::later;
 use crate::screens::{AppMsg, Link, backup, practice};
 use crate::widgets::{self, button, count, note, parent, row, share, tagged, text};
-use kraftscope_tutorials::task::{DRILL_QUESTIONS, Item, ItemKind, Question, Rubric, Task};
+use kraftscope_grading::{DRILL_QUESTIONS, Question, Rubric, Task};
+use kraftscope_tutorials::{Item, ItemKind};
 use yew::prelude::*;
 
 fn wrap(msg: FormMsg) -> AppMsg {

@@ -5,7 +5,7 @@ use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::homework::{Form, read_form, write_form};
 use crate::screens::json::{self, object};
 use kraftscope_messages::incident::{Damage, Debrief, IncidentResult};
-use kraftscope_tutorials::task::INCIDENT_SEEDS;
+use kraftscope_tutorials::incidents::INCIDENT_SEEDS;
 use serde_json::Value;
 
 const FORMAT: u64 = 1;

@@ -28,9 +28,9 @@ use crate::platform::{dom, files};
 use crate::run::same::Same;
 use crate::widgets::HEADING;
 use kraftscope_core::id::{NodeId, StepId};
+use kraftscope_grading::{Answer, Task};
 use kraftscope_messages::incident::{self, Attempt, Debrief, IncidentResult, Screen};
 use kraftscope_messages::{Reply, Request, Response};
-use kraftscope_tutorials::task::{Answer, Task};
 use logbook::Progress;
 use prompt::Prompt;
 

@@ -9,8 +9,7 @@ use crate::platform::files;
 use crate::screens::{Link, Screens, backup, search};
 use crate::widgets::prose::blocks;
 use crate::widgets::{count, heading, markup, page, parent, section, share, text};
-use kraftscope_tutorials::task::{Item, ItemKind};
-use kraftscope_tutorials::{Article, Chapter, TRACKS, Track, TrackKind, course, incidents};
+use kraftscope_tutorials::{Article, Chapter, Item, ItemKind, TRACKS, Track, TrackKind, course, incidents};
 use yew::prelude::*;
 
 /// The page, showing the named track or the results of its search box.

@@ -4,10 +4,10 @@ use super::class::material;
 use super::{is_added, pictures, shelf};
 use crate::i18n::{Lang, t, tr};
 use crate::run::report::paragraph;
+use kraftscope_grading::{Enter, Task};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{BLANK, Field, Plan, PlanStep, StepKind};
-use kraftscope_tutorials::task::{Enter, Item, ItemKind, Task};
-use kraftscope_tutorials::{Chapter, Run};
+use kraftscope_tutorials::{Chapter, Item, ItemKind, Run};
 
 /// The plan as it is taught, under the name that it is stored with. Its homework may be empty.
 pub(super) fn of(open: &OpenPlan, lang: Lang) -> Plan {

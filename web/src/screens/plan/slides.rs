@@ -12,9 +12,9 @@ use crate::platform::{files, time_of_day};
 use crate::screens::{Link, Screens};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{count, parent, qr_code, tagged, text};
+use kraftscope_grading::Task;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
-use kraftscope_tutorials::task::Task;
 use kraftscope_tutorials::{Chapter, Run};
 use yew::prelude::*;
 

@@ -12,8 +12,7 @@ use crate::widgets::{self, button, count, heading, page, parent, section, share,
 use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::incidents::INCIDENTS;
 use kraftscope_tutorials::labs::NAMES;
-use kraftscope_tutorials::task::ItemKind;
-use kraftscope_tutorials::{Challenge, Group};
+use kraftscope_tutorials::{Challenge, Group, ItemKind};
 use yew::prelude::*;
 
 pub(super) fn sync(cx: &mut Context<'_>) {

@@ -16,9 +16,9 @@ use crate::model::{ActMsg, PageMsg, TimeMsg};
 use crate::platform::TEST_RNG;
 use crate::platform::storage::{self, testing};
 use kraftscope_core::rng::Rng;
+use kraftscope_grading::Task;
 use kraftscope_messages::files::File;
 use kraftscope_tutorials::drill::Choice;
-use kraftscope_tutorials::task::{self, Task};
 use serde_json::Value;
 
 const TASK: &str = "task 4\nenter name\n? A?\n- [x] a\n- [ ] b\n? B?\n- [x] a\n- [ ] b\n? Why?\n\
@@ -157,18 +157,18 @@ fn a_task_with_one_challenge_shares_its_answers_and_solution_until_it_is_restart
     };
     let mut older = open();
     let mut newer = open();
-    newer.send(TaskMsg::Reply(task::Reply::Chose(1)));
+    newer.send(TaskMsg::Reply(kraftscope_grading::Reply::Chose(1)));
     newer.send(TaskMsg::Next);
     newer.send(ActMsg::Line("crash broker-1".into()));
     newer.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
-    older.send(TaskMsg::Reply(task::Reply::Chose(0)));
+    older.send(TaskMsg::Reply(kraftscope_grading::Reply::Chose(0)));
     for page in [&mut older, &mut open()] {
-        assert_eq!(work(page), (task::Reply::Chose(1), true));
+        assert_eq!(work(page), (kraftscope_grading::Reply::Chose(1), true));
     }
     newer.send(TaskMsg::Restart);
     older.send(TaskMsg::Enter("Anna".into()));
     for page in [&mut older, &mut newer, &mut open()] {
-        assert_eq!(work(page), (task::Reply::Nothing, false));
+        assert_eq!(work(page), (kraftscope_grading::Reply::Nothing, false));
     }
 }
 

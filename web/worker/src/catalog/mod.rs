@@ -10,14 +10,14 @@ mod passages;
 
 pub(crate) use passages::passages;
 
+use kraftscope_grading::Rubric;
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::{Envelope, NO_REQUEST, Reply, Request, Response};
 use kraftscope_oncall::Incident;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::incidents::{self, INCIDENTS};
 use kraftscope_tutorials::plan::{PLANS, Plan};
-use kraftscope_tutorials::task::{Item, ItemKind, Rubric};
-use kraftscope_tutorials::{Block, Chapter, Lesson, Run, Step, TRACKS, challenges, labs};
+use kraftscope_tutorials::{Block, Chapter, Item, ItemKind, Lesson, Run, Step, TRACKS, challenges, labs};
 use kraftscope_words::Lang;
 use std::collections::BTreeMap;
 

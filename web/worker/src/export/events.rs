@@ -4,7 +4,7 @@ use super::{Table, at};
 use kraftscope_core::explain;
 use kraftscope_core::history::{History, NoteLog, StepLog};
 use kraftscope_core::id::StepId;
-use kraftscope_tutorials::task::cell;
+use kraftscope_grading::cell;
 use kraftscope_words::keys::lane_name;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, actions, sentence};

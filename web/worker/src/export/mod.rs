@@ -6,10 +6,11 @@ mod handout;
 use crate::learn;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
+use kraftscope_grading::{Format, scorm};
 use kraftscope_messages::files::{Export, Table};
 use kraftscope_scenes::svg::html_text;
 use kraftscope_tools::commands::commands;
-use kraftscope_tutorials::{Chapter, Format, Lesson, scorm};
+use kraftscope_tutorials::{Chapter, Lesson};
 
 /// The element of the single-file build after which a package has its task.
 const HEAD: &str = "<meta charset=\"utf-8\">";
@@ -35,7 +36,7 @@ pub(crate) fn make(export: Export) -> Result<Vec<u8>, String> {
         }
         Export::Questions { lesson, format } => {
             let format = Format::named(&format).ok_or_else(|| format!("unknown export format '{format}'"))?;
-            Ok(format.write(&[read(&lesson)?.quiz()?]))
+            Ok(format.write(&[kraftscope_grading::Quiz::of(&read(&lesson)?)?]))
         }
     }
 }

@@ -4,7 +4,7 @@ use crate::address::round::RoundKind;
 use crate::i18n::{Lang, tr};
 use kraftscope_messages::catalog::Entry;
 use kraftscope_messages::{Reply, Response};
-use kraftscope_tutorials::task::{Item, ItemKind};
+use kraftscope_tutorials::{Item, ItemKind};
 
 /// The built-in material.
 #[derive(Debug, Default)]

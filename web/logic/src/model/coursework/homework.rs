@@ -5,9 +5,10 @@
 
 use crate::address::Place;
 use crate::model::Model;
+use kraftscope_grading::{LessonRubric, Rubric, Task};
+use kraftscope_tutorials::Item;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::drill::Choice;
-use kraftscope_tutorials::task::{Item, LessonRubric, Rubric, Task};
 use std::rc::Rc;
 
 /// The homework that the student is working on.

@@ -2,7 +2,7 @@
 
 use crate::model::Model;
 use kraftscope_core::decision::Decision;
-use kraftscope_tutorials::task::{Item, ItemKind};
+use kraftscope_tutorials::{Item, ItemKind};
 
 /// The asset with all functions. Each starts with a line `@ PATH PROCEDURE…`.
 pub(super) const FILE: &str = "rules.txt";

@@ -4,7 +4,7 @@ use crate::activities::challenge::task::{TaskMsg, TaskState};
 use crate::i18n::{Lang, t, tr};
 use crate::view::props::Dispatcher;
 use crate::widgets::{choice, on_submit};
-use kraftscope_tutorials::task::{Choice, Enter, Question, Reply};
+use kraftscope_grading::{Choice, Enter, Question, Reply};
 use yew::prelude::*;
 
 /// The instructor's text.

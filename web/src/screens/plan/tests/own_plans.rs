@@ -30,11 +30,8 @@ fn parts(page: &TestPage) -> Vec<Part> {
 
 fn homework(page: &TestPage) -> String {
     let other = TestPage::open(&link(page));
-    let task = other
-        .screens
-        .plan
-        .set_homework()
-        .map(|text| kraftscope_tutorials::task::Task::read(&text).expect("a task"));
+    let task =
+        other.screens.plan.set_homework().map(|text| kraftscope_grading::Task::read(&text).expect("a task"));
     Vec::from_iter(task.unwrap_or_default().items.iter().map(ToString::to_string)).join(", ")
 }
 

@@ -1,0 +1,391 @@
+//! Finds answers in files, emails, web pages, lists, and tables exported from a learning management system (LMS).
+//!
+//! An answer is either a link that ends in `#answer=…` or its plain text. Email clients wrap and quote links, web pages
+//! repeat them, and spreadsheets put them in quotation marks, so a link is read across line breaks until it is
+//! complete. Task links, which end in `#task=…`, are found the same way.
+//!
+//! A link repeated within one document, web page or `.eml` file counts once. Names in Moodle's folder and file names
+//! take precedence over typed names. Duplicate names get the participant number appended. A student who appears in
+//! both Moodle's download and its worksheet is listed once.
+
+use crate::archive::{Archive, MAX_ARCHIVE_BYTES, MAX_FILE_BYTES, SkipReason, is_archive, is_media};
+use crate::encoding::decode;
+use crate::headings::{self, Role};
+use crate::text::plain_spaces;
+use crate::{Answer, Task, cells, moodle};
+use kraftscope_core::history::is_whole;
+use kraftscope_words::packed::{Broken, unpack};
+use std::collections::{HashMap, HashSet};
+
+/// One submission.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Submission {
+    /// The file name, or the start of the row or line.
+    pub from: String,
+    /// The student's name according to the LMS.
+    pub who: String,
+    /// The text of the answer. The error is `None` if no link was found, and otherwise explains why the link is
+    /// invalid. [`Broken::Bomb`] also marks a file that is too large to search.
+    pub text: Result<String, Option<Broken>>,
+}
+
+impl Submission {
+    /// Whether the file or its link was too large to read.
+    #[doc(hidden)]
+    pub const fn is_too_large(&self) -> bool {
+        matches!(self.text, Err(Some(Broken::Bomb)))
+    }
+}
+
+/// The tasks and submissions found so far.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Found {
+    /// The texts of the tasks in files without submissions.
+    pub tasks: Vec<String>,
+    /// The texts of the tasks among the submissions, which a student may have changed.
+    pub quoted_tasks: Vec<String>,
+    /// The submissions, in input order.
+    pub answers: Vec<Submission>,
+}
+
+impl Found {
+    /// Searches one of many files, like [`gather`]. Call [`Found::finish`] after the last one.
+    pub fn search(&mut self, name: &str, bytes: &[u8]) {
+        let mut budget = MAX_UNPACKED_BYTES;
+        let tasks_before = self.tasks.len();
+        let answers_before = self.answers.len();
+        search_nested(name, bytes, MAX_ARCHIVE_DEPTH, &mut budget, self);
+        if self.answers.len() > answers_before || moodle::participant(name).is_some() {
+            self.quoted_tasks.extend(self.tasks.drain(tasks_before..));
+        }
+    }
+
+    /// Lists a file that is too large to search, so that it is not mistaken for one without an answer.
+    #[doc(hidden)]
+    pub fn add_too_large(&mut self, name: &str) {
+        self.add_unread(name, Some(Broken::Bomb));
+    }
+
+    fn add_unread(&mut self, name: &str, why: Option<Broken>) {
+        if !is_system_file(name) {
+            self.answers.push(Submission { from: name.to_owned(), who: String::new(), text: Err(why) });
+        }
+    }
+
+    /// Takes the students' names from Moodle's folders, and removes the submissions that Moodle lists twice.
+    pub fn finish(&mut self) {
+        moodle::remove_repeats(&mut self.answers);
+        moodle::fill_in_names(&mut self.answers);
+    }
+
+    /// The task that most answers refer to, among the tasks found and those in `known`. A single challenge or
+    /// incident also counts [as homework](Task::as_homework), which is its form in a SCORM package. Of a corrected
+    /// task, it is the instructor's latest revision.
+    pub fn task(&self, known: &[String]) -> Option<Task> {
+        let mut counts: HashMap<String, usize> = HashMap::new();
+        for answer in self.answers.iter().filter_map(|handed| Answer::read(handed.text.as_ref().ok()?).ok()) {
+            *counts.entry(answer.task).or_default() += 1;
+        }
+        let quoted = self.quoted_tasks.iter().map(|text| (text, false));
+        // Of equal tasks the last one is chosen, and `known` has the newest first.
+        let own = self.tasks.iter().chain(known.iter().rev()).map(|text| (text, true));
+        let mut ranked = Vec::new();
+        for (text, is_own) in quoted.chain(own) {
+            let Ok(task) = Task::read(text) else { continue };
+            for task in task.as_homework().into_iter().chain([task]) {
+                let Some(count) = counts.get(&task.id()) else { continue };
+                ranked.push(((*count, is_own, task.revision()), task));
+            }
+        }
+        ranked.into_iter().max_by_key(|(rank, _)| *rank).map(|(_, task)| task)
+    }
+}
+
+/// The maximum number of lines that a link may span.
+const MAX_LINK_LINES: usize = 400;
+
+/// Searches a file or pasted text for answers, and labels them with `name`. Files generated by the operating system are
+/// skipped. Each call revisits all earlier answers, so use [`Found::search`] for many files.
+pub fn gather(name: &str, bytes: &[u8], found: &mut Found) {
+    found.search(name, bytes);
+    found.finish();
+}
+
+/// The maximum nesting depth of archives: a bulk download that contains office documents.
+const MAX_ARCHIVE_DEPTH: u32 = 2;
+/// The maximum number of bytes unpacked from an archive and the archives in it. Photos and videos are never unpacked.
+const MAX_UNPACKED_BYTES: usize = 2 * MAX_ARCHIVE_BYTES;
+/// The share of that for one inner archive, so that a student's file cannot use up the budget of the class.
+const MAX_INNER_UNPACKED_BYTES: usize = 200_000_000;
+
+/// `budget` is the number of bytes that may still be unpacked.
+fn search_nested(name: &str, bytes: &[u8], depth: u32, budget: &mut usize, found: &mut Found) {
+    if is_system_file(name) {
+        return;
+    }
+    let is_large = bytes.len() > MAX_FILE_BYTES;
+    match Archive::open(bytes) {
+        Some(archive) if depth > 0 && archive.is_document() => look_in_document(name, archive, budget, found),
+        Some(archive) if depth > 0 => search_archive(name, archive, depth - 1, budget, found),
+        Some(_) if is_large => found.add_too_large(name),
+        // An interrupted download. A small one is searched, because its uncompressed links are still intact.
+        None if is_archive(bytes) && is_large => found.add_unread(name, Some(Broken::Cut)),
+        _ if is_media(bytes) => found.add_unread(name, None),
+        _ => search_file(name, bytes, found),
+    }
+}
+
+fn search_archive(name: &str, archive: Archive<'_>, depth: u32, budget: &mut usize, found: &mut Found) {
+    for file in archive.files {
+        let path = format!("{name}/{}", file.name);
+        match file.unpack(budget) {
+            Ok(bytes) => {
+                let mut share = MAX_INNER_UNPACKED_BYTES.min(*budget);
+                *budget -= share;
+                search_nested(&path, &bytes, depth, &mut share, found);
+                *budget += share;
+            }
+            Err(SkipReason::TooLarge) => found.add_too_large(&path),
+            Err(SkipReason::Media | SkipReason::Unreadable) => found.add_unread(&path, None),
+        }
+    }
+}
+
+/// An office document stores a link twice: as the target, and as visible text that formatting may have split or
+/// shortened.
+fn look_in_document(name: &str, document: Archive<'_>, budget: &mut usize, found: &mut Found) {
+    let mut texts = Vec::new();
+    let mut tasks = Vec::new();
+    let parts =
+        document.files.into_iter().filter(|part| part.name.ends_with(".xml") || part.name.ends_with(".rels"));
+    for part in parts {
+        let xml = match part.unpack(budget) {
+            Ok(bytes) => decode(&bytes).text,
+            Err(SkipReason::TooLarge) => {
+                texts.push(Err(Some(Broken::Bomb)));
+                continue;
+            }
+            Err(SkipReason::Media | SkipReason::Unreadable) => continue,
+        };
+        for text in [visible_text(&xml), xml] {
+            texts.extend(links(&text, "answer").into_iter().map(|link| link.map_err(Some)));
+            tasks.extend(links(&text, "task").into_iter().flatten());
+        }
+    }
+    if texts.iter().any(Result::is_ok) {
+        texts.retain(Result::is_ok);
+    } else {
+        texts.truncate(1);
+    }
+    if texts.is_empty() && tasks.is_empty() {
+        texts.push(Err(None));
+    }
+    found.answers.extend(numbered(name, distinct(texts)));
+    found.tasks.extend(distinct(tasks.into_iter().map(Ok).collect()).into_iter().flatten());
+}
+
+/// The text of a document part without its tags, with a line for each paragraph.
+fn visible_text(xml: &str) -> String {
+    let mut text = String::new();
+    for (tag, after) in xml.split('<').filter_map(|piece| piece.split_once('>')) {
+        if ["/w:p", "w:br/", "/text:p", "/text:h", "text:line-break/"].contains(&tag) {
+            text.push('\n');
+        }
+        text += after;
+    }
+    text
+}
+
+/// Whether the file is a single web page or email. Both repeat links: in a redirect, or in the HTML and plain-text
+/// parts.
+fn is_page_or_mail(name: &str, text: &str) -> bool {
+    let start: String = text.trim_start().chars().take(14).collect::<String>().to_lowercase();
+    [".html", ".htm", ".eml"].iter().any(|end| name.to_lowercase().ends_with(end))
+        || ["<!doctype html", "<html"].iter().any(|tag| start.starts_with(tag))
+}
+
+/// A submission's text or error, in a form that can be hashed.
+pub(crate) fn comparable(text: &Result<String, Option<Broken>>) -> Result<&str, Option<&str>> {
+    text.as_deref().map_err(|broken| broken.map(Broken::key))
+}
+
+fn distinct(texts: Vec<Result<String, Option<Broken>>>) -> Vec<Result<String, Option<Broken>>> {
+    let mut seen = HashSet::new();
+    texts.iter().filter(|text| seen.insert(comparable(text))).cloned().collect()
+}
+
+/// The answers of one file, numbered if there are several.
+fn numbered(name: &str, texts: Vec<Result<String, Option<Broken>>>) -> impl Iterator<Item = Submission> {
+    let is_single = texts.len() < 2;
+    texts.into_iter().zip(1..).map(move |(text, number)| Submission {
+        from: if is_single { name.to_owned() } else { format!("{name} {number}") },
+        who: String::new(),
+        text,
+    })
+}
+
+/// Searches one file.
+fn search_file(name: &str, bytes: &[u8], found: &mut Found) {
+    // Most PDF files and other binaries have no link, and decoding them is slow. Half of these words are in UTF-16.
+    let words = ["answer", "task", "a\0n\0s\0w\0e\0r", "t\0a\0s\0k"];
+    if words.iter().all(|word| memchr::memmem::find(bytes, word.as_bytes()).is_none()) {
+        return found.add_unread(name, None);
+    }
+    let text = decode(bytes).text;
+    let text = &if text.contains('\n') { text } else { text.replace('\r', "\n") };
+    let clean = text.lines().map(str::trim).collect::<Vec<_>>().join("\n") + "\n";
+    if Task::is_task(&clean) {
+        found.tasks.push(clean);
+        return;
+    }
+    let tasks = links(text, "task");
+    if Answer::is_answer(&clean) {
+        let clean = clean.trim().to_owned() + "\n";
+        let whole = [plain_spaces(&clean), clean].into_iter().find(|text| is_whole(text) == Some(true));
+        let text = whole.ok_or(Some(Broken::Cut));
+        found.answers.push(Submission { from: name.to_owned(), who: String::new(), text });
+        return;
+    }
+    let before = found.answers.len();
+    match table(name, text) {
+        Some(rows) => found.answers.extend(of_rows(&rows)),
+        None => {
+            let texts = links(text, "answer").into_iter().map(|link| link.map_err(Some)).collect();
+            let texts = if is_page_or_mail(name, text) { distinct(texts) } else { texts };
+            found.answers.extend(numbered(name, texts));
+        }
+    }
+    if found.answers.len() == before && tasks.is_empty() {
+        found.add_unread(name, None);
+    }
+    found.tasks.extend(tasks.into_iter().filter_map(Result::ok));
+}
+
+/// Whether this is a hidden or system-generated file.
+fn is_system_file(name: &str) -> bool {
+    let file = name.rsplit(['/', '\\']).next().unwrap_or_default();
+    file.starts_with('.') || name.contains("__MACOSX") || ["Thumbs.db", "desktop.ini"].contains(&file)
+}
+
+/// The rows of a table; `None` if the text is not a table.
+fn table(name: &str, text: &str) -> Option<Vec<Vec<String>>> {
+    let is_named = [".csv", ".tsv"].iter().any(|end| name.to_lowercase().ends_with(end));
+    // An Excel export may declare its delimiter on the first line.
+    let text =
+        text.strip_prefix("sep=").and_then(|rest| rest.split_once('\n')).map_or(text, |(_, rest)| rest);
+    let text = text.trim_start_matches('\u{feff}');
+    [b',', b';', b'\t'].into_iter().find_map(|delimiter| {
+        let texts = |row: Vec<cells::Cell>| row.into_iter().map(|cell| cell.text).collect();
+        let mut rows: Vec<Vec<String>> = cells::split(text, delimiter).into_iter().map(texts).collect();
+        let width = rows.iter().map(Vec::len).max().unwrap_or(0);
+        let narrow = rows.iter().filter(|row| row.len() < width).count();
+        // Reports may have a title above the table and blank lines within it.
+        let is_table =
+            width > 1 && if is_named { narrow * 2 < rows.len() } else { narrow == 0 && rows.len() > 1 };
+        rows.retain(|row| row.len() == width && row.iter().any(|cell| !cell.trim().is_empty()));
+        is_table.then_some(rows)
+    })
+}
+
+/// The answers in a table, one per row. A row without an answer is a missing submission.
+fn of_rows(rows: &[Vec<String>]) -> Vec<Submission> {
+    let holds = |cell: &String| !links(cell, "answer").is_empty();
+    let Some(column) = rows.iter().find_map(|row| row.iter().position(holds)) else { return Vec::new() };
+    // A row above the first answer may be a header.
+    let is_said = |row: &Vec<String>| !row[column].trim().is_empty();
+    let first = rows.iter().position(|row| holds(&row[column])).unwrap_or(0);
+    let head = rows[..first].iter().position(is_said);
+    let begins = head.map_or(0, |head| head + 1);
+    let roles: Vec<Option<Role>> =
+        head.iter().flat_map(|head| &rows[*head]).map(|cell| headings::role(cell)).collect();
+    let mut handed = Vec::new();
+    for row in &rows[begins..] {
+        let mut cells =
+            row.iter().enumerate().filter(|(place, cell)| *place != column && !cell.trim().is_empty());
+        let mut next = || cells.next().map(|(_, cell)| cell.trim().to_owned()).unwrap_or_default();
+        let leading = next();
+        let second = next();
+        let is_name = |cell: &&String| {
+            !cell.is_empty() && !cell.contains(|letter: char| letter == '@' || letter.is_numeric())
+        };
+        let cell_for = |role: Role| {
+            let mut cells = row.iter().zip(&roles);
+            cells
+                .find(|(cell, known)| **known == Some(role) && !cell.is_empty())
+                .map(|(cell, _)| cell.as_str())
+        };
+        let mut who = headings::full_name(cell_for);
+        // Without a known heading, the name is probably in one of the first two columns.
+        if who.is_empty() {
+            who.clone_from([&second, &leading].into_iter().find(is_name).unwrap_or(&leading));
+        }
+        let from = cell_for(Role::Participant).map_or(leading, str::to_owned);
+        let cell = row.get(column).map(String::as_str).unwrap_or_default();
+        let text = match links(cell, "answer").into_iter().next() {
+            Some(link) => link.map_err(Some),
+            None => Err(None),
+        };
+        handed.push(Submission { from, who, text });
+    }
+    handed
+}
+
+/// The decoded texts of all links of the kind `what`, without duplicates.
+fn links(text: &str, what: &str) -> Vec<Result<String, Broken>> {
+    let mut found: Vec<Result<String, Broken>> = Vec::new();
+    let mut ended = 0;
+    for (at, _) in text.match_indices(what) {
+        let before = &text[..at];
+        let after = &text[at + what.len()..];
+        let begins = ["#", "%23"].iter().any(|mark| before.ends_with(mark))
+            || before.trim_start_matches('\u{feff}').is_empty()
+            || before.ends_with('\n');
+        if !begins || at < ended {
+            continue;
+        }
+        let equals = ["=3D", "%3D", "%3d", "="].iter().find(|equals| after.starts_with(**equals));
+        let Some(equals) = equals else { continue };
+        let mut read = read_wrapped_link(&after[equals.len()..]);
+        // The link itself may begin with `3D`, which quoted-printable email also puts after every '='.
+        if read.0.is_err() && *equals == "=3D" {
+            read = read_wrapped_link(&after[1..]);
+        }
+        // Web pages and emails contain a link twice: as the target, and as visible text that may be shortened.
+        let between = &text[ended.min(at)..at];
+        let is_said = between.contains('>') && !between.contains(['<', '\n']);
+        let is_again = found.last() == Some(&read.0) && !between.contains('\n');
+        if found.is_empty() || !(is_said || is_again) {
+            found.push(read.0);
+        }
+        ended = at + what.len() + read.1;
+    }
+    found
+}
+
+/// Decodes the link at the start of `text`, and returns the number of bytes consumed. Reading continues across line
+/// breaks until the link decodes to a complete text.
+fn read_wrapped_link(text: &str) -> (Result<String, Broken>, usize) {
+    let is_letter = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_".contains(byte);
+    let mut letters = String::new();
+    let mut at = 0;
+    let mut first = None;
+    for _ in 0..MAX_LINK_LINES {
+        let run = text[at..].bytes().take_while(|byte| is_letter(byte)).count();
+        letters += &text[at..at + run];
+        at += run;
+        let read = unpack(&letters);
+        let first = first.get_or_insert((read.clone(), at));
+        if read.is_ok() {
+            return (read, at);
+        }
+        let rest = text[at..].strip_prefix('=').unwrap_or(&text[at..]);
+        let rest = rest.trim_start_matches([' ', '\t', '\r']);
+        let Some(next) = rest.strip_prefix('\n') else { return first.clone() };
+        let next = next.trim_start_matches([' ', '\t', '>']);
+        if !next.bytes().next().is_some_and(|byte| is_letter(&byte)) {
+            return first.clone();
+        }
+        at = text.len() - next.len();
+    }
+    first.unwrap_or((Err(Broken::Cut), at))
+}
