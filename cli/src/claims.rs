@@ -1,7 +1,7 @@
 //! `kraftscope claims`: replays the runs for each claim and checks that they support its verdict.
 
 use crate::progress;
-use kraftscope_tutorials::{Claim, ClaimRun, Run, claims};
+use kraftscope_tutorials::{Claim, ClaimRun, Inline, claims};
 use kraftscope_words::Lang;
 
 /// Replays the runs behind common claims about Kafka and checks each verdict
@@ -68,8 +68,8 @@ fn play(claim: &Claim) -> ClaimResult {
     ClaimResult { number, claim, verdict, passed, runs }
 }
 
-fn plain(runs: &[Run]) -> String {
-    runs.iter().map(Run::text).collect()
+fn plain(runs: &[Inline]) -> String {
+    runs.iter().map(Inline::text).collect()
 }
 
 fn data(claim: &ClaimResult) -> serde_json::Value {

@@ -6,8 +6,8 @@ use kraftscope_grading::Format;
 use kraftscope_oncall::Incident;
 use kraftscope_scenes::storyboard::BeatName;
 use kraftscope_tutorials::{
-    CHAPTERS, CardRun, Chapter, FileFormat, Lesson, LessonError, Level, Step, Syllabus, glossary, on_card,
-    review_captions,
+    CHAPTERS, Card, CardRun, Challenge, Chapter, FileFormat, Lesson, LessonError, Syllabus, glossary,
+    on_card, review_captions,
 };
 use kraftscope_words::Lang;
 use std::io::{IsTerminal, stdout};
@@ -105,8 +105,8 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
         };
         return Ok((1..=options.seeds).flat_map(of_seed).collect());
     }
-    if Level::is_level(&text) {
-        let level = match Level::read(&text) {
+    if Challenge::is_challenge(&text) {
+        let level = match Challenge::read(&text) {
             Ok(level) => level,
             Err(error) => return Ok(vec![error.to_string()]),
         };
@@ -141,12 +141,12 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
     found.extend(lesson.review(chapter, &terms));
     found.extend(review_captions(&lesson, chapter, &terms, language));
     found.extend(lesson.review_other_actions(chapter));
-    let count = lesson.steps.len();
+    let count = lesson.cards.len();
     outln!("{}: '{}', {count} cards, about {} minutes", file.display(), lesson.title, lesson.minutes());
     if options.beats {
         // A card that does not run is among the problems.
         let _ = lesson.for_each_card_run(|card, run| {
-            let step = &lesson.steps[card];
+            let step = &lesson.cards[card];
             outln!("card {} '{}'", card + 1, step.title);
             list_beats(step, run, &lesson.syllabus(card, chapter, &terms), language);
         });
@@ -155,7 +155,7 @@ fn review(file: &Path, options: &Options) -> Result<Vec<String>, String> {
 }
 
 /// Prints a line for each beat: how the card shows it, its name and its caption.
-fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Lang) {
+fn list_beats(card: &Card, run: &CardRun, syllabus: &Syllabus, language: Lang) {
     let storyboard = run.storyboard(card).unwrap_or_default();
     let key = storyboard.key_step().map(|step| *step.covers.end());
     for (index, beat) in run.beats.iter().enumerate() {
@@ -179,9 +179,9 @@ fn list_beats(card: &Step, run: &CardRun, syllabus: &Syllabus, language: Lang) {
 /// The built-in lesson that this one is a copy of, and its language. A copy has the same title, and keeps the headings of
 /// most cards.
 fn original(lesson: &Lesson) -> Option<(&'static Chapter, Lang)> {
-    let is_kept = |card: &&Step| lesson.steps.iter().any(|own| own.title == card.title);
+    let is_kept = |card: &&Card| lesson.cards.iter().any(|own| own.title == card.title);
     let keeps_most_cards =
-        |original: Lesson| 2 * original.steps.iter().filter(is_kept).count() > original.steps.len();
+        |original: Lesson| 2 * original.cards.iter().filter(is_kept).count() > original.cards.len();
     CHAPTERS
         .iter()
         .flat_map(|chapter| Lang::WRITTEN.map(|language| (chapter, language)))

@@ -18,13 +18,13 @@ mod explore;
 mod fuzz;
 mod grade;
 mod import;
-mod keyboard;
 mod lab;
 mod lesson;
 mod live;
 mod measure;
 mod memory;
 mod models;
+mod normalise;
 mod oncall;
 mod open;
 mod outcome;
@@ -103,7 +103,7 @@ impl CliCommand {
 
 fn main() -> ExitCode {
     // cmd and PowerShell leave wildcards to the program.
-    let arguments = keyboard::fold_arguments(Cli::command(), wild::args_os().collect());
+    let arguments = normalise::fold_arguments(Cli::command(), wild::args_os().collect());
     let given = Cli::command().try_get_matches_from(arguments);
     let call = given.and_then(|given| Ok((Cli::from_arg_matches(&given)?, given)));
     match call {

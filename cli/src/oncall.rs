@@ -2,11 +2,11 @@
 
 use crate::arguments::read;
 use crate::progress;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_oncall::{
     Breakdown, Damage, Debrief, INCIDENTS, Incident, IncidentResult, Shift, builtin, is_complete,
 };
-use kraftscope_tutorials::keyboard::fold_shell;
+use kraftscope_tutorials::normalise::fold_shell;
 use kraftscope_words::Lang;
 use std::io::{BufRead, stdin};
 use std::path::Path;

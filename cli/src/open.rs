@@ -7,7 +7,7 @@ use crate::arguments::{json, read};
 use crate::page::page;
 use crate::progress;
 use kraftscope_core::compare::Dimension;
-use kraftscope_tutorials::Level;
+use kraftscope_tutorials::Challenge;
 use kraftscope_words::packed::pack;
 use page_server::{Server, Site, open_browser};
 use std::collections::BTreeMap;
@@ -79,8 +79,8 @@ fn fragment(what: &str) -> Result<String, String> {
         return Err(format!("{what}: this link contains no run (the part after '#'): copy the whole link"));
     }
     let text = read(file)?;
-    let wrong = if Level::is_level(&text) {
-        Level::read(&text).err().map(|error| error.to_string())
+    let wrong = if Challenge::is_challenge(&text) {
+        Challenge::read(&text).err().map(|error| error.to_string())
     } else if Dimension::of_text(&text).is_some() {
         None
     } else {

@@ -245,7 +245,7 @@ fn print_beats(history: &History, subject: Subject) {
         for beat in [&cause].into_iter().chain(&loss) {
             let caption = caption::under_rule(&words, beat, history.genesis().settings.rule);
             let caption = caption.unwrap_or_else(|| caption::of(&words, beat));
-            let caption = kraftscope_words::what_if::caption(&words, history, beat, caption);
+            let caption = kraftscope_words::overrides::caption(&words, history, beat, caption);
             let sentence = story::tell(&words, subject, beat, caption, &passage).caption.sentence();
             let time = beat.to.time.to_string();
             outln!("{time:>12}  {:>7}  {:<13} {sentence}", beat.to.event, beat.kind.name());

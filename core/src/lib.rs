@@ -365,7 +365,7 @@ pub mod log {
 
 #[doc(hidden)]
 pub use kraftscope_protocol::{
-    alarms, digest, directories, gaps, group, keyboard, kraft, log_config, metadata, quorum, raft,
+    alarms, digest, directories, gaps, group, kraft, log_config, metadata, normalise, quorum, raft,
     replication, rng, rule, segments, sequence, sizes, sort, voters, zk_controller, znode, zookeeper,
 };
 pub use kraftscope_simulator::account::journey;

@@ -3,9 +3,9 @@
 //! It earns no points, and is not stored.
 
 use crate::blocks::fail;
-use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
-use crate::{LessonError, Run, Step, prose};
+use crate::normalise::{entry, split_label};
+use crate::{Card, Inline, LessonError, prose};
 use kraftscope_core::world::words::{Names, fold_line};
 use kraftscope_scenes::guess::Spot;
 
@@ -17,7 +17,7 @@ pub(crate) const KEYWORD: &str = "act";
 #[non_exhaustive]
 pub struct CardAct {
     /// The instruction.
-    pub text: Vec<Run>,
+    pub text: Vec<Inline>,
     /// What can be clicked. Exactly one is right.
     pub targets: Vec<Target>,
 }
@@ -31,7 +31,7 @@ pub struct Target {
     /// Whether it is what the instruction asks for.
     pub is_right: bool,
     /// What the student reads after clicking it. It may be empty.
-    pub explanation: Vec<Run>,
+    pub explanation: Vec<Inline>,
     /// Its [places](Target::spots), as the author wrote them.
     pub places: String,
 }
@@ -50,7 +50,7 @@ pub(crate) fn split_target(text: &str) -> Option<[&str; 3]> {
     Some([label, places.trim(), explanation])
 }
 
-impl Step {
+impl Card {
     pub(crate) fn read_act(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
         let mut texts = Vec::new();
         let mut targets = Vec::new();

@@ -31,7 +31,7 @@ pub fn review_captions(
 ) -> Vec<String> {
     let mut found = Vec::new();
     let _ = lesson.for_each_card_run(|card, run| {
-        let step = &lesson.steps[card];
+        let step = &lesson.cards[card];
         let place = format!("card {} '{}'", card + 1, step.title);
         let syllabus = lesson.syllabus(card, chapter, terms);
         for shown in run.storyboard(step).unwrap_or_default().steps {

@@ -1,9 +1,9 @@
 //! A lesson's cards as static text for use outside the web app, with placeholders filled in and the two moments in
 //! sequence.
 
-use crate::lesson::{Lesson, Predict, SceneTracker, Step};
+use crate::lesson::{Card, Lesson, Predict, SceneTracker};
 use crate::moment::{Figure, Moment};
-use crate::prose::{Block, Run};
+use crate::prose::{Block, Inline};
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
@@ -23,13 +23,13 @@ pub struct CardText {
     /// The text shown after the script has run.
     pub after: Vec<Block>,
     /// The instructions for the goal.
-    pub goal: Vec<Run>,
+    pub goal: Vec<Inline>,
     /// The details shown under *More*, before and after the script.
     pub more: [Vec<Block>; 2],
     /// The parts of the goal that have their own text.
-    pub parts: Vec<Vec<Run>>,
+    pub parts: Vec<Vec<Inline>>,
     /// The hints for the goal.
-    pub hints: Vec<Vec<Run>>,
+    pub hints: Vec<Vec<Inline>>,
 }
 
 /// A card's scene and the beats that a student sees in it.
@@ -54,21 +54,21 @@ pub struct CardRun {
 impl CardRun {
     /// Runs a card's script and solution on `history`, which is at the start of the card.
     fn play(
-        step: &Step,
+        card: &Card,
         mut history: History,
         (subject, hidden): (Subject, Vec<Sign>),
     ) -> Result<CardRun, String> {
-        Lesson::play(&mut history, step.premise())?;
+        Lesson::play(&mut history, card.premise())?;
         let start = history.event();
         let play = |history: &mut History, lines: &[String]| {
             let from = Position::of(history);
             Lesson::play(history, lines)?;
             Ok::<_, String>(beats::between(history, subject, (from, Position::of(history)), false))
         };
-        let mut beats = play(&mut history, step.played_lines())?;
+        let mut beats = play(&mut history, card.played_lines())?;
         let script_end = history.event();
         let script_beats = beats.len();
-        if let Some(goal) = &step.goal {
+        if let Some(goal) = &card.goal {
             beats.extend(play(&mut history, &goal.solution)?);
         }
         Ok(CardRun { history, subject, hidden, start, script_end, beats, script_beats })
@@ -77,11 +77,11 @@ impl CardRun {
 
 impl Lesson {
     /// Runs one card, given its zero-based index. The error identifies the script line that failed.
-    pub fn card_run(&self, card: usize) -> Result<CardRun, String> {
-        let step = self.steps.get(card).ok_or_else(|| format!("there is no card {}", card + 1))?;
-        let history = self.history(card)?;
-        let scene = self.scene(card, &history.names())?;
-        CardRun::play(step, history, scene)
+    pub fn card_run(&self, index: usize) -> Result<CardRun, String> {
+        let card = self.cards.get(index).ok_or_else(|| format!("there is no card {}", index + 1))?;
+        let history = self.history(index)?;
+        let scene = self.scene(index, &history.names())?;
+        CardRun::play(card, history, scene)
     }
 
     /// Calls `visit` with the index and the run of each card. Unlike [`Lesson::card_run`], it continues the run of the
@@ -89,15 +89,15 @@ impl Lesson {
     pub fn for_each_card_run(&self, mut visit: impl FnMut(usize, &CardRun)) -> Result<(), String> {
         let mut previous = None;
         let mut scenes = SceneTracker::default();
-        for (card, step) in self.steps.iter().enumerate() {
+        for (index, card) in self.cards.iter().enumerate() {
             let history = match previous {
-                Some(history) if step.genesis.is_empty() => history,
-                _ => self.history(card)?,
+                Some(history) if card.genesis.is_empty() => history,
+                _ => self.history(index)?,
             };
-            scenes.enter(step);
+            scenes.enter(card);
             let scene = scenes.scene(&history.names()).clone()?;
-            let run = CardRun::play(step, history, scene)?;
-            visit(card, &run);
+            let run = CardRun::play(card, history, scene)?;
+            visit(index, &run);
             previous = Some(run.history);
         }
         Ok(())
@@ -107,42 +107,42 @@ impl Lesson {
     pub fn card_texts(&self) -> Result<Vec<CardText>, String> {
         let mut history = self.history(0)?;
         let mut all = Vec::new();
-        for (number, step) in self.steps.iter().enumerate() {
-            let place = |what: String| format!("card {} '{}': {what}", number + 1, step.title);
-            if !step.genesis.is_empty() {
+        for (number, card) in self.cards.iter().enumerate() {
+            let place = |what: String| format!("card {} '{}': {what}", number + 1, card.title);
+            if !card.genesis.is_empty() {
                 history = self.history(number).map_err(place)?;
             }
-            Lesson::play(&mut history, step.premise()).map_err(place)?;
+            Lesson::play(&mut history, card.premise()).map_err(place)?;
             let began = history.now();
-            let figures = |history: &History, parts: &[&[Run]]| {
+            let figures = |history: &History, parts: &[&[Inline]]| {
                 let text = Block::Paragraph(parts.concat());
                 Moment::of(history, began).figures(&[text]).map_err(place)
             };
             let runs = |text: &[Block]| text.iter().flat_map(Block::runs).cloned().collect::<Vec<_>>();
-            let answers = || step.predict.iter().flat_map(|asked| &asked.answers);
-            let choices: Vec<Run> = answers().flat_map(|answer| answer.text.clone()).collect();
-            let reasons: Vec<Run> = answers().flat_map(|answer| answer.explanation.clone()).collect();
-            let question = step.predict.as_ref().map(|asked| asked.question.as_slice()).unwrap_or_default();
-            let goal = step.goal.as_ref().map(|goal| goal.text.as_slice()).unwrap_or_default();
-            let opening = [runs(&step.before.text), runs(&step.before.more)].concat();
+            let answers = || card.predict.iter().flat_map(|asked| &asked.answers);
+            let choices: Vec<Inline> = answers().flat_map(|answer| answer.text.clone()).collect();
+            let reasons: Vec<Inline> = answers().flat_map(|answer| answer.explanation.clone()).collect();
+            let question = card.predict.as_ref().map(|asked| asked.question.as_slice()).unwrap_or_default();
+            let goal = card.goal.as_ref().map(|goal| goal.text.as_slice()).unwrap_or_default();
+            let opening = [runs(&card.before.text), runs(&card.before.more)].concat();
             let now = figures(&history, &[&opening, question, &choices])?;
-            Lesson::play(&mut history, step.played_lines()).map_err(place)?;
-            let closing = [runs(&step.after.text), runs(&step.after.more)].concat();
+            Lesson::play(&mut history, card.played_lines()).map_err(place)?;
+            let closing = [runs(&card.after.text), runs(&card.after.more)].concat();
             let after = figures(&history, &[&closing, &reasons, goal])?;
-            let parts = step.goal.iter().flat_map(|goal| &goal.parts).filter(|part| !part.text.is_empty());
-            let hints = step.goal.iter().flat_map(|goal| &goal.hints);
+            let parts = card.goal.iter().flat_map(|goal| &goal.parts).filter(|part| !part.text.is_empty());
+            let hints = card.goal.iter().flat_map(|goal| &goal.hints);
             all.push(CardText {
-                title: step.title.clone(),
-                before: blocks(&step.before.text, &now),
-                asked: step.predict.as_ref().map(|asked| asked.filled(&now, &after)),
-                moves: !step.script.is_empty(),
-                after: blocks(&step.after.text, &after),
+                title: card.title.clone(),
+                before: blocks(&card.before.text, &now),
+                asked: card.predict.as_ref().map(|asked| asked.filled(&now, &after)),
+                moves: !card.script.is_empty(),
+                after: blocks(&card.after.text, &after),
                 goal: filled(goal, &after),
-                more: [blocks(&step.before.more, &now), blocks(&step.after.more, &after)],
+                more: [blocks(&card.before.more, &now), blocks(&card.after.more, &after)],
                 parts: parts.map(|part| filled(&part.text, &after)).collect(),
                 hints: hints.map(|hint| filled(hint, &after)).collect(),
             });
-            if let Some(goal) = &step.goal {
+            if let Some(goal) = &card.goal {
                 Lesson::play(&mut history, &goal.solution).map_err(place)?;
             }
         }
@@ -150,7 +150,7 @@ impl Lesson {
     }
 }
 
-fn filled(runs: &[Run], figures: &[Figure]) -> Vec<Run> {
+fn filled(runs: &[Inline], figures: &[Figure]) -> Vec<Inline> {
     runs.iter().map(|run| run.filled(figures)).collect()
 }
 

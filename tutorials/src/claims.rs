@@ -7,7 +7,7 @@
 
 use crate::markdown::{self, Line, Section, Syntax};
 use crate::parse::LessonError;
-use crate::prose::{self, Block, Run};
+use crate::prose::{self, Block, Inline};
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::{History, play_line};
 use kraftscope_core::scenario::Scenario;
@@ -51,24 +51,24 @@ pub struct Claim {
     /// The claim's number, starting at 1.
     pub number: u32,
     /// The statement of the claim.
-    pub said: Vec<Run>,
+    pub said: Vec<Inline>,
     /// The verdict.
     pub verdict: Verdict,
     /// The reasons for the verdict.
     pub why: Vec<Block>,
     /// The runs that demonstrate the verdict.
-    pub runs: Vec<Shown>,
+    pub runs: Vec<Example>,
 }
 
 /// A claim's reference to a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Shown {
+pub struct Example {
     /// The file name without its extension: `05-stale-reads`.
     pub name: String,
     /// A short description of the run.
-    pub title: Vec<Run>,
+    pub title: Vec<Inline>,
     /// What to look at when it opens.
-    pub look: Vec<Run>,
+    pub look: Vec<Inline>,
 }
 
 /// Parses the introduction and the claims for one language. Errors include the line number.
@@ -92,18 +92,18 @@ fn claim(section: &Section<'_>) -> Result<Claim, String> {
     let known = || VERDICTS.map(|(_, _, english, chinese)| format!("{english} {chinese}")).join(", ");
     let verdict = Verdict::parse(verdict)
         .ok_or_else(|| format!("unknown verdict '{verdict}': expected one of {}", known()))?;
-    let runs: Result<Vec<Shown>, String> =
+    let runs: Result<Vec<Example>, String> =
         section.lines().filter(is_run).map(|line| shown(line.text)).collect();
     Ok(Claim { number, said: prose::line(said.trim()), verdict, why: prose::read(why), runs: runs? })
 }
 
-fn shown(line: &str) -> Result<Shown, String> {
+fn shown(line: &str) -> Result<Example, String> {
     let wrong = || format!("invalid run '{line}': expected '- [title](file.txt): what to look at'");
     let (title, rest) = line.strip_prefix("- [").and_then(|rest| rest.split_once("](")).ok_or_else(wrong)?;
     let (file, look) = rest.split_once(')').ok_or_else(wrong)?;
     let name = file.strip_suffix(".txt").ok_or_else(wrong)?.to_string();
     let look = look.trim_start_matches([':', '：', ' ']);
-    Ok(Shown { name, title: prose::line(title), look: prose::line(look) })
+    Ok(Example { name, title: prose::line(title), look: prose::line(look) })
 }
 
 /// Runs the whole case and leaves the cursor at the point of interest.

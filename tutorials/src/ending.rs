@@ -1,9 +1,9 @@
 //! The `ending` block of a lesson's summary: where its points are pinned, and the question of the next lesson.
 
 use crate::blocks::fail;
-use crate::keyboard::entry;
 use crate::markdown::Fence;
-use crate::{Block, LessonError, Run, Step, prose};
+use crate::normalise::entry;
+use crate::{Block, Card, Inline, LessonError, prose};
 use kraftscope_core::world::words::{Names, fold_line};
 use kraftscope_scenes::guess::Spot;
 
@@ -16,10 +16,10 @@ pub struct Ending {
     /// The [places](Spot) in the picture for each point of the summary; empty if the points are not pinned.
     pub pins: Vec<String>,
     /// The question that the next lesson answers.
-    pub next_question: Option<Vec<Run>>,
+    pub next_question: Option<Vec<Inline>>,
 }
 
-impl Step {
+impl Card {
     /// Whether the summary's points are pinned to the picture.
     pub fn has_pins(&self) -> bool {
         !self.ending.pins.is_empty()

@@ -57,7 +57,7 @@ impl Lesson {
     /// The chart of this card. Unlike the rest of a `scene` block, it does not carry over to later cards.
     #[doc(hidden)]
     pub fn chart(&self, card: usize) -> Option<CardChart> {
-        extras(&self.steps.get(card)?.scene).find_map(|extra| match extra {
+        extras(&self.cards.get(card)?.scene).find_map(|extra| match extra {
             Extra::Chart(chart) => Some(chart),
             Extra::Label(_) => None,
         })

@@ -2,7 +2,7 @@
 //!
 //! A program that uses nothing from this module does not include them.
 
-use crate::challenges::{Group, read_challenges};
+use crate::challenge_texts::{Group, read_challenges};
 use crate::claims::{Claim, open_run, read_claims};
 use crate::glossary::{Term, read_glossary};
 use crate::lesson::Lesson;
@@ -65,14 +65,14 @@ pub const CLAIMS: &[ClaimRun] = runs![
     "20-truncated",
 ];
 
-macro_rules! levels {
+macro_rules! challenges {
     ($($name:literal),+ $(,)?) => {
-        &[$(($name, include_str!(concat!("../levels/", $name, ".txt")))),+]
+        &[$(($name, include_str!(concat!("../challenges/", $name, ".txt")))),+]
     };
 }
 
 /// The name and the challenge file of each built-in challenge.
-const LEVELS: &[(&str, &str)] = levels![
+const CHALLENGES: &[(&str, &str)] = challenges![
     "01-first-record",
     "02-another-leader",
     "03-bring-it-back",
@@ -122,8 +122,8 @@ const LEVELS: &[(&str, &str)] = levels![
 ];
 
 /// The challenge file of a built-in challenge.
-pub fn level(name: &str) -> Option<&'static str> {
-    LEVELS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
+pub fn challenge_source(name: &str) -> Option<&'static str> {
+    CHALLENGES.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }
 
 /// A chapter's English source. Unlike [`Chapter::source`], it does not add the translations to a program.
@@ -160,7 +160,7 @@ pub(crate) fn fetch(file: &str) -> &'static str {
 /// The built-in challenges in a language. Errors include the line number.
 pub fn challenges(language: Lang) -> Result<Vec<Group>, LessonError> {
     let files: [&str; Lang::WRITTEN.len()] =
-        [include_str!("../levels/en.md"), include_str!("../levels/zh.md")];
+        [include_str!("../challenges/en.md"), include_str!("../challenges/zh.md")];
     read_challenges(files[language.of_lessons() as usize])
 }
 

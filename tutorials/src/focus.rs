@@ -4,7 +4,7 @@
 //! rest. [`things`] finds both kinds.
 
 use crate::moment::Moment;
-use crate::prose::{Block, Run};
+use crate::prose::{Block, Inline};
 use kraftscope_core::id::{NodeId, Offset, TopicPartition};
 use kraftscope_core::world::words::Names;
 use kraftscope_words::Sign;
@@ -66,7 +66,7 @@ pub fn things(text: &[Block], focus: &str, moment: &Moment<'_>, names: &Names) -
     }
     let runs = || text.iter().flat_map(Block::runs);
     for run in runs() {
-        if let Run::Code(code) = run
+        if let Inline::Code(code) = run
             && let Ok(thing) = Thing::parse(code, names)
             && moment.knows(&thing)
         {
@@ -77,7 +77,7 @@ pub fn things(text: &[Block], focus: &str, moment: &Moment<'_>, names: &Names) -
         Thing::Partition(partition) | Thing::Records(partition, ..) => Some(*partition),
         Thing::Node(_) | Thing::Message(_) | Thing::Sign(_) => None,
     });
-    for run in runs().filter(|run| !matches!(run, Run::Code(_))) {
+    for run in runs().filter(|run| !matches!(run, Inline::Code(_))) {
         let text = moment.tell(run.text())?.to_ascii_lowercase();
         for (noun, singular, plural) in NOUNS {
             for (first, last) in numbers(&text, singular, plural) {

@@ -3,8 +3,8 @@
 //! If the student does something that the goal does not list, other than repairing a fault, the card says that the
 //! task does not need it. The page does not record an attempt that ended in a mistake.
 
+use crate::challenge::{is_waiting, verb};
 use crate::lesson::{Goal, Mistake, Trigger};
-use crate::level::{is_waiting, verb};
 use crate::syllabus::{action_kind, is_repair};
 use kraftscope_core::history::History;
 use kraftscope_core::id::{NodeId, NodeKind, StepId};

@@ -1,6 +1,6 @@
 //! Renders prose as HTML for printing and for learning management systems. All text is escaped.
 
-use crate::prose::{Block, Run, without_links};
+use crate::prose::{Block, Inline, without_links};
 use kraftscope_scenes::svg::html_text;
 
 /// Renders paragraphs and lists.
@@ -16,14 +16,14 @@ pub fn html(blocks: &[Block]) -> String {
 }
 
 /// Renders one line with its inline styles.
-pub fn html_line(runs: &[Run]) -> String {
-    let run = |run: &Run| {
+pub fn html_line(runs: &[Inline]) -> String {
+    let run = |run: &Inline| {
         let text = html_text(run.text());
         match run {
-            Run::Text(_) => without_links(&text),
-            Run::Strong(_) => format!("<strong>{text}</strong>"),
-            Run::Emphasis(_) => format!("<em>{text}</em>"),
-            Run::Code(_) => format!("<code>{text}</code>"),
+            Inline::Text(_) => without_links(&text),
+            Inline::Strong(_) => format!("<strong>{text}</strong>"),
+            Inline::Emphasis(_) => format!("<em>{text}</em>"),
+            Inline::Code(_) => format!("<code>{text}</code>"),
         }
     };
     runs.iter().map(run).collect()

@@ -1,12 +1,12 @@
 //! A lesson is a sequence of cards, each with its text, its focus and its script.
 //!
-//! A card has text for two moments: before its script runs and after. Each is a [`Scene`]. A lesson uses a single run;
+//! A card has text for two moments: before its script runs and after. Each is a [`CardContent`]. A lesson uses a single run;
 //! see `parse` for the file format.
 
 use crate::compared::read_variant;
 use crate::extras::Extra;
 use crate::moment::Moment;
-use crate::prose::{Block, Run};
+use crate::prose::{Block, Inline};
 use crate::timing::OldTiming;
 use crate::{AnswerStory, CardAct, Ending};
 use kraftscope_core::beats::Subject;
@@ -28,14 +28,14 @@ pub struct Lesson {
     /// The initial cluster, as scenario text.
     pub genesis: String,
     /// The cards, in order.
-    pub steps: Vec<Step>,
+    pub cards: Vec<Card>,
     /// Set if the lesson plays with the timing of an earlier release.
     pub old_timing: Option<OldTiming>,
 }
 
 /// One card.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Step {
+pub struct Card {
     /// The card's heading.
     pub title: String,
     /// A new cluster for this card, as scenario text; if empty, the card continues where the previous one ended.
@@ -49,12 +49,12 @@ pub struct Step {
     /// cards and points do not depend on this.
     pub is_optional: bool,
     /// The content shown before the script runs.
-    pub before: Scene,
+    pub before: CardContent,
     /// A question to be answered before the script runs.
     pub predict: Option<Predict>,
     /// The script lines that advance the run.
     pub script: Vec<String>,
-    /// How many of those lines are the [premise](Step::premise).
+    /// How many of those lines are the [premise](Card::premise).
     pub(crate) premise_lines: usize,
     /// What the student does in the picture.
     pub act: Option<CardAct>,
@@ -63,14 +63,14 @@ pub struct Step {
     /// What a summary adds to its list.
     pub ending: Ending,
     /// The content shown after the script has run.
-    pub after: Scene,
+    pub after: CardContent,
     /// A goal for the student to reach.
     pub goal: Option<Goal>,
 }
 
 /// The content of a card at one moment of the run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Scene {
+pub struct CardContent {
     /// The text. A placeholder such as `{hw orders-0}` is replaced by its value at that moment.
     pub text: Vec<Block>,
     /// The details shown under *More*.
@@ -85,9 +85,9 @@ pub struct Scene {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Predict {
     /// The premise in one line, for a room that does not see the card's paragraph.
-    pub given: Option<Vec<Run>>,
+    pub given: Option<Vec<Inline>>,
     /// The question.
-    pub question: Vec<Run>,
+    pub question: Vec<Inline>,
     /// The answers; exactly one is correct.
     pub answers: Vec<Answer>,
 }
@@ -96,11 +96,11 @@ pub struct Predict {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Answer {
     /// The text of the answer.
-    pub text: Vec<Run>,
+    pub text: Vec<Inline>,
     /// Whether the answer is correct.
     pub right: bool,
     /// Why the answer is correct, or which misconception it reflects.
-    pub explanation: Vec<Run>,
+    pub explanation: Vec<Inline>,
     /// The [places](kraftscope_scenes::guess::Spot) in the picture that choose it.
     pub places: Option<String>,
 }
@@ -109,11 +109,11 @@ pub struct Answer {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Goal {
     /// The instructions.
-    pub text: Vec<Run>,
+    pub text: Vec<Inline>,
     /// The conditions that must all be met.
     pub parts: Vec<Part>,
     /// Hints, revealed one at a time.
-    pub hints: Vec<Vec<Run>>,
+    pub hints: Vec<Vec<Inline>>,
     /// Script lines that reach the goal. The tests run them.
     pub solution: Vec<String>,
     /// Other actions that are right, each a verb and any of the words that follow it: `crash broker-1`.
@@ -122,14 +122,14 @@ pub struct Goal {
     pub mistakes: Vec<Mistake>,
     /// What the task showed. It gives away the solution, so it is kept apart from the card's prose, which articles and
     /// handouts print.
-    pub takeaway: Option<Vec<Run>>,
+    pub takeaway: Option<Vec<Inline>>,
 }
 
 /// A wrong way to approach a goal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mistake {
     /// The sentence that tells the student what went wrong.
-    pub text: Vec<Run>,
+    pub text: Vec<Inline>,
     /// How it is recognised.
     pub trigger: Trigger,
 }
@@ -147,7 +147,7 @@ pub enum Trigger {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part {
     /// The description; empty if the goal's own text covers it.
-    pub text: Vec<Run>,
+    pub text: Vec<Inline>,
     /// The condition, as scenario text.
     pub condition: String,
 }
@@ -159,10 +159,10 @@ impl Lesson {
         self.history_with(step, self.timing())
     }
 
-    pub(crate) fn history_with(&self, step: usize, timing: ScriptTiming) -> Result<History, String> {
-        let (first, genesis) = self.cluster_of(step);
+    pub(crate) fn history_with(&self, card: usize, timing: ScriptTiming) -> Result<History, String> {
+        let (first, genesis) = self.cluster_of(card);
         let mut history = History::from_text_with(genesis, timing).map_err(|error| error.to_string())?;
-        for before in self.steps.iter().take(step).skip(first) {
+        for before in self.cards.iter().take(card).skip(first) {
             Lesson::play(&mut history, &before.script)?;
             if let Some(goal) = &before.goal {
                 Lesson::play(&mut history, &goal.solution)?;
@@ -173,21 +173,21 @@ impl Lesson {
 
     /// The first card that uses this card's cluster, and the scenario text that creates the cluster.
     #[doc(hidden)]
-    pub fn cluster_of(&self, step: usize) -> (usize, &str) {
-        match self.steps.iter().take(step + 1).rposition(|step| !step.genesis.is_empty()) {
-            Some(first) => (first, &self.steps[first].genesis),
+    pub fn cluster_of(&self, card: usize) -> (usize, &str) {
+        match self.cards.iter().take(card + 1).rposition(|card| !card.genesis.is_empty()) {
+            Some(first) => (first, &self.cards[first].genesis),
             None => (0, &self.genesis),
         }
     }
 
     /// The lines of the scenario that leads to [`Lesson::history`].
-    pub(crate) fn scenario_before(&self, step: usize) -> Vec<String> {
-        let (first, genesis) = self.cluster_of(step);
+    pub(crate) fn scenario_before(&self, card: usize) -> Vec<String> {
+        let (first, genesis) = self.cluster_of(card);
         let mut lines: Vec<String> = genesis.lines().map(str::to_owned).collect();
         if !lines.iter().any(|line| fold_line(line.trim()) == "----") {
             lines.push("----".to_owned());
         }
-        lines.extend(self.steps[first..step].iter().flat_map(Step::all_lines).cloned());
+        lines.extend(self.cards[first..card].iter().flat_map(Card::all_lines).cloned());
         lines
     }
 
@@ -197,16 +197,16 @@ impl Lesson {
     }
 
     /// Like [`Lesson::goal_start`], with this timing.
-    pub fn goal_start_with(&self, step: usize, timing: ScriptTiming) -> Result<History, String> {
-        let mut history = self.history_with(step, timing)?;
-        Lesson::play(&mut history, self.steps.get(step).map_or(&[], |step| &step.script))?;
+    pub fn goal_start_with(&self, card: usize, timing: ScriptTiming) -> Result<History, String> {
+        let mut history = self.history_with(card, timing)?;
+        Lesson::play(&mut history, self.cards.get(card).map_or(&[], |card| &card.script))?;
         Ok(history)
     }
 
     /// The index of each card with a question, and the index of its correct option.
     pub fn correct_options(&self) -> Vec<(usize, usize)> {
-        let correct = |step: &Step| step.predict.as_ref()?.answers.iter().position(|answer| answer.right);
-        self.steps.iter().enumerate().filter_map(|(card, step)| Some((card, correct(step)?))).collect()
+        let correct = |card: &Card| card.predict.as_ref()?.answers.iter().position(|answer| answer.right);
+        self.cards.iter().enumerate().filter_map(|(index, card)| Some((index, correct(card)?))).collect()
     }
 
     /// This card's scene and the signs hidden in it. A lesson without a `scene` block shows the whole cluster. The
@@ -216,9 +216,9 @@ impl Lesson {
     }
 
     /// The lines of the `scene` block that applies to this card.
-    pub(crate) fn scene_block(&self, step: usize) -> &[String] {
-        let staged = self.steps.iter().take(step + 1).rfind(|step| !step.scene.is_empty());
-        staged.map_or(&[], |step| &step.scene)
+    pub(crate) fn scene_block(&self, card: usize) -> &[String] {
+        let staged = self.cards.iter().take(card + 1).rfind(|card| !card.scene.is_empty());
+        staged.map_or(&[], |card| &card.scene)
     }
 
     /// The variant of the cluster that this card shows beside its own, if its `scene` block has a `compare` line.
@@ -248,13 +248,13 @@ impl Lesson {
 
     /// Whether this card is a summary that opens as a sequence.
     #[doc(hidden)]
-    pub fn has_recap(&self, step: usize) -> bool {
-        self.steps.get(step).is_some_and(Step::sums_up) && self.shows_sequence(step)
+    pub fn has_recap(&self, card: usize) -> bool {
+        self.cards.get(card).is_some_and(Card::sums_up) && self.shows_sequence(card)
     }
 
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.
     pub fn breaks_a_promise(&self) -> bool {
-        let lines = self.steps.iter().flat_map(|step| &step.script);
+        let lines = self.cards.iter().flat_map(|card| &card.script);
         lines.into_iter().any(|line| line.split_whitespace().any(|word| word == "broken"))
     }
 
@@ -282,9 +282,9 @@ pub(crate) struct SceneTracker<'a> {
 
 impl<'a> SceneTracker<'a> {
     /// Moves to the next card.
-    pub(crate) fn enter(&mut self, step: &'a Step) {
-        if !step.scene.is_empty() {
-            *self = SceneTracker { lines: &step.scene, cache: None };
+    pub(crate) fn enter(&mut self, card: &'a Card) {
+        if !card.scene.is_empty() {
+            *self = SceneTracker { lines: &card.scene, cache: None };
         }
     }
 
@@ -356,7 +356,7 @@ pub(crate) fn read_scene_line(
     Ok(())
 }
 
-impl Step {
+impl Card {
     /// The script, followed by the solution of the goal.
     pub(crate) fn all_lines(&self) -> impl Iterator<Item = &String> {
         self.script.iter().chain(self.goal.iter().flat_map(|goal| &goal.solution))
@@ -376,7 +376,7 @@ impl Step {
     }
 }
 
-impl Scene {
+impl CardContent {
     /// The first claim that is false at this moment.
     pub fn false_claim(&self, moment: &Moment<'_>) -> Option<&str> {
         self.holds.iter().map(String::as_str).find(|claim| !moment.holds(claim))

@@ -31,7 +31,8 @@ mod captions;
 #[doc(hidden)]
 pub mod card_names;
 mod cards;
-mod challenges;
+mod challenge;
+mod challenge_texts;
 mod claims;
 #[doc(hidden)]
 pub mod compared;
@@ -47,12 +48,11 @@ mod goal;
 mod html;
 pub mod incidents;
 mod item;
-pub mod keyboard;
 pub mod labs;
 mod lesson;
-mod level;
 pub mod markdown;
 mod moment;
+pub mod normalise;
 mod parse;
 #[doc(hidden)]
 pub mod passage;
@@ -80,24 +80,24 @@ pub use articles::{ArticleText, Control, ControlOption};
 pub use beginning::Beginning;
 pub use captions::{on_card, review_captions};
 pub use cards::{CardRun, CardText};
-pub use challenges::{Challenge, Group, read_challenges};
-pub use claims::{Claim, MARK, Shown, Verdict, open_run, read_claims};
+pub use challenge::{Challenge, verb};
+pub use challenge_texts::{ChallengeText, Group, read_challenges};
+pub use claims::{Claim, Example, MARK, Verdict, open_run, read_claims};
 #[doc(hidden)]
 pub use ending::Ending;
 pub use extras::CardChart;
 #[doc(hidden)]
 pub use files::set_lesson_loader;
-pub use files::{CLAIMS, ClaimRun, challenges, claims, glossary, level};
+pub use files::{CLAIMS, ClaimRun, challenge_source, challenges, claims, glossary};
 pub use focus::{Thing, things};
 pub use glossary::{Term, TermMatch, places, read_glossary};
 pub use goal::{Clickable, actions_since};
 pub use html::{html, html_line};
 pub use item::{Item, ItemKind};
-pub use lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, Scene, Step, Trigger};
-pub use level::{Level, verb};
+pub use lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Predict, Trigger};
 pub use moment::{Figure, Moment, fill};
 pub use parse::{LessonError, MAX_LESSON_BYTES};
-pub use prose::{Block, Run, first_sentence, read as read_prose};
+pub use prose::{Block, Inline, first_sentence, read as read_prose};
 #[doc(hidden)]
 pub use prose::{PageLink, without_links};
 pub use reproduction::Reproduction;

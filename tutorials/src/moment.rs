@@ -1,7 +1,7 @@
 //! Evaluates the placeholders and claims in a card's text at one moment of a run.
 
 use crate::focus::Thing;
-use crate::prose::{Block, Run};
+use crate::prose::{Block, Inline};
 use kraftscope_core::history::History;
 use kraftscope_core::scenario::{Condition, figure, leader_of};
 use kraftscope_core::time::Time;
@@ -78,16 +78,16 @@ pub fn fill(text: &str, figures: &[Figure]) -> String {
     figures.iter().fold(text.to_owned(), |text, (ask, value)| text.replace(&format!("{{{ask}}}"), value))
 }
 
-impl Run {
+impl Inline {
     /// This run of text with its placeholders filled in.
     #[must_use]
-    pub fn filled(&self, figures: &[Figure]) -> Run {
+    pub fn filled(&self, figures: &[Figure]) -> Inline {
         let text = fill(self.text(), figures);
         match self {
-            Run::Text(_) => Run::Text(text),
-            Run::Strong(_) => Run::Strong(text),
-            Run::Emphasis(_) => Run::Emphasis(text),
-            Run::Code(_) => Run::Code(text),
+            Inline::Text(_) => Inline::Text(text),
+            Inline::Strong(_) => Inline::Strong(text),
+            Inline::Emphasis(_) => Inline::Emphasis(text),
+            Inline::Code(_) => Inline::Code(text),
         }
     }
 }

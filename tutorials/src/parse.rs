@@ -12,7 +12,7 @@
 //! - `scenario`: script lines that advance the run, after the question (if any) is answered; those above a line
 //!   `ask` are its [premise](crate::premise)
 //! - `beats`: the key beat, and the beats that are folded into one step
-//! - `optional`: an empty block that takes the card out of the [main path](Step::is_optional)
+//! - `optional`: an empty block that takes the card out of the [main path](Card::is_optional)
 //! - `act`: what the student [does in the picture](crate::act)
 //! - `story`: how a wrong option [plays out](crate::answer_story)
 //! - `ending`: the [pins](crate::ending) of the summary
@@ -23,9 +23,9 @@
 
 use crate::blocks::{blocks, fail};
 use crate::card_names::heading;
-use crate::keyboard::{entry, split_label};
-use crate::lesson::{Answer, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Scene, Step, Trigger};
+use crate::lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
+use crate::normalise::{entry, split_label};
 use crate::premise::{self, ASK};
 use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending, prose, script, spot, timing};
@@ -38,7 +38,7 @@ use std::fmt;
 /// The maximum size of a lesson's file, in bytes. The longest built-in lesson has about a hundredth of it.
 pub const MAX_LESSON_BYTES: usize = 1_000_000;
 
-/// The kind of the block that makes a card [optional](Step::is_optional).
+/// The kind of the block that makes a card [optional](Card::is_optional).
 pub(crate) const OPTIONAL: &str = "optional";
 
 /// An error in a chapter's file.
@@ -120,7 +120,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
         .ok_or_else(|| error(1, "the first line must be '# ' followed by the title"))?
         .to_string();
     let mut lesson =
-        Lesson { title, summary: Vec::new(), genesis: String::new(), steps: Vec::new(), old_timing: None };
+        Lesson { title, summary: Vec::new(), genesis: String::new(), cards: Vec::new(), old_timing: None };
     // The scene that a drawing before the first card gives to that card.
     let mut opening_scene = None;
     let mut cards_by_name = BTreeMap::new();
@@ -128,7 +128,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
         if section.level > 0 {
             let (title, names) = heading::split(section.title);
             for name in names {
-                if cards_by_name.insert(name, lesson.steps.len()).is_some() {
+                if cards_by_name.insert(name, lesson.cards.len()).is_some() {
                     return Err(error(
                         section.line,
                         &format!("the name '{name}' is used twice: choose another one"),
@@ -136,13 +136,13 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                 }
             }
             let scene = Vec::from_iter(opening_scene.take());
-            lesson.steps.push(Step { title: title.to_string(), scene, ..Step::default() });
+            lesson.cards.push(Card { title: title.to_string(), scene, ..Card::default() });
         }
         for piece in pieces(section) {
-            match (piece, lesson.steps.last_mut()) {
+            match (piece, lesson.cards.last_mut()) {
                 (Piece::Prose(text), None) => lesson.summary.extend(prose::read(&text)),
-                (Piece::Prose(text), Some(step)) => scene(step).text.extend(prose::read(&text)),
-                (Piece::More(text), Some(step)) => scene(step).more.extend(prose::read(&text)),
+                (Piece::Prose(text), Some(card)) => content(card).text.extend(prose::read(&text)),
+                (Piece::More(text), Some(card)) => content(card).more.extend(prose::read(&text)),
                 (Piece::More(_), None) => {
                     return Err(error(1, "'<details>' must be inside a card: move it below a '## ' heading"));
                 }
@@ -163,18 +163,18 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                         "only a 'format', 'genesis' or 'drawing' block is allowed before the first card",
                     ));
                 }
-                (Piece::Fence(fence), Some(step)) => read_fence(fence, step)?,
+                (Piece::Fence(fence), Some(card)) => read_fence(fence, card)?,
             }
         }
-        let is_last = lesson.steps.len() + 1 == sections.len();
-        let is_first_or_last = is_last || lesson.steps.len() == 1;
-        if let Some(step) = lesson.steps.last_mut() {
-            read_optional(section, step, is_first_or_last)?;
-            step.read_spots(block_lines(section, "predict"))?;
-            blocks(section, act::KEYWORD).try_for_each(|fence| step.read_act(fence))?;
-            blocks(section, answer_story::KEYWORD).try_for_each(|fence| step.read_story(fence))?;
-            blocks(section, ending::KEYWORD).try_for_each(|fence| step.read_ending(fence))?;
-            read_premise(section, step)?;
+        let is_last = lesson.cards.len() + 1 == sections.len();
+        let is_first_or_last = is_last || lesson.cards.len() == 1;
+        if let Some(card) = lesson.cards.last_mut() {
+            read_optional(section, card, is_first_or_last)?;
+            card.read_spots(block_lines(section, "predict"))?;
+            blocks(section, act::KEYWORD).try_for_each(|fence| card.read_act(fence))?;
+            blocks(section, answer_story::KEYWORD).try_for_each(|fence| card.read_story(fence))?;
+            blocks(section, ending::KEYWORD).try_for_each(|fence| card.read_ending(fence))?;
+            read_premise(section, card)?;
         }
         let recap = block_lines(section, "scene").find_map(|line| Some((line.number, recapped_card(line)?)));
         if let Some((line, name)) = recap {
@@ -182,12 +182,12 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                 .map_err(|message| error(line, message))?;
         }
     }
-    if lesson.steps.is_empty() {
+    if lesson.cards.is_empty() {
         return Err(error(1, "a lesson needs at least one card: start one with a '## ' heading"));
     }
     let semantics = format_of(&sections).semantics();
     script::check(&sections, semantics)?;
-    let own_clusters = lesson.steps.iter_mut().map(|step| &mut step.genesis).filter(|text| !text.is_empty());
+    let own_clusters = lesson.cards.iter_mut().map(|card| &mut card.genesis).filter(|text| !text.is_empty());
     for cluster in own_clusters.chain([&mut lesson.genesis]) {
         *cluster = timing::with_semantics(cluster, semantics);
     }
@@ -218,30 +218,30 @@ fn block_lines<'a>(section: &'a Section<'a>, kind: &'a str) -> impl Iterator<Ite
     blocks(section, kind).flat_map(|fence| fence.entries())
 }
 
-fn read_optional(section: &Section<'_>, step: &mut Step, is_first_or_last: bool) -> Result<(), LessonError> {
+fn read_optional(section: &Section<'_>, card: &mut Card, is_first_or_last: bool) -> Result<(), LessonError> {
     let Some(fence) = blocks(section, OPTIONAL).next() else { return Ok(()) };
-    if is_first_or_last || step.goal.is_some() {
+    if is_first_or_last || card.goal.is_some() {
         return fail(
             fence.line,
             "the first card, the last card and a task cannot be optional: remove this block",
         );
     }
-    step.is_optional = true;
+    card.is_optional = true;
     Ok(())
 }
 
 /// Takes the line `ask` out of the card's script.
-fn read_premise(section: &Section<'_>, step: &mut Step) -> Result<(), LessonError> {
-    let Some(count) = step.script.iter().position(|line| line == ASK) else { return Ok(()) };
-    step.script.remove(count);
-    if count == step.script.len() || step.script.iter().any(|line| line == ASK) {
+fn read_premise(section: &Section<'_>, card: &mut Card) -> Result<(), LessonError> {
+    let Some(count) = card.script.iter().position(|line| line == ASK) else { return Ok(()) };
+    card.script.remove(count);
+    if count == card.script.len() || card.script.iter().any(|line| line == ASK) {
         let last = block_lines(section, "scenario").filter(|line| line.text.trim() == ASK).last();
         return Err(LessonError {
             line: last.map_or(section.line, |line| line.number),
             message: format!("write '{ASK}' once, between the premise and the lines that show the answer"),
         });
     }
-    step.premise_lines = count;
+    card.premise_lines = count;
     Ok(())
 }
 
@@ -251,39 +251,39 @@ pub(crate) fn recapped_card(line: Line<'_>) -> Option<&str> {
 }
 
 /// Gives the latest card the lesson's own run up to the end of an earlier `card`.
-fn read_recap(lesson: &mut Lesson, card: Option<usize>, is_last: bool) -> Result<(), &'static str> {
-    let own = lesson.steps.len() - 1;
-    let card = card.filter(|card| *card < own);
-    let card = card.ok_or("no earlier card has this name: end its heading with '{#name}'")?;
-    let step = &lesson.steps[own];
-    if !(is_last && step.genesis.is_empty() && step.script.is_empty() && step.goal.is_none()) {
+fn read_recap(lesson: &mut Lesson, index: Option<usize>, is_last: bool) -> Result<(), &'static str> {
+    let own = lesson.cards.len() - 1;
+    let index = index.filter(|index| *index < own);
+    let index = index.ok_or("no earlier card has this name: end its heading with '{#name}'")?;
+    let card = &lesson.cards[own];
+    if !(is_last && card.genesis.is_empty() && card.script.is_empty() && card.goal.is_none()) {
         return Err(
             "'sequence of' is for a last card without a cluster, a script or a task: write 'sequence'",
         );
     }
-    let mut lines = lesson.scenario_before(card);
-    lines.extend(lesson.steps[card].all_lines().cloned());
-    lesson.steps[own].genesis = lines.join("\n") + "\n";
+    let mut lines = lesson.scenario_before(index);
+    lines.extend(lesson.cards[index].all_lines().cloned());
+    lesson.cards[own].genesis = lines.join("\n") + "\n";
     Ok(())
 }
 
 /// The scene that the text being parsed belongs to.
-fn scene(step: &mut Step) -> &mut Scene {
-    if step.script.is_empty() && step.predict.is_none() { &mut step.before } else { &mut step.after }
+fn content(card: &mut Card) -> &mut CardContent {
+    if card.script.is_empty() && card.predict.is_none() { &mut card.before } else { &mut card.after }
 }
 
-fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
+fn read_fence(fence: &Fence<'_>, card: &mut Card) -> Result<(), LessonError> {
     let lines =
         || fence.entries().map(|line| fold_line(line.text.trim_start())).filter(|line| !line.is_empty());
     match fence.kind() {
-        "genesis" => step.genesis = text(fence),
-        "scene" => step.scene = scene_lines(fence)?,
-        "beats" => step.beats.extend(beat_lines(fence)?),
-        "focus" => scene(step).focus = lines().collect::<Vec<_>>().join(" "),
-        "holds" => scene(step).holds.extend(lines().map(String::from)),
-        "scenario" => step.script.extend(lines().map(String::from)),
-        "predict" => step.predict = Some(predict(fence)?),
-        "goal" => step.goal = Some(goal(fence)?),
+        "genesis" => card.genesis = text(fence),
+        "scene" => card.scene = scene_lines(fence)?,
+        "beats" => card.beats.extend(beat_lines(fence)?),
+        "focus" => content(card).focus = lines().collect::<Vec<_>>().join(" "),
+        "holds" => content(card).holds.extend(lines().map(String::from)),
+        "scenario" => card.script.extend(lines().map(String::from)),
+        "predict" => card.predict = Some(predict(fence)?),
+        "goal" => card.goal = Some(goal(fence)?),
         // These are read when the card is complete.
         OPTIONAL | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
         kind @ (timing::KEYWORD | timing::FORMAT_KEYWORD) => {
@@ -292,9 +292,9 @@ fn read_fence(fence: &Fence<'_>, step: &mut Step) -> Result<(), LessonError> {
             return Err(LessonError { line: fence.line, message });
         }
         _ if drawing::is_drawing(fence) => {
-            step.genesis = drawing::scenario(fence)?;
-            if step.scene.is_empty() {
-                step.scene.push(drawing::SCENE.to_owned());
+            card.genesis = drawing::scenario(fence)?;
+            if card.scene.is_empty() {
+                card.scene.push(drawing::SCENE.to_owned());
             }
         }
         other => {

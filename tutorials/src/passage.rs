@@ -3,7 +3,7 @@
 //! It plays as a lesson of one card, which states the answer instead of asking for a prediction. Cards count from 1, and
 //! card 0 is an article's introduction with its first figure.
 
-use crate::{ARTICLES, ArticleText, Block, Chapter, Lesson, Run, Step, course, files};
+use crate::{ARTICLES, ArticleText, Block, Card, Chapter, Inline, Lesson, course, files};
 use kraftscope_words::Lang;
 
 /// A built-in lesson or article.
@@ -71,15 +71,15 @@ pub fn parse(file: &str) -> Result<Lesson, String> {
 /// The text of the lesson that plays this card. `None` if there is no such card, or if it sets a task.
 pub fn lesson_text(lesson: &Lesson, card: usize) -> Option<String> {
     let index = card.saturating_sub(1);
-    let step = lesson.steps.get(index).filter(|step| step.goal.is_none())?;
+    let step = lesson.cards.get(index).filter(|step| step.goal.is_none())?;
     let title = if card == 0 || step.sums_up() || tests_claim(step) { &lesson.title } else { &step.title };
     let introduction = if card == 0 { &lesson.summary[..] } else { &[] };
     let played = played_card(lesson, card);
-    let setup = [lesson.scenario_before(played).as_slice(), lesson.steps[played].premise()].concat();
+    let setup = [lesson.scenario_before(played).as_slice(), lesson.cards[played].premise()].concat();
     let mut text = format!("# {}\n\n{}\n\n", lesson.title, Lesson::FORMAT_BLOCK);
     text += &format!("{}## {title}\n\n", fence("genesis", &setup));
     text += &fence("scene", lesson.scene_block(played));
-    let played = &lesson.steps[played];
+    let played = &lesson.cards[played];
     if !played.script.is_empty() {
         text += &markdown(&played.before.text);
         text += &fence("scenario", played.played_lines());
@@ -94,35 +94,39 @@ pub fn lesson_text(lesson: &Lesson, card: usize) -> Option<String> {
 /// The index of the card whose run this card shows. A closing list without a run of its own shows the first one.
 pub fn played_card(lesson: &Lesson, card: usize) -> usize {
     let index = card.saturating_sub(1);
-    let is_closing = |step: &Step| {
+    let is_closing = |step: &Card| {
         let has_list = step.before.text.iter().any(|block| matches!(block, Block::List(_)));
         has_list && step.script.is_empty() && step.genesis.is_empty()
     };
-    let first = lesson.steps.iter().position(|step| !step.script.is_empty() && step.goal.is_none());
-    if lesson.steps.get(index).is_some_and(is_closing) { first.unwrap_or(index) } else { index }
+    let first = lesson.cards.iter().position(|step| !step.script.is_empty() && step.goal.is_none());
+    if lesson.cards.get(index).is_some_and(is_closing) { first.unwrap_or(index) } else { index }
 }
 
 /// Whether the card's heading is a claim in quotation marks, which must not appear without its verdict.
-pub fn tests_claim(step: &Step) -> bool {
-    step.title.starts_with(['"', '“'])
+pub fn tests_claim(card: &Card) -> bool {
+    card.title.starts_with(['"', '“'])
 }
 
 /// A card's question, followed by the correct option and its explanation.
-pub fn answer(step: &Step) -> Option<Block> {
-    let predict = step.predict.as_ref()?;
+pub fn answer(card: &Card) -> Option<Block> {
+    let predict = card.predict.as_ref()?;
     let right = predict.answers.iter().find(|answer| answer.right)?;
     let parts = [&predict.question[..], &right.text, &right.explanation];
     let is_chinese = predict.question.last().is_some_and(|run| run.text().ends_with('？'));
-    Some(Block::Paragraph(if is_chinese { parts.concat() } else { parts.join(&Run::Text(" ".to_owned())) }))
+    Some(Block::Paragraph(if is_chinese {
+        parts.concat()
+    } else {
+        parts.join(&Inline::Text(" ".to_owned()))
+    }))
 }
 
 /// A line as Markdown, with only the label of each link.
-pub fn markdown_line(runs: &[Run]) -> String {
-    let marked = |run: &Run| match run {
-        Run::Text(text) => without_targets(text),
-        Run::Strong(text) => format!("**{text}**"),
-        Run::Emphasis(text) => format!("*{text}*"),
-        Run::Code(text) => format!("`{text}`"),
+pub fn markdown_line(runs: &[Inline]) -> String {
+    let marked = |run: &Inline| match run {
+        Inline::Text(text) => without_targets(text),
+        Inline::Strong(text) => format!("**{text}**"),
+        Inline::Emphasis(text) => format!("*{text}*"),
+        Inline::Code(text) => format!("`{text}`"),
     };
     runs.iter().map(marked).collect()
 }
@@ -166,14 +170,14 @@ mod tests {
         let mut failures = Vec::new();
         for source in Source::all() {
             let lesson = source.read(Lang::English).expect("a built-in text");
-            for (index, step) in lesson.steps.iter().enumerate() {
+            for (index, step) in lesson.cards.iter().enumerate() {
                 let check = |text: String| {
                     let passage = parse(&text)?;
-                    let card = &passage.steps[0];
+                    let card = &passage.cards[0];
                     let played = played_card(&lesson, index + 1);
                     assert_eq!(
                         (&card.script[..], &card.predict),
-                        (lesson.steps[played].played_lines(), &None)
+                        (lesson.cards[played].played_lines(), &None)
                     );
                     Ok::<_, String>(passage.history(0)?.digest() == lesson.opening(played)?.digest())
                 };

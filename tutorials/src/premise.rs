@@ -1,11 +1,11 @@
 //! The premise of a question: the part of a card's script that has already happened when the card opens.
 //!
-//! The line `ask` ends it. [`Step::script`] has the lines of both parts, so playing whole scripts gives the same run.
+//! The line `ask` ends it. [`Card::script`] has the lines of both parts, so playing whole scripts gives the same run.
 //! The line `given:` of a `predict` block states the premise for a room that does not see the card's paragraph.
 
-use crate::keyboard::entry;
-use crate::level::{is_waiting, verb};
-use crate::{Block, Lesson, Run, Step};
+use crate::challenge::{is_waiting, verb};
+use crate::normalise::entry;
+use crate::{Block, Card, Inline, Lesson};
 use kraftscope_core::history::History;
 
 /// The line of a `scenario` block at which the question is asked.
@@ -30,7 +30,7 @@ pub(crate) fn given(line: &str) -> Option<&str> {
     entry(line).filter(|(key, _)| key == GIVEN).map(|(_, text)| text)
 }
 
-impl Step {
+impl Card {
     /// The script lines that have run when the card opens.
     #[doc(hidden)]
     pub fn premise(&self) -> &[String] {
@@ -46,7 +46,7 @@ impl Step {
     /// A fault that the text before the question states, but that happens only after the answer.
     fn late_fault(&self) -> Option<&String> {
         self.predict.as_ref()?;
-        let text: String = self.before.text.iter().flat_map(Block::runs).map(Run::text).collect();
+        let text: String = self.before.text.iter().flat_map(Block::runs).map(Inline::text).collect();
         let text = text.to_lowercase();
         let mut actions = self.played_lines().iter().take_while(|line| !is_waiting(line));
         actions.find(|line| text.split(['.', '。']).any(|sentence| states_fault(sentence, line)))
@@ -70,14 +70,14 @@ impl Lesson {
     }
 
     pub(crate) fn after_premise(&self, card: usize, mut history: History) -> Result<History, String> {
-        Lesson::play(&mut history, self.steps.get(card).map(Step::premise).unwrap_or_default())?;
+        Lesson::play(&mut history, self.cards.get(card).map(Card::premise).unwrap_or_default())?;
         Ok(history)
     }
 
     /// The questions that seem to be asked before their premise is on the stage. This is a guess from keywords.
     #[doc(hidden)]
     pub fn premise_warnings(&self) -> Vec<String> {
-        let warning = |(index, step): (usize, &Step)| {
+        let warning = |(index, step): (usize, &Card)| {
             Some(format!(
                 "card {} '{}': the text states '{}', but the picture shows it only after the answer: add the \
                  line '{ASK}' below it, or move the statement into the question",
@@ -86,7 +86,7 @@ impl Lesson {
                 step.late_fault()?
             ))
         };
-        self.steps.iter().enumerate().filter_map(warning).collect()
+        self.cards.iter().enumerate().filter_map(warning).collect()
     }
 }
 

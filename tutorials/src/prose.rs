@@ -5,7 +5,7 @@
 
 /// A piece of text in one style.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum Run {
+pub enum Inline {
     /// Plain text.
     Text(String),
     /// Bold text.
@@ -16,11 +16,11 @@ pub enum Run {
     Code(String),
 }
 
-impl Run {
+impl Inline {
     /// The text without its style.
     pub fn text(&self) -> &str {
         match self {
-            Run::Text(text) | Run::Strong(text) | Run::Emphasis(text) | Run::Code(text) => text,
+            Inline::Text(text) | Inline::Strong(text) | Inline::Emphasis(text) | Inline::Code(text) => text,
         }
     }
 }
@@ -29,15 +29,15 @@ impl Run {
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Block {
     /// A paragraph.
-    Paragraph(Vec<Run>),
+    Paragraph(Vec<Inline>),
     /// Items of a list.
-    List(Vec<Vec<Run>>),
+    List(Vec<Vec<Inline>>),
 }
 
 impl Block {
     /// All runs of text in the block.
-    pub fn runs(&self) -> impl Iterator<Item = &Run> {
-        let (line, items): (&[Run], &[Vec<Run>]) = match self {
+    pub fn runs(&self) -> impl Iterator<Item = &Inline> {
+        let (line, items): (&[Inline], &[Vec<Inline>]) = match self {
             Block::Paragraph(line) => (line, &[]),
             Block::List(items) => (&[], items),
         };
@@ -78,13 +78,13 @@ fn block(lines: &[&str]) -> Block {
     Block::List(items.iter().map(|item| line(item)).collect())
 }
 
-type Style = fn(String) -> Run;
+type Style = fn(String) -> Inline;
 
 /// The inline delimiters; `**` must come before `*`.
-const MARKS: [(&str, Style); 3] = [("`", Run::Code), ("**", Run::Strong), ("*", Run::Emphasis)];
+const MARKS: [(&str, Style); 3] = [("`", Inline::Code), ("**", Inline::Strong), ("*", Inline::Emphasis)];
 
 /// Parses one line into runs. An unmatched delimiter is plain text.
-pub(crate) fn line(markdown: &str) -> Vec<Run> {
+pub(crate) fn line(markdown: &str) -> Vec<Inline> {
     let mut runs = Vec::new();
     let mut plain = String::new();
     let mut rest = markdown;
@@ -96,7 +96,7 @@ pub(crate) fn line(markdown: &str) -> Vec<Run> {
         match marked {
             Some((run, after)) => {
                 if !plain.is_empty() {
-                    runs.push(Run::Text(std::mem::take(&mut plain)));
+                    runs.push(Inline::Text(std::mem::take(&mut plain)));
                 }
                 runs.push(run);
                 rest = after;
@@ -108,12 +108,12 @@ pub(crate) fn line(markdown: &str) -> Vec<Run> {
         }
     }
     if !plain.is_empty() {
-        runs.push(Run::Text(plain));
+        runs.push(Inline::Text(plain));
     }
     runs
 }
 
-/// A link to a place in the page, such as `[figure 8](#whiteboard=raft-figure-8)`, within a [`Run::Text`].
+/// A link to a place in the page, such as `[figure 8](#whiteboard=raft-figure-8)`, within a [`Inline::Text`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PageLink<'a> {
@@ -148,7 +148,7 @@ pub fn without_links(mut text: &str) -> String {
 }
 
 /// The first sentence of a text, or the first item if it starts with a list.
-pub fn first_sentence(text: &[Block]) -> Vec<Run> {
+pub fn first_sentence(text: &[Block]) -> Vec<Inline> {
     let line = match text.first() {
         Some(Block::Paragraph(line)) => line.as_slice(),
         Some(Block::List(items)) => items.first().map_or(&[][..], Vec::as_slice),
@@ -158,7 +158,7 @@ pub fn first_sentence(text: &[Block]) -> Vec<Run> {
     for run in line {
         let end = end_of_sentence(run.text());
         match (run, end) {
-            (Run::Text(text), Some(end)) => sentence.push(Run::Text(text[..end].to_owned())),
+            (Inline::Text(text), Some(end)) => sentence.push(Inline::Text(text[..end].to_owned())),
             _ => sentence.push(run.clone()),
         }
         if end.is_some() {
@@ -192,8 +192,8 @@ pub(crate) fn is_translation(line: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn text(words: &str) -> Run {
-        Run::Text(words.to_string())
+    fn text(words: &str) -> Inline {
+        Inline::Text(words.to_string())
     }
 
     #[test]
@@ -201,11 +201,11 @@ mod tests {
         let runs = line("the **leader** of `orders-0` *pushes* nothing");
         let expected = [
             text("the "),
-            Run::Strong("leader".into()),
+            Inline::Strong("leader".into()),
             text(" of "),
-            Run::Code("orders-0".into()),
+            Inline::Code("orders-0".into()),
             text(" "),
-            Run::Emphasis("pushes".into()),
+            Inline::Emphasis("pushes".into()),
             text(" nothing"),
         ];
         assert_eq!(runs, expected);
@@ -216,11 +216,11 @@ mod tests {
         let sentence = |markdown: &str| first_sentence(&read(markdown));
         assert_eq!(
             sentence("After 2.5 s **it** ends. Then more."),
-            [text("After 2.5 s "), Run::Strong("it".into()), text(" ends.")]
+            [text("After 2.5 s "), Inline::Strong("it".into()), text(" ends.")]
         );
         assert_eq!(
             sentence("代理**停止**了。然后"),
-            [text("代理"), Run::Strong("停止".into()), text("了。")]
+            [text("代理"), Inline::Strong("停止".into()), text("了。")]
         );
         assert_eq!(sentence("- one\n- two"), [text("one")]);
         assert_eq!(sentence(""), []);
@@ -235,7 +235,7 @@ mod tests {
     #[test]
     fn an_unmatched_delimiter_is_plain_text() {
         assert_eq!(line("2 * 3 is `6"), [text("2 * 3 is `6")]);
-        assert_eq!(line("日志**末端**。"), [text("日志"), Run::Strong("末端".into()), text("。")]);
+        assert_eq!(line("日志**末端**。"), [text("日志"), Inline::Strong("末端".into()), text("。")]);
     }
 
     #[test]

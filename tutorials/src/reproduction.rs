@@ -1,6 +1,6 @@
 //! The lessons and claims whose outcome was reproduced on a real Kafka cluster.
 
-use crate::{Chapter, Shown};
+use crate::{Chapter, Example};
 
 /// One line for each: its name, Kafka's release and the recording. The twin's tests derive it from the recordings.
 const INDEX: &str = include_str!("../recordings/index.txt");
@@ -26,7 +26,7 @@ impl Chapter {
     }
 }
 
-impl Shown {
+impl Example {
     /// The recording that confirms what this run shows.
     pub fn reproduction(&self) -> Option<Reproduction> {
         find(&format!("claim-{}", self.name))

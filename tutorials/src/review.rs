@@ -36,9 +36,9 @@ pub(crate) use picture::check_node;
 
 use crate::focus::{Thing, things};
 use crate::glossary::{Term, places};
-use crate::lesson::{Lesson, Predict, Scene, SceneTracker, Step};
+use crate::lesson::{Card, CardContent, Lesson, Predict, SceneTracker};
 use crate::moment::Moment;
-use crate::prose::{Block, Run};
+use crate::prose::{Block, Inline};
 use crate::syllabus::place;
 use crate::{CHAPTERS, Chapter};
 use kraftscope_core::beats::{Position, Subject};
@@ -58,7 +58,7 @@ const CELLS: u32 = 64;
 const WORDS_PER_CHARACTER: f64 = 0.6;
 
 /// Counts the words in a text. A Chinese character counts as a fraction of a word.
-pub fn count_words(runs: &[&Run]) -> f64 {
+pub fn count_words(runs: &[&Inline]) -> f64 {
     let mut count = 0.0;
     let mut within = false;
     for letter in runs.iter().flat_map(|run| run.text().chars()) {
@@ -71,18 +71,18 @@ pub fn count_words(runs: &[&Run]) -> f64 {
     count
 }
 
-fn runs(text: &[Block]) -> impl Iterator<Item = &Run> {
+fn runs(text: &[Block]) -> impl Iterator<Item = &Inline> {
     text.iter().flat_map(Block::runs)
 }
 
 impl Predict {
-    fn runs(&self) -> impl Iterator<Item = &Run> {
+    fn runs(&self) -> impl Iterator<Item = &Inline> {
         let answers = self.answers.iter().flat_map(|answer| answer.text.iter().chain(&answer.explanation));
         self.question.iter().chain(answers)
     }
 }
 
-impl Step {
+impl Card {
     /// The number of words shown before the script runs, excluding the answer choices.
     pub fn words_before(&self) -> f64 {
         let question = self.predict.iter().flat_map(|predict| &predict.question);
@@ -98,25 +98,25 @@ impl Step {
     }
 
     /// The text of the takeaway, the act, the stories and the ending.
-    fn extra_runs(&self) -> Vec<Run> {
+    fn extra_runs(&self) -> Vec<Inline> {
         let mut all = self.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default();
         if let Some(act) = self.act.clone() {
             all.extend(act.text);
             for target in act.targets {
-                all.push(Run::Text(target.label));
+                all.push(Inline::Text(target.label));
                 all.extend(target.explanation);
             }
         }
         for story in &self.stories {
-            all.extend(story.captions().map(|caption| Run::Text(caption.replace('*', ""))));
+            all.extend(story.captions().map(|caption| Inline::Text(caption.replace('*', ""))));
             all.extend_from_slice(&story.harm);
         }
         all.extend(self.ending.next_question.clone().unwrap_or_default());
         all
     }
 
-    /// The text that is shown without expanding *More*, except [`Step::extra_runs`].
-    pub(crate) fn all_runs(&self) -> Vec<&Run> {
+    /// The text that is shown without expanding *More*, except [`Card::extra_runs`].
+    pub(crate) fn all_runs(&self) -> Vec<&Inline> {
         let predict = self.predict.iter().flat_map(Predict::runs);
         let goal = self.goal.iter().flat_map(|goal| {
             let labels = goal.parts.iter().map(|part| &part.text);
@@ -130,14 +130,14 @@ impl Step {
 impl Lesson {
     /// The estimated duration in minutes, including reading, thinking, watching and experimenting.
     pub fn minutes(&self) -> u32 {
-        let seconds = self.steps.iter().map(|step| {
-            let reading = (step.words_before() + step.words_after()) / 2.0;
+        let seconds = self.cards.iter().map(|card| {
+            let reading = (card.words_before() + card.words_after()) / 2.0;
             let at = |there: bool, seconds: f64| if there { seconds } else { 0.0 };
             reading
-                + at(step.predict.is_some(), 20.0)
-                + at(!step.script.is_empty(), 12.0)
-                + at(step.act.as_ref().is_some_and(|act| act.targets.len() > 1), 10.0)
-                + at(step.goal.is_some(), 60.0)
+                + at(card.predict.is_some(), 20.0)
+                + at(!card.script.is_empty(), 12.0)
+                + at(card.act.as_ref().is_some_and(|act| act.targets.len() > 1), 10.0)
+                + at(card.goal.is_some(), 60.0)
         });
         (seconds.sum::<f64>() / 60.0).ceil() as u32
     }
@@ -145,7 +145,7 @@ impl Lesson {
     /// The least time that a class needs, in minutes: one for each card, and one for each vote.
     #[doc(hidden)]
     pub fn class_minutes(&self) -> u32 {
-        self.steps.iter().map(|step| 1 + u32::from(step.predict.is_some())).sum()
+        self.cards.iter().map(|card| 1 + u32::from(card.predict.is_some())).sum()
     }
 
     /// Lists the lesson's problems, one per line; empty if there are none. `chapter` is its position in the course,
@@ -154,11 +154,11 @@ impl Lesson {
         let mut found = self.check_text(chapter, terms);
         found.extend(self.check_run());
         found.extend(self.check_storyboards());
-        for (card, step) in self.steps.iter().enumerate() {
-            for story in &step.stories {
+        for (index, card) in self.cards.iter().enumerate() {
+            for story in &card.stories {
                 let place =
-                    format!("card {} '{}', the story of option {}", card + 1, step.title, story.option + 1);
-                found.extend(story.check(self, card).err().map(|problem| format!("{place}: {problem}")));
+                    format!("card {} '{}', the story of option {}", index + 1, card.title, story.option + 1);
+                found.extend(story.check(self, index).err().map(|problem| format!("{place}: {problem}")));
             }
         }
         found
@@ -167,13 +167,13 @@ impl Lesson {
     /// The `beats` blocks that do not fit their cards. [`Lesson::check_run`] reports a card that does not run.
     fn check_storyboards(&self) -> Vec<String> {
         let mut found = Vec::new();
-        if self.steps.iter().all(|step| step.beats.is_empty()) {
+        if self.cards.iter().all(|card| card.beats.is_empty()) {
             return found;
         }
-        let _ = self.for_each_card_run(|card, run| {
-            let step = &self.steps[card];
-            if let Err(error) = run.storyboard(step) {
-                found.push(format!("card {} '{}': {error}", card + 1, step.title));
+        let _ = self.for_each_card_run(|index, run| {
+            let card = &self.cards[index];
+            if let Err(error) = run.storyboard(card) {
+                found.push(format!("card {} '{}': {error}", index + 1, card.title));
             }
         });
         found
@@ -186,45 +186,45 @@ impl Lesson {
         if count > MAX_SUMMARY_WORDS {
             found.push(format!("summary: {count:.0} words, but the limit is {MAX_SUMMARY_WORDS}"));
         }
-        if !self.steps.last().is_some_and(Step::sums_up) {
+        if !self.cards.last().is_some_and(Card::sums_up) {
             found.push("the last card must contain only a list of what was learned".to_owned());
         }
         let own = chapter.and_then(|chapter| place(chapter.name)).unwrap_or(CHAPTERS.len());
         let mut introduced: Vec<usize> = Vec::new();
-        for (number, step) in self.steps.iter().enumerate() {
-            let card = format!("card {} '{}'", number + 1, step.title);
+        for (number, card) in self.cards.iter().enumerate() {
+            let label = format!("card {} '{}'", number + 1, card.title);
             let counts = [
-                ("before", step.words_before(), MAX_WORDS_BEFORE),
-                ("after", step.words_after(), MAX_WORDS_AFTER),
+                ("before", card.words_before(), MAX_WORDS_BEFORE),
+                ("after", card.words_after(), MAX_WORDS_AFTER),
             ];
             for (when, count, limit) in counts {
                 if count > limit {
                     found.push(format!(
-                        "{card}: {count:.0} words {when} the script runs, but the limit is {limit}"
+                        "{label}: {count:.0} words {when} the script runs, but the limit is {limit}"
                     ));
                 }
             }
-            if let Some(goal) = &step.goal {
-                let shown = runs(&step.before.text).chain(runs(&step.after.text)).chain(&goal.text);
-                let text: String = shown.map(Run::text).collect();
+            if let Some(goal) = &card.goal {
+                let shown = runs(&card.before.text).chain(runs(&card.after.text)).chain(&goal.text);
+                let text: String = shown.map(Inline::text).collect();
                 let problems = goal.check_instructions(&text, &self.syllabus(number, chapter, &[]));
-                found.extend(problems.iter().map(|problem| format!("{card}: {problem}")));
+                found.extend(problems.iter().map(|problem| format!("{label}: {problem}")));
             }
-            let extras = step.extra_runs();
-            for run in step.all_runs().into_iter().chain(&extras) {
+            let extras = card.extra_runs();
+            for run in card.all_runs().into_iter().chain(&extras) {
                 for (from, to, term) in places(run.text(), terms) {
                     let word = &run.text()[from..to];
                     let lesson = place(&terms[term].chapter);
                     if lesson > Some(own) {
                         found.push(format!(
-                            "{card}: '{word}' is not introduced until {}",
+                            "{label}: '{word}' is not introduced until {}",
                             terms[term].chapter
                         ));
                     } else if lesson == Some(own) && !introduced.contains(&term) {
                         introduced.push(term);
-                        if !matches!(run, Run::Strong(_)) {
+                        if !matches!(run, Inline::Strong(_)) {
                             found.push(format!(
-                                "{card}: '{word}' is a new term: define it and put it in **bold**"
+                                "{label}: '{word}' is a new term: define it and put it in **bold**"
                             ));
                         }
                     }
@@ -242,40 +242,40 @@ impl Lesson {
             Err(what) => return vec![what],
         };
         let mut scenes = SceneTracker::default();
-        for (number, step) in self.steps.iter().enumerate() {
-            scenes.enter(step);
-            if !step.genesis.is_empty() {
+        for (number, card) in self.cards.iter().enumerate() {
+            scenes.enter(card);
+            if !card.genesis.is_empty() {
                 match self.history(number) {
                     Ok(restarted) => history = restarted,
                     Err(what) => return vec![what],
                 }
             }
-            let card = format!("card {} '{}'", number + 1, step.title);
+            let label = format!("card {} '{}'", number + 1, card.title);
             let names = history.names();
             let subject = scenes.scene(&names).as_ref().map(|(subject, _)| *subject).unwrap_or_default();
-            if !(step.scene.is_empty() && step.genesis.is_empty())
+            if !(card.scene.is_empty() && card.genesis.is_empty())
                 && let Some(variant) = self.compared(number)
             {
                 found.extend(
                     picture::check_variant(&variant, history.genesis())
-                        .map(|problem| format!("{card}: {problem}")),
+                        .map(|problem| format!("{label}: {problem}")),
                 );
             }
-            if let Err(what) = step.play(&mut history, &mut found, (&card, subject)) {
-                found.push(format!("{card}: {what}"));
+            if let Err(what) = card.play(&mut history, &mut found, (&label, subject)) {
+                found.push(format!("{label}: {what}"));
                 return found;
             }
-            if !(step.scene.is_empty() && step.genesis.is_empty()) {
+            if !(card.scene.is_empty() && card.genesis.is_empty()) {
                 let asked = self.why(number, &history.names()).and_then(|query| query.node);
                 for node in asked.into_iter().chain(self.viewpoint(number)) {
-                    found.extend(check_node(node, &history).map(|problem| format!("{card}: {problem}")));
+                    found.extend(check_node(node, &history).map(|problem| format!("{label}: {problem}")));
                 }
             }
             match scenes.scene(&history.names()) {
                 Ok((subject, _)) if subject.exists(&history.sim().view(0)) => {}
                 Ok((subject, _)) => found
-                    .push(format!("{card}: this cluster has no scene '{}'", subject.show(&history.names()))),
-                Err(what) => found.push(format!("{card}: {what}")),
+                    .push(format!("{label}: this cluster has no scene '{}'", subject.show(&history.names()))),
+                Err(what) => found.push(format!("{label}: {what}")),
             }
         }
         if Count::Broken.of(history.sim()).is_some_and(|broken| broken > 0) && !self.breaks_a_promise() {
@@ -288,7 +288,7 @@ impl Lesson {
     }
 }
 
-impl Step {
+impl Card {
     /// Offsets in the text refer to the partition in the card's `focus`, or else to the scene's partition.
     fn play(
         &self,
@@ -328,7 +328,7 @@ impl Step {
 }
 
 /// Checks that the scene's claims are true at this moment.
-fn check_claims(scene: &Scene, history: &History, found: &mut Vec<String>, card: &str) {
+fn check_claims(scene: &CardContent, history: &History, found: &mut Vec<String>, card: &str) {
     if let Some(claim) = scene.false_claim(&Moment::of(history, history.now())) {
         found.push(format!("{card}: '{claim}' does not hold when the text is shown"));
     }
@@ -336,7 +336,7 @@ fn check_claims(scene: &Scene, history: &History, found: &mut Vec<String>, card:
 
 /// Checks that the values and the records that the scene mentions exist at this moment.
 fn check_scene(
-    scene: &Scene,
+    scene: &CardContent,
     focus: &str,
     history: &History,
     began: Time,

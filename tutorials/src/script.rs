@@ -3,9 +3,9 @@
 
 use crate::blocks::blocks;
 use crate::card_names::heading;
-use crate::keyboard::{entry, split_label};
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
+use crate::normalise::{entry, split_label};
 use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
@@ -280,7 +280,7 @@ fn rehearse_stories(
     }
     let lesson = Lesson::read(source)?;
     for (card, section) in sections.iter().skip(1).enumerate() {
-        for (fence, story) in blocks(section, answer_story::KEYWORD).zip(&lesson.steps[card].stories) {
+        for (fence, story) in blocks(section, answer_story::KEYWORD).zip(&lesson.cards[card].stories) {
             let wrong =
                 |message| LessonError { line: fence.line, message: format!("in this story: {message}") };
             let begun = ScriptRunner::begin_with(&story.scenario(&lesson, card), timing);

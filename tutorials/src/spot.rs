@@ -3,7 +3,7 @@
 //! Pointing at one chooses its option, so an answer is stored and graded in the same way however it was given.
 
 use crate::markdown::Line;
-use crate::{LessonError, Step, Thing};
+use crate::{Card, LessonError, Thing};
 use kraftscope_core::id::{NodeId, NodeKind};
 use kraftscope_core::world::words::{Names, fold_line};
 use kraftscope_scenes::guess::Spot;
@@ -51,7 +51,7 @@ fn reading_position(spots: &str) -> Option<(&str, [u64; 3])> {
     Some((kind, [number(broker)?, number(first)?, number(last)?]))
 }
 
-impl Step {
+impl Card {
     /// Whether the student can choose this option of the card's question by pointing.
     #[doc(hidden)]
     pub fn has_spots(&self, option: usize) -> bool {

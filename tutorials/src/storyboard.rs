@@ -1,6 +1,6 @@
 //! The steps in which a card shows its beats.
 
-use crate::{CardRun, Step};
+use crate::{Card, CardRun};
 use kraftscope_core::beats::Position;
 use kraftscope_scenes::storyboard::{BeatStep, Storyboard};
 
@@ -8,7 +8,7 @@ impl CardRun {
     /// The steps of `card`, whose run this is. A task starts where the script ends, so on a card with a task no step
     /// crosses that point, and the key beat is one at which the solution has reached the goal.
     #[doc(hidden)]
-    pub fn storyboard(&self, card: &Step) -> Result<Storyboard, String> {
+    pub fn storyboard(&self, card: &Card) -> Result<Storyboard, String> {
         let storyboard = Storyboard::new(&card.beats, &self.beats, Position::of(&self.history))?;
         let Some(goal) = &card.goal else { return Ok(storyboard) };
         let crosses = |step: &BeatStep| {
@@ -48,7 +48,7 @@ mod tests {
 
     fn storyboard(lines: &str) -> Result<Storyboard, String> {
         let lesson = lesson(lines)?;
-        lesson.card_run(0)?.storyboard(&lesson.steps[0])
+        lesson.card_run(0)?.storyboard(&lesson.cards[0])
     }
 
     #[test]

@@ -8,9 +8,9 @@
 //!   the check asks for it.
 //! - A menu has the taught actions and those of the card's solution, labelled `do.NAME.plain` if that text exists.
 
+use crate::challenge::verb;
 use crate::glossary::{Term, places};
-use crate::lesson::{Lesson, Step};
-use crate::level::verb;
+use crate::lesson::{Card, Lesson};
 use crate::{CHAPTERS, Chapter, course};
 
 /// The kinds of action that a lesson's menus can offer, each with the number of the lesson that explains it. Actions
@@ -96,10 +96,10 @@ impl Lesson {
         let Some(own) = chapter.and_then(|chapter| place(chapter.name)) else {
             return Syllabus { actions: ACTIONS.iter().map(|row| row.0).collect(), ..Syllabus::default() };
         };
-        let cards = &self.steps[..self.steps.len().min(card + 1)];
+        let cards = &self.cards[..self.cards.len().min(card + 1)];
         let mut later_terms: Vec<Term> =
             terms.iter().filter(|term| place(&term.chapter) == Some(own)).cloned().collect();
-        for run in cards.iter().flat_map(Step::all_runs) {
+        for run in cards.iter().flat_map(Card::all_runs) {
             let found = places(run.text(), &later_terms);
             let mut numbers = 0..;
             later_terms

@@ -7,7 +7,7 @@
 //! from those releases, and gets an old timing if that repairs it. A recorded attempt is matched with the start that it
 //! continues, because it may be older than the file.
 
-use crate::level::Level;
+use crate::challenge::Challenge;
 use crate::{Lesson, LessonError, parse};
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, ScriptTiming};
@@ -155,7 +155,7 @@ impl Lesson {
         Lesson::rehearse_with(source, MAX_TRIAL_EVENTS, self.timing()).map_err(|error| error.to_string())?;
         let mut found = Vec::new();
         self.for_each_card_run(|card, run| {
-            let step = &self.steps[card];
+            let step = &self.cards[card];
             let missed = step.goal.as_ref().filter(|goal| !goal.is_reached(&run.history));
             let problem = missed.map(|_| "the solution does not reach the goal".to_owned());
             let problem = problem.or_else(|| run.storyboard(step).err());
@@ -165,7 +165,7 @@ impl Lesson {
     }
 }
 
-impl Level {
+impl Challenge {
     /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
     #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {

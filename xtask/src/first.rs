@@ -23,7 +23,7 @@ const LATER_TEXTS: [&str; 9] = [
     "/claims/",
     "/glossary/",
     "/later/",
-    "/levels/",
+    "/challenges/",
     "/recordings/",
     "/search/",
 ];

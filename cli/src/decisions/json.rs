@@ -22,7 +22,7 @@ pub(crate) fn decision(words: &Words<'_>, decision: &Decision) -> Json {
         "error": decision.error.map(|error| error.name()),
         "changed": decision.changed,
         "byStudent": decision.by_student,
-        "whatIf": decision.what_if.is_some(),
+        "whatIf": decision.rule_override.is_some(),
     })
 }
 

@@ -87,7 +87,7 @@ fn is_milestone(decision: &Decision) -> bool {
         matches!(decision.rule, Controller | Fencing | Leader | IsrRemoval | AlterPartition | Truncation);
     (is_rare && decision.changed)
         || decision.conclusion == Conclusion::ElectionWon
-        || decision.what_if.is_some()
+        || decision.rule_override.is_some()
 }
 
 /// A decision's place in the run, its answer and its checks.

@@ -222,7 +222,7 @@ fn claims_replays_a_claim() {
 
 /// The answer of a student who crashes this broker one second into the task.
 fn answer(task: &Task, who: &str, broker: u32) -> String {
-    let mut history = task.level.history().expect("a cluster");
+    let mut history = task.definition.history().expect("a cluster");
     let begins = Beginning::of(&history);
     let lines = ["run 1000017us", &format!("crash broker-{broker}"), "run 15s"].map(str::to_owned);
     Lesson::play(&mut history, &lines).expect("the script runs");

@@ -4,7 +4,7 @@
 //! number of events and the size of the output are bounded.
 
 use crate::command::Command;
-use crate::keyboard::fold_command;
+use crate::normalise::fold_command;
 use crate::parts::{COMPONENTS, Part, cluster::Cluster, find};
 use alloc::boxed::Box;
 use alloc::format;

@@ -24,7 +24,7 @@ extern crate std;
 
 mod check;
 pub mod command;
-mod keyboard;
+mod normalise;
 pub mod parts;
 mod plain;
 

@@ -2,7 +2,7 @@
 
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::history::History;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::release::{Release, StandIn};
 use kraftscope_core::scenario::{Scenario, check};
 use kraftscope_core::world::words::fold_line;

@@ -3,13 +3,13 @@
 use crate::damage::Harm;
 use crate::metrics::Metric;
 use kraftscope_core::id::NodeId;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::rng::Rng;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::words;
 use kraftscope_tutorials::LessonError;
-use kraftscope_tutorials::keyboard::fold_shell;
 use kraftscope_tutorials::markdown::{self, Element, Fence, Syntax};
+use kraftscope_tutorials::normalise::fold_shell;
 
 /// The longest shift, in minutes.
 const MAX_MINUTES: u64 = 60;

@@ -58,18 +58,18 @@ fn main() -> Result<(), String> {
 
 fn list_lesson(chapter: &Chapter) -> Result<(), String> {
     let lesson = chapter.lesson(Lang::English).map_err(|error| format!("{}: {error}", chapter.name))?;
-    for (card, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
-        let mut history = lesson.opening(card)?;
+    for (index, card) in lesson.cards.iter().enumerate().filter(|(_, card)| !card.sums_up()) {
+        let mut history = lesson.opening(index)?;
         let from = Position::of(&history);
-        Lesson::play(&mut history, step.played_lines())?;
-        if let Some(goal) = &step.goal {
+        Lesson::play(&mut history, card.played_lines())?;
+        if let Some(goal) = &card.goal {
             Lesson::play(&mut history, &goal.solution)?;
         }
         let to = Position::of(&history);
         let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-        let (subject, hidden) = lesson.scene(card, words.topics)?;
+        let (subject, hidden) = lesson.scene(index, words.topics)?;
         let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, ROOM) };
-        list_stretch(&format!("{} card {}", chapter.name, card + 1), &stage, &mut history, (from, to));
+        list_stretch(&format!("{} card {}", chapter.name, index + 1), &stage, &mut history, (from, to));
     }
     Ok(())
 }

@@ -63,13 +63,13 @@ fn main() -> Result<(), String> {
 
 impl ContactSheet {
     fn lesson(&mut self, lesson: &Lesson) -> Result<(), String> {
-        for (number, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
+        for (number, card) in lesson.cards.iter().enumerate().filter(|(_, card)| !card.sums_up()) {
             let mut history = lesson.opening(number)?;
             let began = history.event();
-            let solution = step.goal.iter().flat_map(|goal| goal.solution.iter().cloned());
+            let solution = card.goal.iter().flat_map(|goal| goal.solution.iter().cloned());
             Lesson::play(
                 &mut history,
-                &step.played_lines().iter().cloned().chain(solution).collect::<Vec<_>>(),
+                &card.played_lines().iter().cloned().chain(solution).collect::<Vec<_>>(),
             )?;
             let end = Position::of(&history);
             let names = history.names();
@@ -78,11 +78,11 @@ impl ContactSheet {
             println!("<section><h2>Card {}</h2>", number + 1);
             if !self.blind {
                 let question =
-                    step.predict.iter().map(|predict| html_line(&predict.question)).collect::<String>();
+                    card.predict.iter().map(|predict| html_line(&predict.question)).collect::<String>();
                 println!(
                     "<h3>{}</h3>{}<p><i>{question}</i></p>",
-                    html_text(&step.title),
-                    html(&step.before.text)
+                    html_text(&card.title),
+                    html(&card.before.text)
                 );
             }
             let stage = Stage {
@@ -100,7 +100,7 @@ impl ContactSheet {
             );
             self.stretch(&mut history, subject, &hidden, end);
             if !self.blind {
-                println!("<section>{}</section>", html(&step.after.text));
+                println!("<section>{}</section>", html(&card.after.text));
             }
         }
         Ok(())

@@ -105,7 +105,9 @@ pub(crate) fn parts(words: &Words<'_>, action: &Action) -> (&'static str, Args) 
         Action::Isolate(at) => ("isolate", node(at)),
         Action::Rejoin(at) => ("rejoin", node(at)),
         Action::HealAll => ("heal-all", Vec::new()),
-        Action::Override(what_if) => ("what-if", vec![("deed", crate::what_if::deed(words, what_if))]),
+        Action::Override(rule_override) => {
+            ("what-if", vec![("deed", crate::overrides::deed(words, rule_override))])
+        }
         Action::Configure(change) => change_parts(words, change),
         Action::Call(at, command) => command_parts(words, at, &command),
         Action::Baseline => ("baseline", Vec::new()),

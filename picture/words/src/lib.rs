@@ -25,13 +25,13 @@ pub mod keys;
 pub mod message;
 #[doc(hidden)]
 pub mod outcome;
+pub mod overrides;
 pub mod packed;
 pub mod sentence;
 #[doc(hidden)]
 pub mod story;
 #[doc(hidden)]
 pub mod transcript;
-pub mod what_if;
 pub mod words;
 
 mod lang;

@@ -75,7 +75,7 @@ fn answer_key(cards: &[CardText], lang: Lang) -> Markup {
 
 /// A figure if the card shows anything new, and a second one if it compares two clusters.
 fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Markup, String> {
-    let step = &lesson.steps[card];
+    let step = &lesson.cards[card];
     let has_question = step.predict.is_some();
     let is_same = step.script.is_empty() && step.genesis.is_empty() && step.scene.is_empty();
     if step.sums_up() || (is_same && card > 0 && !has_question) {

@@ -42,7 +42,7 @@ pub(crate) struct Side {
 }
 
 pub(crate) fn of_card(lesson: &Lesson, card: usize) -> Result<CardClips, String> {
-    let step = &lesson.steps[card];
+    let step = &lesson.cards[card];
     let mut history = lesson.opening(card)?;
     let from = Position::of(&history);
     Lesson::play(&mut history, step.played_lines())?;

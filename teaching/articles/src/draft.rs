@@ -19,11 +19,11 @@ pub struct Report {
 /// Runs every figure of an article, and every option of its controls.
 pub fn check_draft(text: &ArticleText) -> Report {
     let mut report = Report { outline: Vec::new(), problems: text.lesson.check_run() };
-    for (card, step) in text.lesson.steps.iter().enumerate() {
-        report.add_figure(&step.title, &text.lesson, card);
-        let Some(control) = text.controls.get(&card) else { continue };
+    for (index, card) in text.lesson.cards.iter().enumerate() {
+        report.add_figure(&card.title, &text.lesson, index);
+        let Some(control) = text.controls.get(&index) else { continue };
         for option in &control.options[1..] {
-            let title = format!("{} [{}]", step.title, option.lesson.title);
+            let title = format!("{} [{}]", card.title, option.lesson.title);
             report
                 .problems
                 .extend(option.lesson.check_run().iter().map(|problem| format!("{title}: {problem}")));
@@ -49,7 +49,7 @@ impl Report {
             let sentence = caption(&words, run.subject, &run.hidden, None, beat).sentence();
             self.outline.push(format!("  {}: {sentence}", BeatName::of(&run.beats, index)));
         }
-        if run.storyboard(&lesson.steps[card])?.key.is_none() && !run.beats.is_empty() {
+        if run.storyboard(&lesson.cards[card])?.key.is_none() && !run.beats.is_empty() {
             return Err("name the key beat in a 'beats' block".into());
         }
         Ok(())

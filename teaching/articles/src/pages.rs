@@ -205,7 +205,7 @@ fn index(body: &mut Body) -> Result<String, String> {
 
 /// A form cannot put its words into a fragment, so `article.js` shows and submits it.
 fn search_box(lang: Lang) -> Markup {
-    let prompt = tr(lang, "ask.placeholder");
+    let prompt = tr(lang, "search.placeholder");
     html! {
         form.ask role="search" hidden {
             input type="search" required data-testid="search-input" placeholder=(prompt) aria-label=(prompt);

@@ -2,7 +2,7 @@
 
 use crate::document::ROOT;
 use kraftscope_scenes::{CROWN, HEART};
-use kraftscope_tutorials::{Block, PageLink, Run, Term, glossary, html_line, places, without_links};
+use kraftscope_tutorials::{Block, Inline, PageLink, Term, glossary, html_line, places, without_links};
 use kraftscope_words::Lang;
 use maud::{Markup, PreEscaped, html};
 
@@ -33,7 +33,7 @@ pub(crate) fn symbols() -> Markup {
 }
 
 /// A line with its inline styles, in which terms are not marked.
-pub(crate) fn styled(runs: &[Run]) -> Markup {
+pub(crate) fn styled(runs: &[Inline]) -> Markup {
     PreEscaped(html_line(runs))
 }
 
@@ -82,15 +82,15 @@ impl Prose {
     }
 
     /// One paragraph. A term has its colour only once in it, because more would make it hard to read.
-    fn line(&mut self, runs: &[Run]) -> Markup {
+    fn line(&mut self, runs: &[Inline]) -> Markup {
         let mut coloured = Vec::new();
         html! {
             @for run in runs {
                 @match run {
-                    Run::Text(text) => { (self.text_with_links(text, &mut coloured)) }
-                    Run::Strong(text) => { strong { (self.mark_terms(text, &mut coloured)) } }
-                    Run::Emphasis(text) => { em { (text) } }
-                    Run::Code(text) => { code { (text) } }
+                    Inline::Text(text) => { (self.text_with_links(text, &mut coloured)) }
+                    Inline::Strong(text) => { strong { (self.mark_terms(text, &mut coloured)) } }
+                    Inline::Emphasis(text) => { em { (text) } }
+                    Inline::Code(text) => { code { (text) } }
                 }
             }
         }

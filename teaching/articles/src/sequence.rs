@@ -21,7 +21,7 @@ pub(crate) fn after_card(
     card: usize,
     lang: Lang,
 ) -> Result<Option<Markup>, String> {
-    let step = &english.steps[card];
+    let step = &english.cards[card];
     if !CARDS.iter().any(|&(page, name)| page == article && CardNames::of(page).find(name) == Some(card)) {
         return Ok(None);
     }

@@ -6,7 +6,7 @@ use flate2::write::GzEncoder;
 use kraftscope_articles::{Files, Site, Topic, check_draft, compact, files_for};
 use kraftscope_core::history::History;
 use kraftscope_scenes::clip::{ClipSource, Items};
-use kraftscope_tutorials::{ARTICLES, Article, CHAPTERS, Chapter, Lesson, Run, count_words};
+use kraftscope_tutorials::{ARTICLES, Article, CHAPTERS, Chapter, Inline, Lesson, count_words};
 use kraftscope_words::Lang;
 use kraftscope_words::packed::unpack;
 use serde_json::Value;
@@ -62,7 +62,7 @@ fn only<'a>(html: &'a str, start: &'a str, end: &'a str) -> &'a str {
 
 fn words(html: &str) -> f64 {
     let text: String = html.split('<').map(|part| part.split_once('>').map_or(part, |it| it.1)).collect();
-    count_words(&[&Run::Text(text.replace('\n', " "))])
+    count_words(&[&Inline::Text(text.replace('\n', " "))])
 }
 
 /// A page's frames, with the numbers of their items added up as in `figure.js`.
@@ -134,8 +134,8 @@ fn the_statements_of_every_article_hold_in_its_runs() {
         assert_none(problems.iter().map(|problem| format!("{} {}: {problem}", article.name, lang.tag())));
         let lesson = text.lesson;
         let english = article.read(Lang::English).expect(article.name);
-        assert_eq!(lesson.steps.len(), english.steps.len(), "{}", article.name);
-        for (card, english) in lesson.steps.iter().zip(&english.steps) {
+        assert_eq!(lesson.cards.len(), english.cards.len(), "{}", article.name);
+        for (card, english) in lesson.cards.iter().zip(&english.cards) {
             assert!(
                 card.script.is_empty() || !card.after.holds.is_empty(),
                 "{}: state the outcome",
@@ -214,7 +214,7 @@ fn a_translation_has_the_same_runs_and_steps() {
         let mut lines = Vec::new();
         for lesson in lessons {
             lines.push(lesson.genesis.clone());
-            for card in &lesson.steps {
+            for card in &lesson.cards {
                 let all = [&card.genesis]
                     .into_iter()
                     .chain(&card.script)

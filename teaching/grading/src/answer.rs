@@ -270,7 +270,7 @@ mod tests {
     #[test]
     fn an_answer_holds_what_was_done_since_the_challenge_began() {
         let task = Task::read(TEXT).expect("a task");
-        let mut history = task.level.history().expect("a cluster");
+        let mut history = task.definition.history().expect("a cluster");
         let begins = Beginning::of(&history);
         let lines = ["run 1s", "crash broker-1", "until leader orders-0 = broker-2"].map(str::to_owned);
         Lesson::play(&mut history, &lines).expect("it can be played");

@@ -266,7 +266,7 @@ impl Grader {
         let exercises = if let Some(name) = task.incident() {
             vec![Exercise::of(&Item { kind: ItemKind::Incident, name: name.to_owned() }, incidents)?]
         } else if task.items.is_empty() {
-            vec![Exercise::challenge(task.level.clone())?]
+            vec![Exercise::challenge(task.definition.clone())?]
         } else {
             task.items.iter().map(|item| Exercise::of(item, incidents)).collect::<Result<_, _>>()?
         };

@@ -4,7 +4,7 @@ use super::*;
 use kraftscope_core::history::History;
 use kraftscope_tutorials::incidents::ReplayedShift;
 use kraftscope_tutorials::{Beginning, CHAPTERS, Lesson, challenges};
-use kraftscope_tutorials::{Item, ItemKind, Level};
+use kraftscope_tutorials::{Challenge, Item, ItemKind};
 use kraftscope_words::Lang;
 use std::sync::atomic::{AtomicU32, Ordering};
 
@@ -48,15 +48,15 @@ fn solve(item: &Item) -> Work {
     match item.kind {
         ItemKind::Lesson => {
             let lesson = item.lesson().expect("a lesson");
-            lesson.correct_options().into_iter().for_each(|(card, option)| work.choose(card, option));
-            for (card, step) in lesson.steps.iter().enumerate() {
-                let Some(goal) = &step.goal else { continue };
-                work.reach(card, &script(lesson.goal_start(card).expect("a run"), &goal.solution));
+            lesson.correct_options().into_iter().for_each(|(index, option)| work.choose(index, option));
+            for (index, card) in lesson.cards.iter().enumerate() {
+                let Some(goal) = &card.goal else { continue };
+                work.reach(index, &script(lesson.goal_start(index).expect("a run"), &goal.solution));
             }
         }
         ItemKind::Challenge => {
-            let level =
-                Level::read(kraftscope_tutorials::level(&item.name).expect("a file")).expect("a level");
+            let level = Challenge::read(kraftscope_tutorials::challenge_source(&item.name).expect("a file"))
+                .expect("a level");
             work.play(&script(level.history().expect("a run"), &level.solutions[0]));
         }
         ItemKind::Lab => work.write_rule("min(\n  isr)"),

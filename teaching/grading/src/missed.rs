@@ -6,7 +6,7 @@ use crate::round::Round;
 use crate::{Answer, ItemMark, Mark, Say, Task, Verdict, Work};
 use kraftscope_core::sort::Order;
 use kraftscope_tutorials::drill::Drill;
-use kraftscope_tutorials::{Chapter, Item, ItemKind, Run};
+use kraftscope_tutorials::{Chapter, Inline, Item, ItemKind};
 use kraftscope_words::Lang;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,16 +93,16 @@ fn lesson_questions(
     let work: Vec<&Work> =
         answers.iter().filter_map(|answer| answer.work.iter().find(|work| work.item == *item)).collect();
     let wrong_option = |work: &Work, card: usize| -> Option<String> {
-        let option = lesson.steps[card].predict.as_ref()?.answers.get(work.choice(card)?)?;
-        (!option.right).then(|| option.text.iter().map(Run::text).collect())
+        let option = lesson.cards[card].predict.as_ref()?.answers.get(work.choice(card)?)?;
+        (!option.right).then(|| option.text.iter().map(Inline::text).collect())
     };
     let topic = |(index, (card, _)): (usize, (usize, usize))| Topic {
         source: translate("missed.card", &[("title", lesson.title.clone()), ("n", (card + 1).to_string())]),
-        title: lesson.steps[card]
+        title: lesson.cards[card]
             .predict
             .iter()
             .flat_map(|prediction| &prediction.question)
-            .map(Run::text)
+            .map(Inline::text)
             .collect(),
         results: marks.iter().filter_map(|mark| *mark.choices.get(index)?).collect(),
         mistakes: work.iter().filter_map(|work| wrong_option(work, card)).collect(),

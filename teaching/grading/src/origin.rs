@@ -96,8 +96,8 @@ impl Task {
 
     /// The lines that define the task's incident or challenge.
     fn work(&self) -> impl Iterator<Item = &str> {
-        let rules = self.level.goals.iter().chain(&self.level.without).map(String::as_str);
-        self.incident().into_iter().chain(rules).chain(unsealed(&self.level.scenario).lines())
+        let rules = self.definition.goals.iter().chain(&self.definition.without).map(String::as_str);
+        self.incident().into_iter().chain(rules).chain(unsealed(&self.definition.scenario).lines())
     }
 
     /// A digest of these lines and of the items.

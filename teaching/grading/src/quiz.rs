@@ -1,9 +1,9 @@
 //! Grades the work on a lesson.
 
-use crate::replay::Challenge;
+use crate::replay::Objective;
 use crate::{ItemMark, LessonRubric, Rubric, Score, Verdict, Work};
 use kraftscope_tutorials::card_names::{CardNames, NUMBERED_TASKS};
-use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_tutorials::{Challenge, Lesson};
 use std::sync::{Arc, OnceLock};
 
 /// The graded parts of a built-in lesson.
@@ -13,13 +13,13 @@ pub(crate) struct Quiz {
     lesson: Arc<Lesson>,
     names: CardNames<'static>,
     /// The label of each task, current or numbered. Its start is computed when an answer first needs it.
-    goals: Vec<(String, OnceLock<Result<Challenge, String>>)>,
+    goals: Vec<(String, OnceLock<Result<Objective, String>>)>,
 }
 
 impl Quiz {
     pub(crate) fn new(name: String, lesson: Lesson) -> Quiz {
         let names = CardNames::of(&name);
-        let current = (0..lesson.steps.len()).filter(|card| lesson.steps[*card].goal.is_some());
+        let current = (0..lesson.cards.len()).filter(|card| lesson.cards[*card].goal.is_some());
         let numbered = (1_usize..).zip(names.numbered()).filter(|(_, card)| card.has_goal);
         let labels =
             current.map(|card| names.label(card)).chain(numbered.map(|(number, _)| number.to_string()));
@@ -70,20 +70,20 @@ impl Quiz {
         }
     }
 
-    fn challenge(&self, label: &str) -> Result<Challenge, String> {
+    fn challenge(&self, label: &str) -> Result<Objective, String> {
         let missing = || format!("the card '{label}' has no task");
         if let Some(card) = self.names.numbered_card(label) {
             let heading = format!("{} {}", self.name, card.name);
             let text = NUMBERED_TASKS.split("\n== ").find_map(|section| section.strip_prefix(&heading));
-            let level = Level::read(text.ok_or_else(missing)?).map_err(|error| error.to_string())?;
-            return Challenge::new(level, None);
+            let challenge = Challenge::read(text.ok_or_else(missing)?).map_err(|error| error.to_string())?;
+            return Objective::new(challenge, None);
         }
         let card = self.names.find(label).ok_or_else(missing)?;
-        let goal = self.lesson.steps[card].goal.as_ref().ok_or_else(missing)?;
-        let level = Level {
+        let goal = self.lesson.cards[card].goal.as_ref().ok_or_else(missing)?;
+        let challenge = Challenge {
             goals: goal.parts.iter().map(|part| part.condition.clone()).collect(),
-            ..Level::default()
+            ..Challenge::default()
         };
-        Challenge::new(level, Some((Arc::clone(&self.lesson), card)))
+        Objective::new(challenge, Some((Arc::clone(&self.lesson), card)))
     }
 }

@@ -15,7 +15,7 @@ use kraftscope_core::scenario::moment::{Moment, ScriptPosition};
 use kraftscope_core::scenario::{Condition, Line, cuts_links};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::drill::Drill;
-use kraftscope_tutorials::{Beginning, Item, ItemKind, Lesson, Level};
+use kraftscope_tutorials::{Beginning, Challenge, Item, ItemKind, Lesson};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -30,7 +30,7 @@ const MAX_DRIFT: Span = Span::millis(5_000);
 /// What the work on an item is replayed on.
 #[derive(Clone, Debug)]
 pub(crate) enum Exercise {
-    Challenge(Box<Challenge>),
+    Challenge(Box<Objective>),
     Lesson(Box<Quiz>),
     Incident(String, Replay),
     Lab(String),
@@ -39,9 +39,9 @@ pub(crate) enum Exercise {
 
 /// A challenge or the goal of a lesson.
 #[derive(Clone, Debug)]
-pub(crate) struct Challenge {
-    level: Level,
-    /// The lesson and the card that lead to the start, if the level's own scenario does not.
+pub(crate) struct Objective {
+    definition: Challenge,
+    /// The lesson and the card that lead to the start, if the challenge's own scenario does not.
     card: Option<(Arc<Lesson>, usize)>,
     current: Start,
     /// The start with the semantics of kraftscope 0.1. It is computed when an answer first needs it.
@@ -53,7 +53,7 @@ pub(crate) struct Challenge {
 /// A challenge that has been played up to the student's turn.
 #[derive(Clone, Debug)]
 struct Start {
-    level: Level,
+    definition: Challenge,
     /// The run at the last event before the student's turn.
     start: History,
     /// The time at which the student's turn begins.
@@ -89,8 +89,9 @@ impl Exercise {
                 Ok(Exercise::Lesson(Box::new(Quiz::new(name, item.lesson().ok_or_else(unknown)?))))
             }
             ItemKind::Challenge => {
-                let level = Level::read(kraftscope_tutorials::level(&name).ok_or_else(unknown)?);
-                Exercise::challenge(level.map_err(|error| error.to_string())?)
+                let definition =
+                    Challenge::read(kraftscope_tutorials::challenge_source(&name).ok_or_else(unknown)?);
+                Exercise::challenge(definition.map_err(|error| error.to_string())?)
             }
             ItemKind::Lab if Point::parse(&name).is_some() => Ok(Exercise::Lab(name)),
             ItemKind::Lab | ItemKind::Drill => item.drill().map(Exercise::Drill).ok_or_else(unknown),
@@ -104,8 +105,8 @@ impl Exercise {
         }
     }
 
-    pub(crate) fn challenge(level: Level) -> Result<Exercise, String> {
-        Ok(Exercise::Challenge(Box::new(Challenge::new(level, None)?)))
+    pub(crate) fn challenge(definition: Challenge) -> Result<Exercise, String> {
+        Ok(Exercise::Challenge(Box::new(Objective::new(definition, None)?)))
     }
 
     /// Grades the work on an item of homework.
@@ -184,11 +185,14 @@ impl Labs {
     }
 }
 
-impl Challenge {
-    pub(crate) fn new(level: Level, card: Option<(Arc<Lesson>, usize)>) -> Result<Challenge, String> {
-        let current = Start::of(&level, card.as_ref(), Semantics::Current)?;
-        Ok(Challenge {
-            level,
+impl Objective {
+    pub(crate) fn new(
+        definition: Challenge,
+        card: Option<(Arc<Lesson>, usize)>,
+    ) -> Result<Objective, String> {
+        let current = Start::of(&definition, card.as_ref(), Semantics::Current)?;
+        Ok(Objective {
+            definition,
             card,
             current,
             with_old_semantics: OnceLock::new(),
@@ -207,33 +211,39 @@ impl Challenge {
             Semantics::V0_1 => &self.with_old_semantics,
             Semantics::OldCutLinks => &self.with_old_cuts,
         };
-        let old = old.get_or_init(|| Start::of(&self.level, self.card.as_ref(), semantics));
+        let old = old.get_or_init(|| Start::of(&self.definition, self.card.as_ref(), semantics));
         old.as_ref().unwrap_or(&self.current).grade(script)
     }
 }
 
 impl Start {
-    fn of(level: &Level, card: Option<&(Arc<Lesson>, usize)>, semantics: Semantics) -> Result<Start, String> {
+    fn of(
+        definition: &Challenge,
+        card: Option<&(Arc<Lesson>, usize)>,
+        semantics: Semantics,
+    ) -> Result<Start, String> {
         let (exact, last_event) = ScriptTiming::with_semantics(semantics);
         let (start, old_start) = match card {
             Some((lesson, card)) => (
                 lesson.goal_start_with(*card, exact)?,
                 last_event.map(|old| lesson.goal_start_with(*card, old)),
             ),
-            None => (level.history_preferring(exact)?, last_event.map(|old| level.history_with(old))),
+            None => {
+                (definition.history_preferring(exact)?, last_event.map(|old| definition.history_with(old)))
+            }
         };
-        Ok(Start::new(level.clone(), start, old_start.and_then(Result::ok)))
+        Ok(Start::new(definition.clone(), start, old_start.and_then(Result::ok)))
     }
 
-    fn new(level: Level, mut start: History, old_start: Option<History>) -> Start {
+    fn new(definition: Challenge, mut start: History, old_start: Option<History>) -> Start {
         let begins = Beginning::of(&start);
         let old_start = old_start.filter(|old| Beginning::of(old) != begins);
-        let old = old_start.map(|old| Box::new(Start::new(level.clone(), old, None)));
+        let old = old_start.map(|old| Box::new(Start::new(definition.clone(), old, None)));
         let start_time = start.now();
         // A student may rewind to the last event, and act before the setup's final wait is over.
         start.seek(start.event());
         start.set_script_timing(ScriptTiming::Exact);
-        Start { level, start, start_time, begins, old }
+        Start { definition, start, start_time, begins, old }
     }
 
     /// Grades a recording on the start that it was made on. If its moments leave that open, the better result counts.
@@ -252,7 +262,7 @@ impl Start {
         let mut attempt = Attempt { history: self.start.clone(), is_foreign: false };
         let played = self.play(script, &mut attempt);
         let Attempt { history, is_foreign } = attempt;
-        let reached = self.level.reached(&history);
+        let reached = self.definition.reached(&history);
         let (verdict, detail) = match played {
             Err(refused) => refused,
             Ok(()) => self.judge(&history, &reached),
@@ -329,7 +339,7 @@ impl Start {
         let cursor = Position::of(history);
         let deadline = history.now() + MAX_DRIFT;
         for _ in 0..max_events {
-            if !self.level.reached(history).contains(&false) {
+            if !self.definition.reached(history).contains(&false) {
                 return;
             }
             if history.step().is_none() || history.now() > deadline {
@@ -340,14 +350,14 @@ impl Start {
     }
 
     fn judge(&self, history: &History, reached: &[bool]) -> (Verdict, String) {
-        let level = &self.level;
+        let definition = &self.definition;
         let names = history.names();
         let show = |action| kraftscope_core::world::action::show(action, &names);
         let mut lines = self.begins.own(history).iter().map(|done| show(&done.action));
-        if let Some(line) = lines.find(|line| level.forbids(line)) {
+        if let Some(line) = lines.find(|line| definition.forbids(line)) {
             return (Verdict::Forbidden, line);
         }
-        let Some((goal, _)) = level.goals.iter().zip(reached).find(|(_, reached)| !**reached) else {
+        let Some((goal, _)) = definition.goals.iter().zip(reached).find(|(_, reached)| !**reached) else {
             return (Verdict::Solved, String::new());
         };
         let found = Condition::parse(goal, &names).map(|goal| goal.found(history.sim())).unwrap_or_default();

@@ -48,7 +48,7 @@ impl Score {
 impl Rubric {
     /// The rubric of a lesson.
     pub fn of_lesson(lesson: &Lesson) -> Rubric {
-        let goals = (0..lesson.steps.len()).filter(|card| lesson.steps[*card].goal.is_some()).collect();
+        let goals = (0..lesson.cards.len()).filter(|card| lesson.cards[*card].goal.is_some()).collect();
         Rubric::Cards { questions: lesson.correct_options(), goals }
     }
 

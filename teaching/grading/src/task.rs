@@ -19,7 +19,7 @@
 //! ```
 //!
 //! A question without choices takes a free-text reply. `challenge` names a built-in challenge, whose text the web app
-//! shows in the student's language. The rest is parsed by [`Level`].
+//! shows in the student's language. The rest is parsed by [`Challenge`].
 //!
 //! Format 2 adds one line, `incident 01-missing-copies`, which replaces the challenge. Format 3 is *homework*: in place
 //! of the challenge it lists built-in material, with lines such as `item lesson 04-isr`. Format 4 adds drills, as in
@@ -32,7 +32,7 @@
 use crate::Origin;
 use crate::text::{abridge, one_line, plain_spaces, starts_with_word, unsealed};
 use kraftscope_core::history::seal;
-use kraftscope_tutorials::{Item, ItemKind, LessonError, Level};
+use kraftscope_tutorials::{Challenge, Item, ItemKind, LessonError};
 
 /// The format of new tasks. Each earlier one is a subset of it.
 const FORMAT: u32 = 5;
@@ -51,7 +51,7 @@ pub struct Task {
     /// The name of the built-in challenge or [incident](Task::incident); empty for a custom challenge.
     pub challenge: String,
     /// The challenge to solve. It has no goals if the task sets an incident or lists items.
-    pub level: Level,
+    pub definition: Challenge,
     /// The items of homework, each listed once; empty if the task is a single challenge or incident.
     pub items: Vec<Item>,
     /// What the task's corrections have in common. Without it, the [id](Task::id) depends on the wording.
@@ -129,7 +129,7 @@ impl Task {
 
     /// The name of the built-in incident, if the task sets one instead of a challenge.
     pub fn incident(&self) -> Option<&str> {
-        (self.level.goals.is_empty() && !self.challenge.is_empty()).then_some(&self.challenge)
+        (self.definition.goals.is_empty() && !self.challenge.is_empty()).then_some(&self.challenge)
     }
 
     /// The same task as homework, in which a single challenge or incident is the only item; `None` for a custom
@@ -140,7 +140,7 @@ impl Task {
         }
         let kind = if self.incident().is_some() { ItemKind::Incident } else { ItemKind::Challenge };
         let items = vec![Item { kind, name: self.challenge.clone() }];
-        let task = Task { items, challenge: String::new(), level: Level::default(), ..self.clone() };
+        let task = Task { items, challenge: String::new(), definition: Challenge::default(), ..self.clone() };
         (!self.challenge.is_empty()).then_some(task)
     }
 
@@ -156,7 +156,7 @@ impl Task {
         let mut rest = text;
         let mut number = 0;
         let mut is_incident = false;
-        while !rest.is_empty() && !Level::is_level(rest) {
+        while !rest.is_empty() && !Challenge::is_challenge(rest) {
             let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
             number += 1;
             match line.trim().split_once(' ') {
@@ -192,8 +192,8 @@ impl Task {
             }
         }
         if !rest.is_empty() {
-            task.level =
-                Level::read(rest).map_err(|error| LessonError { line: number + error.line, ..error })?;
+            task.definition =
+                Challenge::read(rest).map_err(|error| LessonError { line: number + error.line, ..error })?;
         }
         Ok(task)
     }
@@ -267,7 +267,7 @@ impl Task {
             line("incident", name);
         } else if self.items.is_empty() {
             line("challenge", &self.challenge);
-            text += unsealed(&self.level.text());
+            text += unsealed(&self.definition.text());
         }
         seal(text)
     }
@@ -335,7 +335,7 @@ mod text_tests {
             ("? Who chooses", "say Who chooses", 7, "must follow its '? question'"),
             ("- [x]", "- [ ]", 9, "'- [x] ' before the correct one"),
             ("brokers 3", "brokers many", 16, "'many' is not an integer"),
-            ("goal leader", "hint leader", 10, "a level needs a goal"),
+            ("goal leader", "hint leader", 10, "a challenge needs a goal"),
         ] {
             let error = Task::read(&TEXT.replacen(from, to, 1)).expect_err(to);
             assert!(error.line == line && error.message.contains(said), "{to}: {error}");

@@ -37,7 +37,7 @@ fn grader() -> Grader {
 /// The answer of a student who runs these lines.
 fn answer(who: &str, lines: &[&str]) -> String {
     let task = Task::read(TEXT).expect("a task");
-    let mut history = task.level.history().expect("a cluster");
+    let mut history = task.definition.history().expect("a cluster");
     let begins = Beginning::of(&history);
     let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
     Lesson::play(&mut history, &lines).expect("it can be played");
@@ -124,7 +124,7 @@ fn who_did_the_same_at_the_same_moments_is_found() {
 fn students_who_act_at_the_same_stops_are_not_flagged() {
     use kraftscope_core::beats::{Progress, Search, Stretch, Subject};
     let task = Task::read(TEXT).expect("a task");
-    let mut history = task.level.history().expect("a cluster");
+    let mut history = task.definition.history().expect("a cluster");
     let begins = Beginning::of(&history);
     Lesson::play(&mut history, &["crash broker-3".to_owned()]).expect("it runs");
     let mut time = history.now();

@@ -9,7 +9,7 @@ mod tests;
 
 pub use run::StoryRun;
 
-use crate::{Run, Step};
+use crate::{Card, Inline};
 
 /// The kind of the block.
 pub(crate) const KEYWORD: &str = "story";
@@ -25,7 +25,7 @@ pub struct AnswerStory {
     /// The setting that makes Kafka behave like this. Without one, the story departs from Kafka.
     pub setting: Option<String>,
     /// What has gone wrong at its end.
-    pub harm: Vec<Run>,
+    pub harm: Vec<Inline>,
     /// The condition that holds then.
     pub condition: String,
     /// The description of its own cluster. Without one, it continues from the card's question.
@@ -54,7 +54,7 @@ impl AnswerStory {
     }
 }
 
-impl Step {
+impl Card {
     /// The story of this option.
     pub fn story(&self, option: usize) -> Option<&AnswerStory> {
         self.stories.iter().find(|story| story.option == option)

@@ -2,14 +2,14 @@
 
 use super::{AnswerStory, StoryLine};
 use crate::blocks::fail;
-use crate::keyboard::{entry, split_label};
 use crate::markdown::Fence;
+use crate::normalise::{entry, split_label};
 use crate::premise::ASK;
 use crate::script::SEPARATOR;
-use crate::{LessonError, Step, prose, verb};
+use crate::{Card, LessonError, prose, verb};
 use kraftscope_core::world::words::fold_line;
 
-impl Step {
+impl Card {
     pub(crate) fn read_story(&mut self, fence: &Fence<'_>) -> Result<(), LessonError> {
         let mut story = AnswerStory { option: self.read_story_option(fence)?, ..AnswerStory::default() };
         let mut is_cluster = fence.entries().any(|line| fold_line(line.text.trim()) == SEPARATOR);

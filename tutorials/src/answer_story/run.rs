@@ -29,7 +29,7 @@ impl AnswerStory {
     pub(crate) fn scenario(&self, lesson: &Lesson, card: usize) -> String {
         let mut lines = match &self.cluster {
             Some(cluster) => vec![cluster.clone()],
-            None => [&lesson.scenario_before(card), lesson.steps[card].premise()].concat(),
+            None => [&lesson.scenario_before(card), lesson.cards[card].premise()].concat(),
         };
         lines.extend(self.lines.iter().map(|line| line.script.clone()));
         lines.join("\n") + "\n"

@@ -55,10 +55,10 @@ fn each_story_of_the_core_course_is_short_and_its_harm_needs_the_wrong_answer() 
     for chapter in TRACKS[0].chapters() {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
         let mut count = 0;
-        for (card, step) in lesson.steps.iter().enumerate() {
-            for story in &step.stories {
-                assert_eq!(story.check(&lesson, card), Ok(()), "{} {}", chapter.name, step.title);
-                assert!((2..=5).contains(&story.captions().count()), "{} {}", chapter.name, step.title);
+        for (index, card) in lesson.cards.iter().enumerate() {
+            for story in &card.stories {
+                assert_eq!(story.check(&lesson, index), Ok(()), "{} {}", chapter.name, card.title);
+                assert!((2..=5).contains(&story.captions().count()), "{} {}", chapter.name, card.title);
                 count += 1;
             }
         }

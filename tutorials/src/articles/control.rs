@@ -11,10 +11,10 @@
 //!
 //! Each option becomes a lesson of one card, so it is run and checked like any other.
 
-use crate::lesson::{Lesson, Step};
+use crate::lesson::{Card, Lesson};
 use crate::markdown::{self, Element, Fence, Line};
 use crate::parse::{self, LessonError};
-use crate::prose::{self, Run};
+use crate::prose::{self, Inline};
 use kraftscope_scenes::storyboard::is_direction;
 use std::collections::BTreeMap;
 
@@ -33,7 +33,7 @@ pub struct ArticleText {
 #[non_exhaustive]
 pub struct Control {
     /// What the reader chooses.
-    pub label: Vec<Run>,
+    pub label: Vec<Inline>,
     /// At least two options. The first is the card's own run.
     pub options: Vec<ControlOption>,
 }
@@ -43,7 +43,7 @@ pub struct Control {
 #[non_exhaustive]
 pub struct ControlOption {
     /// The text of its button.
-    pub label: Vec<Run>,
+    pub label: Vec<Inline>,
     /// A single card, whose text after the script states the outcome.
     pub lesson: Lesson,
 }
@@ -74,7 +74,7 @@ impl ArticleText {
         }
         let mut text = ArticleText::from(Lesson::read(&lesson_lines.join("\n"))?);
         for (card, fence) in blocks {
-            let mut step = text.lesson.steps[card].clone();
+            let mut step = text.lesson.cards[card].clone();
             if card == 0 && step.genesis.is_empty() {
                 step.genesis.clone_from(&text.lesson.genesis);
             }
@@ -90,7 +90,7 @@ fn error(line: u32, message: &str) -> LessonError {
     LessonError { line, message: message.to_owned() }
 }
 
-fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> {
+fn read_control(fence: &Fence<'_>, card: &Card) -> Result<Control, LessonError> {
     if card.genesis.is_empty() || card.scene.is_empty() {
         return Err(error(fence.line, "a card with a control needs its own 'genesis' and 'scene' blocks"));
     }
@@ -121,7 +121,7 @@ fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> 
             title: label.to_owned(),
             summary: Vec::new(),
             genesis,
-            steps: vec![step],
+            cards: vec![step],
             old_timing: None,
         };
         options.push(ControlOption { label: prose::line(label), lesson });
@@ -130,7 +130,7 @@ fn read_control(fence: &Fence<'_>, card: &Step) -> Result<Control, LessonError> 
 }
 
 /// The card with an option's changes. Without beats of its own, the option has the card's.
-fn vary(card: &Step, changes: &[Line<'_>]) -> Result<Step, LessonError> {
+fn vary(card: &Card, changes: &[Line<'_>]) -> Result<Card, LessonError> {
     let mut blocks = [card.genesis.clone(), card.script.join("\n"), card.scene.join("\n")];
     let mut holds = Vec::new();
     let mut beats = Vec::new();

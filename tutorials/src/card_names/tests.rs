@@ -26,7 +26,7 @@ fn numbers_and_former_names_follow_their_cards() {
 #[test]
 fn names_are_optional_unique_and_not_part_of_the_title() {
     let text = "\u{feff}# T\r\n## A {#a}  \r\n## The set {1, 2}\r\n## 丙{#c}\r\n";
-    let titles: Vec<_> = Lesson::read(text).unwrap().steps.into_iter().map(|step| step.title).collect();
+    let titles: Vec<_> = Lesson::read(text).unwrap().cards.into_iter().map(|step| step.title).collect();
     assert_eq!(titles, ["A", "The set {1, 2}", "丙"]);
     assert_eq!([0, 1, 2].map(|card| CardNames::in_text(text).label(card)), ["a", "2", "c"]);
     assert_eq!(Lesson::read("# T\n## A {#a}\n## B {#b #a}\n").unwrap_err().line, 3);

@@ -6,7 +6,7 @@ use super::situation::WINDOW;
 use super::{Choice, Drill, Series, Situation, observe};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::history::{self, History};
-use kraftscope_core::rule::WhatIf;
+use kraftscope_core::rule::Override;
 use kraftscope_core::world::words::Names;
 
 /// One decision of a run, for a student to make.
@@ -55,8 +55,8 @@ impl Question {
     }
 
     /// The what-if that makes the node give this answer. `None` if the simulator cannot impose it.
-    pub fn what_if(&self, choice: Choice) -> Option<WhatIf> {
-        WhatIf::new(self.decision.node, self.decision.case()?.0, choice.into()).ok()
+    pub fn rule_override(&self, choice: Choice) -> Option<Override> {
+        Override::new(self.decision.node, self.decision.case()?.0, choice.into()).ok()
     }
 
     /// Chooses one of the run's decisions that fit the case, and ends the run there.

@@ -17,7 +17,7 @@ pub use annotations::{Annotations, Field};
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
 use crate::drill::Drill;
-use crate::{Block, Chapter, Run};
+use crate::{Block, Chapter, Inline};
 use kraftscope_words::Lang;
 use std::ops::RangeInclusive;
 
@@ -54,7 +54,7 @@ pub const TOPIC: &str = "orders";
 const DRILL_PREFIX: &str = "drill-";
 
 /// The lines of a built-in plan's closing summary, each with the name of the step that teaches it.
-pub fn takeaways(name: &str, language: Lang) -> Vec<(String, Vec<Run>)> {
+pub fn takeaways(name: &str, language: Lang) -> Vec<(String, Vec<Inline>)> {
     source(name, language).map(parse::takeaways).unwrap_or_default()
 }
 
@@ -120,9 +120,9 @@ pub struct PlanStep {
     /// The speaker notes for the whole step.
     pub notes: Vec<Block>,
     /// The notes for single cards of a lesson, each with its 1-based card number.
-    pub card_notes: Vec<(usize, Vec<Run>)>,
+    pub card_notes: Vec<(usize, Vec<Inline>)>,
     /// The questions for the room, each with the answer for the speaker.
-    pub questions: Vec<(Vec<Run>, Vec<Run>)>,
+    pub questions: Vec<(Vec<Inline>, Vec<Inline>)>,
     /// The lecturer has dropped the step, or has not included an optional one.
     pub skipped: bool,
 }

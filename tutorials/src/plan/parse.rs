@@ -3,7 +3,7 @@
 use super::{Plan, PlanStep, StepKind};
 use crate::card_names::CardNames;
 use crate::markdown::{self, Element, Line, Syntax};
-use crate::{LessonError, Run, prose};
+use crate::{Inline, LessonError, prose};
 use kraftscope_words::Lang;
 
 /// Parses a plan. Errors include the line number.
@@ -105,7 +105,7 @@ fn setting(step: &mut PlanStep, line: &str, language: Lang) -> Result<(), String
 }
 
 /// The lines of the `summary` block, which have the form `STEP: sentence`.
-pub(super) fn takeaways(source: &str) -> Vec<(String, Vec<Run>)> {
+pub(super) fn takeaways(source: &str) -> Vec<(String, Vec<Inline>)> {
     block(source, "summary")
         .filter_map(|line| line.split_once(": "))
         .map(|(step, text)| (step.to_owned(), prose::line(text)))

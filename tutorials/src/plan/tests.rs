@@ -1,5 +1,5 @@
 use super::*;
-use crate::{Chapter, Lesson, Level, count_words};
+use crate::{Challenge, Chapter, Lesson, count_words};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -22,7 +22,7 @@ fn lesson(name: &str, language: Lang) -> Lesson {
 fn has_vote(step: &PlanStep) -> bool {
     let StepKind::Lesson(name, cards) = &step.kind else { return false };
     let lesson = lesson(name, Lang::English);
-    lesson.steps[cards.start() - 1..*cards.end()].iter().any(|card| card.predict.is_some())
+    lesson.cards[cards.start() - 1..*cards.end()].iter().any(|card| card.predict.is_some())
 }
 
 #[test]
@@ -71,17 +71,18 @@ fn every_step_names_material_that_exists_and_has_time_for_it() {
             match &step.kind {
                 StepKind::Lesson(name, cards) => {
                     let mut lesson = lesson(name, language);
-                    lesson.steps = lesson.steps[cards.start() - 1..*cards.end()].to_vec();
+                    lesson.cards = lesson.cards[cards.start() - 1..*cards.end()].to_vec();
                     assert!(step.card_notes.iter().all(|(card, _)| cards.contains(card)), "{}", step.title);
-                    assert!(!lesson.steps.iter().any(|card| card.is_optional), "{}", step.title);
+                    assert!(!lesson.cards.iter().any(|card| card.is_optional), "{}", step.title);
                     // A class needs longer than a student who reads alone.
                     assert!(step.minutes > lesson.minutes(), "{}", step.title);
                     let needed = lesson.class_minutes() + step.questions.len() as u32;
                     assert!(step.minutes >= needed, "'{}' needs {needed} minutes", step.title);
                 }
                 StepKind::Challenge(name) => {
-                    let text = std::fs::read_to_string(root.join(format!("levels/{name}.txt"))).expect(name);
-                    assert!(!Level::read(&text).unwrap().solutions.is_empty(), "{name}");
+                    let text =
+                        std::fs::read_to_string(root.join(format!("challenges/{name}.txt"))).expect(name);
+                    assert!(!Challenge::read(&text).unwrap().solutions.is_empty(), "{name}");
                 }
                 StepKind::Incident(name) => assert!(root.join("incidents").join(name).is_dir(), "{name}"),
                 StepKind::Discussion | StepKind::Break | StepKind::Homework => {}
@@ -100,7 +101,7 @@ fn the_items_of_the_homework_exist() {
         for item in items.iter().map(ToString::to_string) {
             let exists = match item.split_once(' ').unwrap() {
                 ("lesson", name) => Chapter::named(name).is_some(),
-                ("challenge", name) => root.join(format!("levels/{name}.txt")).is_file(),
+                ("challenge", name) => root.join(format!("challenges/{name}.txt")).is_file(),
                 ("incident", name) => root.join("incidents").join(name).is_dir(),
                 (_, name) => kraftscope_core::rule::Point::parse(name).is_some(),
             };
@@ -261,7 +262,7 @@ fn every_projected_question_has_its_premise_in_one_line() {
     for (plan, language) in all() {
         for step in &plan.steps {
             let StepKind::Lesson(name, cards) = &step.kind else { continue };
-            for card in &lesson(name, language).steps[cards.start() - 1..*cards.end()] {
+            for card in &lesson(name, language).cards[cards.start() - 1..*cards.end()] {
                 // A lesson that was written for the room keeps its own text.
                 let own = Vec::from_iter(card.before.text.iter().flat_map(Block::runs).cloned());
                 let premise = if name == FIRST_CLASS {
@@ -280,14 +281,14 @@ fn every_projected_question_has_its_premise_in_one_line() {
 #[test]
 fn the_first_class_is_one_run_with_one_rewind_and_passes_the_review() {
     let [english, chinese] = Lang::WRITTEN.map(|language| lesson(FIRST_CLASS, language));
-    let rewinds = english.steps.iter().enumerate().filter(|(_, card)| !card.genesis.is_empty());
+    let rewinds = english.cards.iter().enumerate().filter(|(_, card)| !card.genesis.is_empty());
     let [(rewind, card)] = Vec::from_iter(rewinds)[..] else { panic!("expected one rewind") };
     let crash = crate::card_names::CardNames::of(FIRST_CLASS).find("crash").unwrap();
     let before_crash = english.history(crash).unwrap();
     let mut rewound = english.history(rewind).unwrap();
     rewound.seek(before_crash.event());
     assert_eq!((card.title.as_str(), rewound.digest()), ("Rewind", before_crash.digest()));
-    let last = english.steps.len() - 1;
+    let last = english.cards.len() - 1;
     assert_eq!(english.scenario_before(last), chinese.scenario_before(last));
     for (lesson, language) in [english, chinese].iter().zip(Lang::WRITTEN) {
         assert_eq!(lesson.review(None, &crate::glossary(language).unwrap()), [""; 0]);

@@ -2,7 +2,7 @@
 
 use crate::goal::actions_since;
 use crate::lesson::{Goal, Lesson, Part, Trigger};
-use crate::prose::Run;
+use crate::prose::Inline;
 use crate::syllabus::{Syllabus, action_kind, is_offered};
 use crate::{Clickable, verb};
 use kraftscope_core::beats::Subject;
@@ -81,7 +81,7 @@ impl Goal {
 /// The problem with a part whose label names one number while its counter runs to another: "both records: 3 of 5".
 fn miscount(part: &Part, history: &History) -> Option<String> {
     let (_, target) = Condition::parse(&part.condition, &history.names()).ok()?.count(history.sim())?;
-    let label = part.text.iter().map(Run::text).collect::<String>().to_lowercase().replace("both", "two");
+    let label = part.text.iter().map(Inline::text).collect::<String>().to_lowercase().replace("both", "two");
     let number = |word| NUMBERS.iter().position(|number| *number == word).map(|index| index as u64 + 2);
     let named: Vec<u64> = label.split_whitespace().filter_map(number).collect();
     if named.contains(&target) {

@@ -1,6 +1,6 @@
 //! Checks that a card's text and its `scene` block agree with the picture.
 
-use crate::lesson::Step;
+use crate::lesson::Card;
 use kraftscope_core::beats::{self, Beat, Position, Subject};
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::History;
@@ -11,7 +11,7 @@ use kraftscope_core::world::genesis::Genesis;
 /// Durations that differ by less are shown as the same number.
 const MAX_ROUNDING: Span = Span::millis(50);
 
-impl Step {
+impl Card {
     /// The problem with a `{passed}` that contradicts a timer in the picture: a timer that started before the card has
     /// counted further, or one that is still on screen shows another number. The script ran from `start` to the cursor.
     pub(super) fn check_clock(&self, history: &History, subject: Subject, start: Position) -> Option<String> {

@@ -3,9 +3,9 @@
 //! A trial is one taught action on its own, or the solution with one of its actions replaced by another on the same
 //! process. Left out: longer detours, links between single processes, and other orders of the solution's actions.
 
+use crate::challenge::is_waiting;
 use crate::goal::actions_since;
 use crate::lesson::{Goal, Lesson};
-use crate::level::is_waiting;
 use crate::syllabus::Syllabus;
 use crate::{Chapter, Clickable};
 use kraftscope_core::history::{self, History};
@@ -29,14 +29,14 @@ impl Lesson {
     /// goal dozens of times, so it is separate from [`Lesson::review`], which reports a lesson that does not run.
     pub fn review_other_actions(&self, chapter: Option<&Chapter>) -> Vec<String> {
         let mut found = Vec::new();
-        for (card, step) in self.steps.iter().enumerate() {
-            let Some(goal) = &step.goal else { continue };
-            let Some(trials) = self.goal_start(card).ok().and_then(|start| Trials::new(goal, start)) else {
+        for (index, card) in self.cards.iter().enumerate() {
+            let Some(goal) = &card.goal else { continue };
+            let Some(trials) = self.goal_start(index).ok().and_then(|start| Trials::new(goal, start)) else {
                 continue;
             };
-            let problems = trials.problems(&self.syllabus(card, chapter, &[]));
+            let problems = trials.problems(&self.syllabus(index, chapter, &[]));
             found.extend(
-                problems.iter().map(|problem| format!("card {} '{}': {problem}", card + 1, step.title)),
+                problems.iter().map(|problem| format!("card {} '{}': {problem}", index + 1, card.title)),
             );
         }
         found

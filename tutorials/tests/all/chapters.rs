@@ -1,6 +1,8 @@
 //! Runs every chapter from start to end, and checks that its translations match.
 
-use kraftscope_tutorials::{CHAPTERS, CLAIMS, Chapter, Goal, Lesson, Scene, Step, Term, course, glossary};
+use kraftscope_tutorials::{
+    CHAPTERS, CLAIMS, Card, CardContent, Chapter, Goal, Lesson, Term, course, glossary,
+};
 use kraftscope_words::Lang;
 use test_support::parallel;
 
@@ -14,35 +16,36 @@ fn story_skeleton(story: &kraftscope_tutorials::AnswerStory) -> String {
 }
 
 /// Everything except the prose, which must be the same in every language.
-fn skeleton(step: &Step) -> String {
+fn skeleton(card: &Card) -> String {
     let right: Vec<bool> =
-        step.predict.iter().flat_map(|predict| predict.answers.iter().map(|answer| answer.right)).collect();
+        card.predict.iter().flat_map(|predict| predict.answers.iter().map(|answer| answer.right)).collect();
     let conditions = |goal: &Goal| goal.parts.iter().map(|part| part.condition.clone()).collect::<Vec<_>>();
-    let goal = step.goal.as_ref().map(|goal: &Goal| {
+    let goal = card.goal.as_ref().map(|goal: &Goal| {
         let triggers: Vec<_> = goal.mistakes.iter().map(|mistake| &mistake.trigger).collect();
         format!("{:?}", (conditions(goal), goal.hints.len(), &goal.solution, &goal.alternatives, triggers))
     });
-    let scene = |scene: &Scene| format!("{:?} {:?} {}", scene.focus, scene.holds, scene.more.is_empty());
-    let before = scene(&step.before);
-    let after = scene(&step.after);
-    let beats: Vec<_> = step.beats.iter().map(|line| line.split_inclusive(" :: ").next()).collect();
-    let places = step.predict.iter().flat_map(|predict| &predict.answers).map(|answer| &answer.places);
+    let scene =
+        |scene: &CardContent| format!("{:?} {:?} {}", scene.focus, scene.holds, scene.more.is_empty());
+    let before = scene(&card.before);
+    let after = scene(&card.after);
+    let beats: Vec<_> = card.beats.iter().map(|line| line.split_inclusive(" :: ").next()).collect();
+    let places = card.predict.iter().flat_map(|predict| &predict.answers).map(|answer| &answer.places);
     let targets =
-        step.act.iter().flat_map(|act| &act.targets).map(|target| (target.is_right, &target.places));
-    let stories: Vec<_> = step.stories.iter().map(story_skeleton).collect();
-    let pointing = (Vec::from_iter(places), Vec::from_iter(targets), &step.ending.pins);
+        card.act.iter().flat_map(|act| &act.targets).map(|target| (target.is_right, &target.places));
+    let stories: Vec<_> = card.stories.iter().map(story_skeleton).collect();
+    let pointing = (Vec::from_iter(places), Vec::from_iter(targets), &card.ending.pins);
     let has_lines = [
-        step.predict.as_ref().is_some_and(|predict| predict.given.is_some()),
-        step.goal.as_ref().is_some_and(|goal| goal.takeaway.is_some()),
-        step.ending.next_question.is_some(),
+        card.predict.as_ref().is_some_and(|predict| predict.given.is_some()),
+        card.goal.as_ref().is_some_and(|goal| goal.takeaway.is_some()),
+        card.ending.next_question.is_some(),
     ];
-    let staging = (&step.scene, beats, step.premise(), step.is_optional, pointing, stories, has_lines);
-    format!("{} {staging:?} {before} {:?} {after} {right:?} {goal:?}", step.genesis, step.script)
+    let staging = (&card.scene, beats, card.premise(), card.is_optional, pointing, stories, has_lines);
+    format!("{} {staging:?} {before} {:?} {after} {right:?} {goal:?}", card.genesis, card.script)
 }
 
 #[test]
 fn every_chapter_has_the_same_structure_in_every_language() {
-    let skeletons = |lesson: &Lesson| lesson.steps.iter().map(skeleton).collect::<Vec<_>>();
+    let skeletons = |lesson: &Lesson| lesson.cards.iter().map(skeleton).collect::<Vec<_>>();
     for chapter in CHAPTERS {
         let [first, others @ ..] = Lang::WRITTEN.map(|language| lesson(chapter, language));
         for other in others {
@@ -56,8 +59,8 @@ fn every_chapter_has_the_same_structure_in_every_language() {
 fn every_chapter_has_a_question_and_a_goal() {
     for chapter in CHAPTERS {
         let lesson = lesson(chapter, Lang::English);
-        assert!(lesson.steps.iter().any(|step| step.predict.is_some()), "{} has no question", chapter.name);
-        assert!(lesson.steps.iter().any(|step| step.goal.is_some()), "{} has no goal", chapter.name);
+        assert!(lesson.cards.iter().any(|card| card.predict.is_some()), "{} has no question", chapter.name);
+        assert!(lesson.cards.iter().any(|card| card.goal.is_some()), "{} has no goal", chapter.name);
     }
 }
 
@@ -150,7 +153,7 @@ fn no_question_is_asked_before_its_premise() {
 fn every_recap_is_the_run_at_the_end_of_an_earlier_card() {
     for chapter in CHAPTERS {
         let lesson = lesson(chapter, Lang::English);
-        let last = lesson.steps.len() - 1;
+        let last = lesson.cards.len() - 1;
         if lesson.has_recap(last) {
             let mut ends = Vec::new();
             lesson.for_each_card_run(|_, run| ends.push(run.history.digest())).expect("the lesson runs");

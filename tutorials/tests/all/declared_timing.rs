@@ -4,7 +4,7 @@ use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::Count;
 use kraftscope_grading::Task;
-use kraftscope_tutorials::{CHAPTERS, Lesson, Level};
+use kraftscope_tutorials::{CHAPTERS, Challenge, Lesson};
 use kraftscope_words::Lang;
 
 const CLUSTER: &str = "controllers 1\nbrokers 1\n----\nrun 5123ms";
@@ -41,7 +41,7 @@ fn a_mistake_switches_the_timing_only_of_an_undeclared_challenge() {
     for (goal, setup) in
         [("down broker-1", "expect time <= 5122ms\n"), ("down broker-1\ngoal time <= 5122ms", "")]
     {
-        let read = |declaration| Level::read(&challenge(declaration, goal, setup)).expect("a challenge");
+        let read = |declaration| Challenge::read(&challenge(declaration, goal, setup)).expect("a challenge");
         for undeclared in ["", "# timing exact\n"].map(read) {
             assert_eq!((undeclared.timing(), undeclared.review()), (ScriptTiming::LastEvent, Vec::new()));
         }
@@ -77,7 +77,7 @@ fn an_invalid_declaration_is_reported_with_its_line_and_a_remedy() {
         error("", Lesson::FORMAT_BLOCK),
         "line 10: the format applies to the whole lesson: move this block above the first card"
     );
-    let error = Level::read(&challenge("timing fast\n", "down broker-1", "")).expect_err("invalid");
+    let error = Challenge::read(&challenge("timing fast\n", "down broker-1", "")).expect_err("invalid");
     assert_eq!(error.to_string(), "line 2: unknown timing 'fast': write 'exact'");
 }
 
@@ -99,9 +99,9 @@ fn a_file_in_format_1_keeps_the_semantics_that_it_was_written_for() {
     }
     for (header, expected) in [("level 1", old), ("level 1\ntiming exact", old), ("level 2", current)] {
         let text = format!("{header}\ngoal down broker-1\n{cluster}\n");
-        let level = Level::read(&text).expect("a challenge");
-        assert_eq!(level.text(), text);
-        assert_eq!(outcome(level.history().expect("a run")), expected);
+        let challenge = Challenge::read(&text).expect("a challenge");
+        assert_eq!(challenge.text(), text);
+        assert_eq!(outcome(challenge.history().expect("a run")), expected);
     }
 }
 

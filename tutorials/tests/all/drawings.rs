@@ -95,7 +95,7 @@ fn lesson_12_goes_from_frame_b_of_figure_8_to_frame_d() {
     let lesson = chapter.lesson(Lang::English).expect("a lesson");
     let logs_after = |card: usize| {
         let mut history = lesson.history(card).expect("a run");
-        Lesson::play(&mut history, &lesson.steps[card].script).expect("the script runs");
+        Lesson::play(&mut history, &lesson.cards[card].script).expect("the script runs");
         let view = history.sim().view(16);
         let logs = view.partitions[0].copies.iter().map(|copy| &copy.log.cells);
         logs.map(|cells| cells.iter().map(|cell| cell.epoch.to_string()).collect()).collect::<Vec<String>>()

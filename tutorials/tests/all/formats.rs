@@ -19,7 +19,7 @@ fn a_bom_crlf_and_trailing_spaces_are_ignored() {
         CHAPTERS.iter().for_each(|chapter| assert_reads_like_clean(chapter.source(language), Lesson::read));
     }
     assert_reads_like_clean("# A\n\n## B\n\n```scenario\nfly away\n```\n", Lesson::read);
-    assert_reads_like_clean(include_str!("../../levels/en.md"), read_challenges);
+    assert_reads_like_clean(include_str!("../../challenges/en.md"), read_challenges);
     assert_reads_like_clean(include_str!("../../claims/en.md"), read_claims);
     assert_reads_like_clean(include_str!("../../glossary/en.md"), read_glossary);
 }
@@ -61,5 +61,5 @@ fn continuing_from_the_previous_card_gives_the_same_run_as_replaying_it() {
         count += 1;
     };
     lesson.for_each_card_run(compare).expect("the lesson runs");
-    assert_eq!(count, lesson.steps.len());
+    assert_eq!(count, lesson.cards.len());
 }

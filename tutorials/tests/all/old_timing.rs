@@ -2,7 +2,7 @@
 //! event, and they stand for the lessons and challenges that people wrote for it. Never edit them.
 
 use kraftscope_core::history::ScriptTiming;
-use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_tutorials::{Challenge, Lesson};
 
 fn files(prefix: &str) -> Vec<String> {
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/release-0.1.0"));
@@ -21,7 +21,7 @@ fn old_lessons_open_and_reach_every_key_beat_and_goal() {
         let lesson = Lesson::read_custom(&text).expect("a lesson");
         assert_eq!(lesson.check_run(), [""; 0], "{}", lesson.title);
         let played = lesson.for_each_card_run(|card, run| {
-            assert_eq!(run.storyboard(&lesson.steps[card]).err(), None, "{}", lesson.title);
+            assert_eq!(run.storyboard(&lesson.cards[card]).err(), None, "{}", lesson.title);
         });
         assert_eq!(played, Ok(()));
     }
@@ -30,7 +30,7 @@ fn old_lessons_open_and_reach_every_key_beat_and_goal() {
 #[test]
 fn old_challenges_open_and_their_solutions_work() {
     for text in files("challenge") {
-        assert_eq!(Level::read(&text).expect("a challenge").review(), [""; 0]);
+        assert_eq!(Challenge::read(&text).expect("a challenge").review(), [""; 0]);
     }
 }
 
@@ -51,8 +51,8 @@ fn a_file_gets_the_old_timing_only_if_that_repairs_it() {
             "{condition}"
         );
         let text = format!("level 1\ngoal down broker-1\n{cluster}\nexpect {condition}\n");
-        let level = Level::read(&text).expect("a challenge");
-        assert_eq!((level.timing(), level.history().is_ok()), (timing, opens), "{condition}");
+        let challenge = Challenge::read(&text).expect("a challenge");
+        assert_eq!((challenge.timing(), challenge.history().is_ok()), (timing, opens), "{condition}");
     }
 }
 
@@ -68,7 +68,7 @@ fn a_file_gets_the_old_cut_links_only_if_they_repair_it() {
         assert_eq!(Lesson::read_custom(&text).expect("a lesson").timing(), timing);
         assert_eq!(Lesson::rehearse(&text, 10_000), Ok(()));
         let text = format!("level 1\ngoal down broker-1\n{cluster}\nexpect {condition}\n");
-        let level = Level::read(&text).expect("a challenge");
-        assert_eq!((level.timing(), level.history().is_ok()), (timing, true), "{condition}");
+        let challenge = Challenge::read(&text).expect("a challenge");
+        assert_eq!((challenge.timing(), challenge.history().is_ok()), (timing, true), "{condition}");
     }
 }

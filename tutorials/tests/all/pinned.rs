@@ -102,13 +102,13 @@ fn lesson(chapter: &Chapter) -> String {
     let lesson = chapter.lesson(Lang::English).expect("a lesson");
     let mut history = lesson.history(0).expect("a cluster");
     let mut all = String::new();
-    for (number, step) in lesson.steps.iter().enumerate() {
-        if number > 0 && !step.genesis.is_empty() {
+    for (number, card) in lesson.cards.iter().enumerate() {
+        if number > 0 && !card.genesis.is_empty() {
             all += &shown(&format!("lesson {}, before step {}", chapter.name, number + 1), &history);
             history = lesson.history(number).expect("a cluster");
         }
-        let solution = step.goal.iter().flat_map(|goal| &goal.solution);
-        let lines: Vec<String> = step.script.iter().chain(solution).cloned().collect();
+        let solution = card.goal.iter().flat_map(|goal| &goal.solution);
+        let lines: Vec<String> = card.script.iter().chain(solution).cloned().collect();
         Lesson::play(&mut history, &lines).unwrap_or_else(|error| panic!("{}: {error}", chapter.name));
     }
     all + &shown(&format!("lesson {}, at the end", chapter.name), &history)

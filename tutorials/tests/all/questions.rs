@@ -1,7 +1,7 @@
 //! Checks that the built-in lessons have little text between pictures, and that their answers cannot be guessed from
 //! their form.
 
-use kraftscope_tutorials::{Block, CHAPTERS, Lesson, Run, count_words, course};
+use kraftscope_tutorials::{Block, CHAPTERS, Inline, Lesson, count_words, course};
 use kraftscope_words::Lang;
 
 /// The maximum score for any blind strategy. Random guessing scores one third.
@@ -20,7 +20,7 @@ type Strategy = Box<dyn Fn(usize, &str, &[String]) -> i64>;
 
 fn strategies() -> Vec<(String, Strategy)> {
     let length = |text: &str| text.chars().count() as i64;
-    let words = |text: &str| (count_words(&[&Run::Text(text.into())]) * 10.0).round() as i64;
+    let words = |text: &str| (count_words(&[&Inline::Text(text.into())]) * 10.0).round() as i64;
     let median = move |all: &[String]| {
         let mut lengths: Vec<i64> = all.iter().map(|text| length(text)).collect();
         lengths.sort_unstable();
@@ -57,7 +57,7 @@ fn strategies() -> Vec<(String, Strategy)> {
 fn no_blind_strategy_answers_more_than_42_percent_of_the_questions() {
     for language in Lang::WRITTEN {
         let questions: Vec<_> =
-            lessons(language).flat_map(|lesson| lesson.steps).filter_map(|step| step.predict).collect();
+            lessons(language).flat_map(|lesson| lesson.cards).filter_map(|card| card.predict).collect();
         assert!(questions.len() >= 100);
         for (name, strategy) in strategies() {
             let mut right = 0.0;
@@ -65,7 +65,7 @@ fn no_blind_strategy_answers_more_than_42_percent_of_the_questions() {
                 let texts: Vec<String> = question
                     .answers
                     .iter()
-                    .map(|answer| answer.text.iter().map(Run::text).collect())
+                    .map(|answer| answer.text.iter().map(Inline::text).collect())
                     .collect();
                 let ratings: Vec<i64> =
                     texts.iter().enumerate().map(|(place, text)| strategy(place, text, &texts)).collect();
@@ -91,15 +91,15 @@ fn every_lesson_names_its_scene_and_has_long_paragraphs_only_for_new_ideas() {
     for chapter in course() {
         for language in Lang::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
-            assert!(!lesson.steps[0].scene.is_empty(), "{} has no scene", lesson.title);
-            for step in lesson.steps.iter().filter(|step| !step.sums_up()) {
-                let texts: [Vec<&Run>; 2] = [&step.before, &step.after]
+            assert!(!lesson.cards[0].scene.is_empty(), "{} has no scene", lesson.title);
+            for card in lesson.cards.iter().filter(|card| !card.sums_up()) {
+                let texts: [Vec<&Inline>; 2] = [&card.before, &card.after]
                     .map(|scene| scene.text.iter().flat_map(Block::runs).collect());
-                let has_new_idea = texts.iter().flatten().any(|run| matches!(run, Run::Strong(_)));
+                let has_new_idea = texts.iter().flatten().any(|run| matches!(run, Inline::Strong(_)));
                 let limit = if has_new_idea { MAX_INTRODUCTION_WORDS } else { MAX_WORDS_BETWEEN_PICTURES };
                 for words in texts.iter().map(|runs| count_words(runs)).filter(|words| *words > limit + 1e-6)
                 {
-                    found.push(format!("{}, '{}': {words:.0} words of {limit}", lesson.title, step.title));
+                    found.push(format!("{}, '{}': {words:.0} words of {limit}", lesson.title, card.title));
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! The sentences with which a task ends.
 
-use kraftscope_tutorials::{CHAPTERS, Lesson, Run, count_words};
+use kraftscope_tutorials::{CHAPTERS, Inline, Lesson, count_words};
 use kraftscope_words::Lang;
 
 /// A takeaway replaces the task's text, and has to fit in about the same space.
@@ -33,9 +33,9 @@ fn every_built_in_task_has_a_short_takeaway() {
     for chapter in CHAPTERS {
         for language in Lang::WRITTEN {
             let lesson = chapter.lesson(language).expect("a lesson");
-            for step in lesson.steps.iter().filter(|step| step.goal.is_some()) {
+            for card in lesson.cards.iter().filter(|card| card.goal.is_some()) {
                 let words = count_words(&Vec::from_iter(
-                    &step.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default(),
+                    &card.goal.as_ref().and_then(|goal| goal.takeaway.clone()).unwrap_or_default(),
                 ));
                 assert!((1.0..=MAX_WORDS).contains(&words), "{}: {words} words", chapter.file(language));
             }
@@ -46,14 +46,14 @@ fn every_built_in_task_has_a_short_takeaway() {
 #[test]
 fn a_takeaway_leaves_the_rest_of_its_card_unchanged() {
     let lesson = Lesson::read(LESSON).expect("a lesson");
-    let step = &lesson.steps[0];
+    let card = &lesson.cards[0];
     assert_eq!(
-        step.goal.as_ref().and_then(|goal| goal.takeaway.clone()),
-        Some(vec![Run::Text("Brokers can fail.".into())])
+        card.goal.as_ref().and_then(|goal| goal.takeaway.clone()),
+        Some(vec![Inline::Text("Brokers can fail.".into())])
     );
-    assert_eq!(step.scene, ["quorum"]);
-    assert_eq!(step.premise(), ["run 1s"]);
-    assert!(step.beats.is_empty());
+    assert_eq!(card.scene, ["quorum"]);
+    assert_eq!(card.premise(), ["run 1s"]);
+    assert!(card.beats.is_empty());
 }
 
 #[test]

@@ -130,10 +130,10 @@ impl Run {
 fn of_lesson(chapter: &Chapter) -> Result<Vec<Run>> {
     let lesson = chapter.lesson(Lang::English)?;
     let mut runs: Vec<Run> = Vec::new();
-    for (index, step) in lesson.steps.iter().enumerate() {
+    for (index, card) in lesson.cards.iter().enumerate() {
         // A summary's own cluster has no statements to confirm.
-        if index == 0 || !(step.genesis.is_empty() || step.sums_up()) {
-            let genesis = if step.genesis.is_empty() { &lesson.genesis } else { &step.genesis }.trim_end();
+        if index == 0 || !(card.genesis.is_empty() || card.sums_up()) {
+            let genesis = if card.genesis.is_empty() { &lesson.genesis } else { &card.genesis }.trim_end();
             let rule = if genesis.lines().any(|line| line == RULE) { "" } else { "----\n" };
             let scenario = format!("{genesis}\n{rule}");
             let name = format!("{}-{}", chapter.name, index + 1);
@@ -142,16 +142,16 @@ fn of_lesson(chapter: &Chapter) -> Result<Vec<Run>> {
         }
         let Some(run) = runs.last_mut() else { continue };
         run.cards = *run.cards.start()..=index + 1;
-        let solution = step.goal.iter().flat_map(|goal| &goal.solution);
+        let solution = card.goal.iter().flat_map(|goal| &goal.solution);
         let reached: Vec<String> =
-            step.goal.iter().flat_map(|goal| &goal.parts).map(|part| part.condition.clone()).collect();
+            card.goal.iter().flat_map(|goal| &goal.parts).map(|part| part.condition.clone()).collect();
         let expect = |conditions: &[String]| {
             conditions.iter().map(|condition| format!("expect {condition}")).collect::<Vec<_>>()
         };
         let lines = [
-            expect(&step.before.holds),
-            step.script.clone(),
-            expect(&step.after.holds),
+            expect(&card.before.holds),
+            card.script.clone(),
+            expect(&card.after.holds),
             solution.cloned().collect(),
             expect(&reached),
         ]
@@ -160,7 +160,7 @@ fn of_lesson(chapter: &Chapter) -> Result<Vec<Run>> {
         run.statements.extend(
             lines.iter().filter_map(|line| Some((index + 1, line.strip_prefix("expect ")?.to_owned()))),
         );
-        let outcome = [&step.after.holds[..], &reached].concat();
+        let outcome = [&card.after.holds[..], &reached].concat();
         run.outcomes.extend((!outcome.is_empty()).then_some((index + 1, outcome)));
     }
     Ok(runs)

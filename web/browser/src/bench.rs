@@ -3,7 +3,7 @@
 //! It measures the `dist` build, which is what users get, or the `serve` build with `--dev`. Times are measured by the
 //! browser, in milliseconds. `--sequence` measures only the sequence, `--scenes` only the close-up scenes, `--labs`
 //! only the verdicts, `--why` only the Why card, `--drills` only the next question and a consequence,
-//! `--whiteboard` only the verdicts on drawings, `--ask` only search, `--outcome` only the results,
+//! `--whiteboard` only the verdicts on drawings, `--search` only search, `--outcome` only the results,
 //! `--compare` only the opening of comparisons,
 //! `--link` only a link to a long run, and `--loading` only visits to `dist/`, or to the folder after `--dist`.
 use crate::cases;
@@ -31,7 +31,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
     let only_why = args.flag("--why");
     let only_drills = args.flag("--drills");
     let only_whiteboard = args.flag("--whiteboard");
-    let only_search = args.flag("--ask");
+    let only_search = args.flag("--search");
     let only_outcome = args.flag("--outcome");
     let only_comparison = args.flag("--compare");
     let only_link = args.flag("--link");
@@ -103,7 +103,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         "scenes": scenes(page)?,
         "big_stage": big_stage(page)?,
         "sequence": sequence(page)?,
-        "hunt": hunt(page)?,
+        "bug-search": bug_search(page)?,
         "why": why(page)?,
         "comparisons": comparisons(page)?,
         "drills": drills(page)?,
@@ -247,12 +247,12 @@ fn consequences(page: &Page, rule: &str) -> Result<Value> {
                 const choices = document.querySelectorAll('[data-testid^=drill-choice-]');
                 choices[position % choices.length].click();
                 await shown('[data-testid=drill-next]');
-                if (button('what-if-show')) {
+                if (button('override-show')) {
                     const began = performance.now();
-                    button('what-if-show').click();
-                    await shown('.what-if-strip [data-playing=true], [data-status=harmless]');
+                    button('override-show').click();
+                    await shown('.override-strip [data-playing=true], [data-status=harmless]');
                     times.push(Math.round(performance.now() - began));
-                    button('what-if-back')?.click();
+                    button('override-back')?.click();
                     await shown('[data-testid=drill-next]');
                 }
                 button('drill-next').click();
@@ -393,13 +393,15 @@ fn sequence(page: &mut Page) -> Result<Value> {
 
 /// Runs a search that finds no counterexample during playback. Measures the reported search rate, the interval between
 /// frames, and the main-thread time per frame.
-fn hunt(page: &mut Page) -> Result<Value> {
+fn bug_search(page: &mut Page) -> Result<Value> {
     page.open("")?;
-    page.click("tab-hunt")?;
-    for control in ["hunt-faults-none", "hunt-fault-crash", "hunt-fault-pause", "hunt-start"] {
+    page.click("tab-bug-search")?;
+    for control in
+        ["bug-search-faults-none", "bug-search-fault-crash", "bug-search-fault-pause", "bug-search-start"]
+    {
         page.click(control)?;
     }
-    page.wait_until("document.querySelector('[data-testid=hunt]').dataset.stage === 'searching'")?;
+    page.wait_until("document.querySelector('[data-testid=bug-search]').dataset.stage === 'searching'")?;
     let frames = played(page, HUNT_FRAMES)?;
     let body = "return new Promise((done) => {
           const times = [];
@@ -411,8 +413,8 @@ fn hunt(page: &mut Page) -> Result<Value> {
     gaps.sort_by(f64::total_cmp);
     let at = |percent: usize| gaps[(gaps.len() - 1) * percent / 100];
     let between = json!({ "p50": at(50), "p99": at(99), "max": at(100) });
-    let words = page.text_of("hunt-words")?;
-    page.click("hunt-stop")?;
+    let words = page.text_of("bug-search-words")?;
+    page.click("bug-search-stop")?;
     Ok(json!({ "words": words, "frames": frames, "between_frames_ms": between }))
 }
 
@@ -461,9 +463,9 @@ fn outcome(page: &mut Page) -> Result<Value> {
             const outcomes = [];
             while (starts.length < 15) {
                 await until('what-ifs', () => press('i'));
-                starts.push(await until('detour', () => find(`if-${offer}`).click()));
+                starts.push(await until('what-if', () => find(`if-${offer}`).click()));
                 outcomes.push(await until('result-table', () => press('End')));
-                await until('detour-open', () => find('detour-return').click());
+                await until('what-if-open', () => find('what-if-return').click());
             }
             const median = (times) => times.sort((a, b) => a - b)[7];
             return { start: median(starts), outcome: median(outcomes), fastest_outcome: Math.min(...outcomes) };

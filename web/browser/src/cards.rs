@@ -23,9 +23,9 @@ pub(crate) fn shoot_challenge(page: &mut Page, name: &str, folder: &Path) -> Res
     let press = "for (const id of arguments) document.querySelector(`[data-testid=${id}]`)?.click()";
     for (moment, buttons) in [
         ('a', &[][..]),
-        ('b', &["level-hint", "level-hint"]),
-        ('c', &["level-solve"]),
-        ('d', &["level-skip"]),
+        ('b', &["challenge-hint", "challenge-hint"]),
+        ('c', &["challenge-solve"]),
+        ('d', &["challenge-skip"]),
     ] {
         let buttons: Vec<Value> = buttons.iter().map(|id| json!(id)).collect();
         page.run(press, &buttons)?;

@@ -25,7 +25,7 @@ const HOLDERS: [(&str, &[&str]); 9] = [
     ("mode-menu", &["mode-kraft", "mode-zookeeper", "mode-kafkaraft", "release", "compare"]),
     ("speed-menu", &["pace", "step-size", "until", "notable", "to-start"]),
     ("break-menu", &["do-undo", "do-healthy", "do-each-", "do-start-all", "do-heal-network"]),
-    ("detour-all", &["if-"]),
+    ("what-if-all", &["if-"]),
     ("inspect", &["tab-"]),
     ("nav-teach", &["course-task", "course-answers", "course-make"]),
     ("nav-practice", &["practice-"]),

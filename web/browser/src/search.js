@@ -1,4 +1,4 @@
-// Measures search on the Learn page, for `cargo xtask browser-bench --ask`. Times are in milliseconds.
+// Measures search on the Learn page, for `cargo xtask browser-bench --search`. Times are in milliseconds.
 const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
 const pause = (millis) => new Promise((done) => setTimeout(done, millis));
 const KEY_INTERVAL_MS = 60;
@@ -37,7 +37,7 @@ async function measure(questions) {
   performance.clearResourceTimings();
   const asked = performance.now();
   type(questions[0]);
-  await shown('.ask-text');
+  await shown('.search-text');
   const answered = performance.now();
   const files = performance.getEntriesByType('resource').filter((it) => /\/(search|catalog|levels)\//.test(it.name));
   const keys = [];

@@ -58,7 +58,7 @@ pub enum Request {
     /// Search for a counterexample to a rule.
     Judge(lab::Rule),
     /// Search for the harm that another answer at this event of a run can do.
-    WhatIf { run: String, event: u64, what_if: kraftscope_core::rule::WhatIf },
+    Override { run: String, event: u64, rule_override: kraftscope_core::rule::Override },
     /// Play an attempt at an incident.
     Play(incident::Attempt),
     /// Complete the last word of this command line.

@@ -1,7 +1,7 @@
 //! Teaching plans.
 
 use crate::demonstration::Demonstration;
-use kraftscope_tutorials::Run;
+use kraftscope_tutorials::Inline;
 use kraftscope_tutorials::plan::{Annotations, Plan};
 use serde::{Deserialize, Serialize};
 
@@ -25,9 +25,9 @@ pub struct Material {
     /// The text of its lesson or challenge.
     pub text: String,
     /// A challenge's hints, followed by what it shows.
-    pub hints: Vec<Vec<Run>>,
+    pub hints: Vec<Vec<Inline>>,
     /// Its line in the summary.
-    pub takeaway: Vec<Run>,
+    pub takeaway: Vec<Inline>,
     /// The items of the built-in homework that practise it.
     pub practice: Vec<String>,
     /// The frames of a rehearsal or a saved run.

@@ -18,7 +18,7 @@ use kraftscope_core::compare::Dimension;
 use kraftscope_core::scenario::stand_ins;
 use kraftscope_grading::Task;
 use kraftscope_tutorials::plan::Edits;
-use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_tutorials::{Challenge, Lesson};
 use kraftscope_whiteboard::Drawing;
 use kraftscope_words::consequence::Consequence;
 
@@ -113,7 +113,7 @@ fn go(model: &mut Model, address: Address) -> Vec<Effect> {
     if let Some((card, lesson)) = address.card.zip(model.activity.get::<LessonState>())
         && lesson.own.is_some()
     {
-        effects.extend(LessonMsg::Card(card.clamp(1, lesson.steps.len()) - 1).apply(model));
+        effects.extend(LessonMsg::Card(card.clamp(1, lesson.cards.len()) - 1).apply(model));
     }
     if is_run && !model.is_guided() {
         model.sequence_view.is_open = false;
@@ -132,7 +132,7 @@ fn open_text(model: &mut Model, text: String) -> Vec<Effect> {
             consequence::open(model, found.run, Some(found.harm))
         }
         _ if Dimension::of_text(&text).is_some() => CompareMsg::Load(text).apply(model),
-        _ if Level::is_level(&text) => open_authored(model, ChallengeMsg::Play(text.clone()), &text),
+        _ if Challenge::is_challenge(&text) => open_authored(model, ChallengeMsg::Play(text.clone()), &text),
         _ if Lesson::is_lesson(&text) => open_authored(model, LessonMsg::Read(text.clone()), &text),
         _ if Task::is_task(&text) => TaskMsg::Open(text).apply(model),
         _ if text.starts_with("drawing ") || Drawing::parse(&text).is_ok() => {

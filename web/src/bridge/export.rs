@@ -89,7 +89,7 @@ fn card_still(model: &Model, place: &Array, played: &mut Option<(usize, CardRun)
     if played.as_ref().is_none_or(|(known, _)| *known != card) {
         *played = Some((card, lesson.card_run(card).ok()?));
     }
-    let is_asking = beats == 0 && lesson.steps[card].predict.is_some();
+    let is_asking = beats == 0 && lesson.cards[card].predict.is_some();
     let viewpoint = if is_asking { None } else { lesson.viewpoint(card) };
     Still::of_card(&mut played.as_mut()?.1, beats, viewpoint)
 }

@@ -51,7 +51,7 @@ pub const HELP: &[(&str, &str)] = &[
     ("I", "keys.what-if"),
     ("Backspace", "keys.return"),
     ("V", "keys.compare"),
-    ("/ Ctrl K", "keys.palette"),
+    ("/ Ctrl K", "keys.search"),
     ("F", "keys.present"),
     ("?", "keys.help"),
     ("Esc", "keys.close"),

@@ -130,7 +130,7 @@ fn looking_ahead_computes_no_future_that_an_action_would_fork() {
 fn the_arrow_keys_stay_within_a_card() {
     let mut model = first_screen();
     model.send(LessonMsg::OpenAt("03-leader-dies".into(), 2));
-    let card = |model: &Model| model.activity.lesson().map(|lesson_state| lesson_state.step);
+    let card = |model: &Model| model.activity.lesson().map(|lesson_state| lesson_state.index);
     let start = model.session.event();
     assert_eq!(press(&mut model, TimeMsg::Forward), None, "the question comes first");
     model.send(LessonMsg::Answer(0));
@@ -165,7 +165,7 @@ fn a_presentation_shows_the_same_captions_as_a_lesson() {
             }
             model.complete_step();
             let is_watched = model.playback.end().is_some()
-                && model.activity.lesson().is_some_and(|lesson_state| lesson_state.step == 2);
+                && model.activity.lesson().is_some_and(|lesson_state| lesson_state.index == 2);
             if is_watched {
                 seen.extend(model.caption().map(|caption| caption.sentence()));
             }
@@ -181,7 +181,7 @@ fn a_summary_without_its_own_cluster_shows_the_one_that_the_student_left() {
     let mut model = first_screen();
     model.send(LessonMsg::OpenAt("04-isr".into(), 7));
     let state = model.activity.get_mut::<crate::activities::lesson::LessonState>().expect("a lesson");
-    std::rc::Rc::make_mut(&mut state.lesson).steps[8].genesis.clear();
+    std::rc::Rc::make_mut(&mut state.lesson).cards[8].genesis.clear();
     act(&mut model, "start broker-2");
     while !model.activity.lesson().is_some_and(|lesson_state| lesson_state.progress().reached) {
         model.send(TimeMsg::Play);

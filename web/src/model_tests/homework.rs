@@ -80,7 +80,7 @@ fn a_lesson_repeats_questions_that_were_answered_outside_the_homework() {
     model.merge_records("04-isr v2 3 0,0,0,0,0,0,0");
     model.send(TaskMsg::Item("lesson 04-isr 0 -".into()));
     let lesson_state = model.activity.lesson().expect("a lesson");
-    assert!(lesson_state.step == 0 && lesson_state.steps.iter().all(|card| card.answer.is_none()));
+    assert!(lesson_state.index == 0 && lesson_state.cards.iter().all(|card| card.answer.is_none()));
 }
 
 #[test]

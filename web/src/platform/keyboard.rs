@@ -94,7 +94,7 @@ pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
         let (typing, on_button) = dom::focus_kind(&event);
         let key = event.key();
         let press = Press {
-            key: &kraftscope_core::keyboard::fold(&key),
+            key: &kraftscope_core::normalise::fold(&key),
             shift: event.shift_key(),
             control: event.ctrl_key() || event.meta_key(),
             alt: event.alt_key(),

@@ -108,6 +108,6 @@ mod tests {
         let stored = record::Record::read(&storage::load(PROGRESS).expect("a record"));
         assert_eq!(stored, record::Record::read("04-isr v2 2 -,-,1,-,0,-,-,-,- reached=7"));
         let later = TestPage::open("lesson=04-isr");
-        assert!(later.model.activity.lesson().expect("a lesson").steps[7].solved);
+        assert!(later.model.activity.lesson().expect("a lesson").cards[7].solved);
     }
 }

@@ -11,7 +11,7 @@ use crate::platform::storage::run::{LESSON, OWN, SCENE, SESSION};
 use crate::platform::{dom, files, storage};
 use crate::run::session::has_actions;
 use kraftscope_core::compare::Dimension;
-use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_tutorials::{Challenge, Lesson};
 use kraftscope_words::consequence::Consequence;
 
 /// The version of a stored scene. The scene follows, as a link names it.
@@ -76,7 +76,7 @@ pub fn open(lang: Lang, theme: Theme) -> Opening {
     let new_link = if is_known { None } else { link };
     match new_link {
         Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain, explanation, .. }))
-            if !(Level::is_level(&text)
+            if !(Challenge::is_challenge(&text)
                 || Lesson::is_lesson(&text)
                 || Consequence::read(&text).is_some()) =>
         {

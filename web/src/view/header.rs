@@ -63,7 +63,7 @@ fn bar(HeaderProps { lang, section, title, has_clock, back_link, send }: &Header
             <span class="header-title">{ title }</span>
             if *has_clock { <Clock send={send.clone()} /> }
             { back_link.clone() }
-            <button class="button search" data-testid="palette" aria-label={tr(lang, "nav.search")} onclick={send.on_click(PageMsg::Open(Overlay::Search))}>
+            <button class="button search" data-testid="open-search" aria-label={tr(lang, "nav.search")} onclick={send.on_click(PageMsg::Open(Overlay::Search))}>
                 { icon("search") }<span class="wide">{ tr(lang, "nav.search") }</span><kbd class="wide" aria-hidden="true">{ "/" }</kbd>
             </button>
             { popup_button(Popup::Lang, "language-menu", "quiet", format!("{}: {}", tr(lang, "header.language"), lang.own_name()), html! { <>{ icon("language") }<span class="wide">{ lang.own_name() }</span></> }, send) }

@@ -16,7 +16,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_scenes::chart::Part;
 use kraftscope_scenes::guess::GuessStatus;
 use kraftscope_scenes::{Reply, lag_history};
-use kraftscope_tutorials::Run;
+use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
 /// The stage, with the second cluster of a lesson's card.
@@ -81,7 +81,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
 pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>) -> SceneProps {
     let is_narrated = model.profile().is_narrated;
     let card = model.profile().card.map(|(_, card)| card);
-    let predict = model.profile().card.and_then(|(lesson, card)| lesson.steps.get(card)?.predict.as_ref());
+    let predict = model.profile().card.and_then(|(lesson, card)| lesson.cards.get(card)?.predict.as_ref());
     // A premise that ends with a crash would otherwise show envelopes leaving the dead nodes.
     let is_premise =
         model.profile().has_open_question && model.profile().goal.is_none() && model.reel.shot().is_none();
@@ -93,7 +93,7 @@ pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>
         subject: model.subject(),
         hidden: model.hidden(),
         card,
-        question: predict.iter().flat_map(|predict| &predict.question).map(Run::text).collect(),
+        question: predict.iter().flat_map(|predict| &predict.question).map(Inline::text).collect(),
         names: session.names(),
         lang: model.lang,
         frames,

@@ -1,7 +1,7 @@
 //! Renders the prose of lessons and claims as HTML.
 
 use crate::platform::keyboard::undo_dismissal;
-use kraftscope_tutorials::{Block, Figure, PageLink, Run, Term, places};
+use kraftscope_tutorials::{Block, Figure, Inline, PageLink, Term, places};
 use std::cell::RefCell;
 use yew::prelude::*;
 
@@ -9,7 +9,7 @@ use yew::prelude::*;
 const MAX_UNBROKEN_CODE: usize = 16;
 
 /// Renders styled text.
-pub fn runs(all: &[Run]) -> Html {
+pub fn runs(all: &[Inline]) -> Html {
     ProseRenderer::default().runs(all)
 }
 
@@ -55,7 +55,7 @@ impl<'a> ProseRenderer<'a> {
     }
 
     /// Renders styled text.
-    pub fn runs(&self, all: &[Run]) -> Html {
+    pub fn runs(&self, all: &[Inline]) -> Html {
         let runs = html! { <>{ for all.iter().map(|run| self.run(run)) }</> };
         match self.language {
             Some(lang) => html! { <span {lang}>{ runs }</span> },
@@ -74,14 +74,14 @@ impl<'a> ProseRenderer<'a> {
         html! { <>{ for all.iter().enumerate().map(block) }</> }
     }
 
-    fn run(&self, run: &Run) -> Html {
+    fn run(&self, run: &Inline) -> Html {
         let run = run.filled(self.figures);
         let text = run.text();
         match &run {
-            Run::Text(_) => self.linked(text),
-            Run::Strong(_) => html! { <strong>{ self.explained(text) }</strong> },
-            Run::Emphasis(_) => html! { <em>{ self.explained(text) }</em> },
-            Run::Code(_) => {
+            Inline::Text(_) => self.linked(text),
+            Inline::Strong(_) => html! { <strong>{ self.explained(text) }</strong> },
+            Inline::Emphasis(_) => html! { <em>{ self.explained(text) }</em> },
+            Inline::Code(_) => {
                 html! { <code class={classes!((text.len() <= MAX_UNBROKEN_CODE).then_some("is-short"))}>{ text.to_owned() }</code> }
             }
         }
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn only_a_presented_link_opens_a_new_tab() {
-        let link = [Run::Text("[Try it](#whiteboard=raft-figure-8)".into())];
+        let link = [Inline::Text("[Try it](#whiteboard=raft-figure-8)".into())];
         let renderers = [ProseRenderer::presenting(&[]), ProseRenderer::new(&[], &[])];
         assert_eq!(renderers.map(|it| format!("{:?}", it.runs(&link)).contains("_blank")), [true, false]);
     }

@@ -5,7 +5,7 @@ use kraftscope_messages::Reply;
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, Published};
 use kraftscope_oncall::Shift;
-use kraftscope_tutorials::{ItemKind, Level, level};
+use kraftscope_tutorials::{Challenge, ItemKind, challenge_source};
 use kraftscope_words::packed::pack;
 use std::rc::Rc;
 
@@ -35,10 +35,12 @@ pub(crate) fn publish(text: &str, corrects: Option<&str>, base: &str) -> Result<
 /// A single challenge or incident opens at once, without the list of items.
 fn single_form(mut task: Task) -> Result<Task, String> {
     let [item] = &task.items[..] else { return Ok(task) };
-    match (item.kind, level(&item.name)) {
+    match (item.kind, challenge_source(&item.name)) {
         (ItemKind::Challenge, Some(text)) => {
-            task.level =
-                Level { solutions: Vec::new(), ..Level::read(text).map_err(|error| error.to_string())? };
+            task.definition = Challenge {
+                solutions: Vec::new(),
+                ..Challenge::read(text).map_err(|error| error.to_string())?
+            };
         }
         (ItemKind::Incident, _) => {}
         _ => return Ok(task),

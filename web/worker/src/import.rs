@@ -1,6 +1,6 @@
 //! Recognises files, converts a real cluster's description to a run, and simulates what stops if one more broker fails.
 
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_messages::files::{Advice, BrokerAdvice, Contents, File, Impact, Imported, SiteAdvice};
 use kraftscope_tools::SitePlan;
 use kraftscope_tools::advice::{self, Advisor, SiteAdvisor, SiteFault};

@@ -67,8 +67,9 @@ impl Worker {
                 Reply::Completions(kraftscope_labs::complete(&rule.lab, &rule.text))
             }
             Request::Judge(rule) => Reply::Verdict(labs::judge(&rule).map(Box::new)),
-            Request::WhatIf { run, event, what_if } => {
-                let found = kraftscope_labs::consequence(&run, kraftscope_core::id::StepId(event), what_if)?;
+            Request::Override { run, event, rule_override } => {
+                let found =
+                    kraftscope_labs::consequence(&run, kraftscope_core::id::StepId(event), rule_override)?;
                 Reply::Consequence(found.map(|consequence| consequence.run))
             }
             Request::Play(attempt) => oncall::describe(self.shifts.play(attempt)?),

@@ -12,7 +12,7 @@ use kraftscope_tutorials::plan::{
     takeaways,
 };
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, rename_in_scenario};
-use kraftscope_tutorials::{Block, Challenge, Lesson, Level, Run, challenges, level};
+use kraftscope_tutorials::{Block, Challenge, ChallengeText, Inline, Lesson, challenge_source, challenges};
 use kraftscope_words::Lang;
 
 /// The maximum number of events in a lesson whose topic was renamed.
@@ -40,7 +40,7 @@ pub(crate) fn open(address: &str, lang: Lang, rehearse: bool) -> Result<OpenPlan
         {
             // A run from another release may no longer play. The rest of the plan still opens.
             step.kind = StepKind::Discussion;
-            step.questions = vec![(vec![Run::Text(why)], Vec::new())];
+            step.questions = vec![(vec![Inline::Text(why)], Vec::new())];
         }
         apply_topic(step, &mut found, topic, rehearse)?;
         material.push(found);
@@ -147,14 +147,14 @@ fn read_lesson(addition: &Addition, step: &mut PlanStep, material: &mut Material
     let mut lesson = Lesson::read(&material.text).map_err(|error| error.to_string())?;
     step.title.clone_from(&lesson.title);
     if let StepKind::Lesson(_, cards) = &mut step.kind {
-        let count = lesson.steps.len();
+        let count = lesson.cards.len();
         if *cards.start() > count {
             return Err(format!("'{}' has {count} cards: choose cards from 1 to {count}", lesson.title));
         }
         *cards = *cards.start()..=count.min(*cards.end());
-        lesson.steps = lesson.steps[cards.start().saturating_sub(1)..*cards.end()].to_vec();
+        lesson.cards = lesson.cards[cards.start().saturating_sub(1)..*cards.end()].to_vec();
     }
-    if let Some(recap) = lesson.steps.last().filter(|card| card.sums_up())
+    if let Some(recap) = lesson.cards.last().filter(|card| card.sums_up())
         && let [Block::List(points)] = &recap.before.text[..]
     {
         material.takeaway = points.first().cloned().unwrap_or_default();
@@ -182,13 +182,13 @@ fn apply_topic(
     Ok(())
 }
 
-fn material_of(step: &PlanStep, challenges: &[Challenge], lang: Lang) -> Material {
+fn material_of(step: &PlanStep, challenges: &[ChallengeText], lang: Lang) -> Material {
     let mut material = Material { step: step.name.clone(), ..Material::default() };
     match &step.kind {
         StepKind::Lesson(name, _) => material.text = lesson_source(name, lang).unwrap_or_default().to_owned(),
         StepKind::Challenge(name) => {
             let Some((words, text)) =
-                challenges.iter().find(|challenge| challenge.name == *name).zip(level(name))
+                challenges.iter().find(|challenge| challenge.name == *name).zip(challenge_source(name))
             else {
                 return material;
             };
@@ -217,16 +217,16 @@ fn rename(step: &mut PlanStep, material: &mut Material, topic: &str) {
     let questions = step.questions.iter_mut().flat_map(|(asked, answer)| [asked, answer]);
     let lines = notes.chain(questions).chain(step.card_notes.iter_mut().map(|(_, note)| note));
     for run in lines.chain(&mut material.hints).chain([&mut material.takeaway]).flatten() {
-        if let Run::Code(code) = run {
+        if let Inline::Code(code) = run {
             *code = rename_in_scenario(code, TOPIC, topic);
         }
     }
 }
 
 fn check(text: &str) -> Result<(), String> {
-    if Level::is_level(text) {
-        let level = Level::read(text).map_err(|error| error.to_string())?;
-        return level.review().into_iter().next().map_or(Ok(()), Err);
+    if Challenge::is_challenge(text) {
+        let challenge = Challenge::read(text).map_err(|error| error.to_string())?;
+        return challenge.review().into_iter().next().map_or(Ok(()), Err);
     }
     Lesson::rehearse(text, MAX_LESSON_EVENTS).map(drop).map_err(|error| error.to_string())
 }

@@ -55,7 +55,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed --outcome PROGRAM                    compare the memory of `run --outcome` with that of a plain run
   speed --growth PROGRAM                     compare the CPU time of 100 groups with 10, and the memory of a long run
                                              with a short one
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --ask | --outcome | --link | --loading] [--dist DIR]
+  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --search | --outcome | --link | --loading] [--dist DIR]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
                                              --scenes measures only the frame times of the scenes, and --labs only

@@ -19,7 +19,7 @@
 //! report. No other report may be open when such a handler runs, because it would receive the rule's checks.
 //!
 //! An override is an action that replaces one answer. The simulator passes it to the node, like a student's rule,
-//! until the node makes that decision (`process/overrides.rs`). Its public type is `WhatIf`.
+//! until the node makes that decision (`process/overrides.rs`). Its public type is `Override`.
 
 /// Defines an enum whose variants each have a stable name and a row of data.
 macro_rules! table {
@@ -119,7 +119,7 @@ pub struct Decision {
     /// Whether a student's rule replaced Kafka's.
     pub by_student: bool,
     /// The override whose answer replaced the one that the checks lead to.
-    pub what_if: Option<rule::WhatIf>,
+    pub rule_override: Option<rule::Override>,
     /// Whether this is only what the node would decide if it applied the rule now.
     pub is_review: bool,
 }

@@ -2,7 +2,7 @@
 
 use super::{Conclusion, Decision, Procedure, Value, is_reporting, report};
 use crate::config::Settings;
-use crate::rule::{Answer, Case, RuleCall, WhatIf};
+use crate::rule::{Answer, Case, Override, RuleCall};
 use crate::wire::ErrorCode;
 use alloc::vec::Vec;
 
@@ -15,11 +15,15 @@ pub(crate) fn is_seam_active(settings: &Settings) -> bool {
 /// The answer that replaces Kafka's in this case, if any. The caller must act on it, because it is recorded in `calls`
 /// and in the open decision.
 #[inline]
-pub(crate) fn imposed(what_if: Option<WhatIf>, case: Case, calls: &mut Vec<RuleCall>) -> Option<Answer> {
-    let what_if = what_if.filter(|what_if| what_if.case == case)?;
-    calls.push(WhatIf::call());
-    report!(what_if(what_if));
-    Some(what_if.answer)
+pub(crate) fn imposed(
+    rule_override: Option<Override>,
+    case: Case,
+    calls: &mut Vec<RuleCall>,
+) -> Option<Answer> {
+    let rule_override = rule_override.filter(|rule_override| rule_override.case == case)?;
+    calls.push(Override::call());
+    report!(rule_override(rule_override));
+    Some(rule_override.answer)
 }
 
 impl Decision {

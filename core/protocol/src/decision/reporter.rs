@@ -207,8 +207,8 @@ impl Reporter {
     }
 
     #[cold]
-    pub(crate) fn what_if(self, what_if: rule::WhatIf) -> Reporter {
-        self.edit(&|decision| decision.what_if = Some(what_if))
+    pub(crate) fn rule_override(self, rule_override: rule::Override) -> Reporter {
+        self.edit(&|decision| decision.rule_override = Some(rule_override))
     }
 
     #[cold]
@@ -226,7 +226,7 @@ impl Reporter {
     pub(crate) fn refuse(self, conclusion: Conclusion, error: ErrorCode) {
         self.edit(&|decision| {
             decision.error = Some(error);
-            if decision.what_if.is_none()
+            if decision.rule_override.is_none()
                 && decision.checks.iter().all(|check| check.status != Status::Failed)
             {
                 decision.checks.push(Check::bare(Question::ValidRequest, Status::Failed));
@@ -278,7 +278,7 @@ impl Decision {
             error: None,
             changed: false,
             by_student: false,
-            what_if: None,
+            rule_override: None,
             is_review: false,
         }
     }

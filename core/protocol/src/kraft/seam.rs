@@ -41,7 +41,7 @@ pub(super) fn vote(
     }
     let candidate = request.replica.id;
     let case = if request.pre_vote { Case::PreVote(candidate) } else { Case::Vote(candidate) };
-    let outcome = match imposed(quorum.settings.what_if(), case, &mut out.rule_calls) {
+    let outcome = match imposed(quorum.settings.rule_override(), case, &mut out.rule_calls) {
         Some(Answer::Yes) if verdict.is_err() => forced_vote(quorum, request, role_allows),
         Some(Answer::Yes) | None => quorum.outcome_of(request, verdict),
         Some(_) => quorum.outcome_of(request, verdict.and(Err(VoteRefusal::ByRule))),

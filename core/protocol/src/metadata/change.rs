@@ -111,7 +111,7 @@ impl<'a> PartitionChangeBuilder<'a> {
 
     /// The record to write; `None` when nothing would change.
     pub fn build(self) -> Option<PartitionChangeResult> {
-        PartitionChangeBuilder { hooks: self.hooks.without_what_if(), ..self }
+        PartitionChangeBuilder { hooks: self.hooks.without_override(), ..self }
             .build_recording(&mut Vec::new())
     }
 

@@ -6,18 +6,18 @@
 use super::Process;
 use crate::config::Settings;
 use crate::node::{Input, Out};
-use crate::rule::{Answer, Point, Rule, WhatIf};
+use crate::rule::{Answer, Override, Point, Rule};
 use crate::time::Time;
 use alloc::sync::Arc;
 
 impl Process {
     /// Like [`Process::on`], but if the input leads to the override's case, the node gives its answer instead of Kafka's.
     /// Returns whether it did.
-    pub fn on_what_if(&mut self, what_if: WhatIf, now: Time, input: Input, out: &mut Out) -> bool {
-        let what_if = self.above_log_start(what_if).unwrap_or(what_if);
-        let point = what_if.case.point();
+    pub fn on_override(&mut self, rule_override: Override, now: Time, input: Input, out: &mut Out) -> bool {
+        let rule_override = self.above_log_start(rule_override).unwrap_or(rule_override);
+        let point = rule_override.case.point();
         let original = self.settings_at(point).map(|settings| {
-            let rule = Some(Rule::with_what_if(settings.rule, what_if));
+            let rule = Some(Rule::with_override(settings.rule, rule_override));
             core::mem::replace(settings, Arc::new(Settings { rule, ..**settings }))
         });
         self.on(now, input, out);
@@ -25,14 +25,17 @@ impl Process {
             *settings = original;
         }
         let calls = out.rule_calls.len();
-        out.rule_calls.retain(|call| *call != WhatIf::call());
+        out.rule_calls.retain(|call| *call != Override::call());
         out.rule_calls.len() < calls
     }
 
     /// Raises an offset that names a deleted record. `None` for other answers.
-    fn above_log_start(&self, what_if: WhatIf) -> Option<WhatIf> {
-        let replica = self.broker()?.replicas.disk.replicas.get(&what_if.case.partition()?)?;
-        Some(WhatIf { answer: Answer::Offset(what_if.answer.offset()?.max(replica.log.start())), ..what_if })
+    fn above_log_start(&self, rule_override: Override) -> Option<Override> {
+        let replica = self.broker()?.replicas.disk.replicas.get(&rule_override.case.partition()?)?;
+        Some(Override {
+            answer: Answer::Offset(rule_override.answer.offset()?.max(replica.log.start())),
+            ..rule_override
+        })
     }
 
     /// The settings of the component that decides at this point.

@@ -2,7 +2,7 @@
 //!
 //! The language is a subset of JavaScript expressions without loops, strings or side effects; `docs/labs.md` describes
 //! it. [`Program`] parses, type-checks and evaluates an expression. [`Rule`] is the `Copy` handle that settings hold. A
-//! [`WhatIf`] replaces a single answer instead of the whole rule.
+//! [`Override`] replaces a single answer instead of the whole rule.
 //!
 //! Invariants: evaluation ends within [`MAX_STEPS`] steps and never panics. It uses only exactly rounded floating-point
 //! operations, so every platform computes the same answer.
@@ -18,13 +18,13 @@ mod value;
 
 pub use error::{ErrorKind, RuleError};
 pub use eval::MAX_STEPS;
-pub use overrides::{Answer, Case, WhatIf};
+pub use overrides::{Answer, Case, Override};
 pub use parser::{MAX_CHARS, MAX_DEPTH, Program};
 pub use point::{Field, Point, Scalar, Type};
 pub use value::Value;
 
 use crate::id::Offset;
-use crate::keyboard::fold;
+use crate::normalise::fold;
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -41,8 +41,8 @@ use std::sync::{Mutex, PoisonError};
 pub struct Rule {
     /// `None` only beside an override.
     program: Option<&'static Program>,
-    /// Set only during `Process::on_what_if`, so no code outside this crate sees it.
-    pub(crate) what_if: Option<WhatIf>,
+    /// Set only during `Process::on_override`, so no code outside this crate sees it.
+    pub(crate) rule_override: Option<Override>,
 }
 
 static RULES: Mutex<Vec<&'static Program>> = Mutex::new(Vec::new());
@@ -78,11 +78,11 @@ impl Rule {
         let line = fold(source).split_whitespace().collect::<Vec<_>>().join(" ");
         let mut rules = RULES.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = rules.iter().find(|known| known.point() == point && known.source() == line) {
-            return Ok(Rule { program: Some(known), what_if: None });
+            return Ok(Rule { program: Some(known), rule_override: None });
         }
         let program = Box::leak(Box::new(Program::parse(point, &line)?));
         rules.push(program);
-        Ok(Rule { program: Some(program), what_if: None })
+        Ok(Rule { program: Some(program), rule_override: None })
     }
 
     /// The expression.
@@ -91,8 +91,8 @@ impl Rule {
     }
 
     /// The run's rule, if it has one, together with an override.
-    pub(crate) fn with_what_if(rule: Option<Rule>, what_if: WhatIf) -> Rule {
-        Rule { program: rule.and_then(|rule| rule.program), what_if: Some(what_if) }
+    pub(crate) fn with_override(rule: Option<Rule>, rule_override: Override) -> Rule {
+        Rule { program: rule.and_then(|rule| rule.program), rule_override: Some(rule_override) }
     }
 
     /// Whether its expression replaces Kafka's rule at this point.

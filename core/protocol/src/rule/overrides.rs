@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 /// An answer that a node gives once, whatever Kafka's rule says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[non_exhaustive]
-pub struct WhatIf {
+pub struct Override {
     /// The deciding node.
     pub node: NodeId,
     /// What it decides.
@@ -59,12 +59,12 @@ pub enum Answer {
     Nobody,
 }
 
-impl WhatIf {
+impl Override {
     /// Combines a node, a case and an answer.
     ///
     /// # Errors
     /// If such a node never decides this case, or the rule has no such answer.
-    pub fn new(node: NodeId, case: Case, answer: Answer) -> Result<WhatIf, String> {
+    pub fn new(node: NodeId, case: Case, answer: Answer) -> Result<Override, String> {
         let rule = case.name();
         let (kind, example) = match case {
             Case::Vote(_) | Case::PreVote(_) | Case::Leader(_) => (NodeKind::Controller, "controller"),
@@ -89,7 +89,7 @@ impl WhatIf {
         if !fits {
             return Err(format!("'{answer}' is not an answer of the {rule} rule; expected {expected}"));
         }
-        Ok(WhatIf { node, case, answer })
+        Ok(Override { node, case, answer })
     }
 
     /// The call that a node records when it gives the answer. No call of a student's rule is without inputs.

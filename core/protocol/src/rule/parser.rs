@@ -5,7 +5,7 @@ use super::lexer;
 use super::members::{FUNCTIONS, Function, Method};
 use super::point::{BOOLEAN, NULL, NUMBER, Point, Scalar, Type};
 use super::value::Value;
-use crate::keyboard::{fold, typed_offset};
+use crate::normalise::{fold, typed_offset};
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;

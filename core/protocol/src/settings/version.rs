@@ -1,7 +1,7 @@
 //! Maps the number of any Apache Kafka release to the [`Release`] that simulates it.
 
 use super::release::Release;
-use crate::keyboard::fold;
+use crate::normalise::fold;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;

@@ -3,8 +3,8 @@
 pub mod digest;
 pub(crate) mod hint;
 pub mod id;
-pub mod keyboard;
 pub mod mode;
+pub mod normalise;
 pub mod quorum;
 pub mod rng;
 pub mod sequence;

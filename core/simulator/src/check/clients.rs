@@ -14,7 +14,7 @@
 //! deleted, because the next leader may have an older log start offset.
 
 use super::findings::{Findings, Subject};
-use super::s_loss;
+use super::partition_loss;
 use super::seen::partition::{Acknowledged, PartitionGhost, Partitions, holds};
 use super::seen::replica::replica_log;
 use super::seen::truth::Truth;
@@ -167,7 +167,7 @@ impl ClientGhost {
             let acknowledged = Acknowledged { offset, record: entry.body, by_all };
             ghost.acknowledged.append(Entry { epoch: entry.epoch, body: acknowledged });
             ghost.note_if_lost(world, truth, acknowledged);
-            s_loss::check_acknowledged(ghost, world, &acknowledged, findings);
+            partition_loss::check_acknowledged(ghost, world, &acknowledged, findings);
         }
     }
 
@@ -310,7 +310,7 @@ impl Batch {
             |entry: Entry<Record>| entry.body.producer == self.producer && entry.body.value == self.first;
         let mut replicas = world.slots.iter().filter_map(|slot| replica_log(slot, self.partition));
         self.base >= ghost.log_start()
-            && s_loss::exists(ghost, world)
+            && partition_loss::exists(ghost, world)
             && !replicas.any(|replica| replica.log.record(self.base).is_some_and(is_own))
     }
 

@@ -3,9 +3,9 @@
 //! It keeps ghost state that no process could know: everything ever committed, the leader of every epoch, and what was
 //! acknowledged and read. It never changes the world; violations are added to the step as notes.
 //!
-//! Start with [`table`] (the invariants) and [`findings`] (the results). The observers are `quorum` with `k_*`,
-//! `batches`, `truth` with `p_registration`, `zookeeper` and `z_ensemble`, `replicas` and `partition` with `logs`,
-//! `l_copies`, `l_cleaning`, `p_isr` and `s_*`, `clients`, `g_*` and `t_transactions`. Each invariant's statement and
+//! Start with [`table`] (the invariants) and [`findings`] (the results). The observers are `quorum` with `quorum_*`,
+//! `batches`, `truth` with `registration`, `zookeeper` and `ensemble`, `replicas` and `partition` with `logs`,
+//! `copies`, `cleaning`, `isr` and `partition_*`, `clients`, `groups`, `group_members` and `transactions`. Each invariant's statement and
 //! source are at the top of the file that checks it.
 //!
 //! Only the node that took the step is checked, and on a broker only the replicas that changed. Entries are compared
@@ -19,33 +19,33 @@ pub mod findings;
 pub mod table;
 
 mod batches;
-mod c_producers;
+mod cleaning;
 mod clients;
-mod g_groups;
-mod g_members;
-mod k_commit;
-mod k_election;
-mod k_roles;
-mod k_snapshot;
-mod k_voters;
-mod l_cleaning;
-mod l_copies;
+mod copies;
+mod disks;
+mod ensemble;
+mod group_members;
+mod groups;
+mod isr;
 mod logs;
-mod m_disks;
-mod o_tiers;
-mod p_isr;
-mod p_registration;
 mod partition;
+mod partition_commit;
+mod partition_leader;
+mod partition_loss;
+mod producers;
 mod quorum;
-mod r_groups;
+mod quorum_commit;
+mod quorum_election;
+mod quorum_roles;
+mod quorum_snapshot;
+mod quorum_voters;
+mod raft_groups;
+mod registration;
 mod replicas;
-mod s_commit;
-mod s_leader;
-mod s_loss;
 mod seen;
-mod t_transactions;
+mod tiers;
+mod transactions;
 mod truth;
-mod z_ensemble;
 mod zookeeper;
 
 pub use findings::{State, Subject, VoidReason};
@@ -62,7 +62,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use clients::ClientGhost;
 use findings::{Findings, RunFacts};
-use g_members::GroupGhost;
+use group_members::GroupGhost;
 use kraftscope_protocol::config::ReadMode;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, Offset, TopicPartition};
 use kraftscope_protocol::log::Log;
@@ -74,7 +74,7 @@ use quorum::QuorumGhost;
 use replicas::BrokerStep;
 use seen::partition::{PartitionGhost, Partitions};
 use seen::truth::{Incarnations, PartitionDelta, Truth};
-use t_transactions::TransactionGhost;
+use transactions::TransactionGhost;
 use truth::Event as MetadataEvent;
 
 /// Checks the invariants of a run.
@@ -95,7 +95,7 @@ pub struct Checker {
     running: Vec<bool>,
     incarnations: Incarnations,
     controllers: zookeeper::Controllers,
-    ensemble: z_ensemble::EnsembleGhost,
+    ensemble: ensemble::EnsembleGhost,
     /// Whether eligible leader replicas are enabled.
     elr: bool,
     /// Whether the high watermark waits for min.insync.replicas.
@@ -220,8 +220,8 @@ impl Checker {
                 .map_while(|index| ghost.acknowledged.get(Offset(index)));
             let gone = newest_first.map(|entry| entry.body).take_while(|record| {
                 record.offset >= ghost.deleted_before
-                    && !s_loss::survives(ghost, world, record)
-                    && s_loss::exists(ghost, world)
+                    && !partition_loss::survives(ghost, world, record)
+                    && partition_loss::exists(ghost, world)
             });
             destroyed
                 .extend(gone.filter(|record| !ghost.lost.contains(record)).map(|record| (ghost.id, record)));
@@ -313,7 +313,7 @@ impl Checker {
                         self.incarnations.set(broker, incarnation);
                         if self.elr {
                             let Checker { findings, partitions, incarnations, .. } = self;
-                            s_loss::check_registered(
+                            partition_loss::check_registered(
                                 &partitions.ghosts,
                                 world,
                                 incarnations,
@@ -340,10 +340,10 @@ impl Checker {
                     touched,
                     findings,
                 );
-                o_tiers::observe(world, partitions, broker, &step.notes, findings);
+                tiers::observe(world, partitions, broker, &step.notes, findings);
                 self.transactions.observe(truth, partitions, (slot.id, &step.notes), findings);
-                r_groups::check_reads(world, partitions, slot.id, broker, findings);
-                g_groups::check(slot.id, broker, findings);
+                raft_groups::check_reads(world, partitions, slot.id, broker, findings);
+                groups::check(slot.id, broker, findings);
                 if broker.zookeeper().is_some() {
                     self.controllers.check_broker(world, slot.id, broker, &mut self.findings);
                 }
@@ -388,16 +388,16 @@ impl Checker {
             return;
         }
         let Checker { findings, truth, partitions, incarnations, .. } = self;
-        m_disks::check_elected(truth, change, findings);
+        disks::check_elected(truth, change, findings);
         let ghost = partitions.ghost(change.partition);
         ghost.on_change(world, incarnations, change, findings);
         if self.elr {
-            s_loss::check_members(ghost, world, incarnations, &change.after, findings);
+            partition_loss::check_members(ghost, world, incarnations, &change.after, findings);
         }
         if change.before.is_some_and(|b| b.isr == change.after.isr && b.elr == change.after.elr) {
             return;
         }
-        s_commit::check_candidates(ghost, world, change, findings);
+        partition_commit::check_candidates(ghost, world, change, findings);
         if truth.image.partitions.get(&change.partition) != Some(&change.after) {
             return; // A later record of the same commit has changed it again.
         }
@@ -407,7 +407,7 @@ impl Checker {
         let partition = broker.replicas.partition(change.partition);
         let newest = partition.is_some_and(|p| p.is_leader() && p.leader_epoch == change.after.leader_epoch);
         if newest && ghost.void.is_none() {
-            p_isr::check_superset(world, truth, change.partition, (slot.id, broker), findings);
+            isr::check_superset(world, truth, change.partition, (slot.id, broker), findings);
         }
     }
 

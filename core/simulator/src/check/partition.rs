@@ -7,7 +7,7 @@
 
 use super::findings::{Findings, Subject, VoidReason};
 use super::logs::LogGhost;
-use super::s_loss;
+use super::partition_loss;
 use super::seen::partition::{PartitionGhost, ReplicaGhost};
 use super::seen::replica::{ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::truth::{Incarnations, PartitionDelta};
@@ -273,7 +273,7 @@ impl PartitionGhost {
             // The default incarnation means that nothing was lost; ZooKeeper registrations have it too.
             if is_late && copy.lost_in != Incarnation::default() {
                 copy.lost_records = true;
-                s_loss::note_losses(self, event);
+                partition_loss::note_losses(self, event);
             }
         }
     }
@@ -303,8 +303,8 @@ impl PartitionGhost {
             }
             copy.lost_records = true;
             copy.lost_in = slot.incarnation;
-            s_loss::note_losses(self, findings.event());
-            s_loss::check_range(self, world, slot.id, (after, before), findings);
+            partition_loss::note_losses(self, findings.event());
+            partition_loss::check_range(self, world, slot.id, (after, before), findings);
         }
     }
 
@@ -320,6 +320,6 @@ impl PartitionGhost {
         let end = copy.log.end;
         let dropped = copy.dropped;
         *copy = ReplicaGhost { dropped, ..ReplicaGhost::default() };
-        s_loss::check_range(self, world, broker, (Offset(0), end), findings);
+        partition_loss::check_range(self, world, broker, (Offset(0), end), findings);
     }
 }

@@ -2,18 +2,18 @@
 //! committed entries.
 //!
 //! The ghost state is the committed log (an offset is committed when any leader's high watermark passes it) and the
-//! leader and incarnation of each epoch. The invariants are in [`super::k_election`], [`super::k_roles`] and
-//! [`super::k_commit`].
+//! leader and incarnation of each epoch. The invariants are in [`super::quorum_election`], [`super::quorum_roles`] and
+//! [`super::quorum_commit`].
 
 use super::batches::Batches;
 use super::findings::Findings;
-use super::k_election::Elections;
-use super::k_snapshot::Images;
-use super::k_voters::VotersGhost;
 use super::logs::{LogGhost, check_append_only, check_order, check_same};
+use super::quorum_election::Elections;
+use super::quorum_snapshot::Images;
+use super::quorum_voters::VotersGhost;
 use super::seen::quorum::{QuorumStep, QuorumSummary, RoleKind, metadata_disk};
 use super::table::InvariantId;
-use super::{k_commit, k_roles, k_snapshot};
+use super::{quorum_commit, quorum_roles, quorum_snapshot};
 use crate::world::{Slot, World};
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{DirectoryId, NodeKind, Offset, ReplicaKey};
@@ -92,7 +92,7 @@ impl QuorumGhost {
                 ..MetadataReplicaGhost::default()
             };
         }
-        let concerns = |note: &Note| k_roles::concerns(note) || k_snapshot::concerns(note);
+        let concerns = |note: &Note| quorum_roles::concerns(note) || quorum_snapshot::concerns(note);
         if seen.summary == now && !notes.iter().any(concerns) {
             return false;
         }
@@ -104,14 +104,14 @@ impl QuorumGhost {
         let alone = quorum.is_some_and(|quorum| quorum.voters().is_only(key));
         let look = QuorumStep { key, flushes, votes, alone, pre_vote, before, now, disk, quorum, notes };
         self.elections.check(&look, findings);
-        k_roles::check(&look, findings);
+        quorum_roles::check(&look, findings);
         self.follow_log(world, place, &look, findings);
         // In a static quorum, nodes may be configured with different voter lists, and each uses its own.
         let own = (!world.genesis.voter_lists.is_empty()).then(|| world.genesis.voters_of(slot.id));
         let first = own.as_ref().unwrap_or(&self.first_voters);
         self.replicas[place].voters.check(&look, first, findings);
         let grown = self.follow_high_watermark(world, place, &look, findings);
-        k_snapshot::check(world, &look, &mut self.images, &mut self.committed, findings);
+        quorum_snapshot::check(world, &look, &mut self.images, &mut self.committed, findings);
         grown
     }
 
@@ -121,7 +121,7 @@ impl QuorumGhost {
         if !before.same_incarnation(&now) {
             seen.highest_hw = Offset(0);
         }
-        k_commit::check_flushed(look, findings);
+        quorum_commit::check_flushed(look, findings);
         if seen.log.is(&disk.log) {
             return;
         }
@@ -168,7 +168,7 @@ impl QuorumGhost {
         let subject = look.subject();
         check_order(&disk.log, now.hw, subject, findings);
         if look.became_leader() && self.elections.is_newest(now.epoch()) {
-            k_commit::check_new_leader(&disk.log, &self.committed, subject, findings);
+            quorum_commit::check_new_leader(&disk.log, &self.committed, subject, findings);
         }
         let last = look.committed_and_resigned();
         let Some(hw) = now.hw.or(last) else { return false };
@@ -180,7 +180,7 @@ impl QuorumGhost {
             let began = disk.epochs.entries().iter().rfind(|line| line.epoch == now.epoch());
             let epoch_start = began.map_or(Offset(0), |line| line.start);
             let epoch_start = leader.map_or(epoch_start, |leader| leader.epoch_start);
-            k_commit::check_leaders_hw(world, look, &self.lost, epoch_start, hw, findings);
+            quorum_commit::check_leaders_hw(world, look, &self.lost, epoch_start, hw, findings);
         }
         let from = self.committed.end();
         if leader.is_some() || last.is_some() {
@@ -189,7 +189,7 @@ impl QuorumGhost {
             }
         }
         if seen.log.matches_up_to < hw.min(disk.log.end()) || hw > self.committed.end() {
-            k_commit::check_committed(
+            quorum_commit::check_committed(
                 &disk.log,
                 &self.committed,
                 seen.log.matches_up_to,

@@ -1,7 +1,7 @@
 //! Observes a broker's data partition replicas after each of its steps.
 //!
 //! Only replicas whose state summary or log has changed are checked in detail. The invariants are in [`super::logs`],
-//! [`super::l_copies`], [`super::l_cleaning`], [`super::p_isr`], [`super::s_commit`] and [`super::s_leader`].
+//! [`super::copies`], [`super::cleaning`], [`super::isr`], [`super::partition_commit`] and [`super::partition_leader`].
 
 use super::findings::{Findings, Subject, VoidReason};
 use super::logs::{LogDelta, check_append_only, check_order, check_same};
@@ -10,7 +10,9 @@ use super::seen::partition::{PartitionGhost, Partitions, ReplicaGhost};
 use super::seen::replica::{ObservedRole, ReplicaStep, ReplicaSummary, replica_log};
 use super::seen::truth::Truth;
 use super::table::InvariantId;
-use super::{l_cleaning, l_copies, m_disks, o_tiers, p_isr, r_groups, s_commit, s_leader, t_transactions};
+use super::{
+    cleaning, copies, disks, isr, partition_commit, partition_leader, raft_groups, tiers, transactions,
+};
 use crate::world::{Slot, World};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -212,7 +214,7 @@ impl PartitionGhost {
     fn look_at(&mut self, place: usize, look: &ReplicaStep<'_>, findings: &mut Findings) {
         let subject = Subject::copy(self.id, look.id);
         if findings.has_groups() {
-            r_groups::check_member(self, look, findings);
+            raft_groups::check_member(self, look, findings);
         }
         if !self.copies.at(place).log.is(&look.replica.log) {
             self.follow_log(place, look, subject, findings);
@@ -220,12 +222,12 @@ impl PartitionGhost {
         if look.still_leads() {
             self.deleted_before = self.deleted_before.max(look.replica.log_start());
         }
-        self.copies.at(place).log.check_cache(&o_tiers::local_epochs(look.replica), subject, findings);
+        self.copies.at(place).log.check_cache(&tiers::local_epochs(look.replica), subject, findings);
         check_order(&look.replica.log, Some(look.now.hw), subject, findings);
-        l_copies::check(look, subject, findings);
+        copies::check(look, subject, findings);
         self.note_forgotten(place, look, findings);
         if !findings.has_groups() {
-            p_isr::check(self.id, self.void.is_some(), look, findings);
+            isr::check(self.id, self.void.is_some(), look, findings);
         }
         if let Some(IsrState::PendingExpand { joining, .. }) = look.now.isr
             && look.before.isr != look.now.isr
@@ -237,16 +239,16 @@ impl PartitionGhost {
         }
         if look.became_leader() {
             self.note_leads_again(place, look, findings);
-            s_leader::check_new_leader(self, look, findings);
+            partition_leader::check_new_leader(self, look, findings);
         }
         if look.now.role == ObservedRole::Leader {
-            s_commit::check_leader(self, place, look, findings);
+            partition_commit::check_leader(self, place, look, findings);
         } else if look.before.hw < look.now.hw || self.copies.at(place).log.matches_up_to < look.now.hw {
-            s_commit::check_own_prefix(self, place, look, findings);
+            partition_commit::check_own_prefix(self, place, look, findings);
         }
         // The committed records are up to date at this point.
-        l_cleaning::check(self, look, subject, findings);
-        t_transactions::check(self, look, subject, findings);
+        cleaning::check(self, look, subject, findings);
+        transactions::check(self, look, subject, findings);
     }
 
     /// With ZooKeeper, a broker that lost records may keep leading in the same epoch if no controller noticed its
@@ -276,10 +278,10 @@ impl PartitionGhost {
         }
         let has_grown = seen.end < log.end() && look.before.role != ObservedRole::Idle;
         if seen.truncations != log.truncations() {
-            s_leader::check_cut(self, place, look, findings);
+            partition_leader::check_cut(self, place, look, findings);
         }
         if has_grown {
-            m_disks::check_size(look, subject, findings);
+            disks::check_size(look, subject, findings);
         }
         let growth = self.copies.at(place).log.follow(log, subject, findings);
         self.check_owners(look, growth, subject, findings);

@@ -1,11 +1,11 @@
 //! Builds the controller's authoritative metadata by replaying the committed metadata log.
 //!
 //! Every committed record is replayed once, in log order. Its partition changes are checked against the invariants in
-//! [`super::p_registration`] and passed on to the replicas' ghost state.
+//! [`super::registration`] and passed on to the replicas' ghost state.
 
 use super::batches::Batches;
 use super::findings::{Findings, Subject};
-use super::p_registration::{self as registration, ChangeContext};
+use super::registration::{self as registration, ChangeContext};
 use super::seen::truth::{PartitionDelta, Truth};
 use super::table::InvariantId;
 use crate::world::genesis::Genesis;
@@ -103,7 +103,7 @@ impl Truth {
         changed
     }
 
-    /// Checks the invariants in [`super::p_registration`]. `min_isr` is the minimum that the controller used.
+    /// Checks the invariants in [`super::registration`]. `min_isr` is the minimum that the controller used.
     fn check_registration(
         &mut self,
         change: &PartitionDelta,

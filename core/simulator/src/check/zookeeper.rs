@@ -11,7 +11,7 @@
 //! Left out: the broker epoch in requests (KIP-380), which is covered indirectly by the replica invariants (L6, S10).
 
 use super::findings::{Findings, Subject};
-use super::p_registration;
+use super::registration;
 use super::seen::truth::{PartitionDelta, Truth};
 use super::table::InvariantId;
 use crate::world::World;
@@ -93,7 +93,7 @@ impl Controllers {
             Event::Partition { partition, before, after, write } => {
                 truth.image.partitions.insert(partition, after);
                 let change = PartitionDelta { partition, before, after };
-                p_registration::check_in_zookeeper(&change, settings, findings);
+                registration::check_in_zookeeper(&change, settings, findings);
                 if let Some((before, write)) = before.zip(write) {
                     check_write(partition, &before, &write, findings);
                 }

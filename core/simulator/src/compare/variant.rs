@@ -9,8 +9,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 use kraftscope_protocol::config::Settings;
-use kraftscope_protocol::keyboard::fold;
 use kraftscope_protocol::mode::{Mode, ReplicationPlane};
+use kraftscope_protocol::normalise::fold;
 use kraftscope_protocol::release::Release;
 use serde::Serialize;
 

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeKind, StepId};
 use kraftscope_protocol::node::Loss;
-use kraftscope_protocol::rule::WhatIf;
+use kraftscope_protocol::rule::Override;
 
 impl History {
     /// A sentence for each of the run's [`History::gaps`].
@@ -17,9 +17,9 @@ impl History {
     }
 
     /// The first override of this branch, with the event that sets it up.
-    pub fn what_if(&self) -> Option<(StepId, WhatIf)> {
+    pub fn rule_override(&self) -> Option<(StepId, Override)> {
         self.interventions().iter().find_map(|done| match done.action {
-            Action::Override(what_if) => Some((done.event, what_if)),
+            Action::Override(rule_override) => Some((done.event, rule_override)),
             _ => None,
         })
     }

@@ -482,8 +482,8 @@ pub fn read(history: &History, text: &str) -> Result<Vec<Action>, String> {
         return Err(format!("'{text}': {gap}"));
     }
     for action in &actions {
-        if let Action::Override(what_if) = *action {
-            world.check_what_if(what_if).map_err(|why| format!("'{text}': {why}"))?;
+        if let Action::Override(rule_override) = *action {
+            world.check_override(rule_override).map_err(|why| format!("'{text}': {why}"))?;
         }
     }
     Ok(together(actions, world))

@@ -9,7 +9,7 @@ use crate::world::words::fold_line;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use kraftscope_protocol::keyboard::{fold, split_once};
+use kraftscope_protocol::normalise::{fold, split_once};
 
 /// The line between commands and their output.
 pub const RULE: &str = "----";

@@ -36,7 +36,7 @@ use alloc::vec::Vec;
 use core::fmt;
 use kraftscope_protocol::config::Semantics;
 use kraftscope_protocol::id::{NodeId, StepId, Text};
-use kraftscope_protocol::keyboard::fold;
+use kraftscope_protocol::normalise::fold;
 use kraftscope_protocol::release::StandIn;
 use kraftscope_protocol::time::Span;
 use moment::ScriptPosition;

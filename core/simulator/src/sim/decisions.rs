@@ -5,7 +5,7 @@ use crate::world::action::Action;
 use alloc::vec::Vec;
 use kraftscope_protocol::decision::{Decision, collect};
 use kraftscope_protocol::id::{NodeId, TopicPartition};
-use kraftscope_protocol::rule::WhatIf;
+use kraftscope_protocol::rule::Override;
 
 impl Sim {
     /// Like [`Sim::apply`], and also returns the decisions of the event. Reporting does not affect the run.
@@ -35,16 +35,16 @@ impl Sim {
     }
 
     /// The overrides whose cases have not come up yet.
-    pub fn pending_what_ifs(&self) -> &[WhatIf] {
-        &self.what_ifs
+    pub fn pending_overrides(&self) -> &[Override] {
+        &self.overrides
     }
 
     /// Replaces the node's pending override.
-    pub(super) fn impose(&mut self, what_if: WhatIf, step: &mut Step) -> Result<(), NotEnabled> {
-        self.must_exist(what_if.node)?;
-        self.what_ifs.retain(|other| other.node != what_if.node);
-        self.what_ifs.push(what_if);
-        step.node = Some(what_if.node);
+    pub(super) fn impose(&mut self, rule_override: Override, step: &mut Step) -> Result<(), NotEnabled> {
+        self.must_exist(rule_override.node)?;
+        self.overrides.retain(|other| other.node != rule_override.node);
+        self.overrides.push(rule_override);
+        step.node = Some(rule_override.node);
         Ok(())
     }
 

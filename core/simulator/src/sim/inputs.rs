@@ -136,11 +136,11 @@ impl Sim {
         let place = self.world.place(node);
         if let Some(process) = self.world.slots.get_mut(place).and_then(|slot| slot.process.as_mut()) {
             swap_remote_tier(process, &mut self.world.remote);
-            match self.what_ifs.iter().position(|what_if| what_if.node == node) {
+            match self.overrides.iter().position(|rule_override| rule_override.node == node) {
                 None => process.on(now, input, &mut self.out),
                 Some(index) => {
-                    if process.on_what_if(self.what_ifs[index], now, input, &mut self.out) {
-                        self.what_ifs.remove(index);
+                    if process.on_override(self.overrides[index], now, input, &mut self.out) {
+                        self.overrides.remove(index);
                     }
                 }
             }

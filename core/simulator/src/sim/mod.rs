@@ -42,7 +42,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{CallId, NodeId, PacketId, StepId};
 use kraftscope_protocol::node::Out;
 use kraftscope_protocol::rng::Rng;
-use kraftscope_protocol::rule::WhatIf;
+use kraftscope_protocol::rule::Override;
 use kraftscope_protocol::short::ShortMap;
 use kraftscope_protocol::time::Time;
 
@@ -93,7 +93,7 @@ pub struct Sim {
     /// The connections that were closed behind links that are still cut, and so cannot have been opened again.
     closed: Vec<closed_connections::Connection>,
     /// The overrides whose cases have not come up yet, at most one per node.
-    what_ifs: Vec<WhatIf>,
+    overrides: Vec<Override>,
     next_call: CallId,
     event: StepId,
     /// The time of the last event. The clock is later after [`Sim::wait`].
@@ -138,7 +138,7 @@ impl Sim {
             last_arrival: Vec::new(),
             held: Vec::new(),
             closed: Vec::new(),
-            what_ifs: Vec::new(),
+            overrides: Vec::new(),
             next_call: CallId(1),
             event: StepId(0),
             event_time: Time::ZERO,
@@ -481,7 +481,7 @@ impl Sim {
             Action::Isolate(node) => self.isolate(node, true, step),
             Action::Rejoin(node) => self.isolate(node, false, step),
             Action::HealAll => self.heal_all(step),
-            Action::Override(what_if) => self.impose(what_if, step),
+            Action::Override(rule_override) => self.impose(rule_override, step),
             Action::Configure(change) => self.configure(change, step),
             Action::Roll => self.roll(step),
             Action::Baseline => Ok(()),
@@ -512,8 +512,8 @@ impl Sim {
         if !self.starts.is_empty() || !self.admin_requests.is_empty() {
             (&self.starts, &self.admin_requests).hash(&mut hasher);
         }
-        if !self.what_ifs.is_empty() {
-            self.what_ifs.hash(&mut hasher);
+        if !self.overrides.is_empty() {
+            self.overrides.hash(&mut hasher);
         }
         (self.event, self.handled, self.messages).hash(&mut hasher);
         hasher.finish()

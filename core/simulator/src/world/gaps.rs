@@ -15,7 +15,7 @@ use kraftscope_protocol::mode::Mode;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::record::TopicConfig;
 use kraftscope_protocol::release::{Release, StandIn};
-use kraftscope_protocol::rule::WhatIf;
+use kraftscope_protocol::rule::Override;
 use kraftscope_protocol::time::Span;
 
 /// The settings that some releases lack, by the first release that has them. Topic configs are under their broker key.
@@ -68,7 +68,7 @@ pub enum Gap {
     /// Several log directories, where a broker cannot survive the failure of one.
     LogDirs,
     /// An answer that replaces Kafka's.
-    WhatIf(WhatIf),
+    Override(Override),
     /// Several log directories together with tiered storage, in a release that refuses to start with both.
     TieredLogDirs,
     /// The brokers' local retention exceeds their total retention, with which Kafka refuses to start.
@@ -102,7 +102,7 @@ impl fmt::Display for Gap {
             Gap::KafkaRaft(key) => {
                 write!(f, "{key} has no effect in mode kafkaraft; remove it, or use mode kraft")
             }
-            Gap::WhatIf(WhatIf { node, case, answer, .. }) => write!(
+            Gap::Override(Override { node, case, answer, .. }) => write!(
                 f,
                 "this run is not Kafka's behaviour: {node} is made to answer '{answer}' at one {} decision; \
                  remove the what-if line to see what Kafka does",
@@ -146,7 +146,7 @@ impl fmt::Display for Gap {
 impl Gap {
     /// Whether Kafka would not run like this, or the simulator would give a wrong result.
     pub const fn is_refused(&self) -> bool {
-        !matches!(self, Gap::WhatIf(_) | Gap::SlowHeartbeat | Gap::Release(_) | Gap::OldSemantics)
+        !matches!(self, Gap::Override(_) | Gap::SlowHeartbeat | Gap::Release(_) | Gap::OldSemantics)
     }
 
     /// The setting or limit that causes it, as a scenario names it. Empty if there is no single one.
@@ -157,7 +157,7 @@ impl Gap {
             Gap::PartialRacks => "broker.rack",
             Gap::SlowHeartbeat => "broker.heartbeat.interval.ms",
             Gap::ConsumerHeartbeat { .. } => "heartbeat.interval.ms",
-            Gap::LocalRetention | Gap::WhatIf(_) | Gap::Release(_) | Gap::OldSemantics => "",
+            Gap::LocalRetention | Gap::Override(_) | Gap::Release(_) | Gap::OldSemantics => "",
         }
     }
 }
@@ -200,7 +200,7 @@ impl Genesis {
     /// The gap that this action opens in the cluster.
     pub(crate) fn gap_of(&self, action: Action) -> Option<Gap> {
         match action {
-            Action::Override(what_if) => Some(Gap::WhatIf(what_if)),
+            Action::Override(rule_override) => Some(Gap::Override(rule_override)),
             Action::Configure(Change::Setting(_, key, _)) => of_setting(self, key.as_str()),
             Action::Configure(Change::Limit(_, limit, value)) => of_limit(self, limit, value),
             Action::Call(_, Command::ConfigureTopic { key, .. })

@@ -1,7 +1,7 @@
 //! Parses and prints the tokens of a scenario: spans, numbers, partitions and timers. Errors describe the expected
 //! syntax.
 
-pub use super::keyboard::fold_line;
+pub use super::normalise::fold_line;
 
 use alloc::format;
 use alloc::string::{String, ToString};

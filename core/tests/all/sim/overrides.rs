@@ -11,11 +11,13 @@ const QUORUM: &str = "controllers 3\nbrokers 0\n----\nrun 10ms\n";
 fn check(cluster: &str, script: &str) {
     let history =
         History::from_text(&format!("{cluster}{}\nrun 5s\n", script.replace("; ", "\n"))).expect(script);
-    let (_, what_if) = history.what_if().unwrap();
-    let imposed: Vec<_> =
-        history.decisions(StepId(1)..history.end()).filter(|decision| decision.what_if.is_some()).collect();
-    assert_eq!(imposed[0].case(), Some((what_if.case, what_if.answer)), "{script}");
-    assert!(imposed.iter().all(|what_if| what_if.event == imposed[0].event), "{script}");
+    let (_, rule_override) = history.rule_override().unwrap();
+    let imposed: Vec<_> = history
+        .decisions(StepId(1)..history.end())
+        .filter(|decision| decision.rule_override.is_some())
+        .collect();
+    assert_eq!(imposed[0].case(), Some((rule_override.case, rule_override.answer)), "{script}");
+    assert!(imposed.iter().all(|rule_override| rule_override.event == imposed[0].event), "{script}");
     assert_eq!(History::from_text(&history.to_text()).unwrap().digest(), history.digest());
     assert!(history.caveats()[0].contains("not Kafka's behaviour"));
 }

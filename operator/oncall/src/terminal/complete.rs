@@ -5,7 +5,7 @@ use super::shell::{WRAPPERS, tool_named};
 use super::{TOOLS, configs, ssh};
 use crate::metrics::Metric;
 use crate::shift::Shift;
-use kraftscope_tutorials::keyboard::fold_shell;
+use kraftscope_tutorials::normalise::fold_shell;
 
 fn strings<T: ToString>(all: impl IntoIterator<Item = T>) -> Vec<String> {
     all.into_iter().map(|one| one.to_string()).collect()

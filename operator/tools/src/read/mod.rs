@@ -45,7 +45,6 @@ mod helm;
 mod image;
 mod installation;
 mod kcat;
-mod keyboard;
 mod kubernetes;
 mod ledger;
 mod limits;
@@ -54,6 +53,7 @@ mod listing;
 mod merge;
 mod mounts;
 mod moves;
+mod normalise;
 mod properties;
 mod quorum;
 mod racks;
@@ -149,7 +149,7 @@ pub(crate) fn read_within_limits<'a>(
     let mut texts = Vec::new();
     for (name, bytes) in files {
         match decode(bytes).ok().or_else(|| latin1(bytes)) {
-            Some(text) => texts.push((name.to_owned(), keyboard::fold_text(&clean(&text)))),
+            Some(text) => texts.push((name.to_owned(), normalise::fold_text(&clean(&text)))),
             None => known.remarks.push(remark::no_text(name)),
         }
     }

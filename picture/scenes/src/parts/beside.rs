@@ -20,8 +20,8 @@ impl Clearing {
     pub(crate) fn beside(&self, wire: Curve, token: Rect, fonts: Fonts) -> Vec<LabelArea> {
         let from = wire.at(0.0);
         let to = wire.end();
-        let is_level = (to.y - from.y).abs() < 1.0;
-        let slope = if is_level { 0.0 } else { ((to.x - from.x) * (to.y - from.y)).signum() };
+        let is_challenge = (to.y - from.y).abs() < 1.0;
+        let slope = if is_challenge { 0.0 } else { ((to.x - from.x) * (to.y - from.y)).signum() };
         let mut areas = Vec::new();
         for height in [1, 2].map(|lines| fonts.label_height(lines)) {
             for stop in STOPS {
@@ -32,7 +32,7 @@ impl Clearing {
                     areas.extend(self.strip(from.towards(to, stop).by(dx, dy), across, height));
                 }
             }
-            if !is_level {
+            if !is_challenge {
                 // Beyond an end, a label can rest against the process there.
                 for (end, other) in [(from, to), (to, from)] {
                     let across = (end.x - other.x).signum();

@@ -107,7 +107,7 @@ impl Writer<'_> {
             }
             Action::Call(node, _)
             | Action::FailDisk(node, _)
-            | Action::Override(kraftscope_core::rule::WhatIf { node, .. })
+            | Action::Override(kraftscope_core::rule::Override { node, .. })
             | Action::Configure(Change::Limit(node, ..) | Change::Setting(node, ..)) => node.into(),
             _ => node.map_or(Place::Scene, Place::Node),
         };

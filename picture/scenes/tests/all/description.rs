@@ -221,17 +221,17 @@ fn every_drawn_fact_of_a_lesson_is_described() {
     let mut findings = Findings::default();
     for chapter in test_support::sample_unless_ci(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
-        for (card, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
-            let mut history = lesson.opening(card).unwrap();
+        for (index, card) in lesson.cards.iter().enumerate().filter(|(_, card)| !card.sums_up()) {
+            let mut history = lesson.opening(index).unwrap();
             let from = Position::of(&history);
-            Lesson::play(&mut history, step.played_lines()).unwrap();
+            Lesson::play(&mut history, card.played_lines()).unwrap();
             let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &history.names() };
-            let (subject, hidden) = lesson.scene(card, words.topics).unwrap();
+            let (subject, hidden) = lesson.scene(index, words.topics).unwrap();
             let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, ROOM) };
             let stretch = (from, Position::of(&history));
             check(
                 &mut findings,
-                &format!("{} card {}", chapter.name, card + 1),
+                &format!("{} card {}", chapter.name, index + 1),
                 &mut history,
                 &stage,
                 stretch,

@@ -44,7 +44,7 @@ fn a_folded_step_shows_the_messages_of_its_last_beat_only_after_catching_up() {
     for chapter in CHAPTERS {
         let lesson = chapter.lesson(Lang::English).unwrap();
         let played = lesson.for_each_card_run(|card, run| {
-            for step in run.storyboard(&lesson.steps[card]).unwrap().played() {
+            for step in run.storyboard(&lesson.cards[card]).unwrap().played() {
                 if !step.beat.is_lapse()
                     && let Some(last_start) = step.last_start
                 {

@@ -26,8 +26,8 @@ fn no_letter_of_a_lessons_question_covers_a_text() {
     let mut letters = 0;
     for chapter in test_support::sample_unless_ci(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
-        for (number, step) in lesson.steps.iter().enumerate() {
-            let options = Vec::from_iter(step.option_order().into_iter().filter(|it| step.has_spots(*it)));
+        for (number, card) in lesson.cards.iter().enumerate() {
+            let options = Vec::from_iter(card.option_order().into_iter().filter(|it| card.has_spots(*it)));
             if options.is_empty() {
                 continue;
             }
@@ -35,7 +35,7 @@ fn no_letter_of_a_lessons_question_covers_a_text() {
             let names = history.names();
             let (subject, hidden) = lesson.scene(number, &names).unwrap();
             let guess =
-                |&option| Guess { option, spots: step.spots(option, &names), status: GuessStatus::Open };
+                |&option| Guess { option, spots: card.spots(option, &names), status: GuessStatus::Open };
             let guesses = Vec::from_iter(options.iter().map(guess));
             let snapshot = Snapshot::of(history.sim(), subject);
             for screen in

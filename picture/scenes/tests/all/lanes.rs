@@ -37,7 +37,7 @@ fn lesson(name: &str) -> Lesson {
 fn after_card(name: &str, card: usize) -> History {
     let lesson = lesson(name);
     let mut history = lesson.history(card - 1).expect("a valid card");
-    Lesson::play(&mut history, &lesson.steps[card - 1].script).expect("a valid card");
+    Lesson::play(&mut history, &lesson.cards[card - 1].script).expect("a valid card");
     history
 }
 

@@ -62,16 +62,16 @@ fn every_lesson_card_renders_valid_beats() {
     for chapter in test_support::sample_unless_ci(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
         let names = lesson.history(0).unwrap().names();
-        for (number, step) in lesson.steps.iter().enumerate().filter(|(_, step)| !step.sums_up()) {
+        for (number, card) in lesson.cards.iter().enumerate().filter(|(_, card)| !card.sums_up()) {
             if lesson.scene(number, &names).is_ok_and(|(subject, _)| !stages::is_selected(subject)) {
                 continue;
             }
             let mut history = lesson.opening(number).unwrap();
             let from = Position::of(&history);
-            let solution = step.goal.iter().flat_map(|goal| goal.solution.iter().cloned());
+            let solution = card.goal.iter().flat_map(|goal| goal.solution.iter().cloned());
             Lesson::play(
                 &mut history,
-                &step.played_lines().iter().cloned().chain(solution).collect::<Vec<_>>(),
+                &card.played_lines().iter().cloned().chain(solution).collect::<Vec<_>>(),
             )
             .unwrap();
             let (subject, hidden) = lesson.scene(number, &history.names()).unwrap();

@@ -95,7 +95,7 @@ fn every_message_in_a_lesson_resolves_to_its_packet() {
     let mut wrong = Vec::new();
     for chapter in test_support::sample(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).unwrap();
-        for (number, card) in lesson.steps.iter().enumerate().filter(|(_, card)| !card.script.is_empty()) {
+        for (number, card) in lesson.cards.iter().enumerate().filter(|(_, card)| !card.script.is_empty()) {
             let mut history = lesson.history(number).unwrap();
             let stretch = runs::play(&mut history, &card.script.join(";"));
             let (subject, _) = lesson.scene(number, &history.names()).unwrap();

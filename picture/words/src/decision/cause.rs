@@ -17,7 +17,7 @@ use kraftscope_core::world::net::Link;
 /// The sentences that lead from a decision to its cause. `sim` is the cluster at about the time of the decision.
 pub fn cause(words: &Words<'_>, sim: &Sim, decision: &Decision) -> Vec<String> {
     let mut chain = Chain { words, sim, node: decision.node, sentences: Vec::new() };
-    if !decision.by_student && decision.what_if.is_none() {
+    if !decision.by_student && decision.rule_override.is_none() {
         chain.follow(decision);
     }
     chain.sentences

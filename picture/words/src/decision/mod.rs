@@ -79,10 +79,10 @@ pub fn card_without(words: &Words<'_>, decision: &Decision, hidden: &[Sign]) -> 
         conclusion: writer.conclusion(),
         values: writer.deciding_values(),
     };
-    if let Some(what_if) = decision.what_if {
-        card.title = tr(words.lang, "what-if.card.title");
+    if let Some(rule_override) = decision.rule_override {
+        card.title = tr(words.lang, "override.card.title");
         card.conclusion =
-            words.tell("what-if.card.conclusion", &[("deed", crate::what_if::deed(words, what_if))]);
+            words.tell("override.card.conclusion", &[("deed", crate::overrides::deed(words, rule_override))]);
     }
     if decision.is_review && decision.conclusion.is_change() {
         card.title = capital(&writer.text("decision.due.title", &[]));

@@ -23,7 +23,7 @@ pub fn remark(words: &Words<'_>, history: &History, sim: &Sim, decision: &Decisi
     use Conclusion::*;
     let context = Context { words, history, sim, decision };
     let own = match decision.conclusion {
-        _ if decision.by_student || decision.what_if.is_some() => None,
+        _ if decision.by_student || decision.rule_override.is_some() => None,
         ElectionWon => context.not_active(),
         CommitWaits => context.not_active().or_else(|| context.earlier_commit()),
         Committed => context.activation().or_else(|| context.empty_entry()),

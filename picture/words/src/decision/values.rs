@@ -84,7 +84,7 @@ impl CardWriter<'_> {
         {
             let name = match decision.rule {
                 _ if formula.by_majority => "majority-offset",
-                RuleKind::Truncation if decision.changed && decision.what_if.is_none() => "cut",
+                RuleKind::Truncation if decision.changed && decision.rule_override.is_none() => "cut",
                 _ => "lowest",
             };
             let result = Fact::new(&self.label(name, &[]), self.value(formula.value), true);

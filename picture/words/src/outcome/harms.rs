@@ -139,11 +139,12 @@ pub(super) fn is_timeout(analysis: &Analysis<'_>) -> bool {
 
 fn reason(analysis: &Analysis<'_>, group: &Group<'_>) -> Option<String> {
     let Some(cause) = group.main.cause else {
-        let (_, what_if) = analysis.run.history.what_if()?;
+        let (_, rule_override) = analysis.run.history.rule_override()?;
         return Some(
-            analysis
-                .words
-                .tell("what-if.decides", &[("deed", crate::what_if::deed(&analysis.words, what_if))]),
+            analysis.words.tell(
+                "override.decides",
+                &[("deed", crate::overrides::deed(&analysis.words, rule_override))],
+            ),
         );
     };
     let records = match group.records[..] {

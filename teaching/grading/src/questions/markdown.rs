@@ -1,7 +1,7 @@
 //! A printable quiz: the questions with checkboxes, followed by the answers and explanations.
 
 use super::Quiz;
-use kraftscope_tutorials::{Block, Run};
+use kraftscope_tutorials::{Block, Inline};
 
 pub(super) fn write(quiz: &Quiz) -> String {
     let mut text = format!("# {}\n", quiz.title);
@@ -28,12 +28,12 @@ fn blocks(block: &Block) -> String {
     }
 }
 
-fn line(runs: &[Run]) -> String {
-    let run = |run: &Run| match run {
-        Run::Text(text) => text.clone(),
-        Run::Strong(text) => format!("**{text}**"),
-        Run::Emphasis(text) => format!("*{text}*"),
-        Run::Code(text) => format!("`{text}`"),
+fn line(runs: &[Inline]) -> String {
+    let run = |run: &Inline| match run {
+        Inline::Text(text) => text.clone(),
+        Inline::Strong(text) => format!("**{text}**"),
+        Inline::Emphasis(text) => format!("*{text}*"),
+        Inline::Code(text) => format!("`{text}`"),
     };
     runs.iter().map(run).collect()
 }

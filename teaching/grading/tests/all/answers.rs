@@ -4,7 +4,7 @@
 use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_grading::{Answer, Grader, ItemMark, Submission, Task, Verdict, Work};
 use kraftscope_tutorials::plan::{PLANS, Plan};
-use kraftscope_tutorials::{Beginning, Item, Lesson, Level};
+use kraftscope_tutorials::{Beginning, Challenge, Item, Lesson};
 use kraftscope_words::Lang;
 
 fn grade(task: Task, answer: String) -> Vec<ItemMark> {
@@ -60,8 +60,8 @@ fn exercises_on_retention_keep_the_times_of_their_checks() {
 /// The challenge has `run` lines between the actions of its setup, so each timing gives it another start.
 #[test]
 fn an_attempt_is_graded_on_the_start_that_it_was_recorded_on() {
-    let level =
-        Level::read(include_str!("../../../../tutorials/levels/13-who-may-lead.txt")).expect("a challenge");
+    let level = Challenge::read(include_str!("../../../../tutorials/challenges/13-who-may-lead.txt"))
+        .expect("a challenge");
     let task = Task::read("task 3\nitem challenge 13-who-may-lead\nitem lesson 04-isr\n").expect("a task");
     for timing in [ScriptTiming::Exact, ScriptTiming::LastEvent] {
         let solution = &level.solutions[0][..];
@@ -127,7 +127,7 @@ fn an_attempt_with_a_cut_link_is_graded_by_the_rules_of_its_format() {
         (ScriptTiming::LastEventWithOldCuts, "answer 1\n", Verdict::Open),
         (ScriptTiming::Exact, "answer 6\n", Verdict::Solved),
     ] {
-        let mut history = task.level.history_with(timing).expect("the setup runs");
+        let mut history = task.definition.history_with(timing).expect("the setup runs");
         let begins = Beginning::of(&history);
         Lesson::play(&mut history, &lines.map(String::from)).expect("the lines run");
         let text = Answer::of(&task, "", Vec::new(), &begins, &history).text();

@@ -11,20 +11,20 @@ const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/answers/named.txt
 fn complete(work: &mut Work) {
     let lesson = work.item.lesson().expect("a lesson");
     let names = CardNames::of(&work.item.name);
-    for (card, option) in lesson.correct_options() {
-        let start = format!("chose {} ", names.label(card));
+    for (index, option) in lesson.correct_options() {
+        let start = format!("chose {} ", names.label(index));
         if !work.lines.iter().any(|line| line.starts_with(&start)) {
-            work.choose(card, option);
+            work.choose(index, option);
         }
     }
-    for (card, step) in lesson.steps.iter().enumerate() {
-        if let Some(goal) = &step.goal
-            && !work.lines.contains(&format!("goal {}", names.label(card)))
+    for (index, card) in lesson.cards.iter().enumerate() {
+        if let Some(goal) = &card.goal
+            && !work.lines.contains(&format!("goal {}", names.label(index)))
         {
-            let mut history = lesson.goal_start(card).expect("the lesson runs");
+            let mut history = lesson.goal_start(index).expect("the lesson runs");
             let begins = Beginning::of(&history);
             Lesson::play(&mut history, &goal.solution).expect("the solution runs");
-            work.reach(card, &Answer::script_of(&begins, &history).join("\n"));
+            work.reach(index, &Answer::script_of(&begins, &history).join("\n"));
         }
     }
 }

@@ -10,7 +10,7 @@
 //!
 //! The table counts the answers with a consequence, among all wrong answers to 60 drill questions per rule. An answer
 //! is *risky* if it grants, elects, commits or deletes something that Kafka would not.
-//! `KRAFTSCOPE_FULL=true cargo test -p kraftscope-labs --test all what_if -- --nocapture` prints these figures.
+//! `KRAFTSCOPE_FULL=true cargo test -p kraftscope-labs --test all rule_override -- --nocapture` prints these figures.
 //!
 //! ```text
 //! Rule             Wrong        Risky        Typical answers without harm
@@ -33,7 +33,7 @@ use branch::Branch;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::mode::MetadataPlane;
-use kraftscope_core::rule::WhatIf;
+use kraftscope_core::rule::Override;
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::world::action::Action;
@@ -52,15 +52,15 @@ type Plan = Vec<(Time, Action)>;
 ///
 /// # Errors
 /// If the run is invalid or already departs from Kafka, or the node does not decide this case in that event.
-pub fn consequence(run: &str, event: StepId, what_if: WhatIf) -> Result<Option<Consequence>, String> {
+pub fn consequence(run: &str, event: StepId, rule_override: Override) -> Result<Option<Consequence>, String> {
     let mut history = History::from_text(run).map_err(|error| error.to_string())?;
-    if history.what_if().is_some() || history.genesis().settings.rule.is_some() {
+    if history.rule_override().is_some() || history.genesis().settings.rule.is_some() {
         return Err("this run already departs from Kafka; remove its what-if or rule line".to_owned());
     }
     if !(StepId(1)..=history.end()).contains(&event) {
         return Err(format!("the run has no event {}; its last one is {}", event.0, history.end().0));
     }
-    let mut search = Search::fork(&mut history, event, what_if)?;
+    let mut search = Search::fork(&mut history, event, rule_override)?;
     let Some(finding) = search.run() else { return Ok(None) };
     for (time, action) in finding.plan {
         history.seek_time(time, MAX_EVENTS);
@@ -80,7 +80,7 @@ struct Finding {
 }
 
 struct Search {
-    what_if: WhatIf,
+    rule_override: Override,
     /// Both branches, just after the decision.
     trial: Branch,
     control: Branch,
@@ -91,22 +91,22 @@ struct Search {
 
 impl Search {
     /// Leaves `history` just after the decision with the other answer.
-    fn fork(history: &mut History, event: StepId, what_if: WhatIf) -> Result<Search, String> {
+    fn fork(history: &mut History, event: StepId, rule_override: Override) -> Result<Search, String> {
         history.seek(event);
         let time = history.now();
         let cause = history.interventions().iter().find(|done| done.event == event).map(|done| done.action);
         history.back();
-        history.sim().world().check_what_if(what_if)?;
-        let mut control = Branch::new(history.sim(), what_if.case);
+        history.sim().world().check_override(rule_override)?;
+        let mut control = Branch::new(history.sim(), rule_override.case);
         control.decide(time, cause);
         history
-            .act(time, kraftscope_core::world::action::Action::Override(what_if))
+            .act(time, kraftscope_core::world::action::Action::Override(rule_override))
             .map_err(|refusal| refusal.to_string())?;
-        let mut trial = Branch::new(history.sim(), what_if.case);
+        let mut trial = Branch::new(history.sim(), rule_override.case);
         trial.decide(time, cause);
-        if !trial.sim.pending_what_ifs().is_empty() {
-            let rule = what_if.case.name();
-            return Err(format!("{} takes no such {rule} decision in event {}", what_if.node, event.0));
+        if !trial.sim.pending_overrides().is_empty() {
+            let rule = rule_override.case.name();
+            return Err(format!("{} takes no such {rule} decision in event {}", rule_override.node, event.0));
         }
         match cause {
             Some(action) => {
@@ -116,7 +116,13 @@ impl Search {
         }
         let partitions = trial.sim.world().truth().map_or(0, |image| image.partitions.len() as u64);
         let events_left = MAX_EVENTS / (1 + partitions / PARTITIONS_PER_COST);
-        Ok(Search { what_if, patience: patience(&trial.sim, what_if), trial, control, events_left })
+        Ok(Search {
+            rule_override,
+            patience: patience(&trial.sim, rule_override),
+            trial,
+            control,
+            events_left,
+        })
     }
 
     /// Prefers harm that needs no further fault, then lasting damage to a stall, and then fewer faults.
@@ -125,7 +131,7 @@ impl Search {
         if unaided.is_some() {
             return unaided;
         }
-        let plans = plans::all(&self.trial.sim, self.what_if);
+        let plans = plans::all(&self.trial.sim, self.rule_override);
         let damage = self.shortest(&plans, Search::damage);
         damage.or_else(|| self.shortest(&plans, Search::stall))
     }
@@ -175,9 +181,9 @@ impl Search {
 type Test = fn(&mut Search, &[(Time, Action)]) -> Option<Finding>;
 
 /// Long enough for a failover or an election, and for a stall after it.
-fn patience(sim: &Sim, what_if: WhatIf) -> Span {
+fn patience(sim: &Sim, rule_override: Override) -> Span {
     let genesis = &sim.world().genesis;
-    let timeout = match what_if.case.partition() {
+    let timeout = match rule_override.case.partition() {
         None => genesis.settings.controller_quorum_election_timeout,
         Some(_) if genesis.mode.metadata() == MetadataPlane::KRaft => genesis.settings.broker_session_timeout,
         Some(_) => genesis.settings.zookeeper_session_timeout,

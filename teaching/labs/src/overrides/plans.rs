@@ -4,7 +4,7 @@ use super::Plan;
 use super::branch::log_of;
 use kraftscope_core::id::{NodeId, NodeKind, Text, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
-use kraftscope_core::rule::{Case, WhatIf};
+use kraftscope_core::rule::{Case, Override};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::sort::Order;
 use kraftscope_core::time::Span;
@@ -18,9 +18,9 @@ const DELAYS: [Span; 3] = [Span::millis(20), Span::millis(300), Span::millis(150
 const MAX_SPLIT_VOTERS: usize = 5;
 
 /// The plans for a cluster that has just given this answer, the most promising first.
-pub(super) fn all(sim: &Sim, what_if: WhatIf) -> Vec<Plan> {
-    let planner = Planner { sim, what_if };
-    let mut plans = match (what_if.case.partition(), what_if.case.peer()) {
+pub(super) fn all(sim: &Sim, rule_override: Override) -> Vec<Plan> {
+    let planner = Planner { sim, rule_override };
+    let mut plans = match (rule_override.case.partition(), rule_override.case.peer()) {
         (Some(partition), _) => planner.of_partition(partition),
         (None, Some(candidate)) => planner.of_election(candidate),
         (None, None) => Vec::new(),
@@ -31,7 +31,7 @@ pub(super) fn all(sim: &Sim, what_if: WhatIf) -> Vec<Plan> {
 
 struct Planner<'a> {
     sim: &'a Sim,
-    what_if: WhatIf,
+    rule_override: Override,
 }
 
 impl Planner<'_> {
@@ -40,11 +40,11 @@ impl Planner<'_> {
         let mut replicas: Vec<NodeId> =
             self.nodes(NodeKind::Broker).filter(|&id| end(id).is_some()).collect();
         replicas.order_by(|&id| end(id));
-        let heirs: Vec<NodeId> = match self.what_if.case {
-            Case::Leader(_) => self.what_if.answer.broker().into_iter().collect(),
+        let heirs: Vec<NodeId> = match self.rule_override.case {
+            Case::Leader(_) => self.rule_override.answer.broker().into_iter().collect(),
             Case::Isr(_, follower) => vec![follower],
-            Case::Truncation(_) => vec![self.what_if.node],
-            _ => replicas.iter().copied().filter(|&id| id != self.what_if.node).collect(),
+            Case::Truncation(_) => vec![self.rule_override.node],
+            _ => replicas.iter().copied().filter(|&id| id != self.rule_override.node).collect(),
         };
         let mut plans = Vec::new();
         for delay in DELAYS {
@@ -66,7 +66,7 @@ impl Planner<'_> {
     fn failover(&self, heir: NodeId, replicas: &[NodeId], delay: Span) -> Plan {
         let others = || replicas.iter().copied().filter(|&id| id != heir);
         let mut first: Vec<Action> = others().map(|from| Action::Cut(Link { from, to: heir })).collect();
-        let is_needed = |id: NodeId| id == heir || id == self.what_if.node || !replicas.contains(&id);
+        let is_needed = |id: NodeId| id == heir || id == self.rule_override.node || !replicas.contains(&id);
         first.extend(self.repairs(|link| {
             let is_replication = replicas.contains(&link.from) && replicas.contains(&link.to);
             !is_replication && is_needed(link.from) && is_needed(link.to)
@@ -80,7 +80,7 @@ impl Planner<'_> {
     /// Every way to split the other voters into the candidate's side and a side that cannot reach it. The deciding voter
     /// reaches both, so its vote tips the balance.
     fn of_election(&self, candidate: NodeId) -> Vec<Plan> {
-        let is_other = |id: &NodeId| ![candidate, self.what_if.node].contains(id);
+        let is_other = |id: &NodeId| ![candidate, self.rule_override.node].contains(id);
         let others: Vec<NodeId> = self.nodes(NodeKind::Controller).filter(is_other).collect();
         let mut plans = vec![self.after(Span::ZERO, others.iter().copied().map(Action::Isolate))];
         for mask in 0..1_usize << others.len().min(MAX_SPLIT_VOTERS) {

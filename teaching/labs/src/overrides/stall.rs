@@ -18,17 +18,17 @@ const TICK: Span = Span::millis(100);
 impl Search {
     /// The first stall under this plan.
     pub(super) fn stall(&mut self, plan: &[(Time, Action)]) -> Option<Finding> {
-        let can_stall = match self.what_if.case {
+        let can_stall = match self.rule_override.case {
             // Any leader stalls its partition if a fault hits it.
             Case::Leader(_) => plan.is_empty(),
             Case::Isr(..) | Case::HighWatermark(_) => true,
             Case::Truncation(_) => false,
             // After an error, the producer would wait for the fault to end, not for the answer.
-            _ if self.what_if.answer == Answer::Fail => plan.is_empty(),
+            _ if self.rule_override.answer == Answer::Fail => plan.is_empty(),
             Case::Acknowledgement(..) if plan.iter().any(|(_, fault)| matches!(fault, Action::Crash(..))) => {
                 false
             }
-            _ => self.what_if.answer != Answer::Yes,
+            _ => self.rule_override.answer != Answer::Yes,
         };
         if !can_stall {
             return None;
@@ -68,25 +68,25 @@ impl Search {
 
     /// How the trial is behind the control, in a respect that the rule governs.
     fn lag(&self, trial: &Branch, control: &Branch) -> Option<Harm> {
-        match self.what_if.case {
+        match self.rule_override.case {
             Case::Vote(candidate) | Case::PreVote(candidate) => self.no_controller(trial, control, candidate),
             Case::Leader(partition) => no_leader(trial, control, partition),
-            Case::Isr(partition, _) if self.what_if.answer == Answer::No => {
+            Case::Isr(partition, _) if self.rule_override.answer == Answer::No => {
                 no_leader(trial, control, partition)
             }
             Case::Isr(partition, _) | Case::HighWatermark(partition) => {
                 self.no_commit(trial, control, partition)
             }
             Case::Acknowledgement(_, offset) => (control.is_acknowledged && !trial.is_acknowledged)
-                .then_some(Harm::new(HarmKind::NoAcknowledgement, self.what_if.node, offset)),
+                .then_some(Harm::new(HarmKind::NoAcknowledgement, self.rule_override.node, offset)),
             _ => None,
         }
     }
 
     /// Whether the candidate has won this election in the control, while the trial has had no winner since.
     fn no_controller(&self, trial: &Branch, control: &Branch, candidate: NodeId) -> Option<Harm> {
-        let asked = self.control.sim.world().process(self.what_if.node)?.quorum()?.epoch();
-        let epoch = if matches!(self.what_if.case, Case::PreVote(_)) { asked.next() } else { asked };
+        let asked = self.control.sim.world().process(self.rule_override.node)?.quorum()?.epoch();
+        let epoch = if matches!(self.rule_override.case, Case::PreVote(_)) { asked.next() } else { asked };
         let winner = control.sim.world().process(candidate)?.quorum()?;
         let mut quorums = trial.sim.world().slots.iter().filter_map(|slot| slot.process.as_ref()?.quorum());
         let has_winner = quorums.any(|quorum| quorum.is_leader() && quorum.epoch() >= epoch);
@@ -101,7 +101,7 @@ impl Search {
         let (leader, hw) = working_leader(&trial.sim, partition)?;
         let (_, expected) = working_leader(&control.sim, partition)?;
         let is_behind = hw < expected.min(log_of(&trial.sim, leader, partition)?.end());
-        (leader == self.what_if.node && is_behind).then_some(Harm::new(HarmKind::NoCommit, leader, hw))
+        (leader == self.rule_override.node && is_behind).then_some(Harm::new(HarmKind::NoCommit, leader, hw))
     }
 }
 

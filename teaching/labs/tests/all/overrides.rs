@@ -3,7 +3,7 @@
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::note::Note;
-use kraftscope_core::rule::{Answer, WhatIf};
+use kraftscope_core::rule::{Answer, Override};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, LogView, QuorumRole, ReplicaRole};
 use kraftscope_labs::consequence;
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 const QUESTIONS: u32 = 20;
 
 fn search(question: &Question, choice: Choice) -> Option<Consequence> {
-    consequence(&question.run, question.decision.event, question.what_if(choice).expect("a what-if"))
+    consequence(&question.run, question.decision.event, question.rule_override(choice).expect("a what-if"))
         .expect("a search")
 }
 
@@ -33,7 +33,7 @@ fn is_damaged(history: &History) -> bool {
     checker.broken_count() > 0 || checker.lost().any(|(_, lost)| lost.by_all)
 }
 
-/// The condition of the verdict `what-if.harm.…` at a run's cursor.
+/// The condition of the verdict `override.harm.…` at a run's cursor.
 fn has_harm(history: &History, Harm { kind, node, offset, span, .. }: Harm) -> bool {
     let view = history.sim().view(1000);
     let copies = || view.partitions.iter().flat_map(|row| &row.copies);
@@ -97,7 +97,7 @@ fn check_replay(found: &Consequence) {
     let run = &found.run;
     assert_eq!(Consequence::read(run).as_ref(), Some(found));
     let history = History::from_text(run).expect("a run");
-    assert!(history.unplayed().is_empty() && history.sim().pending_what_ifs().is_empty(), "{run}");
+    assert!(history.unplayed().is_empty() && history.sim().pending_overrides().is_empty(), "{run}");
     assert!(found.harm.kind.is_stall() || is_damaged(&history), "{run}");
     if found.harm.kind == HarmKind::CommittedLoss {
         assert!(
@@ -187,7 +187,7 @@ fn kafkas_own_answer_does_no_harm() {
 fn an_event_without_the_decision_is_an_error() {
     let question = Question::generate(Drill { rule: Rule::Vote, level: 1 }, 1, 0).unwrap();
     let error = |event| {
-        consequence(&question.run, StepId(event), question.what_if(Choice::Yes).unwrap()).unwrap_err()
+        consequence(&question.run, StepId(event), question.rule_override(Choice::Yes).unwrap()).unwrap_err()
     };
     assert!(error(0).contains("has no event 0"));
     assert!(error(u64::MAX).contains("has no event"));
@@ -215,9 +215,9 @@ fn every_answer_can_be_tried_in_a_run_with_random_faults() {
             let (case, _) = decision.case().unwrap();
             let answers = "yes no fail 0 1000000 broker-1 broker-2 broker-3 nobody".split(' ');
             for answer in answers.map(|word| word.parse::<Answer>().unwrap()) {
-                let Ok(what_if) = WhatIf::new(decision.node, case, answer) else { continue };
-                let found = consequence(&run, decision.event, what_if)
-                    .unwrap_or_else(|why| panic!("{what_if:?}: {why}"));
+                let Ok(rule_override) = Override::new(decision.node, case, answer) else { continue };
+                let found = consequence(&run, decision.event, rule_override)
+                    .unwrap_or_else(|why| panic!("{rule_override:?}: {why}"));
                 if let Some(found) = found {
                     let mut replay = History::from_text(&found.run).unwrap();
                     assert_eq!(replay.unplayed(), []);

@@ -2,7 +2,7 @@
 
 use super::keyword::{NEGATIONS, keyword};
 use super::{Advice, ParseError, Problem};
-use kraftscope_core::keyboard::fold_char;
+use kraftscope_core::normalise::fold_char;
 
 /// The most characters that an error or a warning quotes.
 const MAX_QUOTED_CHARS: usize = 32;

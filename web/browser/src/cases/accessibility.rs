@@ -93,7 +93,7 @@ fn at_work(page: &mut Page) -> Result<()> {
 }
 
 fn in_a_result(page: &mut Page) -> Result<()> {
-    let what_if = [press("f"), click("detour-open"), click("if-crash-leader"), press("End")].join("; ");
+    let what_if = [press("f"), click("what-if-open"), click("if-crash-leader"), press("End")].join("; ");
     let screens = [
         ("form", format!("k.pause(); k.seekTime(10000); {what_if}; await find('result-table')")),
         ("visit", click("compare-bar-0-1")),
@@ -174,7 +174,7 @@ fn over_the_page(page: &mut Page) -> Result<()> {
 }
 
 fn in_the_dock(page: &mut Page) -> Result<()> {
-    let tabs = ["timeline", "events", "metrics", "checks", "hunt"];
+    let tabs = ["timeline", "events", "metrics", "checks", "bug-search"];
     let mut screens = vec![("failover", format!("{FAILOVER}; {}", click("inspect")))];
     screens.extend(tabs.map(|name| (name, click(&format!("tab-{name}")))));
     screens.push((

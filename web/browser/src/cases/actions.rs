@@ -67,9 +67,9 @@ fn inspects(page: &mut Page) -> Result<()> {
 fn finds_by_letters(page: &mut Page) -> Result<()> {
     ready(page)?;
     page.press(&["Control+k"])?;
-    page.type_into("palette-input", "crash broker 3")?;
-    page.wait_until("document.querySelectorAll('[data-testid=palette-item]').length > 0")?;
-    page.click("palette-item")?;
+    page.type_into("search-dialogue-input", "crash broker 3")?;
+    page.wait_until("document.querySelectorAll('[data-testid=search-item]').length > 0")?;
+    page.click("search-item")?;
     page.wait_until("kraftscope.text().includes('crash broker-3')")
 }
 

@@ -56,7 +56,7 @@ fn replaces(page: &mut Page) -> Result<()> {
     ensure!(page.js("kraftscope.text().includes('seed 9')")? == true, "the run was replaced without asking");
     page.click("backup-replace")?;
     page.wait_until(&format!("{LOADED} && localStorage['kraftscope.lab.vote']"))?;
-    ensure!(page.sees("level")? && page.js("kraftscope.digest()")? == digests[1], "the attempt is lost");
+    ensure!(page.sees("challenge")? && page.js("kraftscope.digest()")? == digests[1], "the attempt is lost");
     page.click("nav-sandbox")?;
     page.wait_until(&format!("kraftscope.digest() === {}", digests[0]))
 }

@@ -10,8 +10,8 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the search uses the form's values and can be stopped", run: asks },
 ];
 
-const STAGE: &str = "document.querySelector('[data-testid=hunt]').dataset.stage";
-const WORDS: &str = "document.querySelector('[data-testid=hunt-words]').textContent";
+const STAGE: &str = "document.querySelector('[data-testid=bug-search]').dataset.stage";
+const WORDS: &str = "document.querySelector('[data-testid=bug-search-words]').textContent";
 
 /// A search that finds nothing would run forever.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(300);
@@ -29,7 +29,7 @@ fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
 fn search(page: &Page) -> Result<()> {
     // An animating stage takes CPU time away from the worker.
     page.run("kraftscope.pause()", &[])?;
-    page.observe(&format!("{STAGE} !== 'found'"), || page.click("hunt-start"))?;
+    page.observe(&format!("{STAGE} !== 'found'"), || page.click("bug-search-start"))?;
     let began = Instant::now();
     while page.js_text(STAGE)? != "found" {
         let said = page.js(WORDS)?;
@@ -40,13 +40,13 @@ fn search(page: &Page) -> Result<()> {
 }
 
 fn finds(page: &mut Page) -> Result<()> {
-    page.click("tab-hunt")?;
+    page.click("tab-bug-search")?;
     choose(page, "release", "0.10.2")?;
     choose(page, "min-isr", "2")?;
     // The search also finds data loss that the configuration permits; if so, search again.
     for _ in 0..8 {
         search(page)?;
-        if page.count("[data-testid=hunt-excuse]")? == 0 {
+        if page.count("[data-testid=bug-search-excuse]")? == 0 {
             break;
         }
     }
@@ -56,30 +56,30 @@ fn finds(page: &mut Page) -> Result<()> {
     page.wait_until(broken)?;
     let event = page.js_number("kraftscope.view().event")?;
     page.run("kraftscope.seek(0)", &[])?;
-    page.click("hunt-open")?;
+    page.click("bug-search-open")?;
     page.wait_until("kraftscope.playing()")?;
     page.run("kraftscope.pause(); kraftscope.seek(1e9)", &[])?;
     page.wait_until(&format!("kraftscope.view().event === {event} && {broken}"))?;
-    ensure!(page.text_of("hunt-statement")?.ends_with('.'), "the broken promise is not said in words");
+    ensure!(page.text_of("bug-search-statement")?.ends_with('.'), "the broken promise is not said in words");
     Ok(())
 }
 
 fn finds_in_single_file(page: &mut Page) -> Result<()> {
     page.open_single_file()?;
-    page.click("tab-hunt")?;
+    page.click("tab-bug-search")?;
     choose(page, "release", "0.10.2")?;
     search(page)
 }
 
 fn asks(page: &mut Page) -> Result<()> {
-    page.click("tab-hunt")?;
-    page.click("hunt-faults-none")?;
+    page.click("tab-bug-search")?;
+    page.click("bug-search-faults-none")?;
     let chips = |pressed: bool, count: u32| {
-        let css = format!("[data-testid^=hunt-fault-][aria-pressed={pressed}]");
+        let css = format!("[data-testid^=bug-search-fault-][aria-pressed={pressed}]");
         page.wait_until(&format!("document.querySelectorAll('{css}').length === {count}"))
     };
     chips(true, 0)?;
-    page.click("hunt-fault-pause")?;
+    page.click("bug-search-fault-pause")?;
     chips(true, 1)?;
     choose(page, "unclean", "true")?;
     choose(page, "unclean", "false")?;
@@ -88,14 +88,14 @@ fn asks(page: &mut Page) -> Result<()> {
     choose(page, "min-isr", "2")?;
     choose(page, "switch", "maximal_isr")?;
     choose(page, "switch", "")?;
-    page.click("hunt-start")?;
+    page.click("bug-search-start")?;
     page.wait_until(&format!("{STAGE} === 'searching' && /[1-9]/.test({WORDS})"))?;
     ensure!(
-        page.count("[data-testid=hunt-release]:disabled")? == 1,
+        page.count("[data-testid=bug-search-release]:disabled")? == 1,
         "the question stands while it is searched"
     );
-    page.click("hunt-stop")?;
+    page.click("bug-search-stop")?;
     page.wait_until(&format!("{STAGE} === 'stopped'"))?;
-    page.click("hunt-faults-all")?;
+    page.click("bug-search-faults-all")?;
     chips(false, 0)
 }

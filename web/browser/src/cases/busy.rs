@@ -32,7 +32,7 @@ pub(super) fn meanwhile(page: &Page, work: impl FnOnce() -> Result<()>) -> Resul
 
 fn obeys(page: &mut Page) -> Result<()> {
     page.press(&["/"])?;
-    page.type_into("palette-input", "descr")?;
+    page.type_into("search-dialogue-input", "descr")?;
     page.wait_for_paint()?;
     meanwhile(page, || page.press(&["i", "b", "e", "Enter"]))?;
     page.wait_until("document.querySelector('[data-testid=own-paste]')")
@@ -43,12 +43,12 @@ fn takes_letters(page: &mut Page) -> Result<()> {
     meanwhile(page, || page.press(&["2", "/+k", "r", "a", "f", "t"]))?;
     let text = page.js_text("kraftscope.text()")?;
     ensure!(!text.contains("crash broker-2"), "a letter was taken for a command: {text}");
-    page.wait_until("document.querySelector('#palette-input')?.value === 'kraft'")
+    page.wait_until("document.querySelector('#search-dialogue-input')?.value === 'kraft'")
 }
 
 fn counts_arrows(page: &mut Page) -> Result<()> {
     page.press(&["/"])?;
-    page.wait_until("document.activeElement.id === 'palette-input'")?;
+    page.wait_until("document.activeElement.id === 'search-dialogue-input'")?;
     meanwhile(page, || page.press(&["ArrowDown", "ArrowDown", "ArrowDown"]))?;
-    page.wait_until("document.querySelectorAll('[data-testid=palette-item]')[3].ariaSelected === 'true'")
+    page.wait_until("document.querySelectorAll('[data-testid=search-item]')[3].ariaSelected === 'true'")
 }

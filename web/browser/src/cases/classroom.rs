@@ -53,9 +53,9 @@ fn carries_out(page: &mut Page) -> Result<()> {
     page.run("Math.random = () => 0", &[])?;
     present_from(page, "drill-truncation-1")?;
     page.press(&["n", "h", "9", "PageDown", "PageDown"])?;
-    appears(page, "what-if-mark")?;
+    appears(page, "override-mark")?;
     page.wait_until(&format!("{NOTES}?.querySelector('[data-testid=plan-drill-key]')"))?;
-    page.click("what-if-back")?;
+    page.click("override-back")?;
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result=wrong]')")?;
     page.press(&["PageDown"])?;
     ensure!(page.text_of("plan-slide")?.contains("2 of 3"), "the class does not continue");

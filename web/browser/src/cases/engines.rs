@@ -25,16 +25,16 @@ fn takes_a_lesson(page: &mut Page) -> Result<()> {
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
     page.click("practice-challenges")?;
-    page.click("level-02-another-leader")?;
-    page.wait_until("document.querySelector('[data-testid=level]')?.checkVisibility()")?;
+    page.click("challenge-02-another-leader")?;
+    page.wait_until("document.querySelector('[data-testid=challenge]')?.checkVisibility()")?;
     page.wait_for_paint()?;
     page.click_over_css(".sc-target[data-node=broker-1]")?;
     page.click("do-crash")?;
     page.press(&["u"])?;
     page.type_into("until-input", "leader orders-0 = broker-2")?;
     page.click("until-go")?;
-    page.wait_until("document.querySelector('[data-testid=level]').dataset.solved === 'true'")?;
-    ensure!(page.text_of("level-shows")?.contains("9 seconds"), "it does not say what it shows");
+    page.wait_until("document.querySelector('[data-testid=challenge]').dataset.solved === 'true'")?;
+    ensure!(page.text_of("challenge-shows")?.contains("9 seconds"), "it does not say what it shows");
     Ok(())
 }
 

@@ -86,9 +86,9 @@ fn take_lesson(page: &mut Page) -> Result<()> {
 
 fn solve_challenge(page: &Page) -> Result<()> {
     page.click("item-challenge-02-another-leader")?;
-    appears(page, "level")?;
+    appears(page, "challenge")?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
-    page.wait_until("document.querySelector('[data-testid=level]').dataset.solved === 'true'")?;
+    page.wait_until("document.querySelector('[data-testid=challenge]').dataset.solved === 'true'")?;
     page.click("to-homework")?;
     shows(page, "item-challenge-02-another-leader", "5 of 5 points")
 }

@@ -60,7 +60,7 @@ fn follows_from_elsewhere(page: &mut Page) -> Result<()> {
     page.wait_until(READ)?;
     page.click("journey-close")?;
     page.press(&["/"])?;
-    page.type_into("palette-input", "follow this")?;
+    page.type_into("search-dialogue-input", "follow this")?;
     page.press(&["Enter"])?;
     page.wait_until(READ)
 }
@@ -84,7 +84,7 @@ fn fits_on_a_phone(page: &mut Page) -> Result<()> {
     ready(page)?;
     page.run("kraftscope.pause()", &[])?;
     page.press(&["/"])?;
-    page.type_into("palette-input", "follow")?;
+    page.type_into("search-dialogue-input", "follow")?;
     page.press(&["Enter"])?;
     page.wait_until(READ)?;
     let wide = page.js_number("document.querySelector('[data-testid=journey]').scrollWidth")?;

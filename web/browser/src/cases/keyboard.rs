@@ -24,15 +24,15 @@ fn plays(page: &mut Page) -> Result<()> {
 
 /// Safari sends the last key of a composition without `isComposing`.
 fn composes(page: &mut Page) -> Result<()> {
-    page.click("palette")?;
-    page.type_into("palette-input", "broker")?;
+    page.click("open-search")?;
+    page.type_into("search-dialogue-input", "broker")?;
     let compose = "for (const key of ['Enter', 'Escape']) for (const isComposing of [true, false])
         document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key, isComposing, keyCode: 229, bubbles: true }))";
     page.run(compose, &[])?;
     page.wait_for_paint()?;
-    ensure!(page.sees("palette-input")?, "the search has closed");
+    ensure!(page.sees("search-dialogue-input")?, "the search has closed");
     page.press(&["Escape"])?;
-    page.wait_until("!document.querySelector('[data-testid=palette-input]')")
+    page.wait_until("!document.querySelector('[data-testid=search-dialogue-input]')")
 }
 
 /// One step back undoes one step forward, both during a beat's animation and after it.

@@ -56,7 +56,9 @@ fn makes_a_challenge(page: &mut Page) -> Result<()> {
     let fragment = link.split_once('#').map_or("", |(_, fragment)| fragment).to_owned();
     page.reset()?;
     page.open(&format!("#{fragment}"))?;
-    page.wait_until("document.querySelector('[data-testid=level]')?.innerText.includes('Another leader')")?;
+    page.wait_until(
+        "document.querySelector('[data-testid=challenge]')?.innerText.includes('Another leader')",
+    )?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
-    page.wait_until("document.querySelector('[data-testid=level]').dataset.solved === 'true'")
+    page.wait_until("document.querySelector('[data-testid=challenge]').dataset.solved === 'true'")
 }

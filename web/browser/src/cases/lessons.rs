@@ -203,16 +203,16 @@ fn rests(page: &mut Page) -> Result<()> {
 }
 
 fn searches(page: &mut Page) -> Result<()> {
-    page.click("palette")?;
-    page.type_into("palette-input", "marker file")?;
-    page.wait_until("document.querySelector('[data-testid=palette-item]')")?;
+    page.click("open-search")?;
+    page.type_into("search-dialogue-input", "marker file")?;
+    page.wait_until("document.querySelector('[data-testid=search-item]')")?;
     page.press(&["Enter"])?;
     page.wait_until("location.hash === '#passage=07-last-replica-standing&card=with-elr'")?;
     page.press(&["f"])?;
     page.wait_until("document.querySelector('[data-testid=strip]')")?;
     page.press(&["/"])?;
-    page.type_into("palette-input", "giraffe")?;
-    page.wait_until("/^No results/.test(document.querySelector('[data-testid=palette-empty]')?.innerText)")
+    page.type_into("search-dialogue-input", "giraffe")?;
+    page.wait_until("/^No results/.test(document.querySelector('[data-testid=search-empty]')?.innerText)")
 }
 
 /// Takes every lesson without waiting for its beats, and returns the stops whose text needs scrolling.
@@ -283,24 +283,24 @@ fn keeps_the_run(page: &mut Page) -> Result<()> {
 }
 
 fn solves_a_challenge(page: &mut Page) -> Result<()> {
-    const SOLVED: &str = "document.querySelector('[data-testid=level]')?.dataset.solved === 'true'";
+    const SOLVED: &str = "document.querySelector('[data-testid=challenge]')?.dataset.solved === 'true'";
     page.click("practice-challenges")?;
-    page.click("level-02-another-leader")?;
-    page.wait_until("document.querySelector('[data-testid=level]')")?;
-    page.click("level-hint")?;
+    page.click("challenge-02-another-leader")?;
+    page.wait_until("document.querySelector('[data-testid=challenge]')")?;
+    page.click("challenge-hint")?;
     ensure!(page.sees("hint-text")?, "no hint is shown");
-    page.click("level-hint")?;
-    page.click("level-solve")?;
+    page.click("challenge-hint")?;
+    page.click("challenge-solve")?;
     page.click("play")?;
-    page.wait_until("document.querySelector('[data-testid=level-actions]').textContent.length > 0")?;
-    page.click("level-again")?;
+    page.wait_until("document.querySelector('[data-testid=challenge-actions]').textContent.length > 0")?;
+    page.click("challenge-again")?;
     page.run("kraftscope.act('crash broker-1'); kraftscope.until('leader orders-0 = broker-2')", &[])?;
     page.wait_until(SOLVED)?;
-    ensure!(page.sees("level-shows")?, "it does not say what it shows");
-    page.click("level-next")?;
+    ensure!(page.sees("challenge-shows")?, "it does not say what it shows");
+    page.click("challenge-next")?;
     page.wait_until(&format!("!({SOLVED})"))?;
     page.click("nav-sandbox")?;
-    page.wait_until("!document.querySelector('[data-testid=level]')")
+    page.wait_until("!document.querySelector('[data-testid=challenge]')")
 }
 
 fn lists_the_course(page: &mut Page) -> Result<()> {

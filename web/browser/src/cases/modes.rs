@@ -71,7 +71,7 @@ fn fits(page: &mut Page) -> Result<()> {
 
 fn search_and_list(page: &mut Page) -> Result<()> {
     page.press(&["/"])?;
-    page.type_into("palette-input", "mode: kafkaraft")?;
+    page.type_into("search-dialogue-input", "mode: kafkaraft")?;
     page.press(&["Enter"])?;
     page.wait_until("kraftscope.view().mode === 'KafkaRaft'")?;
     page.look(View::phone())?;
@@ -152,11 +152,10 @@ fn elects(page: &mut Page) -> Result<()> {
 }
 
 fn searches(page: &mut Page) -> Result<()> {
-    page.click("tab-hunt")?;
-    choose(page, "hunt-mode", "kafkaraft")?;
-    let releases =
-        "[...document.querySelectorAll('[data-testid=hunt-release] option')].map((e) => e.value).join(' ')";
+    page.click("tab-bug-search")?;
+    choose(page, "bug-search-mode", "kafkaraft")?;
+    let releases = "[...document.querySelectorAll('[data-testid=bug-search-release] option')].map((e) => e.value).join(' ')";
     page.wait_until(&format!("{releases} === '3.9 4.0 4.1 4.2 4.3 4.4'"))?;
-    choose(page, "hunt-mode", "zookeeper")?;
+    choose(page, "bug-search-mode", "zookeeper")?;
     page.wait_until(&format!("{releases}.startsWith('0.10.2')"))
 }

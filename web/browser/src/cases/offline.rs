@@ -318,7 +318,7 @@ fn passes_on(page: &mut Page) -> Result<()> {
 
 fn gives_way(page: &mut Page) -> Result<()> {
     let host = page.host(0)?;
-    host.withhold(&["/levels/"]);
+    host.withhold(&["/challenges/"]);
     host.stall(&["awaited"]);
     host.add("awaited.txt", "A file that arrives slowly");
     host.add("other.txt", "A file that arrives at once");
@@ -331,7 +331,7 @@ fn gives_way(page: &mut Page) -> Result<()> {
         "return (async () => {
            for (let trip = 0; trip < 30; trip++) await (await fetch('other.txt')).text();
            const cache = await caches.open((await caches.keys())[0]);
-           return (await cache.keys()).filter((file) => file.url.includes('/levels/')).length;
+           return (await cache.keys()).filter((file) => file.url.includes('/challenges/')).length;
          })()",
         &[],
     )?;

@@ -23,11 +23,11 @@ fn wait_for(page: &Page, id: &str) -> Result<()> {
 
 /// Steps through the consequence, and returns its last sentence.
 fn watch(page: &Page) -> Result<String> {
-    wait_for(page, "what-if-mark")?;
+    wait_for(page, "override-mark")?;
     page.wait_long_until(
         "document.querySelector('[data-harm]') || document.querySelector('[data-testid=forward]').click()",
     )?;
-    ensure!(page.text_of("what-if-mark")?.contains("Not Kafka’s behaviour"), "the run is not marked");
+    ensure!(page.text_of("override-mark")?.contains("Not Kafka’s behaviour"), "the run is not marked");
     ensure!(page.js("document.documentElement.scrollWidth <= innerWidth")? == true, "the page is too wide");
     page.text_of("sentence")
 }
@@ -36,16 +36,16 @@ fn from_card(page: &mut Page) -> Result<()> {
     page.run(&format!("kraftscope.load(arguments[0]); {ASK}"), &[json!(RUN)])?;
     let cursor = page.js_number("kraftscope.at().event")?;
     page.click("why-otherwise")?;
-    page.click("what-if-fail")?;
+    page.click("override-fail")?;
     page.wait_long_until("document.querySelector('[data-status=harmless]')")?;
-    ensure!(page.text_of("what-if-result")?.contains("idempotence"), "Kafka's reason is missing");
-    page.click("what-if-yes")?;
+    ensure!(page.text_of("override-result")?.contains("idempotence"), "Kafka's reason is missing");
+    page.click("override-yes")?;
     let harm = watch(page)?;
     ensure!(harm.starts_with("An acknowledged record is lost"), "{harm}");
     let link = page.js_text("location.hash")?;
     page.js("history.back()")?;
-    wait_for(page, "what-if-yes")?;
-    ensure!(!page.sees("what-if-mark")?, "the user's run is marked");
+    wait_for(page, "override-yes")?;
+    ensure!(!page.sees("override-mark")?, "the user's run is marked");
     ensure!(page.js_number("kraftscope.at().event")? == cursor, "the user's run has moved");
     page.reset()?;
     page.open(&link)?;
@@ -61,19 +61,19 @@ fn from_drill(page: &mut Page) -> Result<()> {
         page.click("drill-choice-yes")?;
         wait_for(page, "drill-feedback")?;
         if page.count("[data-result=right]")? == 1 {
-            ensure!(!page.sees("what-if-show")?, "a right answer has a consequence");
+            ensure!(!page.sees("override-show")?, "a right answer has a consequence");
             page.click("drill-next")?;
             continue;
         }
         let question = page.text_of("drill")?;
         for reloads in [false, true] {
-            page.click("what-if-show")?;
+            page.click("override-show")?;
             watch(page)?;
             if reloads {
                 page.reload()?;
                 watch(page)?;
             }
-            page.click("what-if-back")?;
+            page.click("override-back")?;
             wait_for(page, "drill-feedback")?;
             ensure!(page.text_of("drill")? == question, "the question has changed");
         }
@@ -84,7 +84,7 @@ fn from_drill(page: &mut Page) -> Result<()> {
 
 fn is_accessible(page: &mut Page) -> Result<()> {
     let open = format!(
-        "k.load({}); {ASK}; (await find('why-otherwise')).click(); (await find('what-if-yes')).click(); await find('what-if-mark'); k.pause()",
+        "k.load({}); {ASK}; (await find('why-otherwise')).click(); (await find('override-yes')).click(); await find('override-mark'); k.pause()",
         json!(RUN)
     );
     super::accessibility::look_at(page, "", &[("what-if", &open)], View::phone())

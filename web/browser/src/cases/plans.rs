@@ -186,9 +186,9 @@ fn drills(page: &mut Page) -> Result<()> {
     page.click(if grants { "drill-choice-yes" } else { "drill-choice-no" })?;
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
     page.press(&["PageDown"])?;
-    page.wait_until("document.querySelector('[data-testid=what-if-strip] [data-testid=sentence]')")?;
-    ensure!(page.count("[data-testid=what-if-mark]")? == 0, "Kafka's own answer is marked as a what-if");
-    page.click("what-if-back")?;
+    page.wait_until("document.querySelector('[data-testid=override-strip] [data-testid=sentence]')")?;
+    ensure!(page.count("[data-testid=override-mark]")? == 0, "Kafka's own answer is marked as a what-if");
+    page.click("override-back")?;
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result]')")?;
     page.press(&["PageDown"; 4])?;
     page.wait_until(&format!(
@@ -213,7 +213,7 @@ fn types(page: &mut Page) -> Result<()> {
     page.press(&["PageDown"])?;
     page.wait_until("document.querySelector('[data-testid=drill-feedback][data-result=wrong]')")?;
     page.press(&["PageDown"])?;
-    appears(page, "what-if-mark")?;
+    appears(page, "override-mark")?;
     let scene = "document.querySelector('[data-testid=scene]')";
     page.wait_until(&format!(
         "{scene}.textContent.includes('Broker') && {scene}.scrollHeight <= {scene}.clientHeight + 1"

@@ -159,7 +159,7 @@ fn votes(page: &mut Page) -> Result<()> {
 }
 
 fn takes_what_ifs(page: &mut Page) -> Result<()> {
-    const WHAT_IF: &str = "document.querySelector('[data-testid=detour]')";
+    const WHAT_IF: &str = "document.querySelector('[data-testid=what-if]')";
     const MOMENT: &str = "JSON.stringify(kraftscope.at())";
     projector(page, (1366, 768))?;
     page.run("kraftscope.lesson('02-election')", &[])?;
@@ -183,7 +183,7 @@ fn takes_what_ifs(page: &mut Page) -> Result<()> {
     page.wait_until(&format!("{WHAT_IF} && kraftscope.view().controllers.length === 5"))?;
     page.press(&["Backspace"])?;
     page.wait_until(&is_back)?;
-    page.click("detour-open")?;
+    page.click("what-if-open")?;
     page.click("if-timeout-first")?;
     page.wait_until(WHAT_IF)?;
     let mut presses = 0;
@@ -200,7 +200,7 @@ fn takes_what_ifs(page: &mut Page) -> Result<()> {
     let suggestion = format!("{NOTES}?.querySelector('[data-testid=if-lose-vote]')");
     page.wait_until(&suggestion)?;
     page.run(&format!("{suggestion}.click()"), &[])?;
-    page.click("detour-return")?;
+    page.click("what-if-return")?;
     page.wait_until(&is_back)
 }
 

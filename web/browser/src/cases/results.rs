@@ -32,7 +32,7 @@ fn concludes(page: &mut Page) -> Result<()> {
     page.open("#sandbox")?;
     page.run("kraftscope.pause(); kraftscope.seekTime(10000)", &[])?;
     page.press(&["f"])?;
-    page.click("detour-open")?;
+    page.click("what-if-open")?;
     page.click("if-crash-leader")?;
     page.press(&["End"])?;
     for (name, side) in [("projector", "Height"), ("phone", "Width")] {
@@ -45,5 +45,5 @@ fn concludes(page: &mut Page) -> Result<()> {
         page.press(&["Backspace"])?;
     }
     page.click("result-toggle")?;
-    page.wait_until("document.querySelector('[data-testid=detour] [data-testid=scene]')")
+    page.wait_until("document.querySelector('[data-testid=what-if] [data-testid=scene]')")
 }

@@ -130,8 +130,8 @@ fn story_on_phone(page: &mut Page) -> Result<()> {
 fn newer_progress(page: &mut Page) -> Result<()> {
     let stored = "localStorage['kraftscope.drills']";
     page.js(&format!("{stored} = 'drills 3'"))?;
-    page.click("palette")?;
-    page.type_into("palette-input", "drill watermark inter")?;
+    page.click("open-search")?;
+    page.type_into("search-dialogue-input", "drill watermark inter")?;
     page.press(&["Enter"])?;
     page.wait_until("location.hash.startsWith('#drill=high-watermark-2')")?;
     guess(page)?;

@@ -120,12 +120,12 @@ fn click(page: &Page, id: &str) -> Result<()> {
 
 fn solve_challenge(page: &Page) -> Result<()> {
     click(page, "item-challenge-02-another-leader")?;
-    page.wait_long_until("find('level')")?;
+    page.wait_long_until("find('challenge')")?;
     page.run(
         "page.kraftscope.act('crash broker-1'); page.kraftscope.until('leader orders-0 = broker-2')",
         &[],
     )?;
-    page.wait_until("find('level').dataset.solved === 'true'")?;
+    page.wait_until("find('challenge').dataset.solved === 'true'")?;
     click(page, "to-homework")?;
     shows(page, "homework-progress", "1 of ")
 }
@@ -361,11 +361,11 @@ fn rests(page: &mut Page) -> Result<()> {
     let _host = course(page, &files)?;
     begin(page)?;
     click(page, "item-challenge-02-another-leader")?;
-    page.wait_long_until("find('level')")?;
+    page.wait_long_until("find('challenge')")?;
     page.run("page.kraftscope.act('crash broker-1'); sleep()", &[])?;
     page.run("page.kraftscope.until('leader orders-0 = broker-2')", &[])?;
     page.wait_long_until("stored[SCORE] === '50' && page.document.documentElement.dataset.lms === 'saved'")?;
-    let state = page.js("[find('level').dataset.solved, isShown('lms-banner'), page.length]")?;
+    let state = page.js("[find('challenge').dataset.solved, isShown('lms-banner'), page.length]")?;
     ensure!(state == json!(["true", false, 0]), "after the break: {state}");
     leave(page).map(drop)
 }
@@ -466,7 +466,7 @@ fn continues(page: &mut Page) -> Result<()> {
     let _host = course(page, &files)?;
     begin(page)?;
     click(page, "item-challenge-02-another-leader")?;
-    page.wait_long_until("find('level')")?;
+    page.wait_long_until("find('challenge')")?;
     page.run("page.kraftscope.act('crash broker-1')", &[])?;
     page.wait_until("Object.keys(localStorage).some((key) => key.includes('unfinished'))")?;
     click(page, "to-homework")?;
@@ -475,7 +475,7 @@ fn continues(page: &mut Page) -> Result<()> {
     page.run("localStorage.clear()", &[])?;
     launch(page, &student("11", "Schmidt, Anna"), "0 of 3 done")?;
     click(page, "item-challenge-02-another-leader")?;
-    page.wait_long_until("find('level') && page.kraftscope.text().includes('crash broker-1')")?;
+    page.wait_long_until("find('challenge') && page.kraftscope.text().includes('crash broker-1')")?;
     page.run("page.kraftscope.until('leader orders-0 = broker-2')", &[])?;
     page.wait_long_until("stored[SCORE] === '50'")
 }
@@ -497,7 +497,7 @@ fn mirrors(page: &mut Page) -> Result<()> {
     appears(page, "answer-0")?;
     page.click("answer-0")?;
     page.wait_until(has_point)?;
-    ensure!(page.sees("palette")?, "the page has no navigation");
+    ensure!(page.sees("open-search")?, "the page has no navigation");
     page.visit_url(&format!("{}login.html", host.url()))?;
     page.open_url(&address)?;
     page.wait_long_until(has_point)
@@ -512,7 +512,7 @@ fn fits(page: &mut Page) -> Result<()> {
         begin(page)?;
         page.run("isCut = true; enter('task-words-field', 'Because')", &[])?;
         click(page, "item-challenge-02-another-leader")?;
-        page.wait_long_until("find('level') && find('lms-file')")?;
+        page.wait_long_until("find('challenge') && find('lms-file')")?;
         page.wait_until("['back', 'play', 'forward', 'to-homework', 'lms-file'].every(isInView)")?;
         page.run("isCut = false; leave(); scrollTo(0, 0)", &[])?;
     }
@@ -531,7 +531,7 @@ fn ungraded(page: &mut Page) -> Result<()> {
     page.run("stored = {}; launch(arguments[0], 'Preview')", &anna)?;
     shows(page, "lms-banner", "This visit is not graded. You are in a preview")?;
     click(page, "item-challenge-02-another-leader")?;
-    page.wait_long_until("find('level') && isShown('lms-banner')")?;
+    page.wait_long_until("find('challenge') && isShown('lms-banner')")?;
     let attempt = page.js("(leave(), stored)")?;
     ensure!(attempt == json!({ "core.lesson_status": "browsed" }), "the preview stored {attempt}");
 

@@ -14,8 +14,8 @@ const PASSAGE: &str =
 /// Asks a question in the dialog, and opens the run of its answer.
 pub(super) fn open_answer(page: &Page) -> Result<()> {
     page.press(&["/"])?;
-    page.wait_until("document.activeElement.id === 'palette-input'")?;
-    page.fill("palette-input", "after append")?;
+    page.wait_until("document.activeElement.id === 'search-dialogue-input'")?;
+    page.fill("search-dialogue-input", "after append")?;
     page.wait_long_until(PICTURE)?;
     page.click("search-result")?;
     page.wait_until(PASSAGE)
@@ -58,7 +58,7 @@ fn answers_from_disk(page: &mut Page) -> Result<()> {
     );
     page.wait_long_until(PICTURE)?;
     ensure!(page.js_text("document.querySelector('#search-input').value")? == "<s>OSR");
-    ensure!(page.count(".ask s")? == 0 && page.text_of("search-result")?.contains("副本"));
+    ensure!(page.count(".search-box s")? == 0 && page.text_of("search-result")?.contains("副本"));
     page.click("search-result")?;
     page.wait_until(PASSAGE)
 }

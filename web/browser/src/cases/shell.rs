@@ -86,7 +86,7 @@ fn fits_moodle(page: &mut Page) -> Result<()> {
     for (address, id) in [
         ("#learn", "course"),
         ("#sandbox", "scene"),
-        ("#challenge=02-another-leader", "level"),
+        ("#challenge=02-another-leader", "challenge"),
         ("#lab=high-watermark", "scene"),
         ("#incident=01-missing-copies", "oncall-shift"),
     ] {

@@ -52,7 +52,7 @@ pub(super) fn show(page: &Page, screen: &str) -> Result<()> {
         "playing" => (click(".answer"), ".lesson .caption"),
         "task" => (go("lesson=03-leader-dies&card=8"), ".goal"),
         "lesson-pane" => (go("lesson=12-why-not-raft-per-partition&card=idle-raft"), ".cmp-pair"),
-        _ => (go("challenge=02-another-leader"), ".level"),
+        _ => (go("challenge=02-another-leader"), ".challenge"),
     };
     page.run(&script, &[])?;
     page.wait_until(&format!("document.querySelector('{sign}') && !document.querySelector('.busy')"))?;

@@ -114,14 +114,14 @@ fn keeps_nothing(page: &mut Page) -> Result<()> {
 
 fn reloads_what_is_open(page: &mut Page) -> Result<()> {
     page.run("kraftscope.challenge('02-another-leader'); kraftscope.act('crash broker-3')", &[])?;
-    page.click("level-hint")?;
+    page.click("challenge-hint")?;
     page.run("kraftscope.pause()", &[])?;
     let own = page.js_text(DIGEST)?;
-    let actions = page.text_of("level-actions")?;
+    let actions = page.text_of("challenge-actions")?;
     page.reload()?;
     page.wait_until("document.querySelector('[data-testid=hint-text]')")?;
     is_kept(page, &own, "a reload in a challenge")?;
-    ensure!(page.text_of("level-actions")? == actions, "the actions are forgotten");
+    ensure!(page.text_of("challenge-actions")? == actions, "the actions are forgotten");
 
     page.open(&format!("#{}", packed(TASK.as_bytes()).replace("run=", "task=")))?;
     page.type_into("task-words-field", "It hears")?;

@@ -34,8 +34,8 @@ pub(super) fn fragment(task: &str) -> String {
 pub(super) fn edit(page: &mut Page, task: &str) -> Result<()> {
     page.open(&fragment(task))?;
     appears(page, "homework-progress")?;
-    page.click("palette")?;
-    page.type_into("palette-input", "Set homework")?;
+    page.click("open-search")?;
+    page.type_into("search-dialogue-input", "Set homework")?;
     page.press(&["Enter"])
 }
 
@@ -46,7 +46,7 @@ fn answer(page: &mut Page, task: &str, who: &str, line: &str) -> Result<String> 
     page.open_url(task)?;
     page.click("answer-0")?;
     page.click("task-next")?;
-    page.wait_until("document.querySelector('[data-testid=level]')")?;
+    page.wait_until("document.querySelector('[data-testid=challenge]')")?;
     let play = "kraftscope.seekTime(9000 + arguments[0].length); kraftscope.act(arguments[1]); kraftscope.until('time >= 40s')";
     page.run(play, &[json!(who), json!(line)])?;
     // After a long job, the goals are checked only in the next frame.
@@ -93,13 +93,13 @@ fn goes_round(page: &mut Page) -> Result<()> {
     let anna = answer(page, &task, "Anna", "crash broker-1")?;
     ensure!(
         page.sees("task-title")?
-            && page.js("document.querySelector('[data-testid=level]').dataset.solved")? == "true",
+            && page.js("document.querySelector('[data-testid=challenge]').dataset.solved")? == "true",
         "it is not solved"
     );
     // A reload keeps the task and the run.
     page.wait_until("localStorage.getItem('kraftscope.session') === kraftscope.text()")?;
     page.reload()?;
-    page.wait_until("document.querySelector('[data-testid=level]')?.dataset.solved === 'true'")?;
+    page.wait_until("document.querySelector('[data-testid=challenge]')?.dataset.solved === 'true'")?;
     // The next student at the same computer.
     page.click("task-erase")?;
     page.wait_until("document.querySelector('[data-testid=task-question]')?.dataset.answered === 'false'")?;

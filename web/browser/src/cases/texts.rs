@@ -65,9 +65,9 @@ fn lists_from_files(page: &mut Page) -> Result<()> {
     host.withhold(&["kraftscope-worker"]);
     page.open_url(&format!("{}#teach", host.url()))?;
     page.wait_until("document.querySelector('[data-testid=plan-first-class]')")?;
-    page.click("palette")?;
-    page.type_into("palette-input", "marker file")?;
-    page.wait_until("document.querySelector('[data-testid=palette-item]')")
+    page.click("open-search")?;
+    page.type_into("search-dialogue-input", "marker file")?;
+    page.wait_until("document.querySelector('[data-testid=search-item]')")
 }
 
 fn worker_fetches_lessons(page: &mut Page) -> Result<()> {

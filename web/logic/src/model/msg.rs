@@ -74,7 +74,7 @@ impl Tab {
             Tab::Events => "events",
             Tab::Metrics => "metrics",
             Tab::Checks => "checks",
-            Tab::BugSearch => "hunt",
+            Tab::BugSearch => "bug-search",
             Tab::Tools => "tools",
             Tab::Clients => "clients",
         }

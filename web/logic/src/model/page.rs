@@ -218,7 +218,7 @@ impl Model {
         let focus = match overlay {
             Overlay::Copy(_) => Some(Effect::Focus("copy-text")),
             Overlay::WhatIfs => Some(Effect::Focus("overlay-close")),
-            Overlay::Search => Some(Effect::Focus("palette-input")),
+            Overlay::Search => Some(Effect::Focus("search-dialogue-input")),
             Overlay::Until => Some(Effect::Focus("until-input")),
             Overlay::OwnRecord(_) => Some(Effect::Focus("own-record-input")),
             Overlay::Menu(target, at) => {

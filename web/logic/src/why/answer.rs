@@ -129,9 +129,9 @@ impl Situation<'_> {
     /// The decision that a what-if replaces, if the screen shows it or its announcement. It may have no note.
     fn imposed(&self) -> Option<Decision> {
         let history = self.session.history();
-        let (set_up, _) = history.what_if()?;
+        let (set_up, _) = history.rule_override()?;
         let event = set_up.next();
-        let decision = history.decisions(event..event.next()).find(|it| it.what_if.is_some())?;
+        let decision = history.decisions(event..event.next()).find(|it| it.rule_override.is_some())?;
         let is_in_beat = self.beat.is_some_and(|beat| beat.from.event < event && event <= beat.to.event);
         (self.session.event() == set_up || is_in_beat).then_some(decision)
     }

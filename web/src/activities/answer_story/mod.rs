@@ -22,7 +22,7 @@ use crate::run::session::Session;
 use kraftscope_core::account::Story;
 use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
 use kraftscope_scenes::storyboard::BeatStep;
-use kraftscope_tutorials::{AnswerStory, Run, StoryRun};
+use kraftscope_tutorials::{AnswerStory, Inline, StoryRun};
 use std::rc::Rc;
 
 /// How long each step's last frame stays, in milliseconds. Its caption stays in the list anyway.
@@ -50,7 +50,7 @@ pub struct StoryState {
     /// The beats of the steps, and then that of the loss, if there is one.
     beats: Vec<Rc<Beat>>,
     /// The text of the option.
-    answer: Vec<Run>,
+    answer: Vec<Inline>,
     /// Whether the student or the class chose it.
     is_chosen: bool,
     /// Whether the card has yet to show Kafka's choice.
@@ -124,7 +124,7 @@ impl StoryState {
 /// Opens a story of the open lesson. `then` shows Kafka's choice on return.
 pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<Msg>) -> Vec<Effect> {
     let Some(lesson) = model.activity.get::<LessonState>() else { return Vec::new() };
-    let step = &lesson.lesson.steps[card];
+    let step = &lesson.lesson.cards[card];
     let (Some(story), Some(predict)) = (step.story(option), &step.predict) else { return Vec::new() };
     let mut run = match story.run(&lesson.lesson, card) {
         Ok(run) => run,
@@ -136,7 +136,7 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
     let end = run.history.event();
     let state = StoryState {
         answer: predict.answers[option].text.clone(),
-        is_chosen: lesson.steps[card].answer == Some(option),
+        is_chosen: lesson.cards[card].answer == Some(option),
         precedes_answer: then.is_some(),
         bookmark: model.bookmark(),
         text: model.stored_text(),

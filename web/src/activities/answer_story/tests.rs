@@ -43,17 +43,19 @@ fn a_wrong_answer_plays_to_its_harm_and_one_press_shows_kafkas_choice() {
     watch(&mut model);
     let lesson = model.activity.lesson().expect("the lesson is back");
     assert!(lesson.progress().ran && lesson.progress().answer == Some(0));
-    assert!(model.session.holds("leo orders-0 broker-2 = 1") && model.session.history().what_if().is_none());
+    assert!(
+        model.session.holds("leo orders-0 broker-2 = 1") && model.session.history().rule_override().is_none()
+    );
 }
 
 #[test]
 fn every_story_can_be_stepped_through_in_both_directions() {
     for chapter in TRACKS[0].chapters() {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
-        for (card, step) in lesson.steps.iter().enumerate() {
-            for option in step.stories.iter().map(|story| story.option) {
-                let mut model = open(chapter.name, card);
-                model.send(OpenStory(card, option));
+        for (index, card) in lesson.cards.iter().enumerate() {
+            for option in card.stories.iter().map(|story| story.option) {
+                let mut model = open(chapter.name, index);
+                model.send(OpenStory(index, option));
                 let count = story(&model).expect("a story").beats.len();
                 let mut step = |msg| {
                     model.send(msg);
@@ -61,9 +63,9 @@ fn every_story_can_be_stepped_through_in_both_directions() {
                     story(&model).expect("a story").progress(&model)
                 };
                 let forwards = Vec::from_iter((0..=count).map(|_| step(TimeMsg::Forward)));
-                assert_eq!(forwards, Vec::from_iter((1..=count).chain([count])), "{} {card}", chapter.name);
+                assert_eq!(forwards, Vec::from_iter((1..=count).chain([count])), "{} {index}", chapter.name);
                 let backwards = Vec::from_iter((0..count).map(|_| step(TimeMsg::Back)));
-                assert_eq!(backwards, Vec::from_iter((0..count).rev()), "{} {card}", chapter.name);
+                assert_eq!(backwards, Vec::from_iter((0..count).rev()), "{} {index}", chapter.name);
                 assert_eq!(step(TimeMsg::ToEnd), count);
             }
         }

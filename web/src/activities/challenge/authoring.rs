@@ -9,7 +9,7 @@ use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Span;
 use kraftscope_core::world::words::show_span;
-use kraftscope_tutorials::Level;
+use kraftscope_tutorials::Challenge;
 
 /// The author's input for a challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -84,7 +84,7 @@ pub(super) fn reached_since(session: &Session) -> Vec<String> {
 }
 
 /// Builds the challenge that starts before the first user action.
-pub(super) fn definition(session: &Session, draft: Draft) -> Result<Level, String> {
+pub(super) fn definition(session: &Session, draft: Draft) -> Result<Challenge, String> {
     let before = before_actions(session)?;
     let mut now = before.now();
     let mut solution = Vec::new();
@@ -100,13 +100,13 @@ pub(super) fn definition(session: &Session, draft: Draft) -> Result<Level, Strin
     }
     wait(&mut solution, session.now().since(now));
     let Draft { title, task, goals } = draft;
-    let mut definition = Level {
+    let mut definition = Challenge {
         title,
         task,
         goals,
         par: session.user_interventions().len() as u32,
         scenario: before.to_text(),
-        ..Level::default()
+        ..Challenge::default()
     };
     definition.solutions = vec![solution];
     // A solution that depends on exact timing is too fragile to offer.
@@ -159,7 +159,7 @@ mod tests {
             "the text needs a valid checksum, or its link counts as truncated"
         );
         assert!(text.starts_with("level 2\n"), "{text}");
-        let definition = Level::read(text).expect("a challenge");
+        let definition = Challenge::read(text).expect("a challenge");
         assert_eq!((definition.par, definition.review()), (1, Vec::new()));
     }
 

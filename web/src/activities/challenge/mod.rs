@@ -21,7 +21,7 @@ use authoring::Draft;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_grading::Answer;
 use kraftscope_scenes::Hit;
-use kraftscope_tutorials::{Beginning, Block, Challenge, Level, Run, verb};
+use kraftscope_tutorials::{Beginning, Block, Challenge, ChallengeText, Inline, verb};
 use std::rc::Rc;
 use task::TaskState;
 
@@ -56,9 +56,9 @@ pub enum ChallengeMsg {
 #[derive(Clone, Debug, PartialEq)]
 pub struct ChallengeState {
     /// The goals, and the fewest actions needed to reach them.
-    pub definition: Rc<Level>,
+    pub definition: Rc<Challenge>,
     /// The challenge's localised text.
-    pub words: Rc<Challenge>,
+    pub words: Rc<ChallengeText>,
     /// The name and title of the next challenge.
     pub next: Option<(String, String)>,
     /// Whether each goal is currently reached.
@@ -85,7 +85,7 @@ pub struct ChallengeState {
 }
 
 impl ChallengeState {
-    pub(crate) fn new(definition: Level, words: Challenge, begins: Beginning) -> ChallengeState {
+    pub(crate) fn new(definition: Challenge, words: ChallengeText, begins: Beginning) -> ChallengeState {
         ChallengeState {
             reached: vec![false; definition.goals.len()],
             definition: Rc::new(definition),
@@ -125,9 +125,9 @@ impl ChallengeState {
 }
 
 /// The text of a user-written challenge, taken from its definition.
-pub(super) fn own_words(definition: &Level) -> Challenge {
-    let line = |text: &String| vec![Run::Text(text.clone())];
-    Challenge {
+pub(super) fn own_words(definition: &Challenge) -> ChallengeText {
+    let line = |text: &String| vec![Inline::Text(text.clone())];
+    ChallengeText {
         name: String::new(),
         title: definition.title.clone(),
         task: if definition.task.is_empty() {
@@ -152,7 +152,7 @@ impl Activity for ChallengeState {
 
     fn profile(&self) -> Profile<'_> {
         Profile {
-            sidebar: Some("level.caps"),
+            sidebar: Some("challenge.caps"),
             is_attempt: true,
             hides_keys: !self.needs_keys(),
             has_fixed_mode: true,
@@ -206,7 +206,7 @@ impl ActivityMsg for ChallengeMsg {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
         match self {
             ChallengeMsg::Open(name) => return model.try_open(|model| open_challenge(model, &name)),
-            ChallengeMsg::Play(text) => match Level::read(&text) {
+            ChallengeMsg::Play(text) => match Challenge::read(&text) {
                 Ok(definition) => {
                     let words = own_words(&definition);
                     start_attempt(model, definition, words);
@@ -252,7 +252,7 @@ fn challenge_named(
     model: &mut Model,
     name: &str,
     retry: impl Into<Msg>,
-) -> Result<(Level, Challenge), OpenError> {
+) -> Result<(Challenge, ChallengeText), OpenError> {
     let retry = retry.into();
     model.text_of(coursework::challenges_file(model.lang), retry.clone())?;
     let groups = model.challenges();
@@ -264,9 +264,9 @@ fn challenge_named(
     let Some(name) = names().find(|known| *known == name).or(only) else {
         return Err(OpenError::Unknown(name.to_owned()));
     };
-    let text = model.text_of(Challenge::file(name), retry)?;
-    let definition = Level::read(&text).map_err(|error| OpenError::Invalid(error.to_string()))?;
-    Ok((definition, Challenge { name: name.to_owned(), ..Challenge::default() }))
+    let text = model.text_of(ChallengeText::file(name), retry)?;
+    let definition = Challenge::read(&text).map_err(|error| OpenError::Invalid(error.to_string()))?;
+    Ok((definition, ChallengeText { name: name.to_owned(), ..ChallengeText::default() }))
 }
 
 /// Resumes a challenge that was open on the displayed run.
@@ -278,8 +278,8 @@ pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<()
     let solved = state.next().flatten();
     // Older versions stored only which challenge was open.
     let what = if hints.is_some() { what } else { bookmark };
-    let (definition, words) = if Level::is_level(what) {
-        let definition = Level::read(what).map_err(|error| OpenError::Invalid(error.to_string()))?;
+    let (definition, words) = if Challenge::is_challenge(what) {
+        let definition = Challenge::read(what).map_err(|error| OpenError::Invalid(error.to_string()))?;
         let words = own_words(&definition);
         (definition, words)
     } else {
@@ -295,8 +295,8 @@ pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<()
 /// Treats the displayed run as an attempt at this challenge. `recall` restores its progress.
 fn resume_attempt(
     model: &mut Model,
-    definition: Level,
-    words: Challenge,
+    definition: Challenge,
+    words: ChallengeText,
     recall: impl FnOnce(&mut ChallengeState),
 ) -> Result<(), OpenError> {
     let start = definition.history_before(model.session.history()).map_err(OpenError::Invalid)?;
@@ -312,7 +312,7 @@ fn resume_attempt(
     Ok(())
 }
 
-fn start_attempt(model: &mut Model, definition: Level, words: Challenge) {
+fn start_attempt(model: &mut Model, definition: Challenge, words: ChallengeText) {
     let is_custom = words.name.is_empty();
     let start = if is_custom { definition.history_with(definition.timing()) } else { definition.history() };
     let history = match start {

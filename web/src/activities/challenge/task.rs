@@ -14,7 +14,7 @@ use crate::model::coursework::record::record_of;
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, Notice, coursework};
 use kraftscope_grading::{Answer, Enter, Question, Reply, Task};
-use kraftscope_tutorials::{Beginning, Challenge, Item, Level};
+use kraftscope_tutorials::{Beginning, Challenge, ChallengeText, Item};
 use std::rc::Rc;
 
 /// The prefix of the bookmark, which continues with the progress and the text.
@@ -132,8 +132,8 @@ pub fn file_of(who: &str) -> String {
 }
 
 /// The challenge without its solutions.
-fn hidden(definition: &Level) -> Level {
-    Level { solutions: Vec::new(), ..definition.clone() }
+fn hidden(definition: &Challenge) -> Challenge {
+    Challenge { solutions: Vec::new(), ..definition.clone() }
 }
 
 impl ActivityMsg for TaskMsg {
@@ -235,12 +235,12 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
     if !task.items.is_empty() {
         model.coursework.homework = Homework::read(&task.text());
     }
-    if task.level.goals.is_empty() {
+    if task.definition.goals.is_empty() {
         exercise::open_exercise(model, Place::Task(task.text()));
         return Ok(());
     }
     let words = task_words(model, &task, TaskMsg::Open(text))?;
-    start_attempt(model, hidden(&task.level), words);
+    start_attempt(model, hidden(&task.definition), words);
     let Some(attempt) = model.activity.get_mut::<ChallengeState>() else { return Ok(()) };
     let homework = TaskState::of(task);
     if homework.question().is_none() {
@@ -255,21 +255,21 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
 
 /// The text of the task's challenge. A built-in challenge uses the page's language, and `retry` is deferred until
 /// that text is loaded.
-fn task_words(model: &mut Model, task: &Task, retry: impl Into<Msg>) -> Result<Challenge, OpenError> {
+fn task_words(model: &mut Model, task: &Task, retry: impl Into<Msg>) -> Result<ChallengeText, OpenError> {
     if !task.challenge.is_empty() {
         model.text_of(coursework::challenges_file(model.lang), retry)?;
     }
     let is_known =
         model.challenges().iter().flat_map(|group| &group.challenges).any(|own| own.name == task.challenge);
     let name = if is_known { task.challenge.clone() } else { String::new() };
-    Ok(Challenge { name, ..own_words(&task.level) })
+    Ok(ChallengeText { name, ..own_words(&task.definition) })
 }
 
 /// Resumes a task that was open on the displayed run.
 pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<(), OpenError> {
     let Some(homework) = TaskState::recall(bookmark) else { return Ok(()) };
     let words = task_words(model, &homework.task, again)?;
-    let definition = hidden(&homework.task.level);
+    let definition = hidden(&homework.task.definition);
     resume_attempt(model, definition, words, |attempt| {
         let actions = |answer: &Answer| answer.script.iter().filter(|line| line.starts_with('@')).count();
         attempt.solved = homework.solved.as_ref().map(|answer| actions(answer) as u32);

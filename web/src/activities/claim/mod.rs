@@ -9,7 +9,7 @@ use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Model, Msg};
 use crate::run::session::Session;
-use kraftscope_tutorials::{Claim, Shown, open_run, read_claims};
+use kraftscope_tutorials::{Claim, Example, open_run, read_claims};
 use std::rc::Rc;
 
 /// The prefix of the bookmark, which no chapter has as its name.
@@ -53,7 +53,7 @@ impl ClaimState {
     }
 
     /// The displayed run.
-    pub fn shown(&self) -> Option<&Shown> {
+    pub fn shown(&self) -> Option<&Example> {
         self.claim.runs.get(self.run)
     }
 }

@@ -8,7 +8,7 @@ use crate::view::card_header::head;
 use crate::view::props::Dispatcher;
 use crate::widgets::memo::memo;
 use crate::widgets::prose::{blocks, runs};
-use kraftscope_tutorials::Shown;
+use kraftscope_tutorials::Example;
 use yew::prelude::*;
 
 #[derive(Clone, PartialEq)]
@@ -32,7 +32,7 @@ pub fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
 pub(crate) fn claim(lang: Lang, open: &ClaimState, send: &Dispatcher) -> Html {
     let claim = &open.claim;
     let verdict = claim.verdict.name();
-    let run = |(i, shown): (usize, &Shown)| {
+    let run = |(i, shown): (usize, &Example)| {
         html! {
             <li key={i}>
                 <button class="claim-run" data-testid={format!("claim-run-{}", shown.name)} aria-pressed={(i == open.run).to_string()}

@@ -6,8 +6,8 @@ use crate::run::session::Session;
 use crate::run::variant::script;
 use kraftscope_core::compare::{Dimension, Script, Variant};
 use kraftscope_core::config::{ConfigError, Settings, Value, find};
-use kraftscope_core::keyboard::fold;
 use kraftscope_core::mode::Mode;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::release::Release;
 use kraftscope_core::sort::Order;
 

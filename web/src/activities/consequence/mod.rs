@@ -9,7 +9,7 @@ pub mod view;
 use crate::activities::open::Open;
 use crate::address::{Address, Place};
 use crate::i18n::caption::Caption;
-use crate::i18n::{capital, tr, what_if};
+use crate::i18n::{capital, overrides, tr};
 use crate::model::activity::{Act, Activity, Hooks, Intent, Permissions, Profile, Rank};
 use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion, Origin};
@@ -25,7 +25,7 @@ use kraftscope_words::consequence::{Consequence, Harm};
 /// The prefix of the bookmark. The address to return to follows, and then the run on the next line.
 pub(crate) const BOOKMARK: &str = "what-if";
 /// The element id of the strip with the caption.
-pub const STRIP: &str = "what-if-strip";
+pub const STRIP: &str = "override-strip";
 /// How long Kafka's own decision plays on, so that the other nodes learn of it.
 const AFTERMATH: Span = Span::millis(10);
 
@@ -40,7 +40,7 @@ pub struct ConsequenceState {
 
 impl Activity for ConsequenceState {
     fn permissions(&self, model: &Model) -> Permissions<'_> {
-        let act = Act::Never(Some("what-if.recording"));
+        let act = Act::Never(Some("override.recording"));
         Permissions { act, vary: false, ..Permissions::without_excursions(model) }
     }
 
@@ -110,10 +110,10 @@ fn start_consequence(model: &mut Model) {
     model.session.arrive();
     let Some((event, subject)) = played_decision(model) else {
         model.leave_excursion();
-        model.not_loaded(tr(model.lang, "what-if.missing"));
+        model.not_loaded(tr(model.lang, "override.missing"));
         return;
     };
-    if model.session.history().what_if().is_none() {
+    if model.session.history().rule_override().is_none() {
         model.session.seek_time(model.session.now() + AFTERMATH);
     }
     let end = model.session.event();
@@ -130,7 +130,7 @@ fn start_consequence(model: &mut Model) {
 fn played_decision(model: &Model) -> Option<(StepId, Subject)> {
     let history = model.session.history();
     let (event, partition) = if model.activity.get::<ConsequenceState>()?.harm.is_some() {
-        history.what_if().map(|(event, what_if)| (event, what_if.case.partition()))?
+        history.rule_override().map(|(event, rule_override)| (event, rule_override.case.partition()))?
     } else {
         let event = history.event();
         let decisions: Vec<_> = history.decisions(event..event.next()).collect();
@@ -173,10 +173,11 @@ pub(crate) fn shows_harm(model: &Model) -> bool {
 pub(crate) fn narration(model: &Model) -> Option<Caption> {
     let Some(harm) = model.activity.get::<ConsequenceState>()?.harm else { return model.shown_caption() };
     if shows_harm(model) {
-        return Some(model.words(|words| what_if::harm(words, harm)));
+        return Some(model.words(|words| overrides::harm(words, harm)));
     }
-    let (event, what_if) = model.session.history().what_if()?;
-    let before = model.words(|words| words.tell("what-if.before", &[("node", words.node(what_if.node))]));
+    let (event, rule_override) = model.session.history().rule_override()?;
+    let before =
+        model.words(|words| words.tell("override.before", &[("node", words.node(rule_override.node))]));
     model
         .shown_caption()
         .or_else(|| (model.session.event() < event).then(|| plain(capital(&before), String::new())))

@@ -2,7 +2,7 @@
 
 use super::{ConsequenceState, STRIP, is_from_card, narration, shows_harm};
 use crate::address::Place;
-use crate::i18n::{tr, what_if};
+use crate::i18n::{overrides, tr};
 use crate::model::{LinkMsg, Model, RunMsg};
 use crate::view::caption::{Controls, caption, controls};
 use crate::view::cards;
@@ -12,11 +12,12 @@ use yew::prelude::*;
 
 /// The stage, in a marked frame if its run has an override.
 pub(crate) fn marked(stage: Html, model: &Model) -> Html {
-    let Some((_, what_if)) = model.session.history().what_if() else { return stage };
-    let text = model.words(|words| words.tell("what-if.once", &[("deed", what_if::deed(words, what_if))]));
+    let Some((_, rule_override)) = model.session.history().rule_override() else { return stage };
+    let text =
+        model.words(|words| words.tell("override.once", &[("deed", overrides::deed(words, rule_override))]));
     html! {
         <div class="override-frame">
-            <p class="override-mark" data-testid="what-if-mark"><b>{ tr(model.lang, "what-if.mark") }</b><span>{ text }</span></p>
+            <p class="override-mark" data-testid="override-mark"><b>{ tr(model.lang, "override.mark") }</b><span>{ text }</span></p>
             { stage }
         </div>
     }
@@ -29,10 +30,10 @@ pub(crate) fn strip(model: &Model, state: &ConsequenceState, send: &Dispatcher) 
     let enabled = [has_begun, true, !model.is_at_end()];
     let shown_harm = if shows_harm(model) { state.harm } else { None };
     let back = match model.origin().and_then(|origin| origin.place.as_ref()) {
-        _ if is_from_card(model) => "what-if.back.card",
-        _ if model.shows_slide() => "what-if.back.question",
-        Some(Place::Drill(..)) => "what-if.back.question",
-        _ => "what-if.back",
+        _ if is_from_card(model) => "override.back.card",
+        _ if model.shows_slide() => "override.back.question",
+        Some(Place::Drill(..)) => "override.back.question",
+        _ => "override.back",
     };
     html! {
         <div class="narration override-strip" data-testid={STRIP} data-harm={shown_harm.map(|harm| harm.kind.name())}>
@@ -43,7 +44,7 @@ pub(crate) fn strip(model: &Model, state: &ConsequenceState, send: &Dispatcher) 
             <div class="turn">
                 { cards::why::button(lang, model.why_contents().is_some(), send) }
                 { button("share", "roomy", tr(lang, "toolbar.share"), send.on_click(LinkMsg::Share)) }
-                { button("what-if-back", "primary", tr(lang, back), send.on_click(RunMsg::Swap)) }
+                { button("override-back", "primary", tr(lang, back), send.on_click(RunMsg::Swap)) }
             </div>
         </div>
     }

@@ -40,10 +40,10 @@ impl Activity for LessonState {
     fn profile(&self) -> Profile<'_> {
         Profile {
             is_narrated: true,
-            card: Some((&self.lesson, self.step)),
+            card: Some((&self.lesson, self.index)),
             goal: self.now().goal.as_ref(),
             hidden: Some(&self.hidden),
-            has_open_question: self.lesson.steps.iter().zip(&self.steps).skip(self.step).any(
+            has_open_question: self.lesson.cards.iter().zip(&self.cards).skip(self.index).any(
                 |(card, progress)| card.predict.is_some() && progress.answer.is_none() && !progress.is_waived,
             ),
             syllabus: Some(&self.syllabus),
@@ -86,7 +86,7 @@ impl Activity for LessonState {
         Some(match &self.own {
             _ if let Some(origin) = self.passage => origin.place(),
             Some(text) => Place::Run(text.to_string()),
-            None => Place::Lesson(self.chapter.name.to_owned(), Some(self.step + 1)),
+            None => Place::Lesson(self.chapter.name.to_owned(), Some(self.index + 1)),
         })
     }
 
@@ -107,7 +107,7 @@ impl Activity for LessonState {
     fn status(&self) -> Status {
         vec![
             ("lesson", self.chapter.name.into()),
-            ("card", (self.step + 1).into()),
+            ("card", (self.index + 1).into()),
             ("cardName", self.card_label().into()),
             ("reached", self.progress().reached.into()),
         ]
@@ -136,7 +136,7 @@ fn on_act(model: &mut Model, msg: ActMsg) -> Vec<Effect> {
 
 /// A what-if runs on beyond its card, so in homework the later questions count too.
 fn awaits_answer(model: &Model, lesson: &LessonState) -> bool {
-    let mut cards = lesson.lesson.steps.iter().zip(&lesson.steps);
+    let mut cards = lesson.lesson.cards.iter().zip(&lesson.cards);
     let has_open_question = cards.any(|(card, progress)| card.predict.is_some() && progress.answer.is_none());
     lesson.open_question().is_some() || (has_open_question && model.homework_item().is_some())
 }
@@ -154,16 +154,16 @@ fn files(model: &Model, lang: Lang) -> Vec<String> {
 /// The lesson up to the end of the open card. A solution is included only if it has been shown.
 fn script(model: &Model) -> Option<CardScript<'_>> {
     let state = model.activity.get::<LessonState>()?;
-    let cards = &state.lesson.steps[..=state.step];
-    let (first, genesis) = state.lesson.cluster_of(state.step);
+    let cards = &state.lesson.cards[..=state.index];
+    let (first, genesis) = state.lesson.cluster_of(state.index);
     let setup = genesis.lines().skip_while(|line| fold_line(line.trim()) != "----").skip(1);
     let mut lines: Vec<_> = setup.map(|line| (line, false)).collect();
     for (index, card) in cards.iter().enumerate().skip(first) {
-        let goal = if index < state.step || state.progress().shown { card.goal.as_ref() } else { None };
+        let goal = if index < state.index || state.progress().shown { card.goal.as_ref() } else { None };
         let solution = goal.into_iter().flat_map(|goal| &goal.solution);
         lines.extend(card.premise().iter().map(|line| (line.as_str(), false)));
         lines.push(("", true));
         lines.extend(card.played_lines().iter().chain(solution).map(|line| (line.as_str(), false)));
     }
-    Some(CardScript { lines, card: (state.step + 1).saturating_sub(stops::first_card(model)) })
+    Some(CardScript { lines, card: (state.index + 1).saturating_sub(stops::first_card(model)) })
 }

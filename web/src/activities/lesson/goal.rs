@@ -116,7 +116,7 @@ fn report_goal(model: &mut Model) {
         return;
     }
     let Some(state) = state else { return };
-    let Ok(start) = state.lesson.goal_start_before(state.step, model.session.history()) else { return };
+    let Ok(start) = state.lesson.goal_start_before(state.index, model.session.history()) else { return };
     let begins = Beginning::of(&start);
     let history = model.session.history();
     if begins.is_kept(history) {

@@ -116,9 +116,9 @@ mod tests {
         let mut found = Vec::new();
         for (chapter, lang) in CHAPTERS.iter().flat_map(|chapter| Lang::WRITTEN.map(|lang| (chapter, lang))) {
             let lesson = chapter.lesson(lang).expect("a lesson");
-            let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a goal");
+            let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a goal");
             let mut model = open(lang, chapter.name, card);
-            let goal = lesson.steps[card].goal.as_ref();
+            let goal = lesson.cards[card].goal.as_ref();
             let syllabus = model.activity.lesson().expect("it is open").syllabus.clone();
             for line in &goal.expect("a goal").solution {
                 let items = all_items(&model);

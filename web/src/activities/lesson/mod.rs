@@ -148,7 +148,7 @@ impl ActivityMsg for LessonMsg {
             LessonMsg::Previous => turn_page(model, path::distance(model, -1)),
             LessonMsg::Again => turn_page(model, 0),
             LessonMsg::Card(card) => {
-                let step = model.activity.get::<LessonState>().map_or(card, |state| state.step);
+                let step = model.activity.get::<LessonState>().map_or(card, |state| state.index);
                 turn_page(model, card.cast_signed() - step.cast_signed());
             }
             LessonMsg::Retry => goal::retry(model),
@@ -197,7 +197,7 @@ fn open_lesson(model: &mut Model, name: &str, card: Option<usize>) -> Result<(),
         recall(model, &mut state);
     }
     if let Some(card) = card {
-        state.step = card.min(state.steps.len().saturating_sub(1));
+        state.index = card.min(state.cards.len().saturating_sub(1));
     }
     begin_lesson(model, state);
     Ok(())
@@ -212,14 +212,14 @@ fn read_lesson(model: &mut Model, text: &str) -> Result<(), OpenError> {
     if let Some(open) =
         model.activity.get::<LessonState>().filter(|open| open.lesson.title == state.lesson.title)
     {
-        state.step = open.step.min(state.steps.len() - 1);
+        state.index = open.index.min(state.cards.len() - 1);
     }
     begin_lesson(model, state);
     Ok(())
 }
 
 pub(crate) fn begin_lesson(model: &mut Model, state: LessonState) {
-    match state.lesson.opening(state.step) {
+    match state.lesson.opening(state.index) {
         Ok(history) => {
             model.enter(state, Session::of(history));
             begin_card(model);
@@ -272,17 +272,17 @@ fn translate(model: &mut Model) {
 /// Moves by this many cards, and replays the run to the start of the new card.
 fn turn_page(model: &mut Model, by: isize) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    let last = state.steps.len().saturating_sub(1);
+    let last = state.cards.len().saturating_sub(1);
     // The next card starts where this one ended, unless it rests earlier or the student departed from the script.
     let straight = state.now().goal.is_none()
         && state.script_end == Some(Position::of(model.session.history()))
         && model.session.end() == state.ends;
     let onward = by == 1 && straight && state.progress().ran && model.playback.end().is_none();
-    state.step = state.step.saturating_add_signed(by).min(last);
+    state.index = state.index.saturating_add_signed(by).min(last);
     // A summary shows the cluster as the student left it, unless it has its own.
     let onward = onward || (by > 0 && state.now().sums_up() && model.playback.end().is_none());
     if !(onward && state.now().genesis.is_empty() && state.now().premise().is_empty()) {
-        match state.lesson.opening(state.step) {
+        match state.lesson.opening(state.index) {
             Ok(history) => {
                 model.session = Session::of(history);
                 model.reset_view();
@@ -323,17 +323,17 @@ fn begin_card(model: &mut Model) {
 fn stage_card(model: &mut Model) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
     let (subject, hidden) =
-        state.lesson.scene(state.step, &model.session.names()).unwrap_or((Subject::Cluster, Vec::new()));
+        state.lesson.scene(state.index, &model.session.names()).unwrap_or((Subject::Cluster, Vec::new()));
     state.hidden = Rc::new(hidden);
     state.update_syllabus();
     let sends = state.now().script.iter().any(|line| line.starts_with("send "));
-    let variant = state.lesson.compared(state.step);
+    let variant = state.lesson.compared(state.index);
     let start = state.start.time;
-    model.viewpoint = state.lesson.viewpoint(state.step);
+    model.viewpoint = state.lesson.viewpoint(state.index);
     // A class sees both, the sequence first.
-    let prefers_picture = state.lesson.chart(state.step).is_some() || state.now().sums_up();
+    let prefers_picture = state.lesson.chart(state.index).is_some() || state.now().sums_up();
     model.sequence_view.is_open =
-        state.lesson.shows_sequence(state.step) && (model.presentation.is_on || !prefers_picture);
+        state.lesson.shows_sequence(state.index) && (model.presentation.is_on || !prefers_picture);
     model.set_lesson_question(card_query(model));
     model.beside = variant.and_then(|variant| Beside::of(&model.session, variant, start, subject));
     if sends && let Some(beside) = &mut model.beside {
@@ -351,7 +351,7 @@ fn card_query(model: &Model) -> Option<Query> {
     if awaits_key_beat {
         return None;
     }
-    state.lesson.why(state.step, &model.session.names())
+    state.lesson.why(state.index, &model.session.names())
 }
 
 /// Records an answer. Returns its story, if that plays before the card's script.

@@ -12,7 +12,7 @@ use crate::model::experiment;
 use crate::run::player::Pace;
 use crate::run::reel::{Next, Shot, Timing};
 use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
-use kraftscope_tutorials::{Run, count_words};
+use kraftscope_tutorials::{Inline, count_words};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -31,7 +31,7 @@ const MAX_REPEAT_HOLD_MS: f64 = 300.0;
 
 /// The time to read a text, in milliseconds.
 pub(super) fn reading_ms(text: &str) -> f64 {
-    count_words(&[&Run::Text(text.to_owned())]) * WORD_MS
+    count_words(&[&Inline::Text(text.to_owned())]) * WORD_MS
 }
 
 /// Whether the student has read a text before.
@@ -74,7 +74,7 @@ impl LessonState {
     fn familiarity(&self, text: &str, beat: &Beat) -> Familiarity {
         match beat.kind {
             Kind::Violation => Familiarity::New,
-            _ => self.shown_texts.familiarity(text, self.step, beat.from),
+            _ => self.shown_texts.familiarity(text, self.index, beat.from),
         }
     }
 
@@ -142,7 +142,7 @@ fn time_beat(model: &mut Model, has_lead: bool) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
     model.reel.timing = Some(state.timing(&beat, &caption, usual, has_lead));
     for text in [caption.sentence(), caption.why] {
-        Rc::make_mut(&mut state.shown_texts).add(&text, state.step, beat.from);
+        Rc::make_mut(&mut state.shown_texts).add(&text, state.index, beat.from);
     }
 }
 

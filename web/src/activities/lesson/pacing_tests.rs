@@ -8,7 +8,7 @@ use crate::model::coursework::State;
 use crate::model::experiment;
 use crate::model::{ActMsg, Model, Theme, TimeMsg};
 use kraftscope_core::beats::Kind;
-use kraftscope_tutorials::{CHAPTERS, Run};
+use kraftscope_tutorials::{CHAPTERS, Inline};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -127,7 +127,7 @@ fn every_lesson_waits_for_its_reader_and_explains_each_step_once() {
                     _ if state(&model).open_question().is_some() => answer_first(&mut model),
                     "lesson.skip-task" => model.send(LessonMsg::Solve),
                     // The button would pass optional cards.
-                    "lesson.next" => model.send(LessonMsg::Card(state(&model).step + 1)),
+                    "lesson.next" => model.send(LessonMsg::Card(state(&model).index + 1)),
                     _ => press(&mut model),
                 }
                 let stretches = watch_all(&mut model, &mut seen);
@@ -204,8 +204,8 @@ fn a_task_plays_to_its_result_with_no_press_but_its_actions() {
     let mut unfinished = Vec::new();
     for chapter in test_support::sample(CHAPTERS, 6) {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
-        let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
-        let solution = &lesson.steps[card].goal.as_ref().expect("a task").solution;
+        let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a task");
+        let solution = &lesson.cards[card].goal.as_ref().expect("a task").solution;
         let last = solution.iter().rposition(|line| !line.starts_with("until ") && !line.starts_with("run "));
         let last = last.expect("an action");
         let mut model = open(Lang::English, chapter.name, card);
@@ -255,8 +255,8 @@ fn a_task_is_done_only_when_its_new_leader_knows() {
 fn a_right_first_move_is_never_answered_with_try_again() {
     for chapter in test_support::sample_unless_ci(CHAPTERS, 6).into_iter().chain(&CHAPTERS[..3]) {
         let lesson = chapter.lesson(Lang::English).expect("a lesson");
-        let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
-        let goal = lesson.steps[card].goal.as_ref().expect("a task");
+        let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a task");
+        let goal = lesson.cards[card].goal.as_ref().expect("a task");
         for line in goal.actions() {
             let mut model = open(Lang::English, chapter.name, card);
             model.send(LessonMsg::Retry);
@@ -271,7 +271,7 @@ fn a_wrong_action_is_explained_and_the_goal_can_be_tried_again() {
     let mut model = open(Lang::English, "18-rebalance", 7);
     model.send(LessonMsg::Hint);
     attempt(&mut model, "crash consumer-2");
-    let text: String = state(&model).mistake().expect("a mistake").iter().map(Run::text).collect();
+    let text: String = state(&model).mistake().expect("a mistake").iter().map(Inline::text).collect();
     assert!(text.contains("45 seconds") && main_label(&model) == "lesson.retry", "{text}");
     let rest = ["start consumer-3", "shutdown consumer-1", "until down consumer-1 and consumed > 0"];
     model.session.play(&rest.map(str::to_owned)).expect("the partitions move in the end");
@@ -329,7 +329,7 @@ fn a_lesson_with_a_skipped_task_is_not_done_until_the_task_is() {
     later.add_record(record);
     assert_eq!(later.state_of("04-isr"), State::Begun);
     later.send(LessonMsg::Open("04-isr".into()));
-    assert_eq!((state(&later).step, main_label(&later)), (8, "lesson.to-task"));
+    assert_eq!((state(&later).index, main_label(&later)), (8, "lesson.to-task"));
     press(&mut later);
     attempt(&mut later, "start broker-2");
     press(&mut later);

@@ -7,7 +7,7 @@ impl LessonState {
     /// The indexes of those cards. Optional ones count if `takes_all`, or while the student is on one of them.
     pub(super) fn path(&self, takes_all: bool) -> Vec<usize> {
         let takes_all = takes_all || self.now().is_optional;
-        (0..self.steps.len()).filter(|card| takes_all || !self.lesson.steps[*card].is_optional).collect()
+        (0..self.cards.len()).filter(|card| takes_all || !self.lesson.cards[*card].is_optional).collect()
     }
 
     /// The first of the optional cards directly before the open one, which offers them.
@@ -15,7 +15,7 @@ impl LessonState {
         if self.now().is_optional {
             return None;
         }
-        (0..self.step).rev().take_while(|card| self.lesson.steps[*card].is_optional).last()
+        (0..self.index).rev().take_while(|card| self.lesson.cards[*card].is_optional).last()
     }
 }
 
@@ -24,8 +24,8 @@ impl LessonState {
 pub(super) fn distance(model: &Model, by: isize) -> isize {
     let Some(state) = model.activity.get::<LessonState>() else { return by };
     let path = state.path(model.presentation.is_on || model.homework_item().is_some());
-    let place = path.partition_point(|card| *card < state.step).checked_add_signed(by);
-    place.and_then(|place| path.get(place)).map_or(by, |card| card.cast_signed() - state.step.cast_signed())
+    let place = path.partition_point(|card| *card < state.index).checked_add_signed(by);
+    place.and_then(|place| path.get(place)).map_or(by, |card| card.cast_signed() - state.index.cast_signed())
 }
 
 #[cfg(test)]

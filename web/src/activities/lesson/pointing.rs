@@ -112,7 +112,7 @@ mod tests {
     }
 
     fn cards_with_spots(chapter: &Chapter) -> Vec<usize> {
-        let steps = chapter.lesson(Lang::English).expect("a lesson").steps;
+        let steps = chapter.lesson(Lang::English).expect("a lesson").cards;
         (0..steps.len()).filter(|card| (0..3).any(|option| steps[*card].has_spots(option))).collect()
     }
 
@@ -147,7 +147,7 @@ mod tests {
     fn letters_follow_the_picture_if_the_options_are_of_one_kind() {
         let order = |name| {
             let chapter = Chapter::named(name).expect("a chapter");
-            chapter.lesson(Lang::English).expect("a lesson").steps[cards_with_spots(chapter)[0]]
+            chapter.lesson(Lang::English).expect("a lesson").cards[cards_with_spots(chapter)[0]]
                 .option_order()
         };
         assert_eq!(order("03-leader-dies"), [1, 2, 0], "brokers 3, 1 and 2");
@@ -175,19 +175,20 @@ mod tests {
     #[test]
     fn each_core_lesson_has_an_act_before_its_task_and_every_act_and_pin_is_in_the_picture() {
         for chapter in TRACKS[0].chapters() {
-            let steps = chapter.lesson(Lang::English).expect("a lesson").steps;
-            assert!(steps.iter().take_while(|step| step.goal.is_none()).any(|step| step.act.is_some()));
-            assert!(steps.last().is_some_and(|step| step.has_pins()), "{}", chapter.name);
-            for (card, step) in steps.iter().enumerate().filter(|(_, it)| it.act.is_some() || it.has_pins()) {
-                let mut model = open(Lang::English, chapter.name, card);
-                if let Some(right) = step.predict.iter().flat_map(|it| &it.answers).position(|it| it.right) {
+            let steps = chapter.lesson(Lang::English).expect("a lesson").cards;
+            assert!(steps.iter().take_while(|card| card.goal.is_none()).any(|card| card.act.is_some()));
+            assert!(steps.last().is_some_and(|card| card.has_pins()), "{}", chapter.name);
+            for (index, card) in steps.iter().enumerate().filter(|(_, it)| it.act.is_some() || it.has_pins())
+            {
+                let mut model = open(Lang::English, chapter.name, index);
+                if let Some(right) = card.predict.iter().flat_map(|it| &it.answers).position(|it| it.right) {
                     model.send(LessonMsg::Answer(right));
                 }
                 let count = guesses(&model).len();
                 for size in [(1020.0, 719.0), (956.0, 671.0), (390.0, 353.0)] {
                     assert!(
                         count > 0 && clickable(&model, size).len() == count,
-                        "{} {card} {size:?}",
+                        "{} {index} {size:?}",
                         chapter.name
                     );
                 }

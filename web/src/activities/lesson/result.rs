@@ -46,8 +46,8 @@ mod tests {
     fn a_task_whose_last_action_was_taken_is_never_skipped() {
         for chapter in test_support::sample(CHAPTERS, 6) {
             let lesson = chapter.lesson(Lang::English).expect("a lesson");
-            let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
-            let goal = lesson.steps[card].goal.as_ref().expect("a task");
+            let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a task");
+            let goal = lesson.cards[card].goal.as_ref().expect("a task");
             let action = goal.actions().last().expect("an action");
             let last = goal.solution.iter().rposition(|line| line == action).expect("its line");
             let mut model = open(Lang::English, chapter.name, card);

@@ -42,9 +42,9 @@ pub(crate) fn resume_lesson(model: &mut Model, name: &str, state: &str, again: M
     lesson_state.progress_mut().ran = state == "ran" || state == "reached";
     // Only the text of the run was stored, so the card's start is found by playing the lesson.
     let start = if lesson_state.is_acting() {
-        lesson_state.lesson.history_before(lesson_state.step, model.session.history())
+        lesson_state.lesson.history_before(lesson_state.index, model.session.history())
     } else {
-        lesson_state.lesson.opening(lesson_state.step)
+        lesson_state.lesson.opening(lesson_state.index)
     };
     // A summary can show the student's own solution.
     let is_outdated = !lesson_state.now().sums_up()
@@ -56,7 +56,7 @@ pub(crate) fn resume_lesson(model: &mut Model, name: &str, state: &str, again: M
     lesson_state.ends = model.session.event();
     lesson_state.parts = parts(lesson_state.now().goal.as_ref(), &model.session);
     lesson_state.look(&model.session);
-    let has_own_episode = lesson_state.lesson.has_recap(lesson_state.step);
+    let has_own_episode = lesson_state.lesson.has_recap(lesson_state.index);
     model.reenter(lesson_state);
     stage_card(model);
     match state {
@@ -117,7 +117,7 @@ fn resume_script(model: &mut Model) {
 pub(crate) fn show_first_choices(model: &mut Model, work: Option<&Work>) {
     let Some(lesson_state) = model.activity.get_mut::<LessonState>() else { return };
     let names = CardNames::of(lesson_state.chapter.name);
-    for (card, progress) in lesson_state.steps.iter_mut().enumerate() {
+    for (card, progress) in lesson_state.cards.iter_mut().enumerate() {
         progress.answer = work.and_then(|work| work.choice(&names, card));
     }
 }

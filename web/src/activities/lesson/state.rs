@@ -12,7 +12,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{
-    Block, CardAct, Chapter, Figure, Lesson, LessonError, Moment, Predict, Run, Scene, Step, Syllabus, Term,
+    Block, Card, CardAct, CardContent, Chapter, Figure, Inline, Lesson, LessonError, Moment, Predict,
+    Syllabus, Term,
 };
 use kraftscope_words::Sign;
 use std::rc::Rc;
@@ -102,9 +103,9 @@ pub struct LessonState {
     /// The glossary terms.
     pub terms: Rc<Vec<Term>>,
     /// The 0-based index of the current card.
-    pub step: usize,
+    pub index: usize,
     /// The progress on each card.
-    pub steps: Vec<Progress>,
+    pub cards: Vec<Progress>,
     /// The indicators that the card hides in its scene.
     pub hidden: Rc<Vec<Sign>>,
     /// The figures referenced by the text before the card's script.
@@ -155,10 +156,10 @@ impl LessonState {
             chapter,
             own,
             passage: None,
-            steps: vec![Progress::default(); lesson.steps.len()],
+            cards: vec![Progress::default(); lesson.cards.len()],
             lesson: Rc::new(lesson),
             terms: Rc::new(terms),
-            step: 0,
+            index: 0,
             hidden: Rc::default(),
             figures: Rc::default(),
             figures_after: Rc::default(),
@@ -176,22 +177,22 @@ impl LessonState {
     }
 
     /// The current card.
-    pub fn now(&self) -> &Step {
-        &self.lesson.steps[self.step]
+    pub fn now(&self) -> &Card {
+        &self.lesson.cards[self.index]
     }
 
     /// The current card in links and stored work: its name, or its number in a custom lesson.
     pub(crate) fn card_label(&self) -> String {
-        CardNames::of(self.chapter.name).label(self.step)
+        CardNames::of(self.chapter.name).label(self.index)
     }
 
     /// The progress on the current card.
     pub fn progress(&self) -> &Progress {
-        &self.steps[self.step]
+        &self.cards[self.index]
     }
 
     pub(crate) fn progress_mut(&mut self) -> &mut Progress {
-        &mut self.steps[self.step]
+        &mut self.cards[self.index]
     }
 
     /// The card's question, if it is still unanswered.
@@ -207,11 +208,11 @@ impl LessonState {
 
     /// Whether nothing remains to be done on the card.
     pub fn is_done(&self) -> bool {
-        let step = self.now();
+        let card = self.now();
         let progress = self.progress();
         self.open_question().is_none()
-            && (progress.ran || step.script.is_empty())
-            && (progress.reached || step.goal.is_none())
+            && (progress.ran || card.script.is_empty())
+            && (progress.reached || card.goal.is_none())
     }
 
     /// Whether the student is free to act on the cluster: the card has a goal, and its script has been started.
@@ -223,11 +224,11 @@ impl LessonState {
 
     /// Whether there is a card after this one.
     pub fn has_next(&self) -> bool {
-        self.step + 1 < self.steps.len()
+        self.index + 1 < self.cards.len()
     }
 
     /// The sentence that says why the attempt at the goal has failed.
-    pub fn mistake(&self) -> Option<&[Run]> {
+    pub fn mistake(&self) -> Option<&[Inline]> {
         let Attempt::Failed { mistake, .. } = self.progress().attempt else { return None };
         Some(&self.now().goal.as_ref()?.mistakes.get(mistake)?.text)
     }
@@ -244,7 +245,7 @@ impl LessonState {
     }
 
     /// What the card's task showed, once its goal is reached.
-    pub fn takeaway(&self) -> Option<Vec<Run>> {
+    pub fn takeaway(&self) -> Option<Vec<Inline>> {
         if self.progress().reached {
             self.now().goal.as_ref().and_then(|goal| goal.takeaway.clone())
         } else {
@@ -254,7 +255,7 @@ impl LessonState {
 
     /// The earlier cards whose goals have not been reached.
     fn skipped_goals(&self) -> impl Iterator<Item = usize> {
-        (0..self.step).filter(|&card| self.lesson.steps[card].goal.is_some() && !self.steps[card].solved)
+        (0..self.index).filter(|&card| self.lesson.cards[card].goal.is_some() && !self.cards[card].solved)
     }
 
     /// The first earlier card whose goal has not been reached.
@@ -268,13 +269,13 @@ impl LessonState {
     }
 
     pub(super) fn update_syllabus(&mut self) {
-        self.syllabus = Rc::new(self.lesson.syllabus(self.step, Some(self.chapter), &self.terms));
+        self.syllabus = Rc::new(self.lesson.syllabus(self.index, Some(self.chapter), &self.terms));
     }
 
     /// Replaces the lesson's text with a translation.
     pub(super) fn translate(&mut self, text: &str, terms: Vec<Term>) {
         if let Ok(lesson) = Lesson::read(text)
-            && lesson.steps.len() == self.steps.len()
+            && lesson.cards.len() == self.cards.len()
         {
             self.lesson = Rc::new(lesson);
             self.terms = Rc::new(terms);
@@ -284,27 +285,27 @@ impl LessonState {
 
     /// The progress that the browser stores.
     pub fn record(&self) -> String {
-        let answers = self.steps.iter().map(|progress| progress.answer).collect();
+        let answers = self.cards.iter().map(|progress| progress.answer).collect();
         let skipped = self.skipped_goals().collect();
-        let is_reached = |&card: &usize| self.lesson.steps[card].goal.is_some() && self.steps[card].solved;
-        let reached = (self.step..self.steps.len()).filter(is_reached).collect();
+        let is_reached = |&card: &usize| self.lesson.cards[card].goal.is_some() && self.cards[card].solved;
+        let reached = (self.index..self.cards.len()).filter(is_reached).collect();
         let done = self.is_finished();
-        Record { card: self.step, answers, skipped, reached, done }.write(self.chapter.name)
+        Record { card: self.index, answers, skipped, reached, done }.write(self.chapter.name)
     }
 
     /// Restores stored progress, if it fits the lesson. A finished lesson starts at its first card.
     pub(super) fn recall(&mut self, line: &str) {
         let record = Record::read(line);
-        if record.done || record.answers.len() != self.steps.len() {
+        if record.done || record.answers.len() != self.cards.len() {
             return;
         }
-        self.step = record.card.min(self.steps.len().saturating_sub(1));
+        self.index = record.card.min(self.cards.len().saturating_sub(1));
         self.take_results(&record);
     }
 
     /// Takes a record's answers and reached goals.
     pub(super) fn take_results(&mut self, record: &Record) {
-        for (card, (progress, answer)) in self.steps.iter_mut().zip(&record.answers).enumerate() {
+        for (card, (progress, answer)) in self.cards.iter_mut().zip(&record.answers).enumerate() {
             progress.answer = *answer;
             progress.solved |= record.has_reached(card);
         }
@@ -313,31 +314,31 @@ impl LessonState {
     /// Computes the figures that the card's text references. The conclusion's figures are computed in advance by
     /// running the script on a copy of the run, because the speaker's notes show the whole card.
     pub(crate) fn look(&mut self, session: &Session) {
-        let step = &self.lesson.steps[self.step];
-        let ran = self.steps[self.step].ran;
-        let figures = |history: &History, scene: &Scene, lines: Vec<Block>| {
+        let card = &self.lesson.cards[self.index];
+        let ran = self.cards[self.index].ran;
+        let figures = |history: &History, scene: &CardContent, lines: Vec<Block>| {
             let text = [scene.text.clone(), scene.more.clone(), lines].concat();
             Moment::of(history, self.start.time).figures(&text).unwrap_or_default()
         };
-        let goal = || step.goal.iter().map(|goal| Block::Paragraph(goal.text.clone()));
+        let goal = || card.goal.iter().map(|goal| Block::Paragraph(goal.text.clone()));
         if ran {
-            self.figures_after = Rc::new(figures(session.history(), &step.after, goal().collect()));
+            self.figures_after = Rc::new(figures(session.history(), &card.after, goal().collect()));
             return;
         }
-        let question = step.predict.iter().map(|predict| Block::Paragraph(predict.question.clone()));
-        let opening = figures(session.history(), &step.before, question.chain(goal()).collect());
+        let question = card.predict.iter().map(|predict| Block::Paragraph(predict.question.clone()));
+        let opening = figures(session.history(), &card.before, question.chain(goal()).collect());
         let mut figures_after = Vec::new();
-        if step
+        if card
             .after
             .text
             .iter()
-            .chain(&step.after.more)
+            .chain(&card.after.more)
             .flat_map(Block::runs)
             .any(|run| run.text().contains('{'))
         {
             let mut history = session.history().clone();
-            if Lesson::play(&mut history, step.played_lines()).is_ok() {
-                figures_after = figures(&history, &step.after, Vec::new());
+            if Lesson::play(&mut history, card.played_lines()).is_ok() {
+                figures_after = figures(&history, &card.after, Vec::new());
             }
         }
         self.figures = Rc::new(opening);

@@ -120,7 +120,7 @@ pub(crate) fn closing_sequence(model: &Model) -> Option<usize> {
     let returns = plan.cues[plan.index + 1..]
         .iter()
         .any(|cue| matches!(cue, Cue::Lesson(_, other, ..) if other == text));
-    let summary = lesson.steps.len() - 1;
+    let summary = lesson.cards.len() - 1;
     let has_sequence = lesson.has_recap(summary);
     (has_sequence && last < summary && 2 * (last + 1 - first) >= summary && !returns).then_some(summary)
 }
@@ -159,7 +159,7 @@ fn next_stop(model: &mut Model, stop: Stop, pressed: &TimeMsg) -> Vec<Effect> {
     let reached = state.progress().reached;
     let plays = !state.now().script.is_empty();
     let shows = !state.now().after.text.is_empty() || seeks;
-    let is_last = planned_cards(model).is_some_and(|(_, last)| state.step >= last);
+    let is_last = planned_cards(model).is_some_and(|(_, last)| state.index >= last);
     if maybe_turn_row(model, 1) {
         return Vec::new();
     }
@@ -206,7 +206,7 @@ fn previous_stop(model: &mut Model, stop: Stop) -> Vec<Effect> {
     let asks = state.now().predict.is_some();
     let scene_text = if ran { &state.now().after } else { &state.now().before };
     match stop {
-        Stop::Summary if state.lesson.shows_sequence(state.step) => show_sequence(model, true),
+        Stop::Summary if state.lesson.shows_sequence(state.index) => show_sequence(model, true),
         Stop::Sequence | Stop::Watched if walks_rows(model) => model.update_time(TimeMsg::Back),
         Stop::Goal if !scene_text.text.is_empty() => turn(model, false),
         Stop::Seen | Stop::Goal if asks && !state.progress().reached => pass_answer(model, false),
@@ -215,7 +215,7 @@ fn previous_stop(model: &mut Model, stop: Stop) -> Vec<Effect> {
             step_back(model)
         }
         Stop::Watched | Stop::Answered | Stop::Seen | Stop::Goal if ran => open_card(model, LessonMsg::Again),
-        _ if state.step > first => turn_back(model),
+        _ if state.index > first => turn_back(model),
         _ => model.turn_cue(true),
     }
 }
@@ -262,7 +262,7 @@ pub(super) fn first_card(model: &Model) -> usize {
 fn begin_again(model: &mut Model) -> Vec<Effect> {
     let first = first_card(model);
     let Some(state) = model.activity.get_mut::<LessonState>() else { return Vec::new() };
-    state.step = first;
+    state.index = first;
     open_card(model, LessonMsg::Again)
 }
 

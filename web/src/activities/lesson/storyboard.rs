@@ -26,7 +26,7 @@ impl CardStoryboard {
     fn of(lesson: &Lesson, card: usize) -> Result<CardStoryboard, String> {
         let run = lesson.card_run(card)?;
         Ok(CardStoryboard {
-            storyboard: run.storyboard(&lesson.steps[card])?,
+            storyboard: run.storyboard(&lesson.cards[card])?,
             subject: run.subject,
             interventions: run.history.interventions().to_vec(),
         })
@@ -40,7 +40,7 @@ pub(super) fn load_storyboard(model: &mut Model) {
     if state.now().beats.is_empty() {
         return;
     }
-    match CardStoryboard::of(&state.lesson, state.step) {
+    match CardStoryboard::of(&state.lesson, state.index) {
         Ok(storyboard) => state.storyboard = Some(Same::new(storyboard)),
         Err(what) => model.notify(Notice::refusal(what)),
     }

@@ -42,7 +42,7 @@ fn every_card_rests_on_its_key_beat_within_two_presses() {
         for chapter in test_support::sample_unless_ci(CHAPTERS, 6) {
             let mut model = open(lang, chapter.name, 0);
             while state(&model).has_next() {
-                let next = state(&model).step + 1;
+                let next = state(&model).index + 1;
                 let place = format!("{} {} card {next}", chapter.name, lang.tag());
                 model.activity.get_mut::<LessonState>().expect("a lesson is open").shown_texts =
                     std::rc::Rc::default();

@@ -12,7 +12,7 @@ fn lesson_state(name: &str) -> Model {
 
 fn step(model: &Model) -> (usize, bool, bool) {
     let lesson_state = model.activity.lesson().expect("a lesson is open");
-    (lesson_state.step, lesson_state.open_question().is_some(), lesson_state.is_done())
+    (lesson_state.index, lesson_state.open_question().is_some(), lesson_state.is_done())
 }
 
 fn send(model: &mut Model, msgs: impl IntoIterator<Item = LessonMsg>) {
@@ -43,7 +43,7 @@ fn answers_are_stored_and_restored() {
     later.coursework.records = vec![record];
     send(&mut later, [LessonMsg::Open("leader-dies".into())]);
     let lesson_state = later.activity.lesson().expect("a lesson is open");
-    assert_eq!((lesson_state.step, lesson_state.progress().answer), (2, Some(2)));
+    assert_eq!((lesson_state.index, lesson_state.progress().answer), (2, Some(2)));
 }
 
 /// A reloaded page has only the run, the bookmark and the progress records.
@@ -173,7 +173,7 @@ fn a_reload_restarts_a_card_whose_stored_run_is_from_another_version_of_the_less
 #[test]
 fn a_reload_keeps_the_attempt_at_every_task() {
     for chapter in test_support::sample(CHAPTERS, 3) {
-        let cards = chapter.lesson(Lang::English).expect("a lesson").steps;
+        let cards = chapter.lesson(Lang::English).expect("a lesson").cards;
         let card = cards.iter().position(|card| card.goal.is_some()).expect("a task");
         let mut model = Model::after(LessonMsg::OpenAt(chapter.name.into(), card));
         send(&mut model, [LessonMsg::Run, LessonMsg::Skip]);

@@ -129,8 +129,8 @@ fn verdict(model: &mut Model, goal: &Goal) -> &'static str {
 
 fn problems(chapter: &Chapter) -> Vec<String> {
     let lesson = chapter.lesson(Lang::English).expect("a lesson");
-    let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
-    let goal = lesson.steps[card].goal.as_ref().expect("a task");
+    let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a task");
+    let goal = lesson.cards[card].goal.as_ref().expect("a task");
     let harmless = HARMLESS.lines().find_map(|line| line.strip_prefix(chapter.name)).unwrap_or_default();
     let mut model = open(Lang::English, chapter.name, card);
     model.send(LessonMsg::Retry);
@@ -183,8 +183,8 @@ fn the_next_move_is_not_requested_before_the_solution_could_make_it() {
 fn a_power_cut_between_the_copies_and_the_acknowledgement_is_too_early() {
     let name = "05-acknowledged-and-lost";
     let lesson = Chapter::named(name).and_then(|it| it.lesson(Lang::English).ok()).expect("a lesson");
-    let card = lesson.steps.iter().position(|step| step.goal.is_some()).expect("a task");
-    let goal = lesson.steps[card].goal.as_ref().expect("a task");
+    let card = lesson.cards.iter().position(|card| card.goal.is_some()).expect("a task");
+    let goal = lesson.cards[card].goal.as_ref().expect("a task");
     let mut model = open(Lang::English, name, card);
     let lines =
         ["send producer-1 orders-0 - 1", "until leo orders-0 broker-2 = 3", "crash broker-1 unflushed"];

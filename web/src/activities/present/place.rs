@@ -50,7 +50,7 @@ pub(crate) fn cue_place(model: &Model) -> Option<CuePlace> {
     let lecture = &model.presentation.lecture;
     Some(CuePlace {
         comparison: None,
-        card: lesson.step,
+        card: lesson.index,
         answer: lesson.progress().answer,
         vote: lecture.vote,
         has_run: lesson.progress().ran,

@@ -35,7 +35,7 @@ fn a_key_beat_shares_its_press_with_the_verdict_or_the_conclusion() {
     assert_eq!(stops::stop(&model), Some(Stop::Asked));
     assert_eq!([(); 3].map(|()| watch(&mut model)), [Stop::Watched, Stop::Answered, Stop::Seen].map(Some));
     assert_eq!([(); 3].map(|()| back(&mut model)), [Stop::Answered, Stop::Watched, Stop::Asked].map(Some));
-    assert_eq!(model.activity.lesson().map(|lesson_state| lesson_state.step), Some(3));
+    assert_eq!(model.activity.lesson().map(|lesson_state| lesson_state.index), Some(3));
 }
 
 #[test]
@@ -59,7 +59,7 @@ fn a_remote_alone_can_complete_every_lesson() {
             on(&mut model);
         }
         let lesson_state = model.activity.lesson().expect("a lesson");
-        let questions = lesson_state.lesson.steps.iter().filter(|card| card.predict.is_some()).count();
+        let questions = lesson_state.lesson.cards.iter().filter(|card| card.predict.is_some()).count();
         assert_eq!(
             (stops::stop(&model), lesson_state.has_next()),
             (Some(Stop::Summary), false),
@@ -93,7 +93,7 @@ fn a_question_without_a_vote_is_not_recorded_as_answered() {
     assert!((0..20).any(|_| on(&mut model) == Some(Stop::Answered)));
     model.send(PresentMsg::Toggle);
     let lesson_state = model.activity.lesson().expect("a lesson");
-    assert!(lesson_state.is_done() && lesson_state.steps.iter().all(|card| card.answer.is_none()));
+    assert!(lesson_state.is_done() && lesson_state.cards.iter().all(|card| card.answer.is_none()));
     model.send(LessonMsg::Again);
     assert!(model.activity.lesson().and_then(LessonState::open_question).is_some());
 }
@@ -101,12 +101,12 @@ fn a_question_without_a_vote_is_not_recorded_as_answered() {
 #[test]
 fn a_lecture_can_begin_at_the_first_card() {
     let mut model = lecture("03-leader-dies");
-    while model.activity.lesson().is_some_and(|lesson_state| lesson_state.step < 2) {
+    while model.activity.lesson().is_some_and(|lesson_state| lesson_state.index < 2) {
         on(&mut model);
     }
     model.send(PresentMsg::Begin);
     assert_eq!(
-        (model.activity.lesson().map(|lesson_state| lesson_state.step), stops::stop(&model)),
+        (model.activity.lesson().map(|lesson_state| lesson_state.index), stops::stop(&model)),
         (Some(0), Some(Stop::Opening))
     );
 }

@@ -12,7 +12,7 @@ use kraftscope_core::world::action::Action;
 /// One assumption.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Assumption {
-    /// Its text has the key `detour.if.<name>`.
+    /// Its text has the key `what-if.if.<name>`.
     pub name: &'static str,
     pub(super) change: Change,
     /// The processes that its text names.
@@ -88,7 +88,7 @@ impl Assumption {
         };
         let name = |index: usize| self.nodes.get(index).map(|node| words.node(*node)).unwrap_or_default();
         let args = [("node", name(0)), ("other", name(1)), ("value", value.unwrap_or_default())];
-        words.tell(&format!("detour.if.{}", self.name), &args)
+        words.tell(&format!("what-if.if.{}", self.name), &args)
     }
 
     /// The heading under which the list of all assumptions shows it.

@@ -3,8 +3,6 @@
 //! A what-if suspends the activity and plays a changed copy of its run, beat by beat, up to an outcome. A further
 //! assumption adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page's address and stored
 //! state remain those of the suspended activity.
-//!
-//! Its text keys and test ids start with `detour`. Those that start with `what-if` belong to overrides.
 
 mod assumption;
 mod choices;
@@ -50,7 +48,7 @@ use std::cell::OnceCell;
 use std::rc::Rc;
 
 /// The element id of a what-if's caption.
-const CAPTION: &str = "detour-caption";
+const CAPTION: &str = "what-if-caption";
 /// The longest run, in events, that is repeated on another cluster while the user waits.
 const MAX_REPEATED_EVENTS: u64 = 50_000;
 /// What a what-if shows even if the card hides it, because faults and writes make no sense without it.
@@ -243,11 +241,11 @@ fn suppose(model: &mut Model, assumption: Assumption) -> Vec<Effect> {
     model.overlay = None;
     if !model.offers_what_ifs() {
         let key = if model.permissions().explain == Explain::Never {
-            "detour.answer-first"
+            "what-if.answer-first"
         } else if model.homework_item().is_some() {
-            "detour.homework"
+            "what-if.homework"
         } else {
-            "detour.impossible"
+            "what-if.impossible"
         };
         return model.refuse(tr(model.lang, key));
     }
@@ -395,7 +393,7 @@ fn what_if_progress(model: &Model) -> Option<(usize, usize)> {
 /// The question that the what-if answers.
 pub(super) fn what_if_title(model: &Model, what_if: &WhatIfState) -> String {
     let run = &what_if.route.run;
-    let and = tr(model.lang, "detour.and");
+    let and = tr(model.lang, "what-if.and");
     let label = |assumption: &Assumption| model.words(|words| assumption.label(words));
     let moments =
         run.script.lines.iter().map(|line| line.assumptions()).filter(|assumptions| !assumptions.is_empty());
@@ -404,14 +402,14 @@ pub(super) fn what_if_title(model: &Model, what_if: &WhatIfState) -> String {
     let mut clauses =
         Vec::from_iter(run.variations.iter().map(|variation| label(&Assumption::of_setup(*variation))));
     if !events.is_empty() {
-        clauses.push(events.join(&tr(model.lang, "detour.then")));
+        clauses.push(events.join(&tr(model.lang, "what-if.then")));
     }
-    capital(&t(model.lang, "detour.title", &[("premise", clauses.join(&and))]))
+    capital(&t(model.lang, "what-if.title", &[("premise", clauses.join(&and))]))
 }
 
 /// The beat's caption.
 fn what_if_text(model: &Model) -> Caption {
-    model.shown_caption().unwrap_or_else(|| plain(tr(model.lang, "detour.start"), String::new()))
+    model.shown_caption().unwrap_or_else(|| plain(tr(model.lang, "what-if.start"), String::new()))
 }
 
 /// Whether the message is meant for the suspended activity, or leaves it.

@@ -44,7 +44,7 @@ pub(super) fn compare(route: &Route, words: &Words<'_>) -> Comparison {
         report.remarks.push(words.tell("outcome.early", &[]));
     }
     if !route.run.skipped.is_empty() {
-        report.remarks.push(words.tell("detour.skipped", &[("n", route.run.skipped.len().to_string())]));
+        report.remarks.push(words.tell("what-if.skipped", &[("n", route.run.skipped.len().to_string())]));
     }
     Comparison { report: Rc::new(report), has_old_settings }
 }
@@ -97,14 +97,14 @@ fn with_old_settings(route: &Route, words: &Words<'_>) -> Option<(Outcome, [Stri
     let line = route.first_line.min(run.script.first_assumption().unwrap_or(usize::MAX));
     let is_only = choices.variations.len() == 1;
     let rule = match variation.rule() {
-        Some(name) if is_only => Some(words.tell(&format!("detour.rule.{name}"), &[])),
+        Some(name) if is_only => Some(words.tell(&format!("what-if.rule.{name}"), &[])),
         _ => None,
     };
     let column = |history: &History, key| match variation.column(words, history.sim(), choices.subject) {
         Some(value) if is_only => value,
         _ => words.tell(key, &[]),
     };
-    let columns = [column(&usual.history, "detour.column.old"), column(&run.history, "detour.column.new")];
+    let columns = [column(&usual.history, "what-if.column.old"), column(&run.history, "what-if.column.new")];
     let from = |line: usize| {
         let [with, without] = [&**run, &usual].map(|run| Run::new(&run.history, run.script.start_of(line)));
         outcome::compare(
@@ -137,5 +137,5 @@ fn without_assumptions(
 ) -> (Outcome, [String; 2]) {
     let start = run.script.start_of(run.script.first_assumption().unwrap_or(*first_line));
     let outcome = outcome::of_actions(words, choices.scene(), Run::new(&run.history, start));
-    (outcome, ["detour.column.without", "detour.column.with"].map(|key| words.tell(key, &[])))
+    (outcome, ["what-if.column.without", "what-if.column.with"].map(|key| words.tell(key, &[])))
 }

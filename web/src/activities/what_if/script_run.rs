@@ -27,7 +27,7 @@ const MAX_EXTRA_WAIT: Span = Span::secs(35);
 /// The most events that one wait computes.
 pub(super) const MAX_WAIT_EVENTS: u64 = 60_000;
 /// The key of the usual reason for refusing an assumption.
-pub(super) const IMPOSSIBLE: &str = "detour.impossible";
+pub(super) const IMPOSSIBLE: &str = "what-if.impossible";
 
 /// A run, and its script as it went there.
 #[derive(Clone, Debug)]

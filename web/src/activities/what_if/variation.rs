@@ -64,7 +64,7 @@ impl Variation {
         }
     }
 
-    /// The name of the text `detour.rule.…` that says what the setting is for, unless the outcome itself says that.
+    /// The name of the text `what-if.rule.…` that says what the setting is for, unless the outcome itself says that.
     pub(super) const fn rule(self) -> Option<&'static str> {
         match self {
             Variation::Acks(Acks::All) => Some("acks-all"),
@@ -100,7 +100,7 @@ impl Variation {
             Variation::NoPreVote => ("pre-vote", settings.features.pre_vote.into()),
             Variation::AnotherConsumer => return None,
         };
-        Some(words.tell(&format!("detour.column.{name}"), &[("n", count.to_string())]))
+        Some(words.tell(&format!("what-if.column.{name}"), &[("n", count.to_string())]))
     }
 
     /// The words of the action that it takes to see the difference, if not every action shows it.

@@ -16,8 +16,8 @@ use yew::prelude::*;
 /// The button that lists every what-if.
 pub(crate) fn list_button(lang: Lang, send: &Dispatcher) -> Html {
     html! {
-        <button class="button what-if-open" data-testid="detour-open" aria-haspopup="dialog" aria-keyshortcuts="I" title={tr(lang, "detour.open.title")}
-            onclick={send.on_click(WhatIfMsg::List)}>{ tr(lang, "detour.open") }</button>
+        <button class="button what-if-open" data-testid="what-if-open" aria-haspopup="dialog" aria-keyshortcuts="I" title={tr(lang, "what-if.open.title")}
+            onclick={send.on_click(WhatIfMsg::List)}>{ tr(lang, "what-if.open") }</button>
     }
 }
 
@@ -31,8 +31,8 @@ pub(crate) fn suggestions(model: &Model, send: &Dispatcher) -> Html {
     let suggested = what_if_offers(model).suggested;
     html! {
         if !suggested.is_empty() {
-            <div class="what-if-offers" data-testid="detour-offers">
-                <b>{ tr(model.lang, "detour.open") }</b>
+            <div class="what-if-offers" data-testid="what-if-offers">
+                <b>{ tr(model.lang, "what-if.open") }</b>
                 { for suggested.iter().map(|assumption| offer(assumption, "what-if-chip", model, send)) }
             </div>
         }
@@ -49,7 +49,7 @@ pub(crate) fn list(model: &Model, send: &Dispatcher) -> Html {
             assumptions.map(|assumption| offer(assumption, "menu-item", model, send)).collect();
         html! {
             if !entries.is_empty() {
-                <section><h3 class="caps">{ tr(lang, &format!("detour.group.{name}")) }</h3>{ for entries }</section>
+                <section><h3 class="caps">{ tr(lang, &format!("what-if.group.{name}")) }</h3>{ for entries }</section>
             }
         }
     };
@@ -57,23 +57,23 @@ pub(crate) fn list(model: &Model, send: &Dispatcher) -> Html {
         <>
             <div class="what-if-suggested">{ for offers.suggested.iter().map(|assumption| offer(assumption, "what-if-chip", model, send)) }</div>
             <details class="what-if-all">
-                <summary data-testid="detour-all">{ tr(lang, "detour.all") }</summary>
+                <summary data-testid="what-if-all">{ tr(lang, "what-if.all") }</summary>
                 <div class="what-if-groups">{ for ["processes", "network", "setup"].map(group) }</div>
-                <p class="note">{ tr(lang, "detour.touch") }</p>
+                <p class="note">{ tr(lang, "what-if.touch") }</p>
             </details>
         </>
     };
-    dialogue(lang, "what-ifs", tr(lang, "detour.open"), send, body)
+    dialogue(lang, "what-ifs", tr(lang, "what-if.open"), send, body)
 }
 
 /// The stage, below a banner if it shows a what-if.
 pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
     let Some(what_if) = model.activity.get::<WhatIfState>() else { return stage };
     html! {
-        <div class="what-if-frame" data-testid="detour" data-over={model.shows_ending().to_string()}>
+        <div class="what-if-frame" data-testid="what-if" data-over={model.shows_ending().to_string()}>
             <div class="what-if-banner">
-                <b data-testid="detour-title" role="status">{ what_if_title(model, what_if) }</b>
-                <button class="button" data-testid="detour-return" aria-keyshortcuts="Backspace" onclick={send.on_click(PageMsg::Return)}>
+                <b data-testid="what-if-title" role="status">{ what_if_title(model, what_if) }</b>
+                <button class="button" data-testid="what-if-return" aria-keyshortcuts="Backspace" onclick={send.on_click(PageMsg::Return)}>
                     { return_label(model.lang, what_if) }<kbd aria-hidden="true">{ "Backspace" }</kbd>
                 </button>
             </div>
@@ -84,18 +84,18 @@ pub(crate) fn framed(stage: Html, model: &Model, send: &Dispatcher) -> Html {
 
 fn return_label(lang: Lang, what_if: &WhatIfState) -> String {
     match what_if.card {
-        Some(card) => t(lang, "detour.return.card", &[("n", card.to_string())]),
-        None => tr(lang, "detour.return"),
+        Some(card) => t(lang, "what-if.return.card", &[("n", card.to_string())]),
+        None => tr(lang, "what-if.return"),
     }
 }
 
 fn heading(model: &Model) -> String {
     let is_unattended = model.activity.get::<WhatIfState>().is_some_and(|it| it.interrupts_demonstration);
     match what_if_progress(model) {
-        _ if model.shows_ending() && is_unattended => tr(model.lang, "detour.outcome.unattended"),
-        _ if model.shows_ending() => tr(model.lang, "detour.outcome"),
-        Some((number, total)) => share(model.lang, "detour.step", number, total),
-        None => tr(model.lang, "detour.heading"),
+        _ if model.shows_ending() && is_unattended => tr(model.lang, "what-if.outcome.unattended"),
+        _ if model.shows_ending() => tr(model.lang, "what-if.outcome"),
+        Some((number, total)) => share(model.lang, "what-if.step", number, total),
+        None => tr(model.lang, "what-if.heading"),
     }
 }
 
@@ -103,7 +103,7 @@ fn heading(model: &Model) -> String {
 fn outcome(model: &Model, what_if: &WhatIfState) -> Html {
     let report = &what_if.comparison(model).report;
     html! {
-        <div class="outcome" data-testid="detour-outcome">
+        <div class="outcome" data-testid="what-if-outcome">
             <div class={classes!(model.shows_form().then_some("hidden-words"))}>
                 <p class="outcome-headline" data-testid="sentence">{ &report.verdict }</p>
                 { text("p", "outcome-reason", &report.reason) }
@@ -141,19 +141,19 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let words = if model.shows_ending() { outcome(model, what_if) } else { caption(&what_if_text(model)) };
     let enabled = [!model.is_at_start(), true, !model.shows_ending()];
     let (label, msg): (String, Msg) = if model.shows_ending() {
-        (tr(lang, "detour.return"), PageMsg::Return.into())
+        (tr(lang, "what-if.return"), PageMsg::Return.into())
     } else {
-        (tr(lang, "detour.next"), TimeMsg::Forward.into())
+        (tr(lang, "what-if.next"), TimeMsg::Forward.into())
     };
     Some(html! {
-        <section class="narration lesson" data-testid="detour-card" aria-label={heading(model)}>
+        <section class="narration lesson" data-testid="what-if-card" aria-label={heading(model)}>
             { controls(lang, Controls { playing: model.playback.is_playing(), enabled }, send) }
             <div class="narration-words" id={CAPTION} tabindex="0" role="group" aria-label={tr(lang, "stage.caption")}>
                 <h2 class="caps">{ heading(model) }</h2>
                 <div class="narration-text">{ words }</div>
                 { prompt_buttons(&buttons(model), send) }
             </div>
-            <div class="turn">{ list_button(lang, send) }{ button("detour-next", "primary", label, send.on_click(msg)) }</div>
+            <div class="turn">{ list_button(lang, send) }{ button("what-if-next", "primary", label, send.on_click(msg)) }</div>
         </section>
     })
 }

@@ -31,22 +31,26 @@ pub(super) fn offered(mut items: Vec<Item>, target: Selection, model: &Model) ->
 
 /// Whether the open challenge, if any, offers this item. One that has no solution may need any allowed action.
 pub(super) fn fits_challenge(item: &Item, model: &Model) -> bool {
-    let Some((level, _)) = model.permissions().limits else { return true };
-    let is_forbidden = item.actions.iter().any(|action| level.forbids(&model.session.line(action)))
-        || (item.name == "send-follow" && level.forbids("send"));
+    let Some((challenge, _)) = model.permissions().limits else { return true };
+    let is_forbidden = item.actions.iter().any(|action| challenge.forbids(&model.session.line(action)))
+        || (item.name == "send-follow" && challenge.forbids("send"));
     !is_forbidden
-        && (!SPECIALISED.contains(&item.name) || level.solutions.is_empty() || is_needed(item, model))
+        && (!SPECIALISED.contains(&item.name) || challenge.solutions.is_empty() || is_needed(item, model))
 }
 
 /// Whether a solution of the open challenge or task has this kind of action, on the same kind of thing.
 pub(super) fn is_needed(item: &Item, model: &Model) -> bool {
     let Some(line) = item.actions.first().map(|action| model.session.line(action)) else { return false };
-    let Some((level, _)) = model.permissions().limits else {
+    let Some((challenge, _)) = model.permissions().limits else {
         return model.profile().goal.is_some_and(|goal| goal.needs(&line));
     };
     // A click names the controller that receives a request, which a solution leaves out.
     let is_same_thing = |own: &str| {
         line.ends_with(own) || Clickable::of(own).is_none_or(|thing| Some(thing) == Clickable::of(&line))
     };
-    level.solutions.iter().flatten().any(|own| action_kind(own) == action_kind(&line) && is_same_thing(own))
+    challenge
+        .solutions
+        .iter()
+        .flatten()
+        .any(|own| action_kind(own) == action_kind(&line) && is_same_thing(own))
 }

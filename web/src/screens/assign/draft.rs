@@ -4,7 +4,7 @@ use super::question::{DraftQuestion, lines};
 use crate::platform::{self, storage};
 use crate::screens::json::{self, object};
 use kraftscope_grading::{Enter, Origin, Question, Task};
-use kraftscope_tutorials::{Item, Level};
+use kraftscope_tutorials::{Challenge, Item};
 use serde_json::Value;
 
 /// The storage key of the form's contents.
@@ -56,7 +56,7 @@ impl Draft {
         let items = task.as_homework().map(|homework| homework.items);
         Draft {
             from: String::new(),
-            own: if items.is_none() { task.level.text() } else { String::new() },
+            own: if items.is_none() { task.definition.text() } else { String::new() },
             items: items.unwrap_or_default(),
             title: Some(task.title.clone()),
             instructions: task.say.join("\n"),
@@ -104,7 +104,7 @@ impl Draft {
     }
 
     pub(super) fn own_title(&self) -> String {
-        Level::read(&self.own).map(|level| level.title).unwrap_or_default()
+        Challenge::read(&self.own).map(|level| level.title).unwrap_or_default()
     }
 
     /// The task's text.

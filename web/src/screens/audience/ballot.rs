@@ -10,17 +10,17 @@ use crate::screens::drill::OpenQuestion;
 use crate::screens::plan::{AskedQuestion, plain};
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Choice, wording};
-use kraftscope_tutorials::{Block, Run};
+use kraftscope_tutorials::{Block, Inline};
 
 #[derive(Debug)]
 pub(super) struct Ballot {
     /// Identifies the question within a class.
     pub(super) id: String,
     /// The card's text before its question. A drill's stays beside its figure.
-    pub(super) premise: Vec<Vec<Run>>,
-    pub(super) question: Vec<Run>,
+    pub(super) premise: Vec<Vec<Inline>>,
+    pub(super) question: Vec<Inline>,
     /// Never empty.
-    pub(super) options: Vec<Vec<Run>>,
+    pub(super) options: Vec<Vec<Inline>>,
     /// The options of a drill; otherwise empty.
     pub(super) choices: Vec<Choice>,
     /// The index of each option among the card's answers; otherwise empty.
@@ -48,10 +48,10 @@ impl Ballot {
         Ballot {
             id: place.to_string(),
             premise: Vec::new(),
-            question: vec![Run::Text(wording::prompt(&words, situation).question)],
+            question: vec![Inline::Text(wording::prompt(&words, situation).question)],
             options: choices
                 .iter()
-                .map(|choice| vec![Run::Text(wording::choice(&words, situation, *choice))])
+                .map(|choice| vec![Inline::Text(wording::choice(&words, situation, *choice))])
                 .collect(),
             answers: Vec::new(),
             is_open: !is_answered,
@@ -77,7 +77,7 @@ impl Ballot {
     fn of_card(model: &Model) -> Option<Ballot> {
         let state = model.activity.get::<LessonState>()?;
         let predict = state.now().predict.as_ref()?;
-        let filled = |line: &[Run]| line.iter().map(|run| run.filled(&state.figures)).collect::<Vec<_>>();
+        let filled = |line: &[Inline]| line.iter().map(|run| run.filled(&state.figures)).collect::<Vec<_>>();
         let is_open = state.open_question().is_some();
         let is_revealed = !is_open && stops::stop(model) != Some(Stop::Watched);
         let answers = state.now().option_order();
@@ -85,7 +85,7 @@ impl Ballot {
             id: format!(
                 "{} {} {} {}",
                 state.lesson.title,
-                state.step,
+                state.index,
                 state.now().title,
                 predict.answers.len()
             ),
@@ -100,7 +100,7 @@ impl Ballot {
     }
 }
 
-fn lines(block: &Block) -> &[Vec<Run>] {
+fn lines(block: &Block) -> &[Vec<Inline>] {
     match block {
         Block::Paragraph(line) => std::slice::from_ref(line),
         Block::List(items) => items,

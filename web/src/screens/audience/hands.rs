@@ -9,7 +9,7 @@ use crate::screens::drill::{DrillMsg, Reply};
 use crate::screens::{Command, Context, Link, Screens};
 use crate::widgets::prose::runs;
 use crate::widgets::{button, dialog, message, note, parent, row, tagged, text};
-use kraftscope_tutorials::Run;
+use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
 /// The text key and the class of each vote.
@@ -83,7 +83,7 @@ pub(super) fn finish(screens: &Screens, cx: &mut Context<'_>) {
 /// The panel.
 pub fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
     let Some((ballot, tally)) = audience.counted() else { return Html::default() };
-    let option = |(option, words): (usize, &Vec<Run>)| {
+    let option = |(option, words): (usize, &Vec<Inline>)| {
         let bars =
             (0..tally.rounds.len()).map(|round| bar(tally, Field { round, option }, words, lang, link));
         let mark = if ballot.key == Some(option) {
@@ -133,10 +133,10 @@ pub fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
     tagged("div", "hands", "", panel)
 }
 
-fn bar(tally: &Tally, field: Field, option: &[Run], lang: Lang, link: &Link) -> Html {
+fn bar(tally: &Tally, field: Field, option: &[Inline], lang: Lang, link: &Link) -> Html {
     let count = tally.rounds[field.round][field.option];
     let (key, class) = ROUNDS[field.round];
-    let label = format!("{}: {}", tr(lang, key), option.iter().map(Run::text).collect::<String>());
+    let label = format!("{}: {}", tr(lang, key), option.iter().map(Inline::text).collect::<String>());
     let value = if count == 0 { String::new() } else { count.to_string() };
     html! {
         <div class={classes!("hands-bar", class)}>

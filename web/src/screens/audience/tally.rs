@@ -1,6 +1,6 @@
 //! The counts for one question: a first vote, and a second one after discussion.
 
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 
 const MAX_COUNT: u32 = 999;
 

@@ -57,7 +57,7 @@ fn the_code_opens_the_same_card_of_a_custom_lesson() {
     let mut page = TestPage::open("sandbox");
     page.send(OpenMsg::Text("# A\n```genesis\nbrokers 3\n```\n## B\nOne.\n## C\nTwo.\n".into()));
     press(&mut page, "f PageDown");
-    assert_eq!(scan(&mut page).model.activity.lesson().map(|lesson| lesson.step), Some(1));
+    assert_eq!(scan(&mut page).model.activity.lesson().map(|lesson| lesson.index), Some(1));
 }
 
 #[test]
@@ -122,8 +122,8 @@ fn the_choice_of_the_class_is_carried_out_and_the_class_returns_to_its_question(
         press(&mut page, "h 9 PageDown");
         let cue = page.model.cue_index();
         press(&mut page, "PageDown");
-        let imposed = page.model.session.history().what_if().map(|(_, what_if)| what_if);
-        assert_eq!(imposed, asked.what_if(asked.situation.choices()[0]));
+        let imposed = page.model.session.history().rule_override().map(|(_, what_if)| what_if);
+        assert_eq!(imposed, asked.rule_override(asked.situation.choices()[0]));
         let has_returned = (0..100).any(|_| {
             press(&mut page, way_back);
             page.model.activity.get::<ConsequenceState>().is_none()
@@ -143,7 +143,7 @@ fn the_right_answer_of_the_class_is_carried_out_in_every_drill() {
         let cue = page.model.cue_index();
         press(&mut page, "PageDown");
         assert_eq!(page.model.subject().partition(), asked.decision.partition, "{rule}");
-        assert_eq!(page.model.session.history().what_if(), None, "{rule}");
+        assert_eq!(page.model.session.history().rule_override(), None, "{rule}");
         let mut captions = Vec::new();
         while page.model.activity.get::<ConsequenceState>().is_some() {
             captions.extend(consequence::narration(&page.model));

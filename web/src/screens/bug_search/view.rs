@@ -31,10 +31,10 @@ pub fn view(search: &BugSearch, lang: Lang, link: &Link) -> Html {
 fn search_panel(props: &BugSearchProps) -> Html {
     let BugSearchProps { lang, search, send } = props;
     html! {
-        <div class="hu" data-testid="hunt" data-stage={status_name(&search.status)}>
+        <div class="hu" data-testid="bug-search" data-stage={status_name(&search.status)}>
             <div class="hu-ask">
                 <div class="hu-line">{ question(*lang, search, send) }</div>
-                <div class="hu-line hu-faults" role="group" aria-label={tr(*lang, "hunt.faults")}>
+                <div class="hu-line hu-faults" role="group" aria-label={tr(*lang, "bug-search.faults")}>
                     { faults(*lang, search, send) }
                 </div>
             </div>
@@ -58,7 +58,7 @@ const fn status_name(status: &SearchStatus) -> &'static str {
 fn select(id: &str, label: String, disabled: bool, onchange: Callback<Event>, options: Html) -> Html {
     html! {
         <label class="hu-field"><span>{ label }</span>
-            <select class="field" data-testid={format!("hunt-{id}")} {disabled} {onchange}>{ options }</select>
+            <select class="field" data-testid={format!("bug-search-{id}")} {disabled} {onchange}>{ options }</select>
         </label>
     }
 }
@@ -79,7 +79,7 @@ fn question(lang: Lang, search: &BugSearch, send: &Link) -> Html {
         let chosen = query.switch.as_ref().is_some_and(|(name, _)| name == switch.name);
         option(switch.name, format!("{} ({})", switch.name, switch.source), chosen)
     });
-    let none = option("", tr(lang, "hunt.switch.none"), query.switch.is_none());
+    let none = option("", tr(lang, "bug-search.switch.none"), query.switch.is_none());
     let on_release = send.on_change(|name| BugSearchMsg::Release(Release::parse(&name).unwrap_or_default()));
     let on_acks = send.on_change(move |name| {
         BugSearchMsg::Acks(acks.iter().find(|(known, _)| *known == name).map_or(Acks::All, |(_, acks)| *acks))
@@ -95,7 +95,7 @@ fn question(lang: Lang, search: &BugSearch, send: &Link) -> Html {
             }).into_iter().collect()) }
             { select("min-isr", "min.insync.replicas".to_owned(), busy, on_min_isr, min_isr.into_iter().collect()) }
             { select("unclean", "unclean.leader.election.enable".to_owned(), busy, on_unclean, unclean.into_iter().collect()) }
-            { select("switch", tr(lang, "hunt.switch"), busy, send.on_change(BugSearchMsg::Switch), [none].into_iter().chain(switches).collect()) }
+            { select("switch", tr(lang, "bug-search.switch"), busy, send.on_change(BugSearchMsg::Switch), [none].into_iter().chain(switches).collect()) }
         </>
     }
 }
@@ -109,17 +109,17 @@ fn faults(lang: Lang, search: &BugSearch, send: &Link) -> Html {
     let chip = |name: &'static str| {
         let pressed = search.query.faults.iter().any(|known| known == name);
         html! {
-            <button key={name} class="button chip" data-testid={format!("hunt-fault-{name}")} {disabled}
+            <button key={name} class="button chip" data-testid={format!("bug-search-fault-{name}")} {disabled}
                 aria-pressed={pressed.to_string()} title={tr(lang, &format!("fault.{name}.what"))}
                 onclick={send.on_click(BugSearchMsg::Fault(name))}>{ tr(lang, &format!("fault.{name}")) }</button>
         }
     };
     html! {
         <>
-            <button class="button" data-testid="hunt-faults-all" {disabled} onclick={send.on_click(BugSearchMsg::Faults(true))}>
-                { tr(lang, "hunt.faults.all") }</button>
-            <button class="button" data-testid="hunt-faults-none" {disabled} onclick={send.on_click(BugSearchMsg::Faults(false))}>
-                { tr(lang, "hunt.faults.none") }</button>
+            <button class="button" data-testid="bug-search-faults-all" {disabled} onclick={send.on_click(BugSearchMsg::Faults(true))}>
+                { tr(lang, "bug-search.faults.all") }</button>
+            <button class="button" data-testid="bug-search-faults-none" {disabled} onclick={send.on_click(BugSearchMsg::Faults(false))}>
+                { tr(lang, "bug-search.faults.none") }</button>
             { for FAULTS.iter().copied().map(chip) }
         </>
     }
@@ -128,29 +128,29 @@ fn faults(lang: Lang, search: &BugSearch, send: &Link) -> Html {
 fn answer(lang: Lang, search: &BugSearch, send: &Link) -> Html {
     let button = if search.is_running() {
         html! {
-            <button class="button" data-testid="hunt-stop" onclick={send.on_click(BugSearchMsg::Stop)}>{ tr(lang, "hunt.stop") }</button>
+            <button class="button" data-testid="bug-search-stop" onclick={send.on_click(BugSearchMsg::Stop)}>{ tr(lang, "bug-search.stop") }</button>
         }
     } else {
         html! {
-            <button class="button primary" data-testid="hunt-start" onclick={send.on_click(BugSearchMsg::Start)}>
-                { tr(lang, if search.query.seed > 1 { "hunt.again" } else { "hunt.start" }) }</button>
+            <button class="button primary" data-testid="bug-search-start" onclick={send.on_click(BugSearchMsg::Start)}>
+                { tr(lang, if search.query.seed > 1 { "bug-search.again" } else { "bug-search.start" }) }</button>
         }
     };
-    html! { <>{ button }<div class="hu-words" data-testid="hunt-words">{ words(lang, &search.status, send) }</div></> }
+    html! { <>{ button }<div class="hu-words" data-testid="bug-search-words">{ words(lang, &search.status, send) }</div></> }
 }
 
 fn words(lang: Lang, status: &SearchStatus, send: &Link) -> Html {
     let paragraph = |key: &str, args: &[(&str, String)]| html! { <p>{ t(lang, key, args) }</p> };
     match status {
-        SearchStatus::Idle => paragraph("hunt.idle", &[]),
-        SearchStatus::Starting => paragraph("hunt.starting", &[]),
+        SearchStatus::Idle => paragraph("bug-search.idle", &[]),
+        SearchStatus::Starting => paragraph("bug-search.starting", &[]),
         SearchStatus::Searching(SearchProgress { seeds, events, rate }) => {
             let rate = format!("{:.2}", rate / 1e6);
             let args = [("seeds", grouped(*seeds)), ("events", grouped(*events)), ("rate", rate)];
-            html! { <>{ paragraph("hunt.searching", &args) }<progress class="hu-bar" aria-label={tr(lang, "dock.hunt")} /></> }
+            html! { <>{ paragraph("bug-search.searching", &args) }<progress class="hu-bar" aria-label={tr(lang, "dock.bug-search")} /></> }
         }
         SearchStatus::Shrinking(ShrinkProgress { rule, left, tried }) => paragraph(
-            "hunt.shrinking",
+            "bug-search.shrinking",
             &[
                 ("rule", format!("{rule} {}", invariant_text(lang, rule, "name"))),
                 ("left", left.to_string()),
@@ -159,14 +159,14 @@ fn words(lang: Lang, status: &SearchStatus, send: &Link) -> Html {
         ),
         SearchStatus::Found(finding) => found(lang, finding, send),
         SearchStatus::Stopped(SearchProgress { seeds, events, .. }) => {
-            paragraph("hunt.stopped", &[("seeds", grouped(*seeds)), ("events", grouped(*events))])
+            paragraph("bug-search.stopped", &[("seeds", grouped(*seeds)), ("events", grouped(*events))])
         }
-        SearchStatus::Failed(why) => paragraph("hunt.failed", &[("what", why.clone())]),
+        SearchStatus::Failed(why) => paragraph("bug-search.failed", &[("what", why.clone())]),
     }
 }
 
 fn found(lang: Lang, finding: &Finding, send: &Link) -> Html {
-    let headline = if finding.excuse.is_some() { "hunt.found.loss" } else { "hunt.found" };
+    let headline = if finding.excuse.is_some() { "bug-search.found.loss" } else { "bug-search.found" };
     let args = [
         ("rule", finding.rule.clone()),
         ("name", invariant_text(lang, &finding.rule, "name")),
@@ -177,12 +177,12 @@ fn found(lang: Lang, finding: &Finding, send: &Link) -> Html {
     html! {
         <>
             <p><strong>{ t(lang, headline, &args) }</strong></p>
-            <p data-testid="hunt-statement">{ invariant_text(lang, &finding.rule, "statement") }</p>
+            <p data-testid="bug-search-statement">{ invariant_text(lang, &finding.rule, "statement") }</p>
             { for finding.excuse.iter().map(|why| html! {
-                <p data-testid="hunt-excuse">{ tr(lang, &format!("hunt.excuse.{why}")) }</p>
+                <p data-testid="bug-search-excuse">{ tr(lang, &format!("bug-search.excuse.{why}")) }</p>
             }) }
-            <p class="note">{ t(lang, "hunt.found.how", &args) }{ " " }
-                <button class="ck-link" data-testid="hunt-open" onclick={send.on_click(BugSearchMsg::Open)}>{ tr(lang, "hunt.open") }</button>
+            <p class="note">{ t(lang, "bug-search.found.how", &args) }{ " " }
+                <button class="ck-link" data-testid="bug-search-open" onclick={send.on_click(BugSearchMsg::Open)}>{ tr(lang, "bug-search.open") }</button>
             </p>
         </>
     }

@@ -30,7 +30,7 @@ impl LessonTracker {
             self.open = None;
             return;
         };
-        let answers: Vec<_> = state.steps.iter().map(|step| step.answer).collect();
+        let answers: Vec<_> = state.cards.iter().map(|step| step.answer).collect();
         match self.open.replace((state.chapter, answers.clone())) {
             _ if model.presentation.is_on => {}
             Some((chapter, before)) if chapter == state.chapter => {
@@ -76,7 +76,7 @@ fn unrecorded(
 }
 
 fn record(lesson: &Lesson, id: CardId, answer: Option<usize>, store: &mut ProgressStore) {
-    let predict = lesson.steps.get(id.card).and_then(|step| step.predict.as_ref());
+    let predict = lesson.cards.get(id.card).and_then(|card| card.predict.as_ref());
     if let Some(chosen) = predict.and_then(|predict| predict.answers.get(answer?)) {
         let is_right = chosen.right;
         store.change(move |progress| progress.record_card(id, is_right));
@@ -114,13 +114,13 @@ impl CardQuestion {
     pub(super) fn stage(id: CardId, text: &str, model: &mut Model) -> Result<CardQuestion, String> {
         let lang = model.lang;
         let lesson = Lesson::read(text).map_err(|error| error.to_string())?;
-        let predict = lesson.steps.get(id.card).and_then(|step| step.predict.clone());
+        let predict = lesson.cards.get(id.card).and_then(|card| card.predict.clone());
         let predict = predict.ok_or_else(|| tr(lang, "round.gone"))?;
-        let step = &lesson.steps[id.card];
-        let first = lesson.steps[..=id.card].iter().rposition(|step| !step.genesis.is_empty()).unwrap_or(0);
+        let card = &lesson.cards[id.card];
+        let first = lesson.cards[..=id.card].iter().rposition(|card| !card.genesis.is_empty()).unwrap_or(0);
         let mut history = lesson.history(first)?;
         let mut earlier = Vec::new();
-        for before in &lesson.steps[first..id.card] {
+        for before in &lesson.cards[first..id.card] {
             let figures =
                 Moment::of(&history, history.now()).figures(&before.before.text).unwrap_or_default();
             earlier.push((before.before.text.clone(), figures));
@@ -129,8 +129,8 @@ impl CardQuestion {
                 Lesson::play(&mut history, &goal.solution)?;
             }
         }
-        Lesson::play(&mut history, step.premise())?;
-        let premise = step.before.text.clone();
+        Lesson::play(&mut history, card.premise())?;
+        let premise = card.before.text.clone();
         let blocks = [premise.clone(), vec![Block::Paragraph(predict.question.clone())]].concat();
         let figures = Moment::of(&history, history.now()).figures(&blocks).unwrap_or_default();
         let (subject, hidden) = lesson.scene(id.card, &history.names())?;
@@ -143,9 +143,9 @@ impl CardQuestion {
             premise,
             earlier,
             predict,
-            order: step.option_order(),
+            order: card.option_order(),
             figures,
-            script: step.played_lines().to_vec(),
+            script: card.played_lines().to_vec(),
         })
     }
 }

@@ -10,7 +10,7 @@ use crate::model::TimeMsg;
 use crate::widgets::choice::{Choice, choice, choices};
 use crate::widgets::prose::ProseRenderer;
 use crate::widgets::{heading, parent, tagged, text, values};
-use kraftscope_tutorials::Run;
+use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
 impl RoundView<'_> {
@@ -21,7 +21,7 @@ impl RoundView<'_> {
             .predict
             .question
             .iter()
-            .map(|run: &Run| run.filled(&card.figures).text().to_owned())
+            .map(|run: &Inline| run.filled(&card.figures).text().to_owned())
             .collect();
         let round = &self.active_round.round;
         let order = card.shuffled(round.seed.wrapping_add(round.position as u64)).into_iter();
@@ -43,7 +43,7 @@ impl RoundView<'_> {
             self.feedback(chosen.iter().map(|it| tagged("p", "", "", prose.runs(&it.explanation))).collect()),
         );
         side.push(self.actions());
-        let title = t(self.lang, "palette.lesson", &[("title", card.id.chapter.title(self.lang).to_owned())]);
+        let title = t(self.lang, "search.lesson", &[("title", card.id.chapter.title(self.lang).to_owned())]);
         self.staged(title, stage, side)
     }
 

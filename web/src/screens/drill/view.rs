@@ -174,7 +174,7 @@ impl RoundView<'_> {
                 if let Some(drill) = RoundKind::drill_of(chapter) {
                     offers.push((
                         "lesson-drill",
-                        t(lang, "palette.drill", &[("title", drill.title(lang))]),
+                        t(lang, "search.drill", &[("title", drill.title(lang))]),
                         drill.place(),
                     ));
                 }

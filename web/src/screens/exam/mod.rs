@@ -16,7 +16,7 @@ use crate::address::Page;
 use crate::i18n::{Lang, t, tr};
 use crate::platform;
 use crate::widgets::count;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_tutorials::drill::{LEVELS, Rule};
 use paper::{Paper, PaperError, Settings};
 

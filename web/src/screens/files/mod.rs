@@ -13,13 +13,13 @@ use crate::i18n::{Lang, t, tr};
 use crate::model::{Msg, Notice, Overlay, RunMsg};
 use crate::platform::files::{self, ReadError};
 use crate::widgets::{button, text};
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::scenario::{Scenario, decode};
 use kraftscope_grading::{MAX_ARCHIVE_BYTES, MAX_FILE_BYTES};
 use kraftscope_messages::files::{Contents, File};
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::plan::Edits;
-use kraftscope_tutorials::{Lesson, Level};
+use kraftscope_tutorials::{Challenge, Lesson};
 use yew::prelude::*;
 
 /// A drag is over after this many milliseconds without an event. Browsers fire one at least twice a second.
@@ -107,7 +107,7 @@ impl Files {
     fn open(&mut self, files: Vec<File>, cx: &mut Context<'_>) {
         let is_run = |text: &String| {
             Lesson::is_lesson(text)
-                || Level::is_level(text)
+                || Challenge::is_challenge(text)
                 || (fold(text).contains("----") && Scenario::parse(text).is_ok())
         };
         if cx.model.overlay == Some(Overlay::Import) {
@@ -131,7 +131,7 @@ impl Files {
         } else if let Some(text) = text_of(&files).filter(|text| Edits::is_edits(text)) {
             cx.send(OpenMsg::Text(text));
         } else if matches!(cx.model.page, Some(Page::Plan(_)))
-            && text_of(&files).is_some_and(|text| is_run(&text) && !Level::is_level(&text))
+            && text_of(&files).is_some_and(|text| is_run(&text) && !Challenge::is_challenge(&text))
         {
             cx.forward(PickerMsg::Add(Source::Files(files)));
         } else if let Some(text) = text_of(&files).filter(is_run) {

@@ -22,7 +22,7 @@ use crate::i18n::{t, tr};
 use crate::platform::files::ReadError;
 use crate::widgets::share;
 use inputs::{Gradebook, Inputs};
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_grading::{MAX_ARCHIVE_BYTES, Mark, Target};
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, ReportQuery, SheetQuery};

@@ -185,7 +185,7 @@ fn a_wrong_option_in_a_lesson_is_a_common_mistake_and_only_the_best_answer_count
     files.extend([("Anna", wrong), ("Anna", right), ("Ben", wrong), ("Chen", wrong)].map(answer));
     let mut page = TestPage::open("grade");
     page.send(GradingMsg::Add(files));
-    let option = &lesson.steps[card].predict.as_ref().expect("a question").answers[wrong];
+    let option = &lesson.cards[card].predict.as_ref().expect("a question").answers[wrong];
     let option: String = option.text.iter().map(|run| run.text()).collect();
     let report = page.screens.grading.marks.and_then(|marks| marks.report).expect("a report");
     assert_eq!(report.missed[1][3], format!("2 × {option}"));

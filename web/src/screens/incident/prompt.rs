@@ -1,7 +1,7 @@
 //! The terminal's command line, with its history and completion.
 
-use kraftscope_core::keyboard::fold_char;
-use kraftscope_tutorials::keyboard::fold_shell;
+use kraftscope_core::normalise::fold_char;
+use kraftscope_tutorials::normalise::fold_shell;
 
 /// The line that is being typed.
 #[derive(Debug, Default)]

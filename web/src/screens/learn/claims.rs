@@ -7,7 +7,7 @@ use crate::model::{Model, coursework};
 use crate::screens::{Link, practice};
 use crate::widgets::prose::{blocks, runs};
 use crate::widgets::{heading, page, parent, tagged};
-use kraftscope_tutorials::{Claim, Shown, read_claims};
+use kraftscope_tutorials::{Claim, Example, read_claims};
 use yew::prelude::*;
 
 /// The page with the list of claims.
@@ -42,7 +42,7 @@ pub fn claims(model: &Model, link: &Link) -> Html {
 
 fn entry(lang: Lang, claim: &Claim, send: &Link) -> Html {
     let verdict = claim.verdict.name();
-    let run = |shown: &Shown| {
+    let run = |shown: &Example| {
         html! {
             <button key={shown.name.clone()} class="button" data-testid={format!("run-{}", shown.name)} title={tr(lang, "claims.open.title")}
                 onclick={send.on_click(ClaimMsg::Open(shown.name.clone()))}>{ runs(&shown.title) }</button>

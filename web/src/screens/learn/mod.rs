@@ -13,7 +13,7 @@ use crate::i18n::Lang;
 use crate::i18n::words::Words;
 use crate::model::{Model, coursework};
 use kraftscope_scenes::{Snapshot, Stage, svg};
-use kraftscope_tutorials::{Block, Chapter, Lesson, Step, TRACKS, Track, verb};
+use kraftscope_tutorials::{Block, Card, Chapter, Lesson, TRACKS, Track, verb};
 use std::rc::Rc;
 
 /// The area that a thumbnail's scene is laid out for.
@@ -51,17 +51,17 @@ fn track_of(name: &str, model: &Model) -> &'static Track {
 /// The lesson's first scene after its first fault, or after its last script if it has none.
 fn thumbnail(lesson: &Lesson, lang: Lang) -> Option<String> {
     let is_fault =
-        |step: &Step| step.script.iter().any(|line| verb(line).is_some_and(|verb| FAULTS.contains(&verb)));
-    let card = lesson
-        .steps
+        |card: &Card| card.script.iter().any(|line| verb(line).is_some_and(|verb| FAULTS.contains(&verb)));
+    let index = lesson
+        .cards
         .iter()
         .position(is_fault)
-        .or_else(|| lesson.steps.iter().rposition(|step| !step.script.is_empty()))?;
-    let mut history = lesson.history(card).ok()?;
-    Lesson::play(&mut history, &lesson.steps[card].script).ok()?;
+        .or_else(|| lesson.cards.iter().rposition(|card| !card.script.is_empty()))?;
+    let mut history = lesson.history(index).ok()?;
+    Lesson::play(&mut history, &lesson.cards[index].script).ok()?;
     let names = history.names();
     let subject = lesson.scene(0, &names).ok()?.0;
-    let hidden = lesson.scene(card, &names).ok()?.1;
+    let hidden = lesson.scene(index, &names).ok()?.1;
     let words = Words { lang, mode: history.genesis().mode, topics: &names };
     let stage = Stage { hidden: &hidden, ..Stage::new(words, subject, THUMBNAIL_SIZE) };
     Some(svg::thumbnail(&stage.still(&Snapshot::of(history.sim(), subject), history.now())))
@@ -96,7 +96,7 @@ impl Learn {
                 name,
                 lang,
                 minutes: lesson.minutes(),
-                cards: lesson.steps.len(),
+                cards: lesson.cards.len(),
                 summary: lesson.summary,
                 picture,
             });

@@ -149,7 +149,7 @@ fn practice(track: &Track, model: &Model, link: &Link) -> Html {
         "practise-challenges",
         "chip-link",
         false,
-        tr(lang, "course.levels").into(),
+        tr(lang, "course.challenges").into(),
     );
     parent(
         "div",

@@ -4,7 +4,7 @@ use super::Attempt;
 use crate::run::session::Session;
 use kraftscope_core::decision::{Conclusion, Decision, Value};
 use kraftscope_core::id::{Offset, StepId};
-use kraftscope_core::rule::{Answer, Case, WhatIf};
+use kraftscope_core::rule::{Answer, Case, Override};
 use std::rc::Rc;
 
 /// How far back the decision behind a review is sought.
@@ -29,9 +29,9 @@ pub(super) fn of(session: &Session, shown: &Decision) -> Vec<Attempt> {
     answers
         .into_iter()
         .filter(|answer| *answer != given)
-        .filter_map(|answer| WhatIf::new(decision.node, case, answer).ok())
-        .filter(|what_if| world.check_what_if(*what_if).is_ok())
-        .map(|what_if| Attempt { run: None, decision: Rc::clone(&decision), what_if })
+        .filter_map(|answer| Override::new(decision.node, case, answer).ok())
+        .filter(|rule_override| world.check_override(*rule_override).is_ok())
+        .map(|rule_override| Attempt { run: None, decision: Rc::clone(&decision), rule_override })
         .collect()
 }
 

@@ -19,7 +19,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The element id of the text below the buttons.
-const RESULT: &str = "what-if-result";
+const RESULT: &str = "override-result";
 
 /// An answer to try.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,7 +28,7 @@ pub struct Attempt {
     run: Option<Rc<str>>,
     /// The decision to replace.
     decision: Rc<Decision>,
-    what_if: rule::WhatIf,
+    rule_override: rule::Override,
 }
 
 impl Attempt {
@@ -40,7 +40,7 @@ impl Attempt {
         Some(Attempt {
             run: Some(question.run.as_str().into()),
             decision: Rc::new(question.decision.clone()),
-            what_if: question.what_if(choice)?,
+            rule_override: question.rule_override(choice)?,
         })
     }
 }
@@ -73,7 +73,7 @@ impl Overrides {
         let run = attempt.run.as_deref().map_or_else(|| cx.model.session.text(), str::to_owned);
         cx.ask(
             Client::Override,
-            Request::WhatIf { run, event: attempt.decision.event.0, what_if: attempt.what_if },
+            Request::Override { run, event: attempt.decision.event.0, rule_override: attempt.rule_override },
         );
         self.place = cx.model.place();
         self.cue = cx.model.cue_index();

@@ -23,7 +23,10 @@ fn at_election() -> TestPage {
 
 fn attempt(page: &TestPage, answer: &str) -> Attempt {
     let offered = page.screens.overrides.on_offer(&page.model);
-    offered.into_iter().find(|attempt| attempt.what_if.answer.to_string() == answer).expect("it is offered")
+    offered
+        .into_iter()
+        .find(|attempt| attempt.rule_override.answer.to_string() == answer)
+        .expect("it is offered")
 }
 
 /// Steps to the end, and returns every sentence.

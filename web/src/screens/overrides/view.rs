@@ -1,7 +1,7 @@
 //! The buttons that try an answer, and the result of a search that has nothing to play.
 
 use super::{Attempt, Overrides, Status};
-use crate::i18n::{Lang, t, tr, what_if};
+use crate::i18n::{Lang, overrides, t, tr};
 use crate::model::Model;
 use crate::screens::Link;
 use crate::widgets::button;
@@ -13,9 +13,9 @@ impl Overrides {
     pub fn on_card(&self, model: &Model, send: &Link) -> Option<Html> {
         let attempts = self.on_offer(model);
         let offer = |attempt: &Attempt| {
-            let label = model.words(|words| what_if::question(words, attempt.what_if));
+            let label = model.words(|words| overrides::question(words, attempt.rule_override));
             button(
-                &format!("what-if-{}", attempt.what_if.answer),
+                &format!("override-{}", attempt.rule_override.answer),
                 "is-harm",
                 label,
                 send.on_click(attempt.clone()),
@@ -24,7 +24,7 @@ impl Overrides {
         (!attempts.is_empty()).then(|| {
             html! {
                 <div class="override-offer">
-                    <div class="explainer-actions" role="group" title={tr(model.lang, "what-if.offer")}>
+                    <div class="explainer-actions" role="group" title={tr(model.lang, "override.offer")}>
                         { for attempts.iter().map(offer) }
                     </div>
                     { self.result(model.lang, &attempts) }
@@ -38,7 +38,7 @@ impl Overrides {
         let attempt = Attempt::of_choice(question, choice)?;
         Some(html! {
             <div class="override-offer">
-                { button("what-if-show", "is-harm", tr(lang, "what-if.show"), send.on_click(attempt.clone())) }
+                { button("override-show", "is-harm", tr(lang, "override.show"), send.on_click(attempt.clone())) }
                 { self.result(lang, &[attempt]) }
             </div>
         })
@@ -48,16 +48,18 @@ impl Overrides {
     fn result(&self, lang: Lang, offered: &[Attempt]) -> Html {
         let (status, text) = match self.latest.as_ref().filter(|(attempt, _)| offered.contains(attempt)) {
             None => ("none", Html::default()),
-            Some((_, Status::Searching)) => ("searching", tr(lang, "what-if.searching").into()),
+            Some((_, Status::Searching)) => ("searching", tr(lang, "override.searching").into()),
             Some((_, Status::Failed(why))) => {
-                ("failed", t(lang, "what-if.failed", &[("what", why.clone())]).into())
+                ("failed", t(lang, "override.failed", &[("what", why.clone())]).into())
             }
             Some((attempt, Status::Harmless)) => {
-                let reason =
-                    attempt.decision.case().map(|(_, kafkas)| what_if::reason(lang, attempt.what_if, kafkas));
+                let reason = attempt
+                    .decision
+                    .case()
+                    .map(|(_, kafkas)| overrides::reason(lang, attempt.rule_override, kafkas));
                 (
                     "harmless",
-                    html! { <><b>{ tr(lang, "what-if.harmless") }</b>{ " " }{ reason.unwrap_or_default() }</> },
+                    html! { <><b>{ tr(lang, "override.harmless") }</b>{ " " }{ reason.unwrap_or_default() }</> },
                 )
             }
         };

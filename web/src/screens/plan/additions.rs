@@ -168,7 +168,7 @@ mod tests {
             let run = model.session.text();
             let crashed = run.lines().find_map(|line| line.split_once(" crash ")).unwrap_or_default().1;
             seen.push(match model.activity.lesson() {
-                Some(lesson) => format!("{}:{}", lesson.chapter.name, lesson.step + 1),
+                Some(lesson) => format!("{}:{}", lesson.chapter.name, lesson.index + 1),
                 None => model.scene_name().unwrap_or_else(|| crashed.to_owned()),
             });
             page.send(PresentMsg::Advance(TimeMsg::Forward));

@@ -151,7 +151,7 @@ fn figure(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<Figure> {
 
 /// The key beat of the last card that the class votes on, unless that needs a second cluster beside it.
 fn of_lesson(lesson: &Lesson, cards: &RangeInclusive<usize>, lang: Lang) -> Option<Figure> {
-    let planned = lesson.steps.iter().enumerate().filter(|(index, _)| cards.contains(&(index + 1)));
+    let planned = lesson.cards.iter().enumerate().filter(|(index, _)| cards.contains(&(index + 1)));
     let (index, card) = planned.max_by_key(|(index, card)| {
         (
             !card.is_optional,

@@ -44,7 +44,7 @@ use crate::input::keys::Press;
 use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
 use crate::platform::{self, files};
 use class::{Bookmark, Class, Part};
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};

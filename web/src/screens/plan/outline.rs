@@ -7,7 +7,7 @@ use crate::run::report::paragraph;
 use kraftscope_grading::{Enter, Task};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{BLANK, Field, Plan, PlanStep, StepKind};
-use kraftscope_tutorials::{Chapter, Item, ItemKind, Run};
+use kraftscope_tutorials::{Chapter, Inline, Item, ItemKind};
 
 /// The plan as it is taught, under the name that it is stored with. Its homework may be empty.
 pub(super) fn of(open: &OpenPlan, lang: Lang) -> Plan {
@@ -47,7 +47,7 @@ pub(super) fn taught(open: &OpenPlan) -> impl Iterator<Item = &PlanStep> {
     open.plan.steps.iter().filter(|step| !step.skipped)
 }
 
-pub(super) fn summary(open: &OpenPlan, lang: Lang) -> Vec<Vec<Run>> {
+pub(super) fn summary(open: &OpenPlan, lang: Lang) -> Vec<Vec<Inline>> {
     if open.annotations.omits_summary {
         return Vec::new();
     }
@@ -63,7 +63,7 @@ pub(super) fn summary(open: &OpenPlan, lang: Lang) -> Vec<Vec<Run>> {
 }
 
 /// What a step teaches, in the lecturer's words or else in its author's.
-pub(super) fn point(open: &OpenPlan, step: &PlanStep) -> Option<Vec<Run>> {
+pub(super) fn point(open: &OpenPlan, step: &PlanStep) -> Option<Vec<Inline>> {
     let written = own(open, step, Field::Point).map(plain);
     written.or_else(|| Some(material(open, step)?.takeaway.clone())).filter(|point| !point.is_empty())
 }
@@ -132,6 +132,6 @@ fn verdict(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<String> {
 }
 
 /// A text as prose. A link or a figure is recognised only within one run, so the text is split at their brackets.
-pub(in crate::screens) fn plain(text: &str) -> Vec<Run> {
-    text.split_inclusive([']', '{']).map(|piece| Run::Text(piece.to_owned())).collect()
+pub(in crate::screens) fn plain(text: &str) -> Vec<Inline> {
+    text.split_inclusive([']', '{']).map(|piece| Inline::Text(piece.to_owned())).collect()
 }

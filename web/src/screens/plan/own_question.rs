@@ -8,7 +8,7 @@ use crate::i18n::{Lang, tr};
 use crate::model::{Model, PresentMsg};
 use crate::screens::Link;
 use crate::widgets::text;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{Field, PlanStep};
 use yew::prelude::*;

@@ -15,7 +15,7 @@ use crate::widgets::{count, parent, qr_code, tagged, text};
 use kraftscope_grading::Task;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
-use kraftscope_tutorials::{Chapter, Run};
+use kraftscope_tutorials::{Chapter, Inline};
 use yew::prelude::*;
 
 pub(super) fn current<'a>(plans: &'a Plans, model: &Model) -> Option<(&'a Class, usize, Part)> {
@@ -23,7 +23,7 @@ pub(super) fn current<'a>(plans: &'a Plans, model: &Model) -> Option<(&'a Class,
     class.parts.get(model.cue_index()?).map(|(index, part)| (class, *index, *part))
 }
 
-fn line(tag: &'static str, line: &[Run]) -> Html {
+fn line(tag: &'static str, line: &[Inline]) -> Html {
     tagged(tag, "", "", runs(line))
 }
 
@@ -118,7 +118,7 @@ pub fn has_headlines(plans: &Plans, model: &Model) -> bool {
 }
 
 /// What the presented challenge shows, once its solution has ended.
-pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Run> {
+pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Inline> {
     let Some(attempt) = model
         .activity
         .get::<ChallengeState>()
@@ -161,7 +161,7 @@ fn captioned(lang: Lang, key: &str, class: &'static str, items: Vec<Html>) -> Ht
 
 /// A step's questions with their answers. `shown` is the one on the screen.
 pub(super) fn questions(step: &PlanStep, shown: Option<usize>, lang: Lang) -> Html {
-    let item = |(number, (asked, answer)): (usize, &(Vec<Run>, Vec<Run>))| {
+    let item = |(number, (asked, answer)): (usize, &(Vec<Inline>, Vec<Inline>))| {
         html! { <li data-here={(Some(number) == shown).to_string()}>{ line("b", asked) }{ " " }{ line("small", answer) }</li> }
     };
     captioned(lang, "plan.questions", "plan-questions", step.questions.iter().enumerate().map(item).collect())

@@ -7,7 +7,7 @@ use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
 use crate::widgets::prose::runs;
 use crate::widgets::{button, count, labelled, parent, row, select, sign_button, text};
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::{Field, MAX_STEP_MINUTES, Plan, PlanStep, StepKind};
 use yew::prelude::*;

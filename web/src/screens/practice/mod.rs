@@ -12,7 +12,7 @@ use crate::widgets::{self, button, count, heading, page, parent, section, share,
 use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::incidents::INCIDENTS;
 use kraftscope_tutorials::labs::NAMES;
-use kraftscope_tutorials::{Challenge, Group, ItemKind};
+use kraftscope_tutorials::{ChallengeText, Group, ItemKind};
 use yew::prelude::*;
 
 pub(super) fn sync(cx: &mut Context<'_>) {
@@ -84,7 +84,7 @@ pub fn view(shown: &Page, drills: &Drills, model: &Model, link: &Link) -> Html {
         (
             Page::Challenges,
             "challenges",
-            "course.levels",
+            "course.challenges",
             share(lang, "homework.done", solved, challenges.count()),
         ),
         (Page::Labs, "labs", "labs.title", share(lang, "labs.passed", passed, NAMES.len())),
@@ -142,7 +142,7 @@ pub(super) fn card(
 }
 
 fn challenge_group(group: &Group, model: &Model, link: &Link) -> Html {
-    let entry = |Challenge { name, title, .. }: &Challenge| {
+    let entry = |ChallengeText { name, title, .. }: &ChallengeText| {
         let result = match model.state_of(name) {
             State::New => "",
             State::Begun => "begun",
@@ -153,7 +153,7 @@ fn challenge_group(group: &Group, model: &Model, link: &Link) -> Html {
         } else {
             tr(model.lang, &format!("course.{}", model.state_of(name).name()))
         };
-        card(Place::Challenge(name.clone()), &format!("level-{name}"), title.clone(), note, result, link)
+        card(Place::Challenge(name.clone()), &format!("challenge-{name}"), title.clone(), note, result, link)
     };
     section(
         "stack",

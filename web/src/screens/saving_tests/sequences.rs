@@ -119,7 +119,7 @@ fn work(page: &mut TestPage, event: Event, word: &str, rng: &mut Rng) -> Option<
             Some((format!("{kind} {index}"), choice.to_string()))
         }
         HomeworkLesson | PracticeLesson => {
-            let steps = &page.model.activity.lesson()?.lesson.steps;
+            let steps = &page.model.activity.lesson()?.lesson.cards;
             let questions: Vec<_> =
                 (0..steps.len()).filter(|card| steps[*card].predict.is_some()).take(2).collect();
             let card = pick(rng, &questions);

@@ -33,7 +33,7 @@ pub(super) fn all(model: &Model) -> Vec<Row> {
         labelled("keys.help", PageMsg::Open(Overlay::Help).into()),
         page("course.title", Page::LEARN),
         page("round.drills", Page::Drills),
-        page("course.levels", Page::Challenges),
+        page("course.challenges", Page::Challenges),
         page("labs.open", Page::Labs),
         page("oncall.open", Page::Incidents),
         page("plan.list", Page::Teach),
@@ -67,7 +67,7 @@ pub(super) fn all(model: &Model) -> Vec<Row> {
     }));
     all.extend(Mode::ALL.map(|mode| {
         let name = tr(lang, &format!("mode.{}", mode.name()));
-        Row::command(t(lang, "palette.mode", &[("mode", name)]), RunMsg::Mode(mode))
+        Row::command(t(lang, "search.mode", &[("mode", name)]), RunMsg::Mode(mode))
     }));
     all.extend(
         Tab::ALL
@@ -82,7 +82,7 @@ pub(super) fn all(model: &Model) -> Vec<Row> {
     }));
     all.extend(conditions::of(model.session.genesis().mode).into_iter().map(|(name, _)| {
         let what = tr(lang, &format!("until.{}", name.replace(' ', "-")));
-        Row::command(t(lang, "palette.until", &[("what", what)]), TimeMsg::Until(name.to_owned()))
+        Row::command(t(lang, "search.until", &[("what", what)]), TimeMsg::Until(name.to_owned()))
     }));
     // An exercise takes no actions, and their labels would show the state of its cluster.
     if !model.is_recording() {

@@ -3,7 +3,7 @@
 //! Enter runs a command, so nothing is guessed: each typed word must begin a word of the label, or be a synonym of one.
 
 use crate::i18n::lower;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_ranking::lists;
 
 /// It is compiled in, because commands work before any text has loaded.

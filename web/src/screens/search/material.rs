@@ -22,7 +22,7 @@ pub(super) fn built_in(lang: Lang) -> Vec<Row> {
         let key = format!("board.example.{}", example.id);
         let target = Target::Link(Place::Page(Page::Whiteboard(example.id.to_owned())));
         let text = vec![tr(lang, &format!("{key}.what"))];
-        all.push(Row { text, ..Row::new(tr(lang, "ask.kind.whiteboard"), tr(lang, &key), target) });
+        all.push(Row { text, ..Row::new(tr(lang, "search.kind.whiteboard"), tr(lang, &key), target) });
     }
     for name in labs::NAMES {
         all.push(row(

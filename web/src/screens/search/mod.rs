@@ -3,7 +3,7 @@
 //! The same box is a dialog everywhere, and a part of *Learn*, where the address holds its words. Commands and script
 //! lines work at once; the passages load when the box is first used, or in advance if a worker has to compute them.
 //!
-//! A passage opens as a generated lesson of one card. The text keys of this screen start with `ask.` or `palette.`.
+//! A passage opens as a generated lesson of one card.
 
 mod answers;
 mod commands;
@@ -102,7 +102,7 @@ impl SearchBox {
 
 /// The id of the element that shows a row.
 fn row_id(is_dialog: bool, index: usize) -> String {
-    format!("{}-row-{index}", if is_dialog { "palette" } else { "ask" })
+    format!("{}-row-{index}", if is_dialog { "search-dialogue" } else { "search" })
 }
 
 impl Search {

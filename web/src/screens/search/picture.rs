@@ -46,7 +46,7 @@ fn of_card(file: &str, card: usize, lang: Lang) -> Result<Picture, String> {
     let lesson = passage::parse(file)?;
     let index = passage::played_card(&lesson, card);
     let mut run = lesson.card_run(index)?;
-    let key = run.storyboard(&lesson.steps[index])?.key_step().map(|step| step.beat.to);
+    let key = run.storyboard(&lesson.cards[index])?.key_step().map(|step| step.beat.to);
     let end = key.unwrap_or_else(|| Position::of(&run.history));
     run.history.seek(end.event);
     let history = &run.history;

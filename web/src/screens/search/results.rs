@@ -13,7 +13,7 @@ use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{ActMsg, Model, Msg};
 use crate::widgets::count;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_messages::catalog::{PassageKind, PassageRun};
 use kraftscope_ranking::{Hit, Query};
 
@@ -75,7 +75,7 @@ impl Row {
             title,
             text: Vec::new(),
             run: None,
-            run_label: "ask.show",
+            run_label: "search.show",
             target,
             label,
         }
@@ -153,10 +153,10 @@ impl Sources<'_> {
         }
         let words: String = text.chars().take(MAX_QUERY_CHARS).collect();
         if self.model.session.read(text).is_ok() {
-            let title = t(lang, "palette.line", &[("line", text.to_owned())]);
+            let title = t(lang, "search.line", &[("line", text.to_owned())]);
             results.rows.push(Row::command(title, ActMsg::Line(text.to_owned())));
         } else if words.len() < text.len() {
-            results.remarks.push(("search-cut", count(lang, "ask.cut", MAX_QUERY_CHARS)));
+            results.remarks.push(("search-cut", count(lang, "search.cut", MAX_QUERY_CHARS)));
         }
         let ranked =
             self.loader.library.as_ref().map(|library| self.rank(library, &words)).unwrap_or_default();
@@ -170,7 +170,7 @@ impl Sources<'_> {
         results.add(others.iter().copied().take(MAX_RELATED));
         results.add(ranked.passages.iter().chain(leading).chain(others));
         if ranked.has_withheld {
-            results.remarks.push(("search-withheld", tr(lang, "ask.withheld")));
+            results.remarks.push(("search-withheld", tr(lang, "search.withheld")));
         }
         let is_close = ranked.best.is_some_and(|best| best.is_close);
         if (!is_close || ranked.uncovered.is_some()) && !is_named {
@@ -249,11 +249,11 @@ impl Sources<'_> {
     fn passage_row(&self, library: &Library, index: usize, query: &Query, columns: usize) -> Row {
         let passage = &library.passages[index];
         let (key, verdict) = match &passage.kind {
-            _ if is_short_answer(passage) => ("ask.kind.answer".to_owned(), None),
+            _ if is_short_answer(passage) => ("search.kind.answer".to_owned(), None),
             PassageKind::Lesson => ("homework.kind.lesson".to_owned(), None),
-            PassageKind::Article => ("ask.kind.article".to_owned(), None),
-            PassageKind::Term => ("ask.kind.term".to_owned(), None),
-            PassageKind::Claim(verdict) => (format!("ask.claim.{verdict}"), Some(verdict.clone())),
+            PassageKind::Article => ("search.kind.article".to_owned(), None),
+            PassageKind::Term => ("search.kind.term".to_owned(), None),
+            PassageKind::Claim(verdict) => (format!("search.claim.{verdict}"), Some(verdict.clone())),
         };
         let (place, has_run) = match &passage.run {
             PassageRun::Card(name, card) => {
@@ -262,12 +262,12 @@ impl Sources<'_> {
             PassageRun::Claim(name) => (Place::Claim(name.clone()), true),
         };
         let run_label = match (is_short_answer(passage), passage.plays) {
-            (true, _) => "ask.related",
-            (false, true) => "ask.watch",
-            (false, false) => "ask.show",
+            (true, _) => "search.related",
+            (false, true) => "search.watch",
+            (false, false) => "search.show",
         };
         let source = if omits_address(passage) {
-            tr(self.model.lang, "ask.bootstrap")
+            tr(self.model.lang, "search.bootstrap")
         } else if passage.source == passage.title {
             String::new()
         } else {
@@ -288,7 +288,7 @@ impl Sources<'_> {
     fn gives_away(&self, name: &str, card: usize) -> bool {
         let lesson = self.model.activity.get::<LessonState>();
         let is_asked = |open: &LessonState| {
-            (open.chapter.name, open.step + 1) == (name, card) && open.open_question().is_some()
+            (open.chapter.name, open.index + 1) == (name, card) && open.open_question().is_some()
         };
         is_withheld(self.model, name) || (self.model.page.is_none() && lesson.is_some_and(is_asked))
     }
@@ -298,17 +298,17 @@ impl Sources<'_> {
         if let Some(names) = &ranked.uncovered {
             return Some((
                 "search-uncovered",
-                t(lang, "ask.uncovered", &[("subject", subject(names, lang))]),
+                t(lang, "search.uncovered", &[("subject", subject(names, lang))]),
             ));
         }
         let key = match self.loader.library {
-            None if self.loader.has_failed => "palette.failed",
-            None => "palette.loading",
-            Some(_) if is_empty => "palette.empty",
-            Some(_) if ranked.best.is_some() => return Some(("search-distant", tr(lang, "ask.distant"))),
+            None if self.loader.has_failed => "search.failed",
+            None => "search.loading",
+            Some(_) if is_empty => "search.empty",
+            Some(_) if ranked.best.is_some() => return Some(("search-distant", tr(lang, "search.distant"))),
             Some(_) => return None,
         };
-        Some(("palette-empty", tr(lang, key)))
+        Some(("search-empty", tr(lang, key)))
     }
 }
 

@@ -215,8 +215,8 @@ fn results_say_what_they_are_and_what_is_missing() {
         ("Set up TLS", "search-uncovered"),
         ("LEADER_NOT_AVAILABLE in docker", "search-uncovered"),
         ("Connect", "search-uncovered"),
-        ("giraffe", "palette-empty"),
-        ("?!", "palette-empty"),
+        ("giraffe", "search-empty"),
+        ("?!", "search-empty"),
     ] {
         let results = ask(page, words);
         assert_eq!((remarks(&results), results.answer), (vec![remark], None), "{words}");

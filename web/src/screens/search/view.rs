@@ -28,7 +28,7 @@ struct BoxProps {
 pub fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
     html! {
         <div class="veil" onclick={link.on_click(PageMsg::Close)}>
-            <section class="palette ask" role="dialog" aria-modal="true" aria-label={tr(lang, "nav.search")} data-testid="palette-dialogue"
+            <section class="search-dialogue search-box" role="dialog" aria-modal="true" aria-label={tr(lang, "nav.search")} data-testid="search-dialogue"
                 onclick={|event: MouseEvent| event.stop_propagation()}>
                 <crate::widgets::DialogMessages />
                 { contents(search, true, lang, link) }
@@ -39,7 +39,7 @@ pub fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
 
 /// The box on a page, with its results below it.
 pub fn on_page(search: &Search, lang: Lang, link: &Link) -> Html {
-    html! { <div class="ask" role="search">{ contents(search, false, lang, link) }</div> }
+    html! { <div class="search-box" role="search">{ contents(search, false, lang, link) }</div> }
 }
 
 fn contents(search: &Search, is_dialog: bool, lang: Lang, link: &Link) -> Html {
@@ -53,24 +53,24 @@ fn contents(search: &Search, is_dialog: bool, lang: Lang, link: &Link) -> Html {
 fn search_box(props: &BoxProps) -> Html {
     let &BoxProps { lang, is_dialog, ref state, ref link, .. } = props;
     let (id, list, prompt) = if is_dialog {
-        ("palette-input", "palette-list", "palette.placeholder")
+        ("search-dialogue-input", "search-dialogue-list", "search.placeholder.commands")
     } else {
-        ("search-input", "search-list", "ask.placeholder")
+        ("search-input", "search-list", "search.placeholder")
     };
     let remarks = state.results.iter().flat_map(|results| &results.remarks);
-    let remarks = remarks.map(|(id, words)| tagged("p", "ask-remark", id, words.clone().into()));
+    let remarks = remarks.map(|(id, words)| tagged("p", "search-remark", id, words.clone().into()));
     let rows = state.rows().iter().enumerate().map(|(index, it)| row(props, index, it));
     let is_empty = state.rows().is_empty();
     html! {
         <>
-            <input class="ask-input" {id} data-testid={id} value={state.text.clone()} placeholder={tr(lang, prompt)} aria-label={tr(lang, prompt)}
+            <input class="search-input" {id} data-testid={id} value={state.text.clone()} placeholder={tr(lang, prompt)} aria-label={tr(lang, prompt)}
                 role="combobox" aria-haspopup="grid" aria-expanded={(!is_empty).to_string()} aria-controls={list}
                 aria-activedescendant={state.selected.map(|index| row_id(is_dialog, index))} autocomplete="off" spellcheck="false"
                 oninput={link.on_input(SearchMsg::Type)} onkeydown={on_key(link)}
                 onfocus={(!is_dialog).then(|| link.on::<FocusEvent>(SearchMsg::Prepare.into()))} />
-            <div class="ask-results">
+            <div class="search-results">
                 <div role="status">{ for remarks }</div>
-                <div id={list} role="grid" aria-label={tr(lang, "ask.results")} hidden={is_empty}>{ for rows }</div>
+                <div id={list} role="grid" aria-label={tr(lang, "search.results")} hidden={is_empty}>{ for rows }</div>
             </div>
         </>
     }
@@ -95,11 +95,11 @@ fn row(props: &BoxProps, index: usize, row: &Row) -> Html {
     let is_selected = props.state.selected == Some(index);
     let shown_run = if is_answer { row.run.as_ref() } else { None };
     html! {
-        <div key={index} role="row" class={if is_answer { "ask-answer" } else { "ask-row" }} data-testid="palette-item" aria-selected={is_selected.to_string()}>
+        <div key={index} role="row" class={if is_answer { "search-answer" } else { "search-row" }} data-testid="search-item" aria-selected={is_selected.to_string()}>
             <div role="gridcell" id={row_id(props.is_dialog, index)}>
                 { memo(result, (row.clone(), props.link.clone())) }
                 if let Some(run) = shown_run {
-                    <div class="ask-figure" aria-hidden="true" data-testid="search-picture" onclick={props.link.on_click(SearchMsg::Open(row.msg()))}>
+                    <div class="search-figure" aria-hidden="true" data-testid="search-picture" onclick={props.link.on_click(SearchMsg::Open(row.msg()))}>
                         { markup("", props.picture.as_deref().unwrap_or_default()) }
                     </div>
                     { actions(props, row, run) }
@@ -119,14 +119,14 @@ fn result((row, link): &(Row, Link)) -> Html {
         }
     };
     html! {
-        <a class="ask-result" href={format!("#{}", row.address())} tabindex={row.place().is_none().then_some("-1")} data-testid="search-result" {onclick}>
+        <a class="search-result" href={format!("#{}", row.address())} tabindex={row.place().is_none().then_some("-1")} data-testid="search-result" {onclick}>
             if row.kind.is_empty() {
                 { row.title.clone() }
             } else {
-                <span class="ask-kind" data-verdict={row.verdict.clone()}>{ row.kind.clone() }</span>
-                { text("b", "ask-title", row.title.clone()) }
-                { text("span", "ask-source", row.source.clone()) }
-                <div class="ask-text">{ blocks(&read_prose(&row.text.join("\n\n"))) }</div>
+                <span class="search-kind" data-verdict={row.verdict.clone()}>{ row.kind.clone() }</span>
+                { text("b", "search-title", row.title.clone()) }
+                { text("span", "search-source", row.source.clone()) }
+                <div class="search-text">{ blocks(&read_prose(&row.text.join("\n\n"))) }</div>
             }
         </a>
     }
@@ -137,18 +137,18 @@ fn actions(BoxProps { lang, link, .. }: &BoxProps, row: &Row, run: &PassageRun) 
         |id, look, key, msg: Msg| button(id, look, tr(*lang, key), link.on_click(SearchMsg::Open(msg)));
     let watch = row.run_label;
     let PassageRun::Card(name, card) = run else {
-        return parent("div", "ask-actions", vec![action("search-watch", "primary", watch, row.msg())]);
+        return parent("div", "search-actions", vec![action("search-watch", "primary", watch, row.msg())]);
     };
     let open = |start| Msg::from(OpenPassage { name: name.clone(), card: *card, start });
     let mut all = vec![
         action("search-watch", "primary", watch, open(Start::Playing)),
-        action("search-sandbox", "", "ask.sandbox", open(Start::Sandbox)),
+        action("search-sandbox", "", "search.sandbox", open(Start::Sandbox)),
     ];
     if Chapter::named(name).is_none()
         && let Some(root) = files::articles()
     {
         let href = format!("{root}{}/{name}.html", lang.of_lessons().tag());
-        all.push(html! { <a class="button quiet" {href}>{ tr(*lang, "ask.article") }</a> });
+        all.push(html! { <a class="button quiet" {href}>{ tr(*lang, "search.article") }</a> });
     }
-    parent("div", "ask-actions", all)
+    parent("div", "search-actions", all)
 }

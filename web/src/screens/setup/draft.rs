@@ -7,7 +7,7 @@ use super::presets;
 use kraftscope_core::client::{ConsumerSpec, ProducerSpec, TransactionalSpec};
 use kraftscope_core::config::{self, Acks, Warning};
 use kraftscope_core::id::Text;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::record::TopicConfig;
 use kraftscope_core::scenario::genesis::read_brokers;
 use kraftscope_core::scenario::print_genesis;

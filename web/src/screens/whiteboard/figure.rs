@@ -10,7 +10,7 @@ use crate::platform::{dom, focus};
 use crate::screens::Link;
 use crate::widgets::{count, emblem, parent, text};
 use kraftscope_core::id::NodeId;
-use kraftscope_core::keyboard::fold;
+use kraftscope_core::normalise::fold;
 use kraftscope_core::view::Health;
 use kraftscope_scenes::Palette;
 use kraftscope_scenes::emblem::Emblem;

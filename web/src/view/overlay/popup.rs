@@ -241,7 +241,7 @@ impl List<'_> {
             self.action("more-sequence", key, SequenceMsg::Toggle);
         }
         if model.offers_what_ifs() {
-            self.action("more-what-if", "detour.open", WhatIfMsg::List);
+            self.action("more-what-if", "what-if.open", WhatIfMsg::List);
         }
         if has_stage && (model.is_quiet() || !has_tools) {
             self.action("more-speed", "more.speed", PageMsg::Open(Overlay::Popup(Popup::Speed, at)));

@@ -44,7 +44,7 @@ struct RowsProps {
 pub(super) fn stage(model: &Model, send: &Dispatcher) -> Html {
     let lang = model.lang;
     let is_projected = model.presentation.is_on;
-    let is_summary = model.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].sums_up());
+    let is_summary = model.profile().card.is_some_and(|(lesson, card)| lesson.cards[card].sums_up());
     // A summary's card has no place for the row's caption.
     let own_caption = if is_summary && !is_projected { model.row_caption() } else { None };
     let episode = model.sequence().map(|sequence| {

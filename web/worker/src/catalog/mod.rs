@@ -17,7 +17,7 @@ use kraftscope_oncall::Incident;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::incidents::{self, INCIDENTS};
 use kraftscope_tutorials::plan::{PLANS, Plan};
-use kraftscope_tutorials::{Block, Chapter, Item, ItemKind, Lesson, Run, Step, TRACKS, challenges, labs};
+use kraftscope_tutorials::{Block, Card, Chapter, Inline, Item, ItemKind, Lesson, TRACKS, challenges, labs};
 use kraftscope_words::Lang;
 use std::collections::BTreeMap;
 
@@ -71,7 +71,7 @@ pub(crate) fn entries(lang: Lang) -> Result<Vec<Entry>, String> {
         let lesson = lesson(chapter.name, lang)?;
         all.push(Entry {
             minutes: lesson.minutes(),
-            cards: lesson.steps.len(),
+            cards: lesson.cards.len(),
             rubric: Rubric::of_lesson(&lesson),
             ..entry(ItemKind::Lesson, chapter.name, &lesson.title, track.name)
         });
@@ -105,9 +105,9 @@ fn incident(name: &str, lang: Lang) -> Result<Entry, String> {
 /// A lesson's questions with the text before them, and their answers with the correct one first. Those that quote a
 /// figure of the run are left out.
 pub(crate) fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<String>)>, String> {
-    let question = |step: &Step| {
-        let predict = step.predict.as_ref()?;
-        let context = step.before.text.iter().map(|block| plain(Block::runs(block)));
+    let question = |card: &Card| {
+        let predict = card.predict.as_ref()?;
+        let context = card.before.text.iter().map(|block| plain(Block::runs(block)));
         let asked = context.chain([plain(&predict.question)]).collect::<Vec<_>>().join(" ");
         let mut answers: Vec<_> = predict.answers.iter().collect();
         answers.sort_by_key(|answer| !answer.right);
@@ -118,11 +118,11 @@ pub(crate) fn questions(name: &str, lang: Lang) -> Result<Vec<(String, Vec<Strin
         let has_figure = answers.iter().chain([&asked]).any(|text| text.contains('{'));
         (!has_figure).then_some((asked, answers))
     };
-    Ok(lesson(name, lang)?.steps.iter().filter_map(question).collect())
+    Ok(lesson(name, lang)?.cards.iter().filter_map(question).collect())
 }
 
 /// The text without its formatting.
-pub(crate) fn plain<'a>(runs: impl IntoIterator<Item = &'a Run>) -> String {
+pub(crate) fn plain<'a>(runs: impl IntoIterator<Item = &'a Inline>) -> String {
     runs.into_iter().map(|run| kraftscope_tutorials::without_links(run.text())).collect()
 }
 

@@ -7,7 +7,7 @@ use kraftscope_messages::catalog::{Passage, PassageKind, PassageRun};
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::passage::{self, Source, markdown_line};
 use kraftscope_tutorials::{
-    ArticleIndex, Block, Claim, Lesson, Moment, Run, Step, Term, claims, glossary, places,
+    ArticleIndex, Block, Card, Claim, Inline, Lesson, Moment, Term, claims, glossary, places,
 };
 use kraftscope_words::Lang;
 
@@ -65,7 +65,7 @@ fn cards(source: Source, lesson: &Lesson) -> Result<Vec<Passage>, String> {
     if !source.is_lesson() && is_question(&lesson.title) {
         all.push(card(0, &lesson.title, paragraphs(&lesson.summary, POINT)));
     }
-    for (index, step) in lesson.steps.iter().enumerate().filter(|(_, step)| step.goal.is_none()) {
+    for (index, step) in lesson.cards.iter().enumerate().filter(|(_, step)| step.goal.is_none()) {
         let mut texts = card_paragraphs(lesson, index)?;
         for (_, weight) in &mut texts {
             *weight *= independence(source, lesson, step);
@@ -79,10 +79,10 @@ fn cards(source: Source, lesson: &Lesson) -> Result<Vec<Passage>, String> {
 }
 
 /// How well a card can be understood without the cards before it.
-fn independence(source: Source, lesson: &Lesson, step: &Step) -> f32 {
+fn independence(source: Source, lesson: &Lesson, card: &Card) -> f32 {
     let is_list_of_questions =
-        !source.is_lesson() && lesson.steps.iter().all(|step| is_question(&step.title));
-    let has_list = step.before.text.iter().any(|block| matches!(block, Block::List(_)));
+        !source.is_lesson() && lesson.cards.iter().all(|card| is_question(&card.title));
+    let has_list = card.before.text.iter().any(|block| matches!(block, Block::List(_)));
     match (is_list_of_questions, has_list) {
         (true, _) => POINT,
         (false, true) => SUMMARY,
@@ -91,7 +91,7 @@ fn independence(source: Source, lesson: &Lesson, step: &Step) -> f32 {
 }
 
 fn plays(lesson: &Lesson, card: usize) -> bool {
-    !lesson.steps[passage::played_card(lesson, card)].script.is_empty()
+    !lesson.cards[passage::played_card(lesson, card)].script.is_empty()
 }
 
 fn is_question(title: &str) -> bool {
@@ -99,19 +99,19 @@ fn is_question(title: &str) -> bool {
 }
 
 fn card_paragraphs(lesson: &Lesson, index: usize) -> Result<Vec<(String, f32)>, String> {
-    let step = &lesson.steps[index];
-    let opens_with_point = is_question(&step.title) || step.after.text.is_empty();
+    let card = &lesson.cards[index];
+    let opens_with_point = is_question(&card.title) || card.after.text.is_empty();
     let (before, after) = if opens_with_point { (POINT, DETAIL) } else { (DETAIL, POINT) };
     let mut all = [
-        paragraphs(&step.before.text, before),
-        paragraphs(passage::answer(step).as_slice(), DETAIL),
-        paragraphs(&step.after.text, after),
-        paragraphs(&step.before.more, DETAIL),
-        paragraphs(&step.after.more, DETAIL),
+        paragraphs(&card.before.text, before),
+        paragraphs(passage::answer(card).as_slice(), DETAIL),
+        paragraphs(&card.after.text, after),
+        paragraphs(&card.before.more, DETAIL),
+        paragraphs(&card.after.more, DETAIL),
     ]
     .concat();
     // No excerpt may separate a claim from its verdict.
-    if passage::tests_claim(step)
+    if passage::tests_claim(card)
         && let Some(verdict) = all.iter().position(|(_, weight)| *weight == POINT)
     {
         let (verdict, _) = all.remove(verdict);
@@ -120,7 +120,7 @@ fn card_paragraphs(lesson: &Lesson, index: usize) -> Result<Vec<(String, f32)>, 
     for (text, _) in all.iter_mut().filter(|(text, _)| text.contains('{')) {
         let mut history = lesson.opening(index)?;
         let start = history.now();
-        Lesson::play(&mut history, step.played_lines())?;
+        Lesson::play(&mut history, card.played_lines())?;
         *text = Moment::of(&history, start).tell(text)?;
     }
     Ok(all)
@@ -144,21 +144,21 @@ fn paragraphs(blocks: &[Block], weight: f32) -> Vec<(String, f32)> {
     texts.into_iter().map(|text| (text, weight)).collect()
 }
 
-fn is_citation(runs: &[Run]) -> bool {
+fn is_citation(runs: &[Inline]) -> bool {
     markdown_line(runs).len() < MAX_CITATION_BYTES && plain(runs).contains("](https://")
 }
 
 /// A term, with the run of the card that introduces it in bold, or else of the first card that mentions it.
 fn definition(term: &Term, lesson: &Lesson) -> Passage {
-    let first_card = |is_wanted: fn(&Run) -> bool| {
+    let first_card = |is_wanted: fn(&Inline) -> bool| {
         let names_term =
-            |run: &Run| is_wanted(run) && !places(run.text(), std::slice::from_ref(term)).is_empty();
-        lesson.steps.iter().position(|step: &Step| {
+            |run: &Inline| is_wanted(run) && !places(run.text(), std::slice::from_ref(term)).is_empty();
+        lesson.cards.iter().position(|step: &Card| {
             step.goal.is_none()
                 && step.before.text.iter().chain(&step.after.text).flat_map(Block::runs).any(names_term)
         })
     };
-    let index = first_card(|run| matches!(run, Run::Strong(_))).or_else(|| first_card(|_| true));
+    let index = first_card(|run| matches!(run, Inline::Strong(_))).or_else(|| first_card(|_| true));
     let card = index.unwrap_or_default() + 1;
     Passage {
         key: format!("term {}", term.name),
@@ -194,12 +194,12 @@ mod tests {
     fn no_excerpt_can_have_a_claim_without_its_verdict() {
         for lang in Lang::WRITTEN {
             let lesson = Source::named("14-claims-checked").unwrap().read(lang).unwrap();
-            assert!(lesson.steps.iter().any(passage::tests_claim));
-            for (index, step) in
-                lesson.steps.iter().enumerate().filter(|(_, step)| passage::tests_claim(step))
+            assert!(lesson.cards.iter().any(passage::tests_claim));
+            for (index, card) in
+                lesson.cards.iter().enumerate().filter(|(_, card)| passage::tests_claim(card))
             {
                 let (first, _) = card_paragraphs(&lesson, index).unwrap().remove(0);
-                let (verdict, _) = paragraphs(&step.after.text, POINT).remove(0);
+                let (verdict, _) = paragraphs(&card.after.text, POINT).remove(0);
                 let before_figures = verdict.split('{').next().unwrap();
                 assert!(first.contains(['"', '“']) && first.contains(before_figures), "{first}");
             }

@@ -3,7 +3,7 @@
 //! Its conclusions take their values from the run, so they stay true when the author changes the rows.
 
 use super::recording::fence;
-use kraftscope_tutorials::{Block, Lesson, Run};
+use kraftscope_tutorials::{Block, Inline, Lesson};
 use kraftscope_whiteboard::{Drawing, Kind, SettledRun};
 use kraftscope_words::{Lang, t, tr};
 
@@ -43,7 +43,7 @@ pub(crate) fn with_histories(lesson: &str) -> Result<String, String> {
 pub(crate) fn notes(lesson: &str) -> Vec<Block> {
     let block = lesson.lines().skip_while(|line| !line.starts_with("```drawing")).skip(1);
     let lines = block.map(str::trim).take_while(|line| *line != "```").filter(|line| !line.is_empty());
-    let items: Vec<_> = lines.map(|line| vec![Run::Code(line.to_owned())]).collect();
+    let items: Vec<_> = lines.map(|line| vec![Inline::Code(line.to_owned())]).collect();
     if items.is_empty() { Vec::new() } else { vec![Block::List(items)] }
 }
 
@@ -72,7 +72,7 @@ mod tests {
             let text = lesson(drawing, "", lang).and_then(|text| with_histories(&text)).expect("a draft");
             assert!(text.contains(Lesson::FORMAT_BLOCK), "{text}");
             let rows = Drawing::parse(drawing).expect("a drawing").to_string();
-            assert!(notes(&text).iter().flat_map(Block::runs).map(Run::text).eq(rows.lines()));
+            assert!(notes(&text).iter().flat_map(Block::runs).map(Inline::text).eq(rows.lines()));
             assert_eq!(
                 Lesson::read(&text).expect("a lesson").review(None, &[]),
                 Vec::<String>::new(),

@@ -45,7 +45,7 @@ impl QuestionKind {
 
     fn of(decision: &Decision, mode: Mode) -> Option<QuestionKind> {
         use Conclusion::*;
-        if decision.by_student || decision.what_if.is_some() {
+        if decision.by_student || decision.rule_override.is_some() {
             return None;
         }
         // No scene shows the elections within a ZooKeeper ensemble.

@@ -5,14 +5,14 @@ use kraftscope_core::history::History;
 use kraftscope_search::preset::Preset;
 use kraftscope_search::run::Run;
 use kraftscope_search::swarm::draw;
-use kraftscope_tutorials::Step;
+use kraftscope_tutorials::Card;
 use kraftscope_words::capital;
 
 const SEEDS: u64 = 20;
 const FAILOVER: &str = "controllers 3\nbrokers 3\ntopic orders partitions 1 replicas 3 first-broker 1\n\
     producer topics orders interval 2000ms\n----\nuntil ready\nrun 3s\ncrash broker-1\n";
 
-fn right_answer(card: &Step) -> Option<String> {
+fn right_answer(card: &Card) -> Option<String> {
     let answer = card.predict.as_ref()?.answers.iter().find(|answer| answer.right)?;
     Some(plain(answer.text.iter()))
 }
@@ -46,7 +46,7 @@ fn check(run: &str) -> usize {
         let history = &played.history;
         original.seek(history.event());
         assert_eq!(history.digest(), original.digest(), "card {index} of {text}");
-        let card = &draft.steps[index];
+        let card = &draft.cards[index];
         let storyboard = played.storyboard(card).unwrap_or_else(|why| panic!("{why}\n{text}"));
         let has_beat = played.beats.iter().any(|beat| !beat.is_lapse());
         assert!(storyboard.key.is_some() || !has_beat, "card {index} of {text}");
@@ -101,10 +101,10 @@ fn a_run_that_ends_with_a_crash_asks_for_the_next_leader_in_either_language() {
     assert!(check(FAILOVER) >= 3);
     let [english, chinese] = [Lang::English, Lang::Chinese]
         .map(|lang| Lesson::read(&lesson(FAILOVER, lang).expect("a draft")).expect("a lesson"));
-    assert_eq!(english.steps.iter().find_map(right_answer).as_deref(), Some("Broker 2"));
-    assert_eq!(english.steps[0].title, "Broker 1 crashes");
+    assert_eq!(english.cards.iter().find_map(right_answer).as_deref(), Some("Broker 2"));
+    assert_eq!(english.cards[0].title, "Broker 1 crashes");
     assert_eq!(english.correct_options(), chinese.correct_options());
-    assert!(chinese.steps.iter().all(|card| !card.title.is_ascii()));
+    assert!(chinese.cards.iter().all(|card| !card.title.is_ascii()));
 }
 
 #[test]

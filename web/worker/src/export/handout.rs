@@ -63,7 +63,7 @@ struct Card<'a> {
 impl Handout {
     fn add(&mut self, card: &Card<'_>) {
         let Card { lesson, index, text, run, lang, .. } = *card;
-        let step = &lesson.steps[index];
+        let step = &lesson.cards[index];
         let heading = card.heading(&text.title);
         let before = prose(&text.before, &text.more[0]);
         self.sequences.extend(card.sequence());
@@ -104,7 +104,7 @@ impl Handout {
 impl Card<'_> {
     fn heading(&self, title: &str) -> String {
         // A summary has no picture, and covers all of the lesson's clusters.
-        let is_summary = self.lesson.steps[self.index].sums_up();
+        let is_summary = self.lesson.cards[self.index].sums_up();
         let caveat = match cluster_caveat(self.lang, self.run.history.genesis()) {
             Some(label) if !is_summary => format!(" <mark>{}</mark>", html_text(&label)),
             _ => String::new(),
@@ -128,7 +128,7 @@ impl Card<'_> {
     fn keeps_scene(&self) -> bool {
         let names = self.run.history.names();
         let scene = |index| self.lesson.scene(index, &names);
-        self.lesson.steps[self.index].genesis.is_empty()
+        self.lesson.cards[self.index].genesis.is_empty()
             && scene(self.index.saturating_sub(1)) == scene(self.index)
     }
 
@@ -227,7 +227,7 @@ mod tests {
                 let figure = format!("data-card=\"{index}\" data-beats=\"");
                 assert!(read.split(&figure).skip(1).all(|rest| rest.starts_with('0')), "{title}");
                 let has_own_picture = read.contains(&format!("<figure {figure}0"));
-                assert!(has_own_picture || lesson.steps[index].premise().is_empty(), "{title}: its premise");
+                assert!(has_own_picture || lesson.cards[index].premise().is_empty(), "{title}: its premise");
                 for (letter, answer) in ('A'..='Z').zip(&asked.answers) {
                     let verdict = format!(
                         "{} {letter}. {}",
@@ -248,7 +248,7 @@ mod tests {
         let lesson =
             Chapter::named("03-leader-dies").expect("a chapter").lesson(Lang::English).expect("a lesson");
         let text = write(&lesson, None, Lang::English).expect("the lesson runs");
-        let lines = lesson.steps.iter().flat_map(|step| &step.beats);
+        let lines = lesson.cards.iter().flat_map(|step| &step.beats);
         for (_, own) in lines.filter_map(|line| line.split_once(" :: ")) {
             assert!(text.contains(&html_text(&own.replace('*', ""))), "{own}");
         }

@@ -6,7 +6,7 @@ use crate::id::{NodeId, TopicPartition};
 use crate::metadata::change::Election;
 use crate::metadata::leader_choice::{Candidates, Elected};
 use crate::note::LeaderChoice;
-use crate::rule::{Case, Point, Rule, RuleCall, Value, WhatIf};
+use crate::rule::{Case, Override, Point, Rule, RuleCall, Value};
 use alloc::vec::Vec;
 
 /// What the seam needs beyond the candidates.
@@ -15,7 +15,7 @@ pub(crate) struct ElectionHooks {
     /// A student's rule that decides which replicas may replace the leader.
     rule: Option<Rule>,
     /// An answer that may replace the result of the election.
-    what_if: Option<WhatIf>,
+    rule_override: Option<Override>,
     /// The partition that reported decisions name.
     partition: Option<TopicPartition>,
 }
@@ -24,13 +24,13 @@ impl ElectionHooks {
     pub(crate) fn of(settings: &Settings, partition: TopicPartition) -> ElectionHooks {
         ElectionHooks {
             rule: settings.rule_for(Point::Leader),
-            what_if: settings.what_if(),
+            rule_override: settings.rule_override(),
             partition: Some(partition),
         }
     }
 
-    pub(crate) const fn without_what_if(self) -> ElectionHooks {
-        ElectionHooks { what_if: None, ..self }
+    pub(crate) const fn without_override(self) -> ElectionHooks {
+        ElectionHooks { rule_override: None, ..self }
     }
 }
 
@@ -42,7 +42,7 @@ pub(in crate::metadata) fn leader(
     verdict: Option<Elected>,
     calls: &mut Vec<RuleCall>,
 ) -> Option<Elected> {
-    let is_active = hooks.rule.is_some() || hooks.what_if.is_some() || is_reporting();
+    let is_active = hooks.rule.is_some() || hooks.rule_override.is_some() || is_reporting();
     if is_active { reconsider(hooks, candidates, calls) } else { verdict }
 }
 
@@ -100,11 +100,11 @@ fn imposed_leader(
     candidates: &Candidates<'_>,
     calls: &mut Vec<RuleCall>,
 ) -> Option<Option<NodeId>> {
-    let leader = hooks.what_if?.answer.broker();
+    let leader = hooks.rule_override?.answer.broker();
     if leader.is_some_and(|leader| !candidates.replicas.contains(leader)) {
         return None;
     }
-    imposed(hooks.what_if, Case::Leader(hooks.partition?), calls)?;
+    imposed(hooks.rule_override, Case::Leader(hooks.partition?), calls)?;
     Some(leader)
 }
 

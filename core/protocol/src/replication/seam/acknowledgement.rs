@@ -80,7 +80,7 @@ impl WaitingBatch<'_> {
             }
         }
         let case = Case::Acknowledgement(self.id, self.offsets.start);
-        let verdict = match imposed(settings.what_if(), case, &mut out.rule_calls) {
+        let verdict = match imposed(settings.rule_override(), case, &mut out.rule_calls) {
             Some(Answer::Yes) => Acknowledgement::Acknowledge,
             Some(Answer::Fail) => Acknowledgement::Fail(ErrorCode::NotEnoughReplicasAfterAppend),
             Some(_) => Acknowledgement::Wait,

@@ -34,7 +34,7 @@ fn reconsider(view: &FollowerView<'_>, out: &mut Out) -> IsrChange {
     let case = Case::Isr(view.id, view.follower.id);
     if verdict != IsrChange::Blocked
         && view.unanswered_proposal().is_none()
-        && let Some(answer) = imposed(settings.what_if(), case, &mut out.rule_calls)
+        && let Some(answer) = imposed(settings.rule_override(), case, &mut out.rule_calls)
     {
         let belongs = answer == Answer::Yes;
         verdict = if belongs == view.is_member() { IsrChange::None } else { IsrChange::Propose };

@@ -45,7 +45,7 @@ pub(in crate::replication) fn truncation(
         to = rule.offset(inputs, (start, leo), &mut out.rule_calls).unwrap_or(leo);
     }
     if let Some(Answer::Offset(offset)) =
-        imposed(settings.what_if(), Case::Truncation(id), &mut out.rule_calls)
+        imposed(settings.rule_override(), Case::Truncation(id), &mut out.rule_calls)
     {
         to = offset.clamp(start, leo);
     }

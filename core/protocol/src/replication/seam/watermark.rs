@@ -35,7 +35,7 @@ fn reconsider(view: LeaderView<'_>, mut verdict: Watermark, out: &mut Out) -> Wa
     } else if is_reporting() {
         found = begin_with_log_ends(&view);
     }
-    let answer = imposed(view.settings.what_if(), Case::HighWatermark(view.id), &mut out.rule_calls);
+    let answer = imposed(view.settings.rule_override(), Case::HighWatermark(view.id), &mut out.rule_calls);
     if let Some(Answer::Offset(offset)) = answer {
         verdict = Watermark::Imposed(offset.min(view.leo));
     }

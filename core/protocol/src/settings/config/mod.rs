@@ -55,8 +55,8 @@ impl Settings {
 
     /// The override that applies to the input being handled.
     #[inline]
-    pub(crate) fn what_if(&self) -> Option<rule::WhatIf> {
-        self.rule.as_ref()?.what_if
+    pub(crate) fn rule_override(&self) -> Option<rule::Override> {
+        self.rule.as_ref()?.rule_override
     }
 
     /// Whether the brokers have a remote tier. Raft groups never use one.

@@ -16,7 +16,7 @@ use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, PacketId, Text};
 use kraftscope_protocol::node::{Command, Loss, Timer};
 use kraftscope_protocol::replication::tiered::StoreCondition;
-use kraftscope_protocol::rule::WhatIf;
+use kraftscope_protocol::rule::Override;
 use kraftscope_protocol::time::Span;
 use serde::Serialize;
 
@@ -73,7 +73,7 @@ pub enum Action {
     /// The broker dies, and the log directory at this index, which is not the first, gets an empty disk (F7).
     ReplaceDir(NodeId, u8),
     /// The node gives another answer than Kafka's rule, once.
-    Override(WhatIf),
+    Override(Override),
 }
 
 /// A change to the network conditions, clocks, fault rates, or the limits and settings of a node.
@@ -236,7 +236,7 @@ impl Action {
             | Action::Resume(node)
             | Action::Isolate(node)
             | Action::Rejoin(node)
-            | Action::Override(WhatIf { node, .. })
+            | Action::Override(Override { node, .. })
             | Action::Call(node, _) => vec![node],
             Action::Cut(link) | Action::Heal(link) => vec![link.from, link.to],
             Action::Configure(change) => match change {

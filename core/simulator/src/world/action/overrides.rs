@@ -6,10 +6,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, Offset};
-use kraftscope_protocol::rule::{Case, WhatIf};
+use kraftscope_protocol::rule::{Case, Override};
 
 /// Parses the words after the node.
-pub(super) fn parse(node: NodeId, words: &[&str], names: &Names) -> Result<WhatIf, String> {
+pub(super) fn parse(node: NodeId, words: &[&str], names: &Names) -> Result<Override, String> {
     let partition = |name| names.partition(name);
     let (answer, case) = words.split_last().unwrap_or((&"", &[]));
     let case = match *case {
@@ -30,18 +30,18 @@ pub(super) fn parse(node: NodeId, words: &[&str], names: &Names) -> Result<WhatI
             ));
         }
     };
-    WhatIf::new(node, case, answer.parse()?)
+    Override::new(node, case, answer.parse()?)
 }
 
 /// Formats the words after the node.
-pub(super) fn show(what_if: WhatIf, names: &Names) -> String {
-    let mut words = Vec::from([String::from(what_if.case.name())]);
-    words.extend(what_if.case.partition().map(|partition| names.show(partition)));
-    words.extend(what_if.case.peer().map(|peer| format!("{peer}")));
-    if let Case::Acknowledgement(_, first) = what_if.case {
+pub(super) fn show(rule_override: Override, names: &Names) -> String {
+    let mut words = Vec::from([String::from(rule_override.case.name())]);
+    words.extend(rule_override.case.partition().map(|partition| names.show(partition)));
+    words.extend(rule_override.case.peer().map(|peer| format!("{peer}")));
+    if let Case::Acknowledgement(_, first) = rule_override.case {
         words.push(format!("{}", first.0));
     }
-    format!("{} {}", words.join(" "), what_if.answer)
+    format!("{} {}", words.join(" "), rule_override.answer)
 }
 
 impl World {
@@ -49,8 +49,8 @@ impl World {
     ///
     /// # Errors
     /// If the mode lacks the rule, or a node, the partition or a replica does not exist.
-    pub fn check_what_if(&self, what_if: WhatIf) -> Result<(), String> {
-        let WhatIf { node, case, answer, .. } = what_if;
+    pub fn check_override(&self, rule_override: Override) -> Result<(), String> {
+        let Override { node, case, answer, .. } = rule_override;
         if !self.genesis.has_point(case.point()) {
             let mode = self.genesis.mode;
             return Err(format!(

@@ -226,7 +226,9 @@ pub fn rate(name: &str) -> Result<Rate, String> {
 /// Formats an action for [`parse`].
 pub fn show(action: &Action, names: &Names) -> String {
     match *action {
-        Action::Override(what_if) => format!("what-if {} {}", what_if.node, overrides::show(what_if, names)),
+        Action::Override(rule_override) => {
+            format!("what-if {} {}", rule_override.node, overrides::show(rule_override, names))
+        }
         Action::Deliver(id) => format!("deliver {id}"),
         Action::Drop(id) => format!("drop {id}"),
         Action::Duplicate(id) => format!("duplicate {id}"),

@@ -41,13 +41,13 @@ fn a_wire_ends_at_the_only_row_that_is_not_dimmed() {
         for size in STAGE_SIZES {
             let picture = last_frame(&mut history, &beats, kind, size, Viewer::default());
             let area = row(&picture, name).area;
-            let is_level = |y: f64| (y - area.middle().y).abs() < 1.0;
+            let is_challenge = |y: f64| (y - area.middle().y).abs() < 1.0;
             let trail = picture.items.iter().find(|item| item.key.ends_with("trail")).unwrap();
             let Form::Curve(wire) = trail.shapes[0].form else { panic!("no wire") };
-            assert!(is_level(wire.at(0.0).y) || is_level(wire.end().y), "{kind:?} at {size:?}");
+            assert!(is_challenge(wire.at(0.0).y) || is_challenge(wire.end().y), "{kind:?} at {size:?}");
             let texts = emphasised(&picture);
             assert!(
-                !texts.is_empty() && texts.iter().all(|text| is_level(text.middle().y)),
+                !texts.is_empty() && texts.iter().all(|text| is_challenge(text.middle().y)),
                 "{kind:?} at {size:?}"
             );
         }

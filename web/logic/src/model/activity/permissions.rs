@@ -4,7 +4,7 @@ use super::Intent;
 use crate::model::{Model, Msg, Notice, PageMsg, TimeMsg};
 use kraftscope_core::beats::Position;
 use kraftscope_scenes::sequence::Horizon;
-use kraftscope_tutorials::{Beginning, Level};
+use kraftscope_tutorials::{Beginning, Challenge};
 
 /// What the user may do now.
 #[derive(Debug)]
@@ -12,7 +12,7 @@ pub struct Permissions<'a> {
     /// Act on the cluster.
     pub act: Act,
     /// The rules that forbid some actions, and the start before which there may be none.
-    pub limits: Option<(&'a Level, &'a Beginning)>,
+    pub limits: Option<(&'a Challenge, &'a Beginning)>,
     /// Move through the run.
     pub seek: Seek,
     /// Take an action that moves the cursor, such as losing a past message or skipping to a timeout.
@@ -132,7 +132,7 @@ impl Model {
         let history = self.session.history();
         self.permissions().consequence
             && history.genesis().settings.rule.is_none()
-            && history.what_if().is_none()
+            && history.rule_override().is_none()
     }
 
     /// Returns whether the message is not permitted, and shows any notice about that.

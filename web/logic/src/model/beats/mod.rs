@@ -9,7 +9,7 @@ pub(super) use narration::UNEVENTFUL_SPAN;
 
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::{actions, what_if};
+use crate::i18n::{actions, overrides};
 use crate::model::experiment::{self, Prompt, Scope};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
@@ -47,7 +47,7 @@ impl Model {
     pub fn caption_of(&self, beat: &Beat) -> Caption {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
-        let caption = self.words(|words| what_if::caption(words, self.session.history(), beat, caption));
+        let caption = self.words(|words| overrides::caption(words, self.session.history(), beat, caption));
         let caption = self.activity.caption(self, beat, caption);
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         caption.why = self.partition_choice(beat).unwrap_or(caption.why);

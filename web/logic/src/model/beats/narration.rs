@@ -59,7 +59,7 @@ impl Model {
         }
         let beat = &*shot.beat;
         // A folded step plays its last beat in full. After a question, that is no detail to skip.
-        let is_asked = self.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].predict.is_some());
+        let is_asked = self.profile().card.is_some_and(|(lesson, card)| lesson.cards[card].predict.is_some());
         let is_skipping = shot.origin.is_some() && !is_asked;
         let mut pending = self.words(|words| {
             if is_skipping {

@@ -96,6 +96,6 @@ impl Model {
             return false;
         }
         let Some((lesson, card)) = self.profile().card else { return true };
-        self.profile().has_open_question || !lesson.steps[card].beats.is_empty()
+        self.profile().has_open_question || !lesson.cards[card].beats.is_empty()
     }
 }

@@ -15,7 +15,7 @@ pub const DONE: &str = " done";
 
 /// The asset path of the challenges' text in this language.
 pub fn challenges_file(lang: Lang) -> String {
-    format!("levels/{}.md", lang.of_lessons().tag())
+    format!("challenges/{}.md", lang.of_lessons().tag())
 }
 
 /// The asset path of the glossary in this language.

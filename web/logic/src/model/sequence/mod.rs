@@ -84,7 +84,7 @@ impl Model {
 
     /// The row that a presented summary has reached. Its rows appear one by one, while the run stays at their end.
     pub fn summary_row(&self) -> Option<usize> {
-        let is_summary = self.profile().card.is_some_and(|(lesson, card)| lesson.steps[card].sums_up());
+        let is_summary = self.profile().card.is_some_and(|(lesson, card)| lesson.cards[card].sums_up());
         let is_presented = is_summary && self.presentation.is_on && self.shows_sequence();
         // Hiding the values, or a click on a row, moves the cursor instead.
         if !is_presented || self.sequence_view.hides_values || self.next_row().is_some() {

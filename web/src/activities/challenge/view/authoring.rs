@@ -69,7 +69,7 @@ pub(crate) fn Make(props: &MakeProps) -> Html {
         html! {
             <div class="group">
                 <p class="note">{ tr(lang, "make.what") }</p>
-                <ul class="level-goals">{ for reached.iter().map(choice) }</ul>
+                <ul class="challenge-goals">{ for reached.iter().map(choice) }</ul>
                 <input class="field wide-field" data-testid="make-title" placeholder={tr(lang, "make.title-field")} aria-label={tr(lang, "make.title-field")}
                     value={draft.title.clone()} oninput={edit(|draft, text| draft.title = text)} />
                 <input class="field wide-field" data-testid="make-task" placeholder={tr(lang, "make.task")} aria-label={tr(lang, "make.task")}

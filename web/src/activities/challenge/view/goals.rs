@@ -107,14 +107,14 @@ pub(super) fn picture(lang: Lang, goals: &[String], brokers: &[u16], placement: 
             <tr>
                 <th scope="row">
                     { *partition }
-                    if nobody { <em>{ tr(lang, "level.nobody") }</em> }
+                    if nobody { <em>{ tr(lang, "challenge.nobody") }</em> }
                 </th>
                 { for cells }
             </tr>
         }
     };
     html! {
-        <table class="level-picture" aria-hidden="true">
+        <table class="challenge-picture" aria-hidden="true">
             <tr><td />{ for brokers.iter().map(head) }</tr>
             { for rows.iter().map(row) }
         </table>
@@ -126,7 +126,7 @@ fn cell(lang: Lang, cell: Cell) -> Html {
     html! {
         <td class="is-replica" data-standing={standing}>
             if cell.leads { { icon("crown") } }
-            if let Some(n) = cell.records { { t(lang, "level.records", &[("n", n.to_string())]) } }
+            if let Some(n) = cell.records { { t(lang, "challenge.records", &[("n", n.to_string())]) } }
         </td>
     }
 }

@@ -51,30 +51,30 @@ pub(crate) fn challenge_card(lang: Lang, look: &ChallengeView, watching: bool, s
         let (question, reply) = asked;
         return task::question(lang, homework, question, reply, send);
     }
-    let caps = if homework.is_some() { "task.caps" } else { "level.caps" };
+    let caps = if homework.is_some() { "task.caps" } else { "challenge.caps" };
     let title = &attempt.words.title;
     let is_named = !title.is_empty() && homework.is_none_or(|homework| homework.task.title != *title);
     html! {
-        <article class="lesson level" data-testid="level" data-solved={solved.to_string()}>
+        <article class="lesson challenge" data-testid="challenge" data-solved={solved.to_string()}>
             { head(lang, tr(lang, caps).into(), send) }
             { for homework.map(task::words) }
             if is_named { <h2>{ title }</h2> }
             <div class="prose">{ blocks(&attempt.words.task) }</div>
             <section class="goal" data-reached={solved.to_string()} aria-live="polite">
-                <h3 class="caps">{ tr(lang, if solved { "lesson.reached" } else { "level.shall-be" }) }</h3>
+                <h3 class="caps">{ tr(lang, if solved { "lesson.reached" } else { "challenge.shall-be" }) }</h3>
                 { picture(lang, &attempt.definition.goals, &look.brokers, &look.placement) }
-                <ul class="level-goals">{ for wanted.iter().map(goal) }</ul>
+                <ul class="challenge-goals">{ for wanted.iter().map(goal) }</ul>
                 { for (!attempt.definition.without.is_empty()).then(|| html! {
-                    <p class="note">{ t(lang, "level.without", &[("verbs", verbs(lang, &attempt.definition.without))]) }</p>
+                    <p class="note">{ t(lang, "challenge.without", &[("verbs", verbs(lang, &attempt.definition.without))]) }</p>
                 }) }
             </section>
-            <p data-testid="level-actions">{ actions(lang, attempt) }</p>
+            <p data-testid="challenge-actions">{ actions(lang, attempt) }</p>
             { for attempt.forbidden.as_ref().map(|line| html! {
-                <p class="warning" data-testid="level-forbidden">{ t(lang, "level.forbidden", &[("line", line.clone())]) }</p>
+                <p class="warning" data-testid="challenge-forbidden">{ t(lang, "challenge.forbidden", &[("line", line.clone())]) }</p>
             }) }
-            if attempt.is_before_start { <p class="warning" data-testid="level-early">{ tr(lang, "level.early") }</p> }
+            if attempt.is_before_start { <p class="warning" data-testid="challenge-early">{ tr(lang, "challenge.early") }</p> }
             { for attempt.words.hints.iter().take(if solved { 0 } else { attempt.hints }).map(|hint| html! { <p class="note" data-testid="hint-text">{ runs(hint) }</p> }) }
-            if solved && !attempt.words.shows.is_empty() { <div class="look" data-testid="level-shows"><p>{ runs(&attempt.words.shows) }</p></div> }
+            if solved && !attempt.words.shows.is_empty() { <div class="look" data-testid="challenge-shows"><p>{ runs(&attempt.words.shows) }</p></div> }
             { for homework.map(|homework| html! {
                 <HandIn {lang} enter={homework.task.enter} solved={solved || homework.solved.is_some()}
                     who={homework.who.clone()} link={homework.link.clone()} send={send.clone()} />
@@ -90,22 +90,22 @@ fn verbs(lang: Lang, verbs: &[String]) -> String {
         let key = format!("verb.{verb}");
         if has(lang, &key) { tr(lang, &key) } else { verb.clone() }
     };
-    verbs.iter().map(word).collect::<Vec<_>>().join(&tr(lang, "level.and"))
+    verbs.iter().map(word).collect::<Vec<_>>().join(&tr(lang, "challenge.and"))
 }
 
 fn actions(lang: Lang, attempt: &ChallengeState) -> String {
     let args = [("n", attempt.actions.to_string()), ("par", attempt.definition.par.to_string())];
     match attempt.solved {
-        Some(_) if attempt.shown => tr(lang, "level.shown"),
-        Some(n) if n <= attempt.definition.par => t(lang, "level.best", &args),
-        Some(_) => t(lang, "level.solved", &args),
-        None => t(lang, "level.actions", &args),
+        Some(_) if attempt.shown => tr(lang, "challenge.shown"),
+        Some(n) if n <= attempt.definition.par => t(lang, "challenge.best", &args),
+        Some(_) => t(lang, "challenge.solved", &args),
+        None => t(lang, "challenge.actions", &args),
     }
 }
 
 fn goal(wanted: &GoalStatus) -> Html {
     html! {
-        <li data-testid="level-goal" data-reached={wanted.reached.to_string()}>
+        <li data-testid="challenge-goal" data-reached={wanted.reached.to_string()}>
             <span aria-hidden="true">{ if wanted.reached { "✓" } else { "○" } }</span>{ " " }{ &wanted.words }
         </li>
     }
@@ -123,22 +123,22 @@ fn buttons(lang: Lang, look: &ChallengeView, solved: bool, watching: bool, send:
                 <button class={classes!("button", solved.then_some("primary"))} data-testid="to-homework" onclick={send.on_click(TaskMsg::List)}>{ tr(lang, "homework.back") }</button>
             }
             { for next.map(|(name, title)| html! {
-                <button class="button primary" data-testid="level-next" onclick={send.on_click(ChallengeMsg::Open(name.clone()))}>
-                    { t(lang, "level.next", &[("title", title.clone())]) }
+                <button class="button primary" data-testid="challenge-next" onclick={send.on_click(ChallengeMsg::Open(name.clone()))}>
+                    { t(lang, "challenge.next", &[("title", title.clone())]) }
                 </button>
             }) }
             <div class="row">
                 if watching {
-                    <button class="button primary" data-testid="level-skip" onclick={send.on_click(ChallengeMsg::Skip)}>{ tr(lang, "lesson.skip") }</button>
+                    <button class="button primary" data-testid="challenge-skip" onclick={send.on_click(ChallengeMsg::Skip)}>{ tr(lang, "lesson.skip") }</button>
                 }
-                { quiet("level-again", "lesson.again", ChallengeMsg::Again) }
+                { quiet("challenge-again", "lesson.again", ChallengeMsg::Again) }
                 if !solved && attempt.hints < attempt.words.hints.len() {
-                    { quiet("level-hint", "lesson.hint", ChallengeMsg::Hint) }
+                    { quiet("challenge-hint", "lesson.hint", ChallengeMsg::Hint) }
                 } else if !solved && !is_homework && !attempt.definition.solutions.is_empty() {
-                    { quiet("level-solve", "lesson.solve", ChallengeMsg::Solve) }
+                    { quiet("challenge-solve", "lesson.solve", ChallengeMsg::Solve) }
                 }
                 if attempt.homework.is_none() && !is_homework {
-                    <button class="button" data-testid="level-course" onclick={send.on_click(PageMsg::Show(Page::Challenges))}>{ tr(lang, "level.all") }</button>
+                    <button class="button" data-testid="challenge-course" onclick={send.on_click(PageMsg::Show(Page::Challenges))}>{ tr(lang, "challenge.all") }</button>
                 }
             </div>
         </div>

@@ -24,7 +24,7 @@ const DESIGN_ROWS: [&str; 5] = ["notices", "chooses", "copies", "flush", "state"
 /// The stage of the open card, if it shows a chart.
 pub fn stage(model: &Model) -> Option<Html> {
     let state = model.activity.get::<LessonState>()?;
-    let kind = state.lesson.chart(state.step)?;
+    let kind = state.lesson.chart(state.index)?;
     let is_shown = !model.shows_sequence() && !model.panels.has_tools;
     is_shown
         .then(|| html! { <ChartStage {kind} lang={model.lang} is_projected={model.presentation.is_on} /> })

@@ -8,7 +8,7 @@ use crate::view::props::Dispatcher;
 use crate::widgets::choice::{Choice, choice, choices};
 use crate::widgets::emblem;
 use crate::widgets::prose::ProseRenderer;
-use kraftscope_tutorials::{CardAct, Run};
+use kraftscope_tutorials::{CardAct, Inline};
 use yew::prelude::*;
 
 /// The instruction of an act. A choice among several places is listed too; a single one has the main button.
@@ -48,8 +48,8 @@ pub(crate) fn story_buttons(
 ) -> Vec<Html> {
     let button = |story @ OpenStory(card, option): OpenStory| {
         let answer =
-            state.lesson.steps[card].predict.iter().flat_map(|predict| &predict.answers[option].text);
-        let label = t(lang, "lesson.story.open", &[("answer", answer.map(Run::text).collect())]);
+            state.lesson.cards[card].predict.iter().flat_map(|predict| &predict.answers[option].text);
+        let label = t(lang, "lesson.story.open", &[("answer", answer.map(Inline::text).collect())]);
         html! { <button class="story-open" data-testid="story-open" onclick={send.on_click(story)}>{ label }</button> }
     };
     stories::offered(state, is_homework).into_iter().map(button).collect()

@@ -22,7 +22,7 @@ use crate::widgets::choice::{Choice, choice, choices};
 use crate::widgets::emblem;
 use crate::widgets::memo::memo;
 use crate::widgets::prose::ProseRenderer;
-use kraftscope_tutorials::{Goal, Predict, Scene, Step};
+use kraftscope_tutorials::{Card, CardContent, Goal, Predict};
 use yew::prelude::*;
 
 /// Props of [`lesson`].
@@ -68,13 +68,13 @@ pub fn card(model: &Model, send: &Dispatcher) -> Html {
         enabled: model.with_row_controls(time::lesson_controls(model)),
     });
     let watching = model.playback.end().is_some();
-    let has_why = lesson_state.lesson.why(lesson_state.step, &model.session.names()).is_some();
+    let has_why = lesson_state.lesson.why(lesson_state.index, &model.session.names()).is_some();
     // Beside both Why and More, or the homework's button, this button would be one too many. The page's menu has it too.
     let has_why_and_more =
         has_why && storyboard::rests_on_key_beat(model) && !lesson_state.now().after.more.is_empty();
     let is_crowded = lesson_state.passage.is_some() || has_why_and_more || model.homework_item().is_some();
     let has_what_ifs = model.offers_what_ifs() && !lesson_state.now().sums_up() && !is_crowded;
-    let shows_recap = lesson_state.lesson.has_recap(lesson_state.step).then(|| model.shows_sequence());
+    let shows_recap = lesson_state.lesson.has_recap(lesson_state.index).then(|| model.shows_sequence());
     memo(
         lesson,
         LessonProps {
@@ -105,7 +105,7 @@ pub fn lesson(props: &LessonProps) -> Html {
     let progress = lesson_state.progress();
     let path = lesson_state.path(props.is_homework);
     let number = |card: usize| path.partition_point(|other| *other <= card).to_string();
-    let place = [("n", number(lesson_state.step)), ("of", path.len().to_string())];
+    let place = [("n", number(lesson_state.index)), ("of", path.len().to_string())];
     let is_concluded = progress.ran && !*watching && !step.after.text.is_empty();
     let language = foreign_language(lang, lesson_state);
     let figures = if is_concluded { &lesson_state.figures_after } else { &lesson_state.figures };
@@ -158,16 +158,16 @@ pub fn lesson(props: &LessonProps) -> Html {
     let skipped_goal =
         if lesson_state.has_next() || props.is_homework { None } else { lesson_state.skipped_goal() };
     html! {
-        <section class="narration lesson" data-testid="lesson" data-step={lesson_state.step.to_string()} data-done={lesson_state.is_done().to_string()}
+        <section class="narration lesson" data-testid="lesson" data-step={lesson_state.index.to_string()} data-done={lesson_state.is_done().to_string()}
             data-has-question={step.predict.is_some().to_string()} aria-label={lesson_state.lesson.title.clone()}>
-            <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.step)} aria-hidden="true" />
+            <progress class="lesson-progress" max={path.len().to_string()} value={number(lesson_state.index)} aria-hidden="true" />
             if !is_summary { { for props.controls.map(|state| controls(lang, state, send)) } }
             // A new key scrolls to the top, where the verdict is.
             <div key={if is_concluded { "after" } else { "before" }} class="narration-words" tabindex="0" role="group" aria-label={tr(lang, "lesson.card")}>
                 if is_passage {
                     <h2 class="passage-title" id={CARD_HEADING} tabindex="-1">{ &step.title }</h2>
                 } else {
-                    <h2 key={lesson_state.step} class="caps" id={CARD_HEADING} tabindex="-1">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
+                    <h2 key={lesson_state.index} class="caps" id={CARD_HEADING} tabindex="-1">{ t(lang, "lesson.step", &place) }if !is_secret { { " · " }{ &step.title } }</h2>
                 }
                 if open_goal.is_some() && !progress.reached && !props.is_homework {
                     <button class="button skip-link" data-testid="to-picture" onclick={|_| focus::move_to(".sc-target[data-node]")}>{ tr(lang, "lesson.to-picture") }</button>
@@ -199,11 +199,11 @@ fn foreign_language(lang: Lang, lesson_state: &LessonState) -> Option<&'static s
 fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Html {
     let mut options = lesson_state.lesson.correct_options();
     options.retain(|&(card, _)| {
-        !lesson_state.lesson.steps[card].is_optional || lesson_state.steps[card].answer.is_some()
+        !lesson_state.lesson.cards[card].is_optional || lesson_state.cards[card].answer.is_some()
     });
     let right = options
         .iter()
-        .filter(|(card, option)| lesson_state.steps.get(*card).is_some_and(|it| it.answer == Some(*option)))
+        .filter(|(card, option)| lesson_state.cards.get(*card).is_some_and(|it| it.answer == Some(*option)))
         .count();
     let outlook = if *is_homework || lesson_state.chapter.leads_to_topics() {
         None
@@ -215,7 +215,7 @@ fn finish(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProp
         let next = lesson_state.chapter.next();
         next.map(|next| t(*lang, "lesson.up-next", &[("title", next.title(*lang).to_owned())]))
     };
-    let missed = lesson_state.steps.iter().filter(|step| step.answer.is_some()).count() - right;
+    let missed = lesson_state.cards.iter().filter(|step| step.answer.is_some()).count() - right;
     let mut offers = Vec::new();
     if !is_homework && lesson_state.own.is_none() {
         if missed > 0 {
@@ -267,7 +267,7 @@ fn ending(props: &LessonProps, stories: Vec<Html>, renderer: &ProseRenderer<'_>)
 /// The way to the optional cards that the student has passed.
 fn optional_cards(LessonProps { lang, lesson_state, is_homework, send, .. }: &LessonProps) -> Option<Html> {
     let card = lesson_state.passed_card()?;
-    let label = t(*lang, "lesson.optional", &[("title", lesson_state.lesson.steps[card].title.clone())]);
+    let label = t(*lang, "lesson.optional", &[("title", lesson_state.lesson.cards[card].title.clone())]);
     if *is_homework {
         return None;
     }
@@ -278,7 +278,7 @@ fn optional_cards(LessonProps { lang, lesson_state, is_homework, send, .. }: &Le
 /// The text of one moment, and the details behind *More*. Those take in the `stories`, to keep the card's controls few.
 fn scene(
     lang: Lang,
-    scene: &Scene,
+    scene: &CardContent,
     renderer: &ProseRenderer<'_>,
     id: &'static str,
     stories: &mut Vec<Html>,
@@ -296,7 +296,7 @@ fn scene(
 
 fn question(
     lang: Lang,
-    step: &Step,
+    card: &Card,
     predict: &Predict,
     answer: Option<usize>,
     renderer: &ProseRenderer<'_>,
@@ -305,8 +305,8 @@ fn question(
     // A tap on a defined term would choose its option.
     let plain = renderer.without_terms();
     // Letters on only some of the options would look as if one were missing.
-    let has_marks = (0..predict.answers.len()).any(|option| step.has_spots(option));
-    let answers = step.option_order().into_iter().enumerate().map(|(position, number)| {
+    let has_marks = (0..predict.answers.len()).any(|option| card.has_spots(option));
+    let answers = card.option_order().into_iter().enumerate().map(|(position, number)| {
         let words = plain.runs(&predict.answers[number].text);
         let text = html! { <>if has_marks { { emblem::option(position) } }{ words }</> };
         let is_chosen = answer == Some(number);
@@ -444,7 +444,7 @@ fn turn(props: &LessonProps) -> Html {
     };
     html! {
         <div class="turn">
-            <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.step == 0} onclick={send.on_click(LessonMsg::Previous)}>{ tr(lang, "lesson.previous") }</button>
+            <button class="button quiet" data-testid="lesson-previous" disabled={lesson_state.index == 0} onclick={send.on_click(LessonMsg::Previous)}>{ tr(lang, "lesson.previous") }</button>
             if props.has_what_ifs { { crate::activities::what_if::view::list_button(lang, send) } }
             // One child whatever their number, so that the main button keeps its place among its siblings.
             { others.into_iter().map(other).collect::<Html>() }

@@ -35,7 +35,7 @@ impl ActivityMsg for PlanMsg {
         // A lecturer who left in the middle of a lesson continues on the same card.
         let open = stops::planned_cards(model).zip(model.activity.get::<LessonState>());
         if !open.is_some_and(|((first, last), state)| {
-            (first..=stops::closing_sequence(model).unwrap_or(last)).contains(&state.step)
+            (first..=stops::closing_sequence(model).unwrap_or(last)).contains(&state.index)
         }) {
             model.show_cue(index, false);
         }
@@ -52,7 +52,7 @@ impl ActivityMsg for PlanMsg {
 fn has_finished_cards(model: &Model) -> bool {
     let open = stops::planned_cards(model).zip(model.activity.get::<LessonState>());
     open.is_some_and(|((_, last), state)| {
-        state.step == stops::closing_sequence(model).unwrap_or(last) && state.is_done()
+        state.index == stops::closing_sequence(model).unwrap_or(last) && state.is_done()
     })
 }
 
@@ -65,7 +65,8 @@ fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
             let chapter = Chapter::named(&name).unwrap_or(Chapter::OWN);
             match LessonState::open(chapter, &text, model.terms()) {
                 Ok(mut state) => {
-                    state.step = (if at_end { last } else { first }).min(state.steps.len().saturating_sub(1));
+                    state.index =
+                        (if at_end { last } else { first }).min(state.cards.len().saturating_sub(1));
                     lesson::begin_lesson(model, state);
                     if at_end && let Some(summary) = stops::closing_sequence(model) {
                         lesson::LessonMsg::Card(summary).apply(model);

@@ -6,7 +6,7 @@ use crate::address::{Address, Page};
 use crate::model::{PageMsg, PresentMsg, TimeMsg};
 
 const LESSON: &str = include_str!("../../../../../tutorials/chapters/04-isr/en.md");
-const CHALLENGE: &str = include_str!("../../../../../tutorials/levels/02-another-leader.txt");
+const CHALLENGE: &str = include_str!("../../../../../tutorials/challenges/02-another-leader.txt");
 
 fn start(index: usize) -> PlanMsg {
     let lesson = Cue::Lesson("04-isr".into(), LESSON.into(), 1, 2);
@@ -21,7 +21,10 @@ fn lesson_state(index: usize) -> Model {
 
 /// The cue, and the card if it shows a lesson.
 fn position(model: &Model) -> (Option<usize>, Option<usize>) {
-    (model.cue_index(), stops::stop(model).and(model.activity.lesson()).map(|lesson_state| lesson_state.step))
+    (
+        model.cue_index(),
+        stops::stop(model).and(model.activity.lesson()).map(|lesson_state| lesson_state.index),
+    )
 }
 
 fn walk(model: &mut Model, press: &PresentMsg) -> Vec<(usize, Option<usize>)> {

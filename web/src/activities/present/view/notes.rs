@@ -12,7 +12,7 @@ use crate::platform::dom;
 use crate::screens::plan;
 use crate::view::props::Dispatcher;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
-use kraftscope_tutorials::{Goal, Predict, Scene, Step, first_sentence};
+use kraftscope_tutorials::{Card, CardContent, Goal, Predict, first_sentence};
 use yew::prelude::*;
 
 /// The notes for the current point in the lecture.
@@ -47,16 +47,16 @@ pub(super) fn notes(model: &Model, send: &Dispatcher) -> Html {
 
 /// The current card, and the next one unless it is the last of the `planned` cards.
 fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, planned: Option<(usize, usize)>) -> Html {
-    let (first, last) = planned.unwrap_or((0, lesson_state.steps.len() - 1));
+    let (first, last) = planned.unwrap_or((0, lesson_state.cards.len() - 1));
     let now = lesson_state.now();
     let renderer = ProseRenderer::presenting(&lesson_state.figures);
     let here = |stops: &[Stop]| stop.is_some_and(|stop| stops.contains(&stop)).to_string();
     let place = [
-        ("n", (lesson_state.step + 1).saturating_sub(first).to_string()),
+        ("n", (lesson_state.index + 1).saturating_sub(first).to_string()),
         ("of", (last + 1 - first).to_string()),
     ];
     let next_card =
-        if lesson_state.step < last { lesson_state.lesson.steps.get(lesson_state.step + 1) } else { None };
+        if lesson_state.index < last { lesson_state.lesson.cards.get(lesson_state.index + 1) } else { None };
     html! {
         <>
             <h1>{ &now.title }</h1>
@@ -80,11 +80,11 @@ fn card(lang: Lang, lesson_state: &LessonState, stop: Option<Stop>, planned: Opt
     }
 }
 
-fn scene(scene: &Scene, renderer: &ProseRenderer<'_>) -> Html {
+fn scene(scene: &CardContent, renderer: &ProseRenderer<'_>) -> Html {
     html! { <>{ renderer.blocks(&scene.text) }<div class="notes-more">{ renderer.blocks(&scene.more) }</div></> }
 }
 
-fn question(card: &Step, asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
+fn question(card: &Card, asked: &Predict, renderer: &ProseRenderer<'_>) -> Html {
     let choice = |i: usize| {
         let choice = &asked.answers[i];
         html! {
@@ -110,7 +110,7 @@ fn task(lang: Lang, goal: &Goal) -> Html {
     }
 }
 
-fn coming(lang: Lang, next: &Step) -> Html {
+fn coming(lang: Lang, next: &Card) -> Html {
     let asked = next.predict.as_ref().map(|asked| asked.question.clone());
     let first = match asked {
         Some(question) if next.before.text.is_empty() => question,

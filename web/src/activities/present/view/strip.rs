@@ -20,7 +20,7 @@ use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use crate::widgets::prose::{ProseRenderer, blocks, runs};
 use crate::widgets::{emblem, share, tagged};
-use kraftscope_tutorials::{Answer, Goal, Predict, Run, Scene, Step};
+use kraftscope_tutorials::{Answer, Card, CardContent, Goal, Inline, Predict};
 use yew::prelude::*;
 
 /// Props of [`strip`].
@@ -39,7 +39,7 @@ pub(super) struct StripProps {
     /// The buttons beside *What if…*.
     pub(super) buttons: Html,
     /// What a solved challenge has shown.
-    pub(super) takeaway: Vec<Run>,
+    pub(super) takeaway: Vec<Inline>,
     pub(super) stop: Option<Stop>,
     pub(super) lecture: Lecture,
     pub(super) challenge: Option<ChallengeView>,
@@ -79,9 +79,9 @@ pub(super) fn strip(props: &StripProps) -> Html {
         ..
     } = props.clone();
     let place = lesson_state.as_ref().map(|lesson_state| {
-        let (first, last) = cards.unwrap_or((0, lesson_state.steps.len() - 1));
+        let (first, last) = cards.unwrap_or((0, lesson_state.cards.len() - 1));
         let count = last + 1 - first;
-        share(lang, "present.place", (lesson_state.step + 1).saturating_sub(first).min(count), count)
+        share(lang, "present.place", (lesson_state.index + 1).saturating_sub(first).min(count), count)
     });
     let place =
         place.or_else(|| props.frame.map(|(number, count)| share(lang, "present.place", number, count)));
@@ -139,7 +139,7 @@ fn card(props: &StripProps, lesson_state: &LessonState, stop: Stop) -> Html {
     let lang = *lang;
     let card = lesson_state.now();
     let done = lesson_state.progress();
-    let text = |scene: &Scene, figures| match stop {
+    let text = |scene: &CardContent, figures| match stop {
         Stop::Asked
             if props.shows_headline
                 && let Some(given) = card.predict.as_ref().and_then(|predict| predict.given.clone()) =>
@@ -187,7 +187,7 @@ fn columns(left: Html, right: Html) -> Html {
     html! { <div class="strip-columns"><div>{ left }</div><div>{ right }</div></div> }
 }
 
-fn question(lang: Lang, card: &Step, asked: &Predict, vote: Option<usize>, send: &Dispatcher) -> Html {
+fn question(lang: Lang, card: &Card, asked: &Predict, vote: Option<usize>, send: &Dispatcher) -> Html {
     // A number beside a letter would give one option two names, and could be taken for a broker.
     let has_marks = (0..asked.answers.len()).any(|option| card.has_spots(option));
     let choice = |(position, option): (usize, usize)| {
@@ -257,12 +257,12 @@ fn sought(lang: Lang, goal: &Goal, lesson_state: &LessonState) -> Html {
     }
 }
 
-fn learned(card: &Step) -> Html {
+fn learned(card: &Card) -> Html {
     html! { <div class={classes!("strip-learned", card.has_pins().then_some("has-pins"))}>{ blocks(&card.before.text) }</div> }
 }
 
 /// A challenge's task, or what happens while its solution is shown, and which of its goals are met.
-fn task(challenge: &ChallengeView, narration: &Narration, takeaway: &[Run]) -> Html {
+fn task(challenge: &ChallengeView, narration: &Narration, takeaway: &[Inline]) -> Html {
     let goal = |wanted: &crate::activities::challenge::view::GoalStatus| {
         let (verdict, sign) = if wanted.reached { (Some("right"), "✓") } else { (None, "○") };
         html! { <p class="strip-verdict" data-verdict={verdict} data-testid="strip-goal"><b aria-hidden="true">{ sign }</b><span>{ &wanted.words }</span></p> }

@@ -51,7 +51,7 @@ fn lecture_at(name: &str, kind: Kind) -> Model {
 
 fn lecture_at_card(name: &str, card: &str) -> Model {
     let mut model = lecture(name);
-    while model.activity.lesson().is_some_and(|lesson| (lesson.step + 1).to_string() != card) {
+    while model.activity.lesson().is_some_and(|lesson| (lesson.index + 1).to_string() != card) {
         assert_ne!(stops::stop(&model), Some(Stop::Summary), "{name} has no card {card}");
         press(&mut model);
     }
@@ -280,7 +280,7 @@ fn every_beat_of_the_plan_offers_what_ifs_that_play_and_return() {
         while stops::stop(&model) != Some(Stop::Summary) {
             let before = state(&model);
             let Offers { suggested, all } = what_if_offers(&model);
-            let card = model.activity.lesson().expect("a lesson").step + 1;
+            let card = model.activity.lesson().expect("a lesson").index + 1;
             assert!(suggested.len() >= 2, "{name}, card {card}");
             for assumption in all {
                 let text = label(&model, &assumption);
@@ -292,7 +292,7 @@ fn every_beat_of_the_plan_offers_what_ifs_that_play_and_return() {
                 model.send(WhatIfMsg::Suppose(Box::new(assumption)));
                 let refusal = model.refusal();
                 let steps = walk(&mut model);
-                if steps < 2 || state(&model) != before || text.contains("detour.") {
+                if steps < 2 || state(&model) != before || text.contains("what-if.") {
                     faults.push(format!("{name}, card {card}, {text}: {refusal:?}, {steps} steps"));
                 }
             }

@@ -192,7 +192,7 @@ fn sweep_cards(chapter: &Chapter) -> Sweep {
     let mut model = lecture(chapter.name);
     let mut cards = BTreeSet::new();
     while stops::stop(&model) != Some(Stop::Summary) {
-        let card = model.activity.lesson().expect("a lesson").step + 1;
+        let card = model.activity.lesson().expect("a lesson").index + 1;
         if cards.insert(card) {
             let mut rng = Rng::stream(model.session.event().0, card as u64);
             sweep.check_offers(&model, &format!("{}, card {card}", chapter.name), &mut rng);

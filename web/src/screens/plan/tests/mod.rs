@@ -89,7 +89,7 @@ fn every_press_of_a_class_is_found_again_after_the_sandbox_or_a_reload() {
 /// The cue, the card, the stop and the end of the beat or the row on the screen.
 fn screen(model: &Model) -> (Option<usize>, Option<usize>, Option<Stop>, Option<u64>) {
     let stop = stops::stop(model);
-    let card = stop.and(model.activity.lesson()).map(|lesson| lesson.step);
+    let card = stop.and(model.activity.lesson()).map(|lesson| lesson.index);
     let beat = if stop == Some(Stop::Watched) { model.reel.shot() } else { None };
     let row = model.summary_row().map(|row| row as u64);
     (model.cue_index(), card, stop, beat.map(|shot| shot.beat.to.event.0).or(row))

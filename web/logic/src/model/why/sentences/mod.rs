@@ -14,7 +14,7 @@ mod warnings;
 
 use crate::i18n::decision::{card, cause, remark};
 use crate::i18n::words::Words;
-use crate::i18n::{Lang, sentence, what_if};
+use crate::i18n::{Lang, sentence};
 use crate::model::{Model, Theme, TimeMsg};
 use crate::run::session::Session;
 use kraftscope_core::decision::{Decision, RuleKind};
@@ -36,7 +36,7 @@ const FAMILIES: [&str; 7] = [
     "why-card.context.",
     "stuck.",
     "why.",
-    "what-if.reason.",
+    "override.reason.",
 ];
 /// While nothing notable happens, each kind of decision and note is checked once in this time.
 const SAMPLE_INTERVAL: Span = Span::secs(5);
@@ -189,7 +189,7 @@ impl Auditor {
                 .or_else(|| context::holds(it, truth, decision))
         });
         for (other, kafkas) in overrides::all(truth, decision) {
-            let (_, said) = record(|| what_if::reason(words.lang, other, kafkas));
+            let (_, said) = record(|| crate::i18n::overrides::reason(words.lang, other, kafkas));
             self.audit.check(said, place, |it| overrides::holds(it, truth, decision, other.answer));
         }
         for fact in shown.values.iter().filter(|fact| !checks::is_labelled_right(fact, truth, decision)) {

@@ -1,18 +1,18 @@
-//! The conditions of Kafka's reasons for not giving another answer, `what-if.reason.…`.
+//! The conditions of Kafka's reasons for not giving another answer, `override.reason.…`.
 
 use super::answers::Case;
 use super::rules::any;
 use super::truth::{Peer, Truth};
 use kraftscope_core::decision::Decision;
 use kraftscope_core::id::Offset;
-use kraftscope_core::rule::{Answer, WhatIf};
+use kraftscope_core::rule::{Answer, Override};
 use test_support::sentences::Sentence;
 
 const ELECTIONS: [&str; 5] =
     ["elected-preferred", "elected-from-isr", "elected-from-elr", "elected-last-known", "elected-unclean"];
 
 /// The overrides of a decision, each with Kafka's answer. Their offsets are the nearest wrong ones.
-pub(super) fn all(truth: &Truth<'_>, decision: &Decision) -> Vec<(WhatIf, Answer)> {
+pub(super) fn all(truth: &Truth<'_>, decision: &Decision) -> Vec<(Override, Answer)> {
     let Some((case, kafkas)) = decision.case() else { return Vec::new() };
     let mut answers = vec![Answer::Yes, Answer::No, Answer::Fail, Answer::Nobody];
     answers.extend(truth.members(decision.partition).into_iter().map(Answer::Broker));
@@ -23,9 +23,9 @@ pub(super) fn all(truth: &Truth<'_>, decision: &Decision) -> Vec<(WhatIf, Answer
     answers
         .into_iter()
         .filter(|answer| *answer != kafkas)
-        .filter_map(|answer| WhatIf::new(decision.node, case, answer).ok())
-        .filter(|what_if| truth.before.sim.world().check_what_if(*what_if).is_ok())
-        .map(|what_if| (what_if, kafkas))
+        .filter_map(|answer| Override::new(decision.node, case, answer).ok())
+        .filter(|rule_override| truth.before.sim.world().check_override(*rule_override).is_ok())
+        .map(|rule_override| (rule_override, kafkas))
         .collect()
 }
 
@@ -42,7 +42,7 @@ pub(super) fn holds(
     let is_outdated =
         || truth.of_sender(subject, log, |it| it.epoch < after.epoch || it.rank() < before.rank());
     let is_unreported = |leader: &Peer| leader.confirmed.iter().any(|(_, end)| *end < answer.offset());
-    Some(match sentence.key.strip_prefix("what-if.reason.")? {
+    Some(match sentence.key.strip_prefix("override.reason.")? {
         "vote.no" => any_of(&["vote-granted"]),
         "vote.yes" => after.voted.is_some_and(|it| it != subject) || after.leader.is_some() || is_outdated(),
         "pre-vote.no" => any_of(&["vote-granted.pre-vote"]),

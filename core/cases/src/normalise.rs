@@ -1,7 +1,7 @@
 //! Folds a component's command to ASCII, and keeps record keys as typed.
 
 use alloc::string::String;
-use kraftscope_protocol::keyboard::{fold, fold_char, split_once};
+use kraftscope_protocol::normalise::{fold, fold_char, split_once};
 
 /// Folds everything except record keys and the text between quotes.
 pub(crate) fn fold_command(component: &str, command: &str) -> String {

@@ -1,7 +1,7 @@
 //! Folds arguments that were typed with a Chinese input method, and keeps paths and free text as typed.
 
 use clap::{Arg, Command};
-use kraftscope_core::keyboard::{fold, split_once};
+use kraftscope_core::normalise::{fold, split_once};
 use std::any::TypeId;
 use std::ffi::OsString;
 use std::path::PathBuf;

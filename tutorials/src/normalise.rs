@@ -1,6 +1,6 @@
 //! Reads shell commands and the entries of blocks that were typed with a Chinese input method.
 
-use kraftscope_core::keyboard::{fold, fold_char, split_once};
+use kraftscope_core::normalise::{fold, fold_char, split_once};
 
 /// Folds a command for an incident's terminal to ASCII. A pattern for `grep` or `awk` between ASCII quotes stays as
 /// typed, because it may match a record's value.
@@ -63,7 +63,7 @@ pub(crate) fn split_label(line: &str) -> Option<(&str, &str)> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Lesson, Level};
+    use crate::{Challenge, Lesson};
 
     #[test]
     fn a_shell_command_is_folded_except_for_a_quoted_pattern() {
@@ -101,8 +101,8 @@ mod tests {
     #[test]
     fn a_challenge_folds_its_goals_and_keeps_its_title() {
         let text = "level　１\n＃ 注释\ntitle 你好，世界\ngoal down broker－１\npar ２\nbrokers ３\n----\n";
-        assert!(Level::is_level(text));
-        let level = Level::read(text).unwrap();
+        assert!(Challenge::is_challenge(text));
+        let level = Challenge::read(text).unwrap();
         assert_eq!(
             (level.title.as_str(), level.goals[0].as_str(), level.par),
             ("你好，世界", "down broker-1", 2)

@@ -10,7 +10,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::Text;
-use kraftscope_protocol::keyboard::{fold, split_once};
+use kraftscope_protocol::normalise::{fold, split_once};
 
 /// Folds a genesis line, a script line, a condition or a scene. Outside free text, `＃` starts a comment, which is
 /// removed.

@@ -7,7 +7,7 @@
 //! C1 NoLostAckedWrite: a new leader has every record that was acknowledged with acks=all. Source: Jepsen.
 
 use super::findings::{Findings, Subject};
-use super::s_loss;
+use super::partition_loss;
 use super::seen::partition::{PartitionGhost, ReplicaGhost, holds};
 use super::seen::replica::ReplicaStep;
 use super::table::InvariantId;
@@ -84,7 +84,7 @@ pub(super) fn check_cut(
     let first = cut.find(|&(offset, entry)| seen.epoch_at(offset) == Some(entry.epoch) && counts(offset));
     findings.compare(InvariantId::S10, first.map(|(offset, _)| offset), Subject::copy(ghost.id, look.id));
     check_exposed(ghost, place, look, findings);
-    s_loss::check_range(ghost, look.world, look.id, (to, seen.end), findings);
+    partition_loss::check_range(ghost, look.world, look.id, (to, seen.end), findings);
 }
 
 /// Checks S3 for records exposed before a truncation. A follower that adopts the high watermark before truncating

@@ -17,7 +17,7 @@ use super::seen::partition::PartitionGhost;
 use super::seen::replica::{ReplicaStep, replica_log};
 use super::seen::truth::PartitionDelta;
 use super::table::InvariantId;
-use super::{c_producers, r_groups};
+use super::{producers, raft_groups};
 use crate::world::World;
 use kraftscope_protocol::id::{LeaderEpoch, NodeId, NodeList, Offset};
 use kraftscope_protocol::replication::{FollowerState, Partition};
@@ -47,7 +47,7 @@ pub(super) fn check_leader(
     }
     if findings.has_groups() {
         if hw > look.before.hw {
-            r_groups::check_commit(ghost, look, findings);
+            raft_groups::check_commit(ghost, look, findings);
         }
         return;
     }
@@ -96,7 +96,7 @@ fn commit(ghost: &mut PartitionGhost, look: &ReplicaStep<'_>, hw: Offset, findin
         ghost.note_committed(from, look.now.leader_epoch);
     }
     for (offset, entry) in look.replica.log.series(from, hw) {
-        c_producers::check_committed(ghost, offset, &entry, findings);
+        producers::check_committed(ghost, offset, &entry, findings);
         ghost.committed.append_series(entry);
     }
     if findings.has_groups() && ghost.committed.end() > from {

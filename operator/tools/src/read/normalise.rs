@@ -1,7 +1,7 @@
 //! Converts full-width digits and punctuation to ASCII, and leaves the prose around pasted output as it is.
 
 use crate::known::is_name_char;
-use kraftscope_core::keyboard::{fold, fold_char};
+use kraftscope_core::normalise::{fold, fold_char};
 
 const QUOTES: [char; 2] = ['"', '\''];
 

@@ -1,11 +1,11 @@
 //! The text of the built-in challenges: groups, titles, tasks, hints and takeaways.
 //!
-//! The format of `levels/{en,zh}.md` is `## Group`, `### 01-name: Title`, the task, a list of two hints, and the
+//! The format of `challenges/{en,zh}.md` is `## Group`, `### 01-name: Title`, the task, a list of two hints, and the
 //! takeaway as a block quote. The challenge itself is in `01-name.txt` in the same directory.
 
 use crate::markdown::{self, Section, Syntax};
 use crate::parse::LessonError;
-use crate::prose::{self, Block, Run};
+use crate::prose::{self, Block, Inline};
 
 /// A group of related challenges.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,12 +13,12 @@ pub struct Group {
     /// The group's title.
     pub title: String,
     /// The challenges, easiest first.
-    pub challenges: Vec<Challenge>,
+    pub challenges: Vec<ChallengeText>,
 }
 
 /// The text of a challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Challenge {
+pub struct ChallengeText {
     /// The file name without its extension: `01-another-leader`.
     pub name: String,
     /// The challenge's title.
@@ -26,15 +26,15 @@ pub struct Challenge {
     /// The instructions.
     pub task: Vec<Block>,
     /// Hints, revealed one at a time.
-    pub hints: Vec<Vec<Run>>,
+    pub hints: Vec<Vec<Inline>>,
     /// The takeaway, shown once the challenge is solved.
-    pub shows: Vec<Run>,
+    pub shows: Vec<Inline>,
 }
 
-impl Challenge {
+impl ChallengeText {
     /// The path of the challenge file among the web app's assets.
     pub fn file(name: &str) -> String {
-        format!("levels/{name}.txt")
+        format!("challenges/{name}.txt")
     }
 }
 
@@ -56,10 +56,13 @@ pub fn read_challenges(source: &str) -> Result<Vec<Group>, LessonError> {
 }
 
 /// `None` if the heading is not `NAME: Title`.
-fn challenge(section: &Section<'_>) -> Option<Challenge> {
+fn challenge(section: &Section<'_>) -> Option<ChallengeText> {
     let (name, title) = section.title.split_once([':', '：'])?;
-    let mut challenge =
-        Challenge { name: name.trim().to_owned(), title: title.trim().to_owned(), ..Challenge::default() };
+    let mut challenge = ChallengeText {
+        name: name.trim().to_owned(),
+        title: title.trim().to_owned(),
+        ..ChallengeText::default()
+    };
     let mut task = Vec::new();
     for line in section.lines() {
         if let Some(hint) = line.text.strip_prefix("- ") {

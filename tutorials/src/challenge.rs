@@ -15,18 +15,18 @@
 //! ```
 //!
 //! `title`, `task` and `hint` lines hold the text of a custom challenge. The text of the built-in challenges is in
-//! `levels/{en,zh}.md`. A bare `solution` line starts an alternative solution.
+//! `challenges/{en,zh}.md`. A bare `solution` line starts an alternative solution.
 
 use crate::parse::LessonError;
 use crate::timing::{self, CURRENT_FORMAT, FileFormat};
 use kraftscope_core::history::{History, ScriptTiming, seal};
-use kraftscope_core::keyboard::{fold, split_once};
+use kraftscope_core::normalise::{fold, split_once};
 use kraftscope_core::scenario::{Condition, Scenario};
 use kraftscope_core::world::words::fold_line;
 
 /// A challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Level {
+pub struct Challenge {
     /// The title.
     pub title: String,
     /// The instructions, in a sentence or two.
@@ -52,15 +52,15 @@ const FIRST_FORMAT: &str = "1";
 /// Script verbs that do not count as actions, because they only advance time or inspect the run.
 const WAITING: [&str; 5] = ["run", "until", "step", "expect", "seek"];
 
-impl Level {
+impl Challenge {
     /// Whether this text starts like a challenge.
-    pub fn is_level(text: &str) -> bool {
+    pub fn is_challenge(text: &str) -> bool {
         text.trim_start().lines().next().is_some_and(|line| fold(line).starts_with("level "))
     }
 
     /// Parses a challenge. Errors include the line number.
-    pub fn read(text: &str) -> Result<Level, LessonError> {
-        let mut level = Level::default();
+    pub fn read(text: &str) -> Result<Challenge, LessonError> {
+        let mut challenge = Challenge::default();
         let mut rest = text;
         let mut number = 0;
         let mut declares_timing = false;
@@ -83,24 +83,24 @@ impl Level {
                     timing::check(value).map_err(wrong)?;
                     declares_timing = true;
                 }
-                "title" => level.title = value.to_owned(),
-                "task" => level.task = value.to_owned(),
-                "hint" => level.hints.push(value.to_owned()),
+                "title" => challenge.title = value.to_owned(),
+                "task" => challenge.task = value.to_owned(),
+                "hint" => challenge.hints.push(value.to_owned()),
                 // A goal that is valid as typed keeps its spacing, because it is part of a task's text.
                 "goal" if fold_line(value).split_whitespace().eq(value.split_whitespace()) => {
-                    level.goals.push(value.to_owned())
+                    challenge.goals.push(value.to_owned())
                 }
-                "goal" => level.goals.push(fold_line(value).into()),
-                "without" => level.without.extend(value.split_whitespace().map(str::to_owned)),
+                "goal" => challenge.goals.push(fold_line(value).into()),
+                "without" => challenge.without.extend(value.split_whitespace().map(str::to_owned)),
                 "par" => {
-                    level.par = fold(value).parse().map_err(|_| {
+                    challenge.par = fold(value).parse().map_err(|_| {
                         wrong(format!("'{value}' is not a number: write, for example, 'par 2'"))
                     })?;
                 }
-                "solution" if value.is_empty() => level.solutions.push(Vec::new()),
-                "solution" => match level.solutions.last_mut() {
+                "solution" if value.is_empty() => challenge.solutions.push(Vec::new()),
+                "solution" => match challenge.solutions.last_mut() {
                     Some(last) => last.push(value.to_owned()),
-                    None => level.solutions.push(vec![value.to_owned()]),
+                    None => challenge.solutions.push(vec![value.to_owned()]),
                 },
                 "" => {}
                 _ if line.starts_with(['#', '＃']) => {}
@@ -110,30 +110,31 @@ impl Level {
         }
         let before = text.len() - rest.len();
         let lines = text[..before].lines().count() as u32;
-        level.format = match (is_current, declares_timing) {
+        challenge.format = match (is_current, declares_timing) {
             (true, _) => FileFormat::Current,
             (false, true) => FileFormat::ExactTiming,
             (false, false) => FileFormat::Undeclared,
         };
-        let scenario = Scenario::parse_as(rest, level.format.semantics())
+        let scenario = Scenario::parse_as(rest, challenge.format.semantics())
             .map_err(|error| LessonError { line: lines + error.line, message: error.message })?;
         let names = kraftscope_core::world::words::Names(
             scenario.genesis.topics.iter().map(|topic| topic.name).collect(),
         );
-        if level.goals.is_empty() {
+        if challenge.goals.is_empty() {
             return Err(LessonError {
                 line: 1,
-                message: "a level needs a goal: add a line such as 'goal leader orders-0 = broker-3'".into(),
+                message: "a challenge needs a goal: add a line such as 'goal leader orders-0 = broker-3'"
+                    .into(),
             });
         }
-        for goal in &level.goals {
+        for goal in &challenge.goals {
             Condition::parse(goal, &names).map_err(|message| LessonError { line: 1, message })?;
         }
-        level.scenario = rest.to_owned();
-        Ok(level)
+        challenge.scenario = rest.to_owned();
+        Ok(challenge)
     }
 
-    /// Serializes the challenge in the format that [`Level::read`] parses.
+    /// Serializes the challenge in the format that [`Challenge::read`] parses.
     pub fn text(&self) -> String {
         let version = if self.format == FileFormat::Current { CURRENT_FORMAT } else { FIRST_FORMAT };
         let mut text = format!("level {version}\n");
@@ -170,7 +171,7 @@ impl Level {
         self.history_preferring(ScriptTiming::Exact)
     }
 
-    /// Like [`Level::history`], but tries this timing first.
+    /// Like [`Challenge::history`], but tries this timing first.
     pub fn history_preferring(&self, timing: ScriptTiming) -> Result<History, String> {
         let is_open = |start: &History| self.reached(start).contains(&false);
         let exact = self.history_with(timing);
@@ -208,7 +209,7 @@ impl Level {
         self.history_with(self.timing()).map_or_else(|what| vec![what], |start| self.problems(&start))
     }
 
-    /// The problems of [`Level::review`] if the challenge has this start.
+    /// The problems of [`Challenge::review`] if the challenge has this start.
     pub(crate) fn problems(&self, start: &History) -> Vec<String> {
         let mut found = Vec::new();
         if self.reached(start).iter().all(|reached| *reached) {
@@ -269,17 +270,17 @@ mod tests {
 
     #[test]
     fn a_level_is_read_from_one_text_and_its_solution_reaches_its_goal() {
-        let level = Level::read(TEXT).expect("a level");
-        assert_eq!(Level::read(&level.text()), Ok(level.clone()));
-        assert_eq!(level.review(), Vec::<String>::new());
-        assert!(level.forbids("pause broker-1") && !level.forbids("crash broker-1"));
-        assert!(level.forbids("call consumer-1 pause") && !level.forbids("call broker-1 shutdown"));
+        let challenge = Challenge::read(TEXT).expect("a challenge");
+        assert_eq!(Challenge::read(&challenge.text()), Ok(challenge.clone()));
+        assert_eq!(challenge.review(), Vec::<String>::new());
+        assert!(challenge.forbids("pause broker-1") && !challenge.forbids("crash broker-1"));
+        assert!(challenge.forbids("call consumer-1 pause") && !challenge.forbids("call broker-1 shutdown"));
     }
 
     #[test]
     fn review_reports_a_trivial_goal_a_failing_solution_and_a_wrong_par() {
         let solved = TEXT.replace("= broker-2\nwithout", "= broker-1\nwithout").replace("par 1", "par 2");
-        let found = Level::read(&solved).expect("a level").review().join("; ");
+        let found = Challenge::read(&solved).expect("a challenge").review().join("; ");
         assert!(
             found.contains("already solved at the start")
                 && found.contains("does not reach")
@@ -290,7 +291,7 @@ mod tests {
 
     #[test]
     fn errors_give_the_line_number_in_the_whole_file() {
-        let line = |text: &str| Level::read(text).expect_err("the input is invalid").line;
+        let line = |text: &str| Challenge::read(text).expect_err("the input is invalid").line;
         assert_eq!(line(&TEXT.replace("brokers 3", "brokers many")), 9);
         assert_eq!(line(&TEXT.replace("level 1", "level 7")), 1);
     }
