@@ -4,14 +4,15 @@ use crate::webdriver::{Http, Session, TIMEOUT};
 use anyhow::{Context, Result, ensure};
 use launch::{Prerequisite, browsers};
 use serde_json::{Value, json};
-use std::path::Path;
+use std::path::PathBuf;
+use std::process::Command;
 
 /// A running chromedriver. It stops when dropped, and must outlive its browsers.
 #[derive(Debug)]
 pub(crate) struct Driver {
     _process: ChildProcess,
     url: String,
-    binary: Option<&'static Path>,
+    browser: PathBuf,
 }
 
 impl Driver {
@@ -22,15 +23,25 @@ impl Driver {
             eprintln!("warning: {} will not work: {why}", program.needed_by);
         }
         let chromium = browsers::Chromium::find().map_err(anyhow::Error::msg)?;
-        let (process, port) =
-            ChildProcess::start_and_read_address(&mut chromium.driver_command(), browsers::driver_port)?;
-        Ok(Self { _process: process, url: format!("http://127.0.0.1:{port}"), binary: chromium.binary() })
+        let mut command = Command::new(chromium.driver);
+        command.args(["--port=0", "--log-level=WARNING"]);
+        let (process, port) = ChildProcess::start_and_read_address(&mut command, driver_port)?;
+        Ok(Self { _process: process, url: format!("http://127.0.0.1:{port}"), browser: chromium.browser })
     }
 
     /// Starts a browser with an empty profile.
     pub(crate) fn session(&self) -> Result<Session> {
         let profile = TempDir::for_profile()?;
         let mut flags: Vec<String> = [
+            "--headless",
+            "--disable-gpu",
+            "--disable-dev-shm-usage",
+            "--no-first-run",
+            // The browser makes no requests of its own.
+            "--disable-quic",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
             // Disable renderer processes that no case uses: the spare one after every navigation, and the address bar's
             // popups.
             "--disable-features=SpareRendererForSitePerProcess,WebUIOmniboxPopup,WebUIOmniboxAimPopup",
@@ -45,19 +56,26 @@ impl Driver {
         .into();
         flags.push(format!("--user-data-dir={}", profile.path().display()));
         flags.push(format!("--host-resolver-rules=MAP {} 127.0.0.1", crate::host::INSECURE_NAME));
-        flags.extend(browsers::chromium_flags().into_iter().map(String::from));
-        let mut options = json!({ "args": flags });
-        if let Some(binary) = self.binary {
-            options["binary"] = json!(binary);
+        // Chromium refuses to run as root unless its sandbox is disabled.
+        if launch::apt::is_root() {
+            flags.push("--no-sandbox".into());
         }
         let wanted = json!({
             "browserName": "chrome",
-            "goog:chromeOptions": options,
+            "goog:chromeOptions": { "binary": self.browser, "args": flags },
             "goog:loggingPrefs": { "browser": "ALL" },
             "timeouts": { "script": TIMEOUT.as_millis() as u64, "pageLoad": TIMEOUT.as_millis() as u64 },
         });
-        Ok(Session::new(Http::open(&self.url, &wanted)?, Vec::new(), profile))
+        let connection = Http::open(&self.url, &wanted).with_context(|| {
+            format!("cannot start {}; see \"Browsers\" in CONTRIBUTING.md", self.browser.display())
+        })?;
+        Ok(Session::new(connection, Vec::new(), profile))
     }
+}
+
+/// Extracts the port from chromedriver's startup message.
+fn driver_port(line: &str) -> Option<&str> {
+    Some(line.trim_end_matches('.').rsplit_once("successfully on port ")?.1)
 }
 
 /// Chromium-only commands.

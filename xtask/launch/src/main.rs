@@ -51,10 +51,6 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts
-  speed --commands PROGRAM PROGRAM...        time `live`, `import` and `grade` in builds of the command, against the first
-  speed --outcome PROGRAM                    compare the memory of `run --outcome` with that of a plain run
-  speed --growth PROGRAM                     compare the CPU time of 100 groups with 10, and the memory of a long run
-                                             with a short one
   browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --search | --outcome | --link | --loading] [--dist DIR]
                                              benchmark the dist build (or the serve build) in a browser, as JSON;
                                              --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;

@@ -8,14 +8,9 @@
 //!
 //! An event of a cluster does far more than one of a quorum: a fetch lists every partition that its sender reads from
 //! that broker, and the checker compares each record with the other replicas and the committed log. So compare a
-//! workload only with itself. Fetches look each partition up in two `BTreeMap`s, which are public types and cannot be
-//! replaced compatibly.
-mod commands;
-mod growth;
+//! workload only with itself.
 mod instructions;
-mod outcome;
 mod ratios;
-mod usage;
 
 use anyhow::Result;
 use std::path::{Path, PathBuf};
@@ -26,19 +21,6 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         let write = args.flag("--write");
         args.finish()?;
         return instructions::run(write);
-    }
-    if args.flag("--commands") {
-        let programs: Vec<String> = std::iter::from_fn(|| args.word()).collect();
-        args.finish()?;
-        return commands::run(&programs);
-    }
-    if let Some(program) = args.value("--outcome")? {
-        args.finish()?;
-        return outcome::run(&program);
-    }
-    if let Some(program) = args.value("--growth")? {
-        args.finish()?;
-        return growth::run(&program);
     }
     let against = args.value("--against")?;
     args.finish()?;
@@ -57,19 +39,9 @@ fn program(target: &Path, name: &str) -> PathBuf {
     target.join("release").join(format!("{name}{}", std::env::consts::EXE_SUFFIX))
 }
 
-fn sorted(values: impl Iterator<Item = f64>) -> Vec<f64> {
-    let mut values: Vec<f64> = values.collect();
-    values.sort_by(f64::total_cmp);
-    values
-}
-
-fn median(values: impl Iterator<Item = f64>) -> f64 {
-    let values = sorted(values);
-    values[values.len() / 2]
-}
-
 /// The median of some measurements, and their range.
 fn spread(values: impl Iterator<Item = f64>) -> String {
-    let values = sorted(values);
+    let mut values: Vec<f64> = values.collect();
+    values.sort_by(f64::total_cmp);
     format!("{:>5.2} ({:.2} to {:.2})", values[values.len() / 2], values[0], values[values.len() - 1])
 }
