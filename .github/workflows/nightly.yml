@@ -41,7 +41,6 @@ jobs:
       - run: rustup toolchain install
       - run: cargo xtask package --verify
       - run: cargo xtask docs
-      - run: cargo xtask docs --internal
   speed:
     runs-on: ubuntu-24.04
     timeout-minutes: 60

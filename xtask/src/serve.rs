@@ -26,23 +26,33 @@ const WATCHED: [&str; 12] = [
 ];
 const POLL: Duration = Duration::from_millis(400);
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let port = args.number("--port")?.unwrap_or(PORT);
-    let quiet = args.flag("--no-open");
-    let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
-    args.finish()?;
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// The port on 127.0.0.1
+    #[arg(long, default_value_t = PORT)]
+    port: u16,
+    /// Do not open a browser
+    #[arg(long)]
+    no_open: bool,
+    /// Build the page as `dist` does
+    #[arg(long)]
+    release: bool,
+}
+
+pub(crate) fn run(args: &Args) -> Result<()> {
+    let profile = if args.release { Profile::Release } else { Profile::Dev };
     let mut seen = snapshot();
     let (parts, site) = build(profile)?;
-    let server = Server::start(site, port)?;
+    let server = Server::start(site, args.port)?;
     articles::serve(&server, |path| {
         println!("articles: generating {path} (the first one compiles the generator)");
         Generator::build()?.file(path)
     });
-    if server.port() != port {
-        println!("port {port} is in use; using the next free port");
+    if server.port() != args.port {
+        println!("port {args.port} is in use; using the next free port");
     }
     println!("kraftscope: {}   (rebuilds on change; Ctrl-C stops)", server.url());
-    if !quiet {
+    if !args.no_open {
         open_browser(&server.url());
     }
     complete(parts, &server);

@@ -1,56 +1,9 @@
-//! Helpers shared by the commands: subprocesses, arguments and files.
+//! Helpers shared by the commands: subprocesses and files.
 use anyhow::{Context, Result, bail};
 pub use launch::find_program;
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-
-/// The arguments after `cargo xtask`, consumed from left to right.
-#[derive(Debug)]
-pub struct Args(Vec<String>);
-
-impl Args {
-    pub fn from_env() -> Self {
-        Self(std::env::args().skip(1).collect())
-    }
-
-    /// Takes the first argument that is not a flag.
-    pub fn word(&mut self) -> Option<String> {
-        let at = self.0.iter().position(|arg| !arg.starts_with("--"))?;
-        Some(self.0.remove(at))
-    }
-
-    /// Takes the flag `name` and returns whether it was present.
-    pub fn flag(&mut self, name: &str) -> bool {
-        let at = self.0.iter().position(|arg| arg == name);
-        at.map(|at| self.0.remove(at)).is_some()
-    }
-
-    /// Takes the option `name` and its value.
-    pub fn value(&mut self, name: &str) -> Result<Option<String>> {
-        let Some(at) = self.0.iter().position(|arg| arg == name) else { return Ok(None) };
-        if at + 1 == self.0.len() {
-            bail!("`{name}` needs a value");
-        }
-        self.0.remove(at);
-        Ok(Some(self.0.remove(at)))
-    }
-
-    /// Takes the option `name` and its numeric value.
-    pub fn number<N: std::str::FromStr>(&mut self, name: &str) -> Result<Option<N>> {
-        let Some(text) = self.value(name)? else { return Ok(None) };
-        let Ok(number) = text.parse() else { bail!("`{name}` needs a number, not `{text}`") };
-        Ok(Some(number))
-    }
-
-    /// Fails if any arguments are left.
-    pub fn finish(self) -> Result<()> {
-        match self.0.first() {
-            Some(arg) => bail!("unexpected argument `{arg}`; see `cargo xtask help`"),
-            None => Ok(()),
-        }
-    }
-}
 
 /// The project root.
 pub fn root() -> PathBuf {

@@ -22,79 +22,73 @@ const SCENE_FRAMES: u32 = 900;
 /// The number of frames measured during a search.
 const HUNT_FRAMES: u32 = 600;
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let profile = if args.flag("--dev") { Profile::Dev } else { Profile::Release };
-    let seconds = args.number("--sizes")?;
-    let only_sequence = args.flag("--sequence");
-    let only_scenes = args.flag("--scenes");
-    let only_labs = args.flag("--labs");
-    let only_why = args.flag("--why");
-    let only_drills = args.flag("--drills");
-    let only_whiteboard = args.flag("--whiteboard");
-    let only_search = args.flag("--search");
-    let only_outcome = args.flag("--outcome");
-    let only_comparison = args.flag("--compare");
-    let only_link = args.flag("--link");
-    let only_loading = args.flag("--loading");
-    let folder = args.value("--dist")?.map(std::path::PathBuf::from);
-    args.finish()?;
-    if only_loading {
-        let stage = Stage::of_folder(&folder.unwrap_or_else(|| shell::root().join("dist")))?;
-        println!("{:#}", crate::loading::measure(&mut stage.browser()?)?);
-        return Ok(());
-    }
-    let stage = match folder {
-        Some(folder) => Stage::of_folder(&folder)?,
-        None if only_search => Stage::prepared(profile)?,
-        None => Stage::new(profile)?,
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Measurement {
+    Scenes,
+    Sequence,
+    Labs,
+    Why,
+    Drills,
+    Whiteboard,
+    Search,
+    Outcome,
+    Compare,
+    Link,
+    Loading,
+}
+
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Take only this measurement
+    only: Option<Measurement>,
+    /// Measure the page of `serve`
+    #[arg(long)]
+    dev: bool,
+    /// Play clusters of 3, 15 and 50 brokers for this long each
+    #[arg(long, value_name = "SECONDS", conflicts_with = "only")]
+    sizes: Option<u32>,
+    /// Measure the build in this folder
+    #[arg(long, value_name = "DIR")]
+    dist: Option<std::path::PathBuf>,
+}
+
+pub(crate) fn run(args: Args) -> Result<()> {
+    let profile = if args.dev { Profile::Dev } else { Profile::Release };
+    let stage = match (args.dist, args.only) {
+        (Some(folder), _) => Stage::of_folder(&folder)?,
+        (None, Some(Measurement::Loading)) => Stage::of_folder(&shell::root().join("dist"))?,
+        (None, Some(Measurement::Search)) => Stage::prepared(profile)?,
+        (None, _) => Stage::new(profile)?,
     };
     let page = &mut stage.browser()?;
-    page.reset()?;
-    if let Some(seconds) = seconds {
+    // A first visit needs an empty cache.
+    if args.only != Some(Measurement::Loading) {
+        page.reset()?;
+    }
+    if let Some(seconds) = args.sizes {
         return sizes::measure(page, seconds);
     }
-    if only_scenes {
-        println!("{:#}", scenes(page)?);
-        return Ok(());
-    }
-    if only_why {
-        println!("{:#}", why(page)?);
-        return Ok(());
-    }
-    if only_drills {
-        println!("{:#}", drills(page)?);
-        return Ok(());
-    }
-    if only_whiteboard {
-        println!("{:#}", whiteboard(page)?);
-        return Ok(());
-    }
-    if only_search {
-        println!("{:#}", ask(page)?);
-        return Ok(());
-    }
-    if only_outcome {
-        println!("{:#}", outcome(page)?);
-        return Ok(());
-    }
-    if only_comparison {
-        println!("{:#}", comparisons(page)?);
-        return Ok(());
-    }
-    if only_link {
-        println!("{:#}", crate::loading::long_link(page)?);
-        return Ok(());
-    }
-    if only_labs {
-        println!("{:#}", labs(page)?);
-        return Ok(());
-    }
-    if only_sequence {
-        println!("{:#}", sequence(page)?);
-        return Ok(());
-    }
+    let measure = match args.only {
+        None => all,
+        Some(Measurement::Scenes) => scenes,
+        Some(Measurement::Sequence) => sequence,
+        Some(Measurement::Labs) => labs,
+        Some(Measurement::Why) => why,
+        Some(Measurement::Drills) => drills,
+        Some(Measurement::Whiteboard) => whiteboard,
+        Some(Measurement::Search) => search,
+        Some(Measurement::Outcome) => outcome,
+        Some(Measurement::Compare) => comparisons,
+        Some(Measurement::Link) => crate::loading::long_link,
+        Some(Measurement::Loading) => crate::loading::measure,
+    };
+    println!("{:#}", measure(page)?);
+    Ok(())
+}
+
+fn all(page: &mut Page) -> Result<Value> {
     page.open("")?;
-    let report = json!({
+    Ok(json!({
         "opened_ms": page.js("kraftscope.opened()")?,
         "digests": cases::compare_with_native(page)?,
         "seek": fresh(page, "kraftscope.bench('seek')")?,
@@ -109,9 +103,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         "drills": drills(page)?,
         "labs": labs(page)?,
         "whiteboard": whiteboard(page)?,
-    });
-    println!("{}", serde_json::to_string_pretty(&report)?);
-    Ok(())
+    }))
 }
 
 /// Runs a measurement on a freshly loaded page.
@@ -276,7 +268,7 @@ fn whiteboard(page: &mut Page) -> Result<Value> {
 }
 
 /// Milliseconds to the painted results: from the arrival of the texts, and from each key of some questions.
-fn ask(page: &mut Page) -> Result<Value> {
+fn search(page: &mut Page) -> Result<Value> {
     let english = [
         "why doesn't the replica with the most data become leader",
         "my consumer group keeps rebalancing and reads records twice",

@@ -23,25 +23,37 @@ mod stage;
 mod webdriver;
 mod webkit;
 
-use anyhow::{Result, bail};
-use xtask::shell;
+use anyhow::Result;
+use clap::Parser;
+
+#[derive(Debug, Parser)]
+#[command(bin_name = "cargo xtask")]
+enum Command {
+    Test(cases::Args),
+    Shots(shots::Args),
+    Picture,
+    Manual {
+        /// The pictures to retake; by default all
+        names: Vec<String>,
+    },
+    Animation,
+    BrowserBench(bench::Args),
+}
 
 fn main() {
-    if let Err(error) = run() {
+    if let Err(error) = run(Command::parse()) {
         eprintln!("error: {error:#}");
         std::process::exit(1);
     }
 }
 
-fn run() -> Result<()> {
-    let mut args = shell::Args::from_env();
-    match args.word().as_deref() {
-        Some("test") => cases::run(args),
-        Some("shots") => shots::run(args),
-        Some("picture") => picture::run(args),
-        Some("manual") => manual::run(args),
-        Some("animation") => manual::run_animation(args),
-        Some("browser-bench") => bench::run(args),
-        other => bail!("unknown browser command {other:?}; see `cargo xtask help`"),
+fn run(command: Command) -> Result<()> {
+    match command {
+        Command::Test(args) => cases::run(args),
+        Command::Shots(args) => shots::run(args),
+        Command::Picture => picture::run(),
+        Command::Manual { names } => manual::retake(&names),
+        Command::Animation => manual::retake(&[manual::ANIMATION.into()]),
+        Command::BrowserBench(args) => bench::run(args),
     }
 }

@@ -35,8 +35,7 @@ const SCRIPT: &str = include_str!("picture.js");
 /// Seeks to the state in which the page opens.
 pub(crate) const OPENING: &str = "kraftscope.pause(); kraftscope.seek(0); kraftscope.until('acked >= 12')";
 
-pub(crate) fn run(args: shell::Args) -> Result<()> {
-    args.finish()?;
+pub(crate) fn run() -> Result<()> {
     let stage = Stage::new(Profile::Dev)?;
     shell::write(&shell::root().join(FILE), draw(&mut stage.browser()?)?)?;
     println!("updated {FILE}");

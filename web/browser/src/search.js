@@ -1,4 +1,4 @@
-// Measures search on the Learn page, for `cargo xtask browser-bench --search`. Times are in milliseconds.
+// Measures search on the Learn page, for `cargo xtask browser-bench search`. Times are in milliseconds.
 const painted = () => new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
 const pause = (millis) => new Promise((done) => setTimeout(done, millis));
 const KEY_INTERVAL_MS = 60;

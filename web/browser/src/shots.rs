@@ -109,16 +109,29 @@ const HELP: &str = "const wait = (ms) => new Promise((done) => setTimeout(done, 
 const SIZES: [(u32, u32); 3] = [(1366, 768), (1024, 768), (390, 844)];
 const LANGUAGES: [(&str, &str); 2] = [("en", "en"), ("zh", "zh-CN")];
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let film = args.value("--film")?;
-    let lesson = args.value("--lesson")?;
-    let challenge = args.value("--challenge")?;
-    let frames = args.number("--frames")?.unwrap_or(12);
-    let folder =
-        PathBuf::from(args.word().context("shots needs an output directory: `cargo xtask shots DIR`")?);
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Where to write the pictures
+    folder: PathBuf,
+    /// Parts of names, separated by commas
+    #[arg(default_value_t)]
+    filter: String,
+    /// Capture every card of this lesson
+    #[arg(long)]
+    lesson: Option<String>,
+    /// Capture these challenges, separated by commas
+    #[arg(long)]
+    challenge: Option<String>,
+    /// Capture consecutive frames of this moment
+    #[arg(long)]
+    film: Option<String>,
+    /// How many frames to capture
+    #[arg(long, default_value_t = 12)]
+    frames: u32,
+}
+
+pub(crate) fn run(Args { folder, filter, lesson, challenge, film, frames }: Args) -> Result<()> {
     let folder = std::env::current_dir()?.join(folder);
-    let filter = args.word().unwrap_or_default();
-    args.finish()?;
     let stage = Stage::new(Profile::Dev)?;
     let mut page = stage.browser()?;
     if let Some(names) = challenge {

@@ -8,6 +8,7 @@ mod preview;
 mod verify;
 
 use anyhow::{Context, Result, ensure};
+use clap::Parser;
 use launch::parallel;
 use page_server::Site;
 use std::io::Write;
@@ -22,6 +23,17 @@ const MAX_FIRST_LOAD_BYTES: usize = 3_300_000;
 /// The folder of the articles.
 const ARTICLES: &str = "articles";
 
+#[derive(Debug, Parser)]
+#[command(bin_name = "cargo xtask")]
+enum Command {
+    Dist,
+    Package {
+        /// Compile the packaged crates outside the clone
+        #[arg(long)]
+        verify: bool,
+    },
+}
+
 fn main() {
     if let Err(error) = run() {
         eprintln!("error: {error:#}");
@@ -30,10 +42,7 @@ fn main() {
 }
 
 fn run() -> Result<()> {
-    let mut args = shell::Args::from_env();
-    let command = args.word();
-    let verifies = command.as_deref() == Some("package") && args.flag("--verify");
-    args.finish()?;
+    let command = Command::parse();
     // The lock also covers the files that `package` writes.
     let dist = Dist::lock(&shell::root())?;
     let mut parts = Parts::build(Profile::Release)?;
@@ -41,10 +50,10 @@ fn run() -> Result<()> {
     if let Some(address) = address.clone() {
         parts.publish_at(address).context("KRAFTSCOPE_URL")?;
     }
-    if command.as_deref() == Some("package") {
+    if let Command::Package { verify } = command {
         parts.add_catalogs()?;
         let folder = package::run(&parts)?;
-        return if verifies { verify::run(&folder) } else { Ok(()) };
+        return if verify { verify::run(&folder) } else { Ok(()) };
     }
     let generator = Generator::build()?;
     parts.prepare(&generator)?;

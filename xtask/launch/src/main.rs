@@ -36,8 +36,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                              give Kafka's own classes and the simulator's components the same random
                                              inputs, and compare every step; `lockstep --help` lists its options
   tidy                                       check the project rules that the compiler cannot
-  docs [--write | --internal]                document the library, and check its list of items; --write updates the
-                                             list, and --internal documents every crate and item instead
+  docs                                       document every crate, and fail on a broken link
   scripts [--write]                          check the types, lints and format of the JavaScript
   licenses                                   regenerate static/LICENSES.txt, the notices of the dependencies
   clients                                    install any missing Kafka clients that the tests use
@@ -51,13 +50,9 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   speed [--against COMMIT]                   compare the simulator's speed with raft-rs and with an earlier commit
   speed --instructions [--write]             count instructions with Valgrind, and fail on a loss of more than 5 %;
                                              --write records the counts
-  browser-bench [--dev] [--sizes SECONDS | --scenes | --labs | --why | --drills | --whiteboard | --search | --outcome | --link | --loading] [--dist DIR]
-                                             benchmark the dist build (or the serve build) in a browser, as JSON;
-                                             --sizes plays clusters of 3, 15 and 50 brokers for SECONDS each;
-                                             --scenes measures only the frame times of the scenes, and --labs only
-                                             the time to each lab's verdict; --link opens a link to a long run, and
-                                             --loading measures visits on a slow connection; --dist measures the
-                                             build in DIR, such as an earlier one";
+  browser-bench [ONLY] [--dev] [--sizes SECONDS] [--dist DIR]
+                                             benchmark the page in a browser, as JSON; `browser-bench --help` lists the
+                                             measurements";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();

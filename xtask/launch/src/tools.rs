@@ -33,7 +33,7 @@ impl Tool {
             "twin" => ("kraftscope-twin", None),
             "dist" | "package" => ("xtask-dist", Some("wasm-release")),
             "shots" | "picture" | "manual" | "animation" => ("browser-tests", Some("wasm-dev")),
-            "browser-bench" if has("--loading") => ("browser-tests", None),
+            "browser-bench" if has("loading") => ("browser-tests", None),
             "browser-bench" => {
                 ("browser-tests", Some(if has("--dev") { "wasm-dev" } else { "wasm-release" }))
             }

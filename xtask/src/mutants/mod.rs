@@ -32,18 +32,29 @@ const TARGET: usize = 95;
 /// The check that caught a mutant, if any.
 type CaughtBy = Option<&'static str>;
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let as_json = args.flag("--json");
-    let only_fuzz = args.flag("--fuzz-only");
-    let minutes: Option<u64> = args.number("--minutes")?;
-    let filter = args.word().unwrap_or_default();
-    args.finish()?;
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Try only the mutants whose name contains this
+    #[arg(default_value_t)]
+    filter: String,
+    /// Start no further mutant after this time
+    #[arg(long)]
+    minutes: Option<u64>,
+    /// Use only random runs to catch them
+    #[arg(long)]
+    fuzz_only: bool,
+    /// Print the report as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+pub(crate) fn run(Args { filter, minutes, fuzz_only, json }: Args) -> Result<()> {
     let all = patch::all(&shell::root())?;
     let chosen: Vec<_> = all.iter().enumerate().filter(|(_, patch)| patch.name.contains(&filter)).collect();
     ensure!(!chosen.is_empty(), "no mutant name contains `{filter}`; see xtask/src/mutants/patches.txt");
     let copy = WorkingCopy::new(&all)?;
     let mut checks: Vec<Check> =
-        Check::all().into_iter().filter(|check| !only_fuzz || check.name == "fuzz").collect();
+        Check::all().into_iter().filter(|check| !fuzz_only || check.name == "fuzz").collect();
     let started = Instant::now();
     let mut fates = Vec::new();
     for &(index, patch) in &chosen {
@@ -54,7 +65,7 @@ pub(crate) fn run(mut args: shell::Args) -> Result<()> {
         println!("[{}/{}] {}", fates.len() + 1, chosen.len(), patch.name);
         fates.push((patch, judge(&copy, &mut checks, index, patch)?));
     }
-    report(&fates, as_json)
+    report(&fates, json)
 }
 
 /// Runs the checks until one fails, and prints the result.

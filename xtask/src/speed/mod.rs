@@ -16,15 +16,21 @@ use anyhow::Result;
 use std::path::{Path, PathBuf};
 use xtask::shell;
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    if args.flag("--instructions") {
-        let write = args.flag("--write");
-        args.finish()?;
-        return instructions::run(write);
-    }
-    let against = args.value("--against")?;
-    args.finish()?;
-    ratios::run(against.as_deref())
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Also compare with this commit
+    #[arg(long, value_name = "COMMIT", conflicts_with = "instructions")]
+    against: Option<String>,
+    /// Count instructions with Valgrind
+    #[arg(long)]
+    instructions: bool,
+    /// Record the counts
+    #[arg(long, requires = "instructions")]
+    write: bool,
+}
+
+pub(crate) fn run(args: &Args) -> Result<()> {
+    if args.instructions { instructions::run(args.write) } else { ratios::run(args.against.as_deref()) }
 }
 
 /// Builds the command-line tool of the source tree in `root` with this profile, and returns its path.

@@ -93,7 +93,7 @@ mod whiteboard;
 mod why;
 
 pub(crate) use offline::wait_until_cached;
-pub(crate) use runner::run;
+pub(crate) use runner::{Args, run};
 pub(crate) use script_api::compare_with_native;
 
 use crate::page::{Page, View, thing};

@@ -32,20 +32,36 @@ struct Runner {
     tally: Mutex<Tally>,
 }
 
+#[derive(Debug, clap::Args)]
+pub(crate) struct Args {
+    /// Parts of names, separated by `|`
+    #[arg(default_value_t)]
+    filter: String,
+    /// Skip and retry nothing
+    #[arg(long)]
+    strict: bool,
+    /// Run the cases of `DIST_AREAS` on the files in dist/
+    #[arg(long)]
+    dist: bool,
+    /// Run only the `QUICK_CASES`
+    #[arg(long = "quick")]
+    is_quick: bool,
+    /// Run the cases that `filter_for_ci` chooses
+    #[arg(long = "ci")]
+    is_ci: bool,
+    /// Build the page as `dist` does
+    #[arg(long)]
+    release: bool,
+    /// Leave out the cases that `--dist` has run on that build
+    #[arg(long = "after-dist")]
+    is_after_dist: bool,
+}
+
 /// Runs every case whose `area::name` contains a `|`-separated part of the filter: those of [`AREAS`] in Chromium, then those of [`engines`] in
-/// the other browsers. With `--dist`, runs those of [`DIST_AREAS`] on the files in `dist/` instead. With `--quick`,
-/// runs only the [`QUICK_CASES`], and with `--ci` those of [`filter_for_ci`].
-/// `--release` builds the page as `dist` does, and `--after-dist` leaves
-/// out the cases that `--dist` has run on that build.
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let strict = args.flag("--strict");
-    let dist = args.flag("--dist");
-    let is_quick = args.flag("--quick");
-    let profile = if args.flag("--release") { Profile::Release } else { Profile::Dev };
-    let is_after_dist = args.flag("--after-dist");
-    let is_ci = args.flag("--ci");
-    let filter = args.word().unwrap_or_default();
-    args.finish()?;
+/// the other browsers.
+pub(crate) fn run(args: Args) -> Result<()> {
+    let Args { filter, strict, dist, is_quick, is_ci, release, is_after_dist } = args;
+    let profile = if release { Profile::Release } else { Profile::Dev };
     let filter = if is_quick {
         QUICK_CASES.join("|")
     } else if is_ci {

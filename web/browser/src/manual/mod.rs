@@ -16,7 +16,7 @@ use xtask::Profile;
 /// The folder of the list and the pictures, relative to the project root.
 const FOLDER: &str = "docs/pictures";
 /// The name of the README's animation.
-const ANIMATION: &str = "beats";
+pub(crate) const ANIMATION: &str = "beats";
 /// The quality of a screenshot, out of 100.
 const QUALITY: u8 = 80;
 
@@ -25,20 +25,8 @@ const CONTROLS: &str = include_str!("controls.js");
 /// Defines `window.recorder`.
 const RECORDER: &str = concat!(include_str!("webp.js"), include_str!("recorder.js"));
 
-pub(crate) fn run(mut args: shell::Args) -> Result<()> {
-    let names: Vec<String> = std::iter::from_fn(|| args.word()).collect();
-    args.finish()?;
-    retake(&names)
-}
-
-/// `cargo xtask animation`: retakes only the README's animation.
-pub(crate) fn run_animation(args: shell::Args) -> Result<()> {
-    args.finish()?;
-    retake(&[ANIMATION.into()])
-}
-
 /// Retakes the named pictures, or all if there is no name. A picture that fails keeps its file.
-fn retake(names: &[String]) -> Result<()> {
+pub(crate) fn retake(names: &[String]) -> Result<()> {
     let folder = shell::root().join(FOLDER);
     let text = shell::read(&folder.join("list.txt"))?;
     let mut pictures = list::parse(&text)?;
