@@ -13,11 +13,15 @@ pub fn root() -> PathBuf {
         .to_path_buf()
 }
 
+/// What Cargo knows about the workspace's own packages.
+pub fn metadata() -> Result<serde_json::Value> {
+    let text = output(cargo().args(["metadata", "--no-deps", "--format-version", "1"]))?;
+    serde_json::from_str(&text).context("cargo metadata printed invalid JSON")
+}
+
 /// Cargo's target directory, respecting the environment and configuration files.
 pub fn target_dir() -> Result<PathBuf> {
-    let text = output(cargo().args(["metadata", "--no-deps", "--format-version", "1"]))?;
-    let metadata: serde_json::Value =
-        serde_json::from_str(&text).context("cargo metadata printed invalid JSON")?;
+    let metadata = metadata()?;
     let folder =
         metadata["target_directory"].as_str().context("cargo metadata reported no target directory")?;
     Ok(PathBuf::from(folder))

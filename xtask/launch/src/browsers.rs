@@ -36,11 +36,15 @@ impl Chromium {
     /// Fails if one is missing or too old, or if their versions differ.
     pub fn find() -> Result<Self, String> {
         let browser = find("KRAFTSCOPE_BROWSER", &CHROMIUM).ok_or("neither Chromium nor Chrome was found")?;
-        let driver = find("KRAFTSCOPE_CHROMEDRIVER", &["chromedriver"]).ok_or("`chromedriver` was not found")?;
+        let driver =
+            find("KRAFTSCOPE_CHROMEDRIVER", &["chromedriver"]).ok_or("`chromedriver` was not found")?;
         let driver_version = require_version(&driver, "--version", MIN_CHROMIUM)?;
         // On Windows, the browser's `--version` opens a window and prints nothing.
-        let version =
-            if cfg!(windows) { driver_version } else { require_version(&browser, "--version", MIN_CHROMIUM)? };
+        let version = if cfg!(windows) {
+            driver_version
+        } else {
+            require_version(&browser, "--version", MIN_CHROMIUM)?
+        };
         if version != driver_version {
             return Err(format!(
                 "{} is version {version}, but {} is version {driver_version}: run `npx @puppeteer/browsers install \

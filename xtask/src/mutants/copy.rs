@@ -25,7 +25,7 @@ impl WorkingCopy {
         let files: Vec<&str> = list.lines().filter(|file| root.join(file).is_file()).collect();
         let mut sources = Vec::new();
         for &file in files.iter().filter(|file| file.starts_with("core/") && file.ends_with(".rs")) {
-            sources.push(Source::new(file.into(), shell::read(&root.join(file))?));
+            sources.push(Source::new(file.into(), shell::read(&root.join(file))?)?);
         }
         let mut instrumented = instrument(&sources, patches)?;
         for copy in shell::files_below(&tree) {

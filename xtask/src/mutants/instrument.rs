@@ -4,7 +4,8 @@
 //! variable, the original runs.
 
 use super::patch::Patch;
-use crate::tidy::source::{Function, Source, functions, words};
+use crate::tidy::outline::Function;
+use crate::tidy::source::{Source, words};
 use anyhow::{Context, Result};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -22,8 +23,8 @@ pub(super) fn instrument(sources: &[Source], patches: &[Patch]) -> Result<BTreeM
         let body = source.text[function.body.clone()].replacen(&patch.from, &patch.to, 1);
         let arm = format!("Some({index}) => {body}\n");
         arms.entry((&source.path, function.start)).or_default().push_str(&arm);
-        if is_const(source, &function) {
-            patched_const.insert(function.name);
+        if function.is_const {
+            patched_const.insert(function.name.as_str());
         }
     }
     let no_longer_const = with_const_callers(sources, patched_const);
@@ -35,7 +36,7 @@ pub(super) fn instrument(sources: &[Source], patches: &[Patch]) -> Result<BTreeM
             if let Some(arms) = arms.get(&(source.path.as_str(), function.start)) {
                 text.replace_range(function.body.clone(), &switch(arms, &source.text[function.body.clone()]));
             }
-            if is_const(source, function) && no_longer_const.contains(function.name) {
+            if function.is_const && no_longer_const.contains(function.name.as_str()) {
                 text.replace_range(function.start - "const ".len()..function.start, "");
             }
         }
@@ -44,21 +45,17 @@ pub(super) fn instrument(sources: &[Source], patches: &[Patch]) -> Result<BTreeM
     Ok(texts)
 }
 
-fn locate<'a>(sources: &'a [Source], patch: &Patch) -> Option<(&'a Source, Function<'a>)> {
+fn locate<'a>(sources: &'a [Source], patch: &Patch) -> Option<(&'a Source, &'a Function)> {
     let source = sources.iter().find(|source| Path::new(&source.path) == patch.file)?;
-    let is_patched = |function: &Function| source.text[function.body.clone()].contains(&patch.from);
+    let is_patched = |function: &&Function| source.text[function.body.clone()].contains(&patch.from);
     Some((source, outer_functions(source).into_iter().find(is_patched)?))
 }
 
 /// The functions that are not nested in another one.
-fn outer_functions(source: &Source) -> Vec<Function<'_>> {
-    let mut found: Vec<Function> = functions(source.product()).collect();
+fn outer_functions(source: &Source) -> Vec<&Function> {
+    let mut found = Vec::from_iter(&source.outline.functions);
     found.dedup_by(|inner, outer| outer.body.contains(&inner.start));
     found
-}
-
-fn is_const(source: &Source, function: &Function) -> bool {
-    source.text[..function.start].ends_with("const ")
 }
 
 /// Adds the `const` functions that call one of `names`, directly or not. None of them can read the environment while
@@ -67,12 +64,12 @@ fn with_const_callers<'a>(sources: &'a [Source], mut names: BTreeSet<&'a str>) -
     loop {
         let count = names.len();
         for source in sources {
-            for function in functions(source.product()).filter(|function| is_const(source, function)) {
-                let body = &source.product()[function.body];
+            for function in source.outline.functions.iter().filter(|function| function.is_const) {
+                let body = &source.product()[function.body.clone()];
                 let calls =
                     |name: &&str| words(body, name).any(|at| body[at + name.len()..].starts_with('('));
                 if names.iter().any(calls) {
-                    names.insert(function.name);
+                    names.insert(function.name.as_str());
                 }
             }
         }
@@ -104,7 +101,7 @@ mod tests {
             survives: None,
         };
         let patches: Vec<Patch> = changes.iter().map(patch).collect();
-        Ok(instrument(&[Source::new("a.rs".into(), text.into())], &patches)?["a.rs"].clone())
+        Ok(instrument(&[Source::new("a.rs".into(), text.into())?], &patches)?["a.rs"].clone())
     }
 
     #[test]

@@ -22,23 +22,12 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
 
 /// Reports every path that goes through the module `name`: `name::x`, `crate::name`, `use super::{a, name}`.
 fn forbid(source: &Source, name: &str, why: &str, findings: &mut Findings) {
-    let code = source.product();
-    for at in words(code, name) {
-        if is_path(code, at, name) {
+    for path in &source.outline.paths {
+        if path.segments.iter().any(|segment| segment == name) {
             let what = format!("`{name}` is used here, but {why}: pass plain data, or move this code");
-            findings.add(&source.path, line_of(code, at), what);
+            findings.add(&source.path, line_of(&source.text, path.at), what);
         }
     }
-}
-
-fn is_path(code: &str, at: usize, name: &str) -> bool {
-    let before = code[..at].trim_end();
-    let after = code[at + name.len()..].trim_start();
-    let anchored = ["crate::", "super::", "self::"].iter().any(|anchor| before.ends_with(anchor));
-    let statement = before.rsplit([';', '}']).next().unwrap_or_default().trim_start();
-    let statement = statement.strip_prefix("pub ").unwrap_or(statement);
-    let in_use = statement.starts_with("use ") && !after.starts_with('!');
-    anchored || in_use || (after.starts_with("::") && !before.ends_with("::"))
 }
 
 /// Hash maps have no defined iteration order, which would make runs nondeterministic.
@@ -97,7 +86,7 @@ mod tests {
 
     #[test]
     fn the_core_uses_no_std_and_no_hash_map_outside_its_tests() {
-        let text = "use std::fmt;\nlet a: HashMap<u8, u8>;\n#[cfg(test)]\nmod tests { use std::fmt; }\n";
+        let text = "use std::fmt;\ntype A = HashMap<u8, u8>;\n#[cfg(test)]\nmod tests { use std::fmt; }\n";
         assert_eq!(found(check, "core/protocol/src/a.rs", text).len(), 2);
     }
 
@@ -116,13 +105,16 @@ mod tests {
 
     #[test]
     fn motion_never_asks_which_scene_it_animates() {
-        let text = "let is_dense = stage.subject == Subject::Cluster;\n";
+        let text = "fn is_dense() -> bool { stage.subject == Subject::Cluster }\n";
         assert_eq!(found(check, "picture/scenes/src/motion/travel.rs", text).len(), 1);
         assert!(found(check, "picture/scenes/src/scenes/mod.rs", text).is_empty());
     }
 
     #[test]
     fn a_colour_in_the_pages_code_is_found() {
-        assert_eq!(found(check, "web/src/scene/dots.rs", "set(\"#a0b1c2\"); set(\"#main\");").len(), 1);
+        assert_eq!(
+            found(check, "web/src/scene/dots.rs", "fn f() { set(\"#a0b1c2\"); set(\"#main\"); }").len(),
+            1
+        );
     }
 }

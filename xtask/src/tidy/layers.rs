@@ -3,9 +3,9 @@
 //!
 //! A reference is a path, however it is spelled or renamed, or the call of a [method](super::methods).
 use super::Findings;
-use super::methods::{Methods, names_after};
-use super::paths::{expand, from_root};
-use super::source::{Source, line_of, words};
+use super::methods::Methods;
+use super::outline::{Outline, Path};
+use super::source::{Source, line_of};
 use std::collections::BTreeSet;
 
 /// The crates whose layering is checked.
@@ -33,19 +33,25 @@ fn check_crate(folder: &str, sources: &[Source], findings: &mut Findings) {
             "this file is missing: update the list in xtask/src/tidy/layers.rs",
         );
     };
-    let layers = Layers::read(root.product());
+    let layers = Layers::read(&root.outline);
     let in_layer = |source| Some((layers.index(layer_name(&module_of(folder, source)))?, source));
-    let files: Vec<(usize, &Source)> = own.iter().copied().filter_map(in_layer).collect();
-    let methods = Methods::of(files.iter().map(|(layer, source)| (*layer, source.product())));
-    let foreign: BTreeSet<&str> =
-        others.iter().flat_map(|source| names_after(source.product(), "fn")).collect();
+    let mut files: Vec<(usize, &Source)> = own.iter().copied().filter_map(in_layer).collect();
+    files.sort_by_key(|(layer, _)| *layer);
+    let methods = Methods::of(files.iter().map(|(layer, source)| (*layer, &source.outline)));
+    let functions = others.iter().flat_map(|source| &source.outline.functions);
+    let foreign: BTreeSet<&str> = functions.map(|function| function.name.as_str()).collect();
     for (layer, source) in files {
         let code = source.product();
-        let calls = methods.later_calls(code, layer, &foreign);
-        let mut references: Vec<_> = calls.into_iter().map(|call| (call.at, call.name, call.layer)).collect();
-        for (at, import) in from_root(code, &module_of(folder, source)) {
-            let name = layer_name(&import.segments);
-            if name == "*" || (name.is_empty() && import.alias.is_some()) {
+        let mut references = Vec::new();
+        for call in &source.outline.calls {
+            references
+                .extend(methods.layer(call, &foreign).map(|index| (call.at, call.name.as_str(), index)));
+        }
+        for path in &source.outline.paths {
+            let Some(segments) = from_root(path, module_of(folder, source)) else { continue };
+            let at = path.at;
+            let name = layer_name(&segments);
+            if name == "*" || (name.is_empty() && path.name.is_some()) {
                 let what =
                     "an alias or a glob of the crate's root hides its layers: import each name by its path";
                 findings.add(&source.path, line_of(code, at), what);
@@ -71,6 +77,19 @@ fn module_of<'a>(folder: &str, source: &'a Source) -> Vec<&'a str> {
     source.path[folder.len()..].trim_end_matches(".rs").split('/').filter(|part| *part != "mod").collect()
 }
 
+/// A path that starts with `crate` or `super` in `module`, as seen from the crate's root.
+fn from_root<'a>(path: &'a Path, mut module: Vec<&'a str>) -> Option<Vec<&'a str>> {
+    path.segments.first().filter(|first| *first == "crate" || *first == "super")?;
+    for segment in &path.segments {
+        match segment.as_str() {
+            "crate" => module.clear(),
+            "super" => drop(module.pop()),
+            name => module.push(name),
+        }
+    }
+    Some(module)
+}
+
 /// The name of the layer of a module path. The folder of one of the page's activities spans three layers.
 fn layer_name<'a>(path: &[&'a str]) -> &'a str {
     match path {
@@ -82,27 +101,16 @@ fn layer_name<'a>(path: &[&'a str]) -> &'a str {
 }
 
 impl Layers {
-    /// Parses `mod layer;`, and the names that `use` and `type` give to the contents of a layer.
-    fn read(code: &str) -> Self {
-        let mut layers = Self(names_after(code, "mod").map(|layer| (layer.to_owned(), Vec::new())).collect());
-        for import in words(code, "use").flat_map(|at| expand(&code[at + "use".len()..])) {
-            let last = import.segments.iter().rfind(|segment| **segment != "self").copied();
-            layers.add_name(&import.segments, import.alias.or(last));
-        }
-        for at in words(code, "type") {
-            let target = code[at..].split_once('=').map_or("", |(_, target)| target);
-            for import in expand(target) {
-                layers.add_name(&import.segments, names_after(&code[at..], "type").next());
+    /// The modules of a crate's root, and the names that `use` and `type` give to their contents.
+    fn read(root: &Outline) -> Self {
+        let mut layers = Self(root.modules.iter().map(|layer| (layer.clone(), Vec::new())).collect());
+        for path in &root.paths {
+            let segments = path.segments.iter().map(String::as_str).skip_while(|segment| *segment == "crate");
+            if let Some(index) = layers.index(layer_name(&Vec::from_iter(segments))) {
+                layers.0[index].1.extend(path.name.clone());
             }
         }
         layers
-    }
-
-    fn add_name(&mut self, path: &[&str], name: Option<&str>) {
-        let path = path.strip_prefix(&["crate"]).unwrap_or(path);
-        if let Some(index) = self.index(layer_name(path)) {
-            self.0[index].1.extend(name.map(String::from));
-        }
     }
 
     /// The index of the layer that this name belongs to.
@@ -132,7 +140,7 @@ mod tests {
         let mut findings = Findings::default();
         check_crate(
             "core/a/src/",
-            &files.map(|(path, text)| Source::new(path.into(), text.into())),
+            &files.map(|(path, text)| Source::new(path.into(), text.into()).unwrap()),
             &mut findings,
         );
         findings.0.len()
@@ -187,7 +195,7 @@ mod tests {
         let mut findings = Findings::default();
         check_crate(
             "web/src/",
-            &files.map(|(path, text)| Source::new(path.into(), text.into())),
+            &files.map(|(path, text)| Source::new(path.into(), text.into()).unwrap()),
             &mut findings,
         );
         assert_eq!(findings.0.len(), 1);

@@ -2,33 +2,44 @@
 use super::Findings;
 use crate::shell;
 use anyhow::Result;
+use serde_json::Value;
 use std::path::Path;
 
-/// The crates of the core.
-const CORE: [&str; 4] =
-    ["core/Cargo.toml", "core/protocol/Cargo.toml", "core/simulator/Cargo.toml", "core/cases/Cargo.toml"];
+/// The top-level folders. A crate may depend only on its own folder and on earlier ones, except in its tests.
+const FOLDERS: [&str; 9] =
+    ["core", "picture", "tutorials", "operator", "validation", "teaching", "xtask", "web", "cli"];
 
 pub(super) fn check(root: &Path, findings: &mut Findings) -> Result<()> {
     bindgen_versions(&shell::read(&root.join("Cargo.lock"))?, findings);
-    versions_of_own(&shell::read(&root.join("Cargo.toml"))?, findings);
-    for manifest in CORE {
-        for (name, _) in dependencies(&shell::read(&root.join(manifest))?) {
-            if name != "serde" && !name.starts_with("kraftscope-") {
-                let what = format!("the core depends on `{name}`: it may depend on serde and nothing else");
-                findings.add(manifest, 1, what);
+    let relative = |path: &Value| {
+        let path = Path::new(path.as_str()?).strip_prefix(root).ok()?;
+        Some(path.to_string_lossy().replace('\\', "/"))
+    };
+    for package in shell::metadata()?["packages"].as_array().into_iter().flatten() {
+        let manifest = relative(&package["manifest_path"]).unwrap_or_default();
+        let dependencies = package["dependencies"].as_array().into_iter().flatten();
+        for dependency in dependencies.filter(|dependency| dependency["kind"] != "dev") {
+            let name = dependency["name"].as_str().unwrap_or_default();
+            if let Some(rule) = broken_rule(&manifest, name, relative(&dependency["path"]).as_deref()) {
+                findings.add(&manifest, 1, format!("it depends on `{name}`, but {rule}"));
             }
         }
     }
-    for (name, value) in dependencies(&shell::read(&root.join("xtask/Cargo.toml"))?) {
-        if name.starts_with("kraftscope") || value.contains("path") {
-            findings.add(
-                "xtask/Cargo.toml",
-                1,
-                format!("xtask links `{name}`: build tooling must not depend on the project's crates"),
-            );
-        }
-    }
     Ok(())
+}
+
+/// Why a package may not have this dependency. `folder` is where the dependency is, if it is one of ours.
+fn broken_rule(manifest: &str, name: &str, folder: Option<&str>) -> Option<&'static str> {
+    let rank = |path: &str| FOLDERS.iter().position(|top| path.split('/').next() == Some(top));
+    match folder {
+        _ if rank(manifest).is_none() => Some("its own folder is missing from xtask/src/tidy/manifests.rs"),
+        None if manifest.starts_with("core/") && name != "serde" => Some("the core depends only on serde"),
+        Some(folder) if rank(folder) > rank(manifest) => Some("that folder comes later in the architecture"),
+        Some(_) if manifest == "xtask/Cargo.toml" && name.starts_with("kraftscope") => {
+            Some("the build tool must compile without the engine")
+        }
+        _ => None,
+    }
 }
 
 /// The bindings generator rejects modules built with a different version of wasm-bindgen.
@@ -48,28 +59,6 @@ fn bindgen_versions(lock: &str, findings: &mut Findings) {
         );
         findings.add("Cargo.lock", 1, what);
     }
-}
-
-/// Packaging strips path dependencies, so each one also needs a version, unless only tests use it.
-fn versions_of_own(manifest: &str, findings: &mut Findings) {
-    for (number, line) in manifest.lines().enumerate() {
-        if line.contains("path = \"") && !line.contains("version = \"") && !line.starts_with("test-support ")
-        {
-            let what = "a path dependency without a version breaks `cargo package`: add `version = \"…\"`";
-            findings.add("Cargo.toml", number + 1, what);
-        }
-    }
-}
-
-/// The entries of `[dependencies]`, as (name, text after `=`).
-fn dependencies(manifest: &str) -> impl Iterator<Item = (&str, &str)> {
-    let section = manifest.split_once("[dependencies]").map_or("", |(_, rest)| rest);
-    let section = section.split("\n[").next().unwrap_or_default();
-    section
-        .lines()
-        .filter(|line| !line.starts_with('#'))
-        .filter_map(|line| line.split_once('='))
-        .map(|(name, value)| (name.trim().split('.').next().unwrap_or_default(), value.trim()))
 }
 
 #[cfg(test)]
@@ -92,16 +81,16 @@ mod tests {
     }
 
     #[test]
-    fn a_path_dependency_needs_a_version() {
-        let manifest = "a = { version = \"0.1.0\", path = \"a\" }\nb = { path = \"b\" }\n";
-        let mut findings = Findings::default();
-        versions_of_own(manifest, &mut findings);
-        assert_eq!(findings.0.iter().map(|finding| finding.line).collect::<Vec<_>>(), [2]);
-    }
-
-    #[test]
-    fn dependencies_end_where_the_next_section_begins() {
-        let manifest = "[package]\nname = \"x\"\n\n[dependencies]\n# a comment = 1\nserde = { workspace = true }\n\n[dev-dependencies]\nb = \"1\"\n";
-        assert_eq!(dependencies(manifest).collect::<Vec<_>>(), [("serde", "{ workspace = true }")]);
+    fn dependencies_point_towards_the_core() {
+        for (manifest, name, folder, is_allowed) in [
+            ("tutorials/Cargo.toml", "kraftscope-scenes", Some("picture/scenes"), true),
+            ("picture/scenes/Cargo.toml", "kraftscope-words", Some("picture/words"), true),
+            ("picture/scenes/Cargo.toml", "kraftscope-tutorials", Some("tutorials"), false),
+            ("core/protocol/Cargo.toml", "serde", None, true),
+            ("core/protocol/Cargo.toml", "rand", None, false),
+            ("xtask/Cargo.toml", "kraftscope-core", Some("core"), false),
+        ] {
+            assert_eq!(broken_rule(manifest, name, folder).is_none(), is_allowed, "{manifest}: {name}");
+        }
     }
 }

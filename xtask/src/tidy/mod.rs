@@ -1,12 +1,11 @@
 //! `cargo xtask tidy`: checks project rules that the compiler and Clippy cannot.
 //!
-//! It deliberately uses plain line scanning, so that each rule is only a few readable lines. Every finding gives the
-//! location, the problem and the fix.
+//! Every finding gives the location, the problem and the fix.
 mod forbidden;
 mod layers;
 mod manifests;
 mod methods;
-mod paths;
+pub(crate) mod outline;
 mod shape;
 pub(crate) mod source;
 mod statements;
@@ -71,7 +70,7 @@ fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
         if inside.starts_with("dist/") || inside.starts_with("shots/") {
             continue;
         }
-        let source = Source::new(inside, shell::read(&path)?);
+        let source = Source::new(inside, shell::read(&path)?)?;
         texts::no_marks(&source, &mut findings);
         match kind {
             "rs" => {
@@ -98,7 +97,7 @@ fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
 #[cfg(test)]
 fn found(rule: fn(&Source, &mut Findings), path: &str, text: &str) -> Vec<String> {
     let mut findings = Findings::default();
-    rule(&Source::new(path.into(), text.into()), &mut findings);
+    rule(&Source::new(path.into(), text.into()).unwrap(), &mut findings);
     findings.0.iter().map(|finding| format!("{}: {}", finding.line, finding.what)).collect()
 }
 

@@ -1,7 +1,8 @@
 //! Advice on long files and functions. It fails no check, because a hard limit invites packing statements together.
 //! Tests are exempt, because they are just lists of cases.
 use super::Findings;
-use super::source::{Function, Source, functions, line_of};
+use super::outline::Function;
+use super::source::{Source, line_of};
 
 const LONG_FILE_LINES: usize = 500;
 const LONG_FUNCTION_LINES: usize = 70;
@@ -13,11 +14,11 @@ pub(super) fn check(source: &Source, findings: &mut Findings) {
         findings.add(&source.path, LONG_FILE_LINES + 1, what);
     }
     let code = source.product();
-    for Function { name, start, body } in functions(code) {
-        let length = code[start..body.end].matches('\n').count() + 1;
+    for Function { name, start, body, .. } in &source.outline.functions {
+        let length = code[*start..body.end].matches('\n').count() + 1;
         if length > LONG_FUNCTION_LINES {
             let what = format!("`{name}` has {length} lines: split it if it has two levels of detail");
-            findings.add(&source.path, line_of(code, start), what);
+            findings.add(&source.path, line_of(code, *start), what);
         }
     }
 }

@@ -1,6 +1,8 @@
 //! Views of a source file that separate code from comments, strings and tests.
 
-use std::ops::Range;
+use super::outline::Outline;
+use anyhow::{Result, anyhow};
+use proc_macro2::{Span, TokenStream, TokenTree};
 
 /// A source file. All views have the same lines, with excluded text blanked out.
 #[derive(Debug)]
@@ -8,17 +10,39 @@ pub(crate) struct Source {
     /// Relative to the project root, with `/` separators.
     pub(crate) path: String,
     pub(crate) text: String,
-    /// The Rust code with comments and string contents blanked.
+    /// Empty for a test file, and for a file that is not Rust.
+    pub(crate) outline: Outline,
+    /// The Rust code with comments and literals blanked.
     code: String,
     /// [`Source::code`] without test modules.
     product: String,
 }
 
 impl Source {
-    pub(crate) fn new(path: String, text: String) -> Self {
-        let code = if path.ends_with(".rs") { mask(&text) } else { text.clone() };
-        let product = if is_test_file(&path) { blank(&code) } else { without_tests(&code) };
-        Self { path, text, code, product }
+    /// Fails for a Rust file with a syntax error.
+    pub(crate) fn new(path: String, text: String) -> Result<Self> {
+        if !path.ends_with(".rs") {
+            return Ok(Self {
+                path,
+                outline: Outline::default(),
+                code: text.clone(),
+                product: text.clone(),
+                text,
+            });
+        }
+        let located = |error: syn::Error| anyhow!("{path}:{}: {error}", error.span().start().line);
+        let tokens = text.parse::<TokenStream>().map_err(|error| located(error.into()))?;
+        let mut code = blank(&text);
+        show(tokens.clone(), &text, &mut code);
+        let (outline, mut product) = if is_test_file(&path) {
+            (Outline::default(), blank(&code))
+        } else {
+            (Outline::of(&syn::parse2(tokens).map_err(located)?), code.clone())
+        };
+        for test in &outline.tests {
+            product.replace_range(test.clone(), &blank(&code[test.clone()]));
+        }
+        Ok(Self { path, text, outline, code, product })
     }
 
     /// Numbered lines of code, including tests.
@@ -52,25 +76,6 @@ impl Source {
     }
 }
 
-/// A function's position in the code, in bytes.
-#[derive(Debug)]
-pub(crate) struct Function<'a> {
-    pub(crate) name: &'a str,
-    /// The offset of `fn`.
-    pub(crate) start: usize,
-    /// Includes the braces.
-    pub(crate) body: Range<usize>,
-}
-
-/// The functions that have a body, in order. Comments and strings in `code` must be blanked.
-pub(crate) fn functions(code: &str) -> impl Iterator<Item = Function<'_>> {
-    words(code, "fn").filter_map(|start| {
-        let open = body(code, start)?;
-        let name = code[start + 2..].trim_start().split(['(', '<']).next()?;
-        Some(Function { name, start, body: open..closing_brace(code, open) })
-    })
-}
-
 /// The number of the line that contains byte offset `at`.
 pub(crate) fn line_of(text: &str, at: usize) -> usize {
     text[..at].matches('\n').count() + 1
@@ -83,41 +88,6 @@ pub(crate) fn words<'a>(line: &'a str, word: &'a str) -> impl Iterator<Item = us
         let after = line[at + word.len()..].chars().next();
         !before.is_some_and(is_word) && !after.is_some_and(is_word)
     })
-}
-
-/// The offset just after the brace that matches the one at `open`.
-pub(crate) fn closing_brace(code: &str, open: usize) -> usize {
-    let mut depth = 0;
-    for (at, byte) in code.bytes().enumerate().skip(open) {
-        match byte {
-            b'{' => depth += 1,
-            b'}' => depth -= 1,
-            _ => {}
-        }
-        if depth == 0 {
-            return at + 1;
-        }
-    }
-    code.len()
-}
-
-/// The offset of the opening brace of the function at `start`, or `None` for a function type or declaration.
-fn body(code: &str, start: usize) -> Option<usize> {
-    let name = code[start + 2..].trim_start();
-    if !name.starts_with(|c: char| c.is_alphabetic() || c == '_') {
-        return None;
-    }
-    let mut depth = 0;
-    for (at, byte) in code.bytes().enumerate().skip(start) {
-        match byte {
-            b'(' | b'[' => depth += 1,
-            b')' | b']' => depth -= 1,
-            b'{' if depth == 0 => return Some(at),
-            b';' if depth == 0 => return None,
-            _ => {}
-        }
-    }
-    None
 }
 
 fn is_word(c: char) -> bool {
@@ -135,128 +105,29 @@ fn is_test_file(path: &str) -> bool {
         || path.contains("/benches/")
 }
 
+/// Spaces in place of everything but line breaks, at the same byte offsets.
 fn blank(text: &str) -> String {
-    text.chars().map(|c| if c == '\n' { '\n' } else { ' ' }).collect()
+    text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
 }
 
-fn without_tests(code: &str) -> String {
-    let mut product = code.to_string();
-    for (start, _) in code.match_indices("#[cfg(test)]") {
-        let rest = &code[start..];
-        let end = match (rest.find('{'), rest.find(';')) {
-            (Some(open), semicolon) if semicolon.is_none_or(|at| open < at) => {
-                closing_brace(code, start + open)
-            }
-            (_, Some(semicolon)) => start + semicolon + 1,
-            (_, None) => code.len(),
-        };
-        product.replace_range(start..end, &blank(&code[start..end]));
-    }
-    product
-}
-
-/// Blanks comments and the contents of string and character literals, preserving byte offsets.
-fn mask(text: &str) -> String {
-    let bytes = text.as_bytes();
-    let mut out = bytes.to_vec();
-    let mut at = 0;
-    while at < bytes.len() {
-        let end = token_end(text, at);
-        if let Some((from, to)) = end.hidden {
-            for byte in &mut out[from..to] {
-                if *byte != b'\n' {
-                    *byte = b' ';
-                }
+/// Copies names, punctuation and brackets from `text` into `code`.
+fn show(tokens: TokenStream, text: &str, code: &mut String) {
+    let copy =
+        |span: Span, code: &mut String| code.replace_range(span.byte_range(), &text[span.byte_range()]);
+    for token in tokens {
+        // A doc comment becomes an attribute, whose tokens all have the comment's span.
+        let written = &text[token.span().byte_range()];
+        match token {
+            _ if written.starts_with("//") || written.starts_with("/*") => {}
+            TokenTree::Literal(_) => {}
+            TokenTree::Ident(_) | TokenTree::Punct(_) => copy(token.span(), code),
+            TokenTree::Group(group) => {
+                copy(group.span_open(), code);
+                show(group.stream(), text, code);
+                copy(group.span_close(), code);
             }
         }
-        at = end.next;
     }
-    String::from_utf8(out).expect("whole characters were blanked")
-}
-
-struct Token {
-    /// The byte range to blank.
-    hidden: Option<(usize, usize)>,
-    next: usize,
-}
-
-/// The comment, string or character that begins at `at`, or one byte of code.
-fn token_end(text: &str, at: usize) -> Token {
-    let rest = &text.as_bytes()[at..];
-    let hide =
-        |open: usize, end: usize, close: usize| Token { hidden: Some((at + open, end - close)), next: end };
-    let after_word =
-        at > 0 && (text.as_bytes()[at - 1].is_ascii_alphanumeric() || text.as_bytes()[at - 1] == b'_');
-    match rest {
-        [b'/', b'/', ..] => hide(0, text[at..].find('\n').map_or(text.len(), |end| at + end), 0),
-        [b'/', b'*', ..] => hide(0, block_comment_end(text, at), 0),
-        [b'"', ..] => hide(1, string_end(text, at + 1), 1),
-        [b'r', b'"' | b'#', ..] if !after_word => raw_string(text, at),
-        [b'\'', ..] => match character_end(text, at) {
-            Some(end) => hide(1, end, 1),
-            None => Token { hidden: None, next: at + 1 },
-        },
-        _ => Token { hidden: None, next: at + 1 },
-    }
-}
-
-fn block_comment_end(text: &str, at: usize) -> usize {
-    let bytes = text.as_bytes();
-    let mut depth = 0;
-    let mut here = at;
-    while here + 1 < bytes.len() {
-        match &bytes[here..here + 2] {
-            b"/*" => {
-                depth += 1;
-                here += 2;
-            }
-            b"*/" => {
-                depth -= 1;
-                here += 2;
-            }
-            _ => here += 1,
-        }
-        if depth == 0 {
-            return here;
-        }
-    }
-    bytes.len()
-}
-
-fn string_end(text: &str, from: usize) -> usize {
-    let mut escaped = false;
-    for (at, byte) in text.bytes().enumerate().skip(from) {
-        match byte {
-            _ if escaped => escaped = false,
-            b'\\' => escaped = true,
-            b'"' => return at + 1,
-            _ => {}
-        }
-    }
-    text.len()
-}
-
-fn raw_string(text: &str, at: usize) -> Token {
-    let hashes = text[at + 1..].bytes().take_while(|&byte| byte == b'#').count();
-    let open = at + 1 + hashes + 1;
-    if text.as_bytes().get(open - 1) != Some(&b'"') {
-        // A raw identifier.
-        return Token { hidden: None, next: at + 1 };
-    }
-    let close = format!("\"{}", "#".repeat(hashes));
-    let inner = text[open..].find(&close).map_or(text.len(), |end| open + end);
-    Token { hidden: Some((open, inner)), next: (inner + close.len()).min(text.len()) }
-}
-
-/// The end of a character literal; `None` for a lifetime.
-fn character_end(text: &str, at: usize) -> Option<usize> {
-    let mut inner = text[at + 1..].chars();
-    let first = inner.next()?;
-    if first == '\\' {
-        let skip = at + 3;
-        return text[skip..].find('\'').map(|end| skip + end + 1);
-    }
-    (inner.next() == Some('\'')).then(|| at + 1 + first.len_utf8() + 1)
 }
 
 #[cfg(test)]
@@ -265,8 +136,10 @@ mod tests {
 
     #[test]
     fn comments_and_strings_are_not_code() {
-        let text = "a // \"x\nb /* { /* } */ */ \"{\\\"\" 'c' '\\'' r#\"}\"# <'a> '测'";
-        assert_eq!(mask(text), "a      \nb                 \"   \" ' ' '  ' r#\" \"# <'a> '   '");
+        let text = "/// doc\nfn a() { // x\n b(\"测{\", 'c') /* } */ }";
+        let source = Source::new("a.rs".into(), text.into()).unwrap();
+        assert_eq!(source.code.replace(' ', ""), "\nfna(){\nb(,)}");
+        assert_eq!(source.code.len(), text.len());
     }
 
     #[test]
@@ -274,7 +147,8 @@ mod tests {
         let source = Source::new(
             "core/src/a.rs".into(),
             "fn a() {}\n#[cfg(test)]\nmod tests {\n    fn b() {}\n}\nfn c() {}\n".into(),
-        );
+        )
+        .unwrap();
         assert!(source.product().contains("fn c") && !source.product().contains("fn b"));
         assert_eq!(source.product_length(), 2);
     }

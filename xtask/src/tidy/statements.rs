@@ -47,7 +47,11 @@ mod tests {
             ("let (sin, cos) = (a * b).sin_cos();", 0),
             ("let (Some(a), Some(b)) = (a, b) else { return };", 0),
         ] {
-            assert_eq!(found(check, "web/src/a.rs", line).len(), expected, "{line}");
+            assert_eq!(
+                found(check, "web/src/a.rs", &format!("fn f() {{\n{line}\n}}")).len(),
+                expected,
+                "{line}"
+            );
         }
     }
 }
