@@ -2,7 +2,7 @@
 //!
 //! | Source | Where the page comes from |
 //! |---|---|
-//! | a packaged crate | next to this file, where `cargo xtask package` put it |
+//! | a release | `page/` next to this file, where the release workflow puts it |
 //! | a clone made by `cargo install --git` | built by this script |
 //! | a development clone, whose `.cargo/config.toml` sets `KRAFTSCOPE_PAGE` | that file, read at run time |
 use std::env::{var, var_os};
@@ -46,10 +46,8 @@ fn put_page() -> Result<(), String> {
     } else if packed.is_file() {
         println!("cargo::rerun-if-changed={}", packed.display());
         fs::copy(packed, &page).map(drop)
-    } else if clone.join("index.html").is_file() {
-        return build(&clone, &folder, &page);
     } else {
-        return Err("this crate was packaged without the page: package it with `cargo xtask package`".into());
+        return build(&clone, &folder, &page);
     };
     put.map_err(|error| format!("{}: {error}", page.display()))
 }

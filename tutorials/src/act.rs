@@ -14,7 +14,6 @@ pub(crate) const KEYWORD: &str = "act";
 
 /// What the student is asked to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CardAct {
     /// The instruction.
     pub text: Vec<Inline>,
@@ -24,7 +23,6 @@ pub struct CardAct {
 
 /// Something to click.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Target {
     /// The label of the button that does the same.
     pub label: String,

@@ -14,7 +14,6 @@ impl Syllabus {
 }
 
 /// The caption of a beat of a card's script or solution.
-#[doc(hidden)]
 pub fn on_card(run: &CardRun, beat: &Beat, syllabus: &Syllabus, lang: Lang) -> Caption {
     let words = Words { lang, mode: run.history.genesis().mode, topics: &run.history.names() };
     let beat = caption::without_hidden(beat, &run.hidden);

@@ -183,7 +183,6 @@ impl Challenge {
     }
 
     /// The run at the start of the challenge, with this timing.
-    #[doc(hidden)]
     pub fn history_with(&self, timing: ScriptTiming) -> Result<History, String> {
         History::from_text_with(&self.scenario, timing.at_most(self.format.semantics()))
             .map_err(|error| error.to_string())

@@ -46,7 +46,6 @@ fn extras(lines: &[String]) -> impl Iterator<Item = Extra> {
 
 impl Lesson {
     /// The number that this card shows on its records.
-    #[doc(hidden)]
     pub fn record_label(&self, card: usize) -> Option<RecordLabel> {
         extras(self.scene_block(card)).find_map(|extra| match extra {
             Extra::Label(label) => Some(label),
@@ -55,7 +54,6 @@ impl Lesson {
     }
 
     /// The chart of this card. Unlike the rest of a `scene` block, it does not carry over to later cards.
-    #[doc(hidden)]
     pub fn chart(&self, card: usize) -> Option<CardChart> {
         extras(&self.cards.get(card)?.scene).find_map(|extra| match extra {
             Extra::Chart(chart) => Some(chart),

@@ -13,7 +13,6 @@ use kraftscope_core::world::action;
 
 /// The kind of thing in the picture whose menu has an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Clickable {
     /// A process.
     Node(NodeKind),
@@ -113,7 +112,6 @@ impl Goal {
     }
 
     /// Whether these actions are a part of the solution, in any order, and the solution has more.
-    #[doc(hidden)]
     pub fn is_begun_by(&self, actions: &[String]) -> bool {
         let is_step = |line: &String| {
             let has_target = |own| target(own).is_none_or(|node| target(line) == Some(node));
@@ -125,7 +123,6 @@ impl Goal {
     }
 
     /// The states that the solution waits for before a further action.
-    #[doc(hidden)]
     pub fn milestones(&self) -> impl Iterator<Item = &str> {
         let earlier = self.solution.iter().rev().skip_while(|line| is_waiting(line));
         earlier
@@ -134,7 +131,6 @@ impl Goal {
     }
 
     /// The conditions that end an attempt.
-    #[doc(hidden)]
     pub fn failures(&self) -> impl Iterator<Item = &str> {
         self.mistakes.iter().filter_map(|mistake| match &mistake.trigger {
             Trigger::State(condition) => Some(condition.as_str()),

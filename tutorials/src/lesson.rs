@@ -172,7 +172,6 @@ impl Lesson {
     }
 
     /// The first card that uses this card's cluster, and the scenario text that creates the cluster.
-    #[doc(hidden)]
     pub fn cluster_of(&self, card: usize) -> (usize, &str) {
         match self.cards.iter().take(card + 1).rposition(|card| !card.genesis.is_empty()) {
             Some(first) => (first, &self.cards[first].genesis),
@@ -247,7 +246,6 @@ impl Lesson {
     }
 
     /// Whether this card is a summary that opens as a sequence.
-    #[doc(hidden)]
     pub fn has_recap(&self, card: usize) -> bool {
         self.cards.get(card).is_some_and(Card::sums_up) && self.shows_sequence(card)
     }

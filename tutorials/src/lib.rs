@@ -28,15 +28,12 @@ mod articles;
 mod beginning;
 mod blocks;
 mod captions;
-#[doc(hidden)]
 pub mod card_names;
 mod cards;
 mod challenge;
 mod challenge_texts;
 mod claims;
-#[doc(hidden)]
 pub mod compared;
-#[doc(hidden)]
 pub mod drawing;
 pub mod drill;
 mod ending;
@@ -54,7 +51,6 @@ pub mod markdown;
 mod moment;
 pub mod normalise;
 mod parse;
-#[doc(hidden)]
 pub mod passage;
 pub mod plan;
 mod premise;
@@ -70,12 +66,9 @@ mod timing;
 mod title;
 mod track;
 
-#[doc(hidden)]
 pub use act::{CardAct, Target};
-#[doc(hidden)]
 pub use answer_story::{AnswerStory, StoryLine, StoryRun};
 pub use articles::{ARTICLES, Article, ArticleIndex};
-#[doc(hidden)]
 pub use articles::{ArticleText, Control, ControlOption};
 pub use beginning::Beginning;
 pub use captions::{on_card, review_captions};
@@ -83,10 +76,8 @@ pub use cards::{CardRun, CardText};
 pub use challenge::{Challenge, verb};
 pub use challenge_texts::{ChallengeText, Group, read_challenges};
 pub use claims::{Claim, Example, MARK, Verdict, open_run, read_claims};
-#[doc(hidden)]
 pub use ending::Ending;
 pub use extras::CardChart;
-#[doc(hidden)]
 pub use files::set_lesson_loader;
 pub use files::{CLAIMS, ClaimRun, challenge_source, challenges, claims, glossary};
 pub use focus::{Thing, things};
@@ -98,7 +89,6 @@ pub use lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Predict
 pub use moment::{Figure, Moment, fill};
 pub use parse::{LessonError, MAX_LESSON_BYTES};
 pub use prose::{Block, Inline, first_sentence, read as read_prose};
-#[doc(hidden)]
 pub use prose::{PageLink, without_links};
 pub use reproduction::Reproduction;
 pub use review::count_words;

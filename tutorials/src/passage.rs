@@ -8,7 +8,6 @@ use kraftscope_words::Lang;
 
 /// A built-in lesson or article.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Source {
     /// Its directory.
     pub name: &'static str,

@@ -32,13 +32,11 @@ pub(crate) fn given(line: &str) -> Option<&str> {
 
 impl Card {
     /// The script lines that have run when the card opens.
-    #[doc(hidden)]
     pub fn premise(&self) -> &[String] {
         self.script.get(..self.premise_lines).unwrap_or_default()
     }
 
     /// The script lines that the student watches.
-    #[doc(hidden)]
     pub fn played_lines(&self) -> &[String] {
         &self.script[self.premise().len()..]
     }
@@ -64,7 +62,6 @@ fn states_fault(sentence: &str, line: &str) -> bool {
 
 impl Lesson {
     /// The run as the student finds it on this card: [`Lesson::history`], and then the premise.
-    #[doc(hidden)]
     pub fn opening(&self, card: usize) -> Result<History, String> {
         self.after_premise(card, self.history(card)?)
     }
@@ -75,7 +72,6 @@ impl Lesson {
     }
 
     /// The questions that seem to be asked before their premise is on the stage. This is a guess from keywords.
-    #[doc(hidden)]
     pub fn premise_warnings(&self) -> Vec<String> {
         let warning = |(index, step): (usize, &Card)| {
             Some(format!(

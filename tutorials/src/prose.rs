@@ -115,7 +115,6 @@ pub(crate) fn line(markdown: &str) -> Vec<Inline> {
 
 /// A link to a place in the page, such as `[figure 8](#whiteboard=raft-figure-8)`, within a [`Inline::Text`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PageLink<'a> {
     /// The text before the link.
     pub before: &'a str,

@@ -143,7 +143,6 @@ impl Lesson {
     }
 
     /// The least time that a class needs, in minutes: one for each card, and one for each vote.
-    #[doc(hidden)]
     pub fn class_minutes(&self) -> u32 {
         self.cards.iter().map(|card| 1 + u32::from(card.predict.is_some())).sum()
     }

@@ -53,13 +53,11 @@ fn reading_position(spots: &str) -> Option<(&str, [u64; 3])> {
 
 impl Card {
     /// Whether the student can choose this option of the card's question by pointing.
-    #[doc(hidden)]
     pub fn has_spots(&self, option: usize) -> bool {
         self.spot_text(option).is_some()
     }
 
     /// What this option stands for. [`Lesson::rehearse`](crate::Lesson::rehearse) reports an invalid line.
-    #[doc(hidden)]
     pub fn spots(&self, option: usize, names: &Names) -> Vec<Spot> {
         self.spot_text(option).and_then(|text| parse_list(text, names).ok()).unwrap_or_default()
     }
@@ -68,7 +66,6 @@ impl Card {
     ///
     /// Options that stand for things of one kind are in the picture's order: by node, and then by offset. The others
     /// keep their places. An answer is stored by its index, so this order is not part of saved work.
-    #[doc(hidden)]
     pub fn option_order(&self) -> Vec<usize> {
         let count = self.predict.as_ref().map_or(0, |predict| predict.answers.len());
         let mut order = Vec::from_iter(0..count);

@@ -7,7 +7,6 @@ use kraftscope_scenes::storyboard::{BeatStep, Storyboard};
 impl CardRun {
     /// The steps of `card`, whose run this is. A task starts where the script ends, so on a card with a task no step
     /// crosses that point, and the key beat is one at which the solution has reached the goal.
-    #[doc(hidden)]
     pub fn storyboard(&self, card: &Card) -> Result<Storyboard, String> {
         let storyboard = Storyboard::new(&card.beats, &self.beats, Position::of(&self.history))?;
         let Some(goal) = &card.goal else { return Ok(storyboard) };

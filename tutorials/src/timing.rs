@@ -93,17 +93,14 @@ pub(crate) fn check(value: &str) -> Result<(), String> {
 
 impl Lesson {
     /// The block with which a lesson gives its format, before its first card.
-    #[doc(hidden)]
     pub const FORMAT_BLOCK: &str = "```format\n2\n```";
 
     /// The format of a lesson's text.
-    #[doc(hidden)]
     pub fn format_of(source: &str) -> FileFormat {
         parse::sections(source).map_or(FileFormat::Undeclared, |sections| parse::format_of(&sections))
     }
 
     /// The text of a new lesson, with a `format` block before its first block or card if it says nothing about its age.
-    #[doc(hidden)]
     pub fn with_format(source: &str) -> String {
         let mut text = source.to_owned();
         let first = ["\n```", "\n## "].into_iter().filter_map(|start| source.find(start)).min();
@@ -117,7 +114,6 @@ impl Lesson {
 
     /// Like [`Lesson::read`], for a file that may have been written for an earlier release. This runs the lesson,
     /// unless it declares its timing.
-    #[doc(hidden)]
     pub fn read_custom(source: &str) -> Result<Lesson, LessonError> {
         let exact = Lesson::read(source)?;
         if Lesson::format_of(source) != FileFormat::Undeclared {
@@ -137,7 +133,6 @@ impl Lesson {
     }
 
     /// The [opening](Lesson::opening) of a card, with the timing that leads to a stored `run`.
-    #[doc(hidden)]
     pub fn history_before(&self, step: usize, run: &History) -> Result<History, String> {
         Ok(start_of(run, self.opening(step)?, |timing| {
             self.after_premise(step, self.history_with(step, timing)?)
@@ -145,7 +140,6 @@ impl Lesson {
     }
 
     /// The start of a card's goal, with the timing that leads to a stored `run`.
-    #[doc(hidden)]
     pub fn goal_start_before(&self, step: usize, run: &History) -> Result<History, String> {
         Ok(start_of(run, self.goal_start(step)?, |timing| self.goal_start_with(step, timing)))
     }
@@ -167,7 +161,6 @@ impl Lesson {
 
 impl Challenge {
     /// The timing with which a custom challenge plays. This runs its solutions, unless it declares its timing.
-    #[doc(hidden)]
     pub fn timing(&self) -> ScriptTiming {
         self.old_timing().map_or(ScriptTiming::Exact, |old| old.timing)
     }
@@ -182,7 +175,6 @@ impl Challenge {
     }
 
     /// The start of the challenge, with the timing that leads to a stored `run`.
-    #[doc(hidden)]
     pub fn history_before(&self, run: &History) -> Result<History, String> {
         Ok(start_of(run, self.history()?, |timing| self.history_with(timing)))
     }

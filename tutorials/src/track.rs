@@ -7,7 +7,6 @@ use crate::Item;
 use crate::{CHAPTERS, Chapter};
 
 /// A track's part in the course.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TrackKind {
     /// The lessons that every student takes, in order.
@@ -84,13 +83,11 @@ pub const TRACKS: &[Track] = &[
 
 impl Track {
     /// The track's part in the course.
-    #[doc(hidden)]
     pub fn kind(&self) -> TrackKind {
         self.kind
     }
 
     /// Whether this is the topic that the core course leads into. The student chooses among the others.
-    #[doc(hidden)]
     pub fn follows_core(&self) -> bool {
         TRACKS.iter().find(|track| track.kind != TrackKind::Core) == Some(self)
     }
@@ -119,14 +116,12 @@ impl Chapter {
     }
 
     /// Whether this is the last lesson of the core course.
-    #[doc(hidden)]
     pub fn ends_core_course(&self) -> bool {
         let core = TRACKS.iter().filter(|track| track.kind == TrackKind::Core);
         core.flat_map(Track::chapters).last() == Some(self)
     }
 
     /// Whether the student chooses a topic after this lesson, instead of being led to the next one.
-    #[doc(hidden)]
     pub fn leads_to_topics(&self) -> bool {
         let sequel = TRACKS.iter().filter(|track| track.follows_core());
         sequel.flat_map(Track::chapters).last() == Some(self)

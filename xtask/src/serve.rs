@@ -49,7 +49,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         Generator::build()?.file(path)
     });
     if server.port() != args.port {
-        println!("port {args.port} is in use; using the next free port");
+        println!("port {} is in use; using the next free port", args.port);
     }
     println!("kraftscope: {}   (rebuilds on change; Ctrl-C stops)", server.url());
     if !args.no_open {

@@ -26,7 +26,6 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use uncertainty::Uncertainty;
 
-#[doc(hidden)]
 pub use crate::assumption::placement_warning;
 pub use sites::{SiteAdvisor, SiteFault, SiteOutlook};
 
@@ -50,7 +49,6 @@ pub struct Outlook {
 
 /// The effects of losing one broker, in every cluster that the input of an import allows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Assessment {
     /// What happens wherever the unlisted replicas are.
     pub certain: Outlook,

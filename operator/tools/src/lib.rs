@@ -13,7 +13,7 @@
 //! }
 //! ```
 //!
-//! The modules without a link serve the command and the page; `cargo xtask docs --internal` documents them.
+//! The modules serve the command and the page, and can change in any release.
 //!
 //! | module | purpose |
 //! |---|---|
@@ -28,30 +28,23 @@
 
 #![warn(missing_docs)]
 
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod advice;
 mod assumption;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod commands;
 mod crashes;
 mod draft;
 mod elr;
 mod evidence;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod known;
 mod lag;
 mod newer_settings;
 mod placement;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod print;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod read;
 mod recorder;
 pub mod remark;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod replay;
 mod sites;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod state;
 mod tiering;
 

@@ -36,16 +36,12 @@ mod scenes;
 mod film;
 
 pub use film::{clip, storyboard};
-#[doc(hidden)]
 pub use film::{keyframes, welcome};
-#[doc(hidden)]
 pub use parts::{controls, emblem};
 pub use picture::{geometry, svg, text};
 pub use scenes::sequence;
-#[doc(hidden)]
 pub use scenes::{chart, description};
 pub use script::arrow;
-#[doc(hidden)]
 pub use state::wire;
 pub use state::{belief, choice, guess, packet};
 
@@ -53,22 +49,18 @@ pub use motion::Animation;
 pub use parts::canvas::{NARROW_BELOW, WIDE};
 pub use parts::handles::countdown_hit;
 pub use parts::landmarks::Landmarks;
-#[doc(hidden)]
 pub use picture::icons::GAP;
 pub use picture::icons::{CROWN, HEART};
-#[doc(hidden)]
 pub use picture::layout::{SIDE_BY_SIDE, THREE_COLUMNS, enlargement};
 pub use picture::palette::Palette;
 pub use picture::place::CELLS;
 pub use picture::timing::{hold_millis, motion_millis, states_result, time_at};
 pub use picture::{Form, Hit, Item, Layer, Paint, Picture, Shape, Target};
-#[doc(hidden)]
 pub use scenes::Backdrop;
 pub use scenes::group::lag::lag_history;
 pub use scenes::journey::thumbnail;
 pub use state::machine::Machine;
 pub use state::query::Query;
-#[doc(hidden)]
 pub use state::servers::is_shutting_down;
 pub use state::snapshot::{DRAWING_CLIENT_ID, Snapshot, is_drawn};
 pub use state::stage::{Marks, RecordLabel, Reply, Stage, Viewer, caption};

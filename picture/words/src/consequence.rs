@@ -13,7 +13,6 @@ pub(crate) const HEADER: &str = "# consequence 1: ";
 
 /// What goes wrong, the most tangible first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum HarmKind {
     /// A new leader lacks a record that was acknowledged with `acks=all`.
     AcknowledgedLoss,
@@ -37,7 +36,6 @@ pub enum HarmKind {
 
 /// The damage that an answer has done.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Harm {
     /// What went wrong.
     pub kind: HarmKind,
@@ -51,7 +49,6 @@ pub struct Harm {
 
 /// A run with a what-if, up to the harm that it does.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Consequence {
     /// The harm at the run's cursor.
     pub harm: Harm,

@@ -23,14 +23,11 @@ pub mod decision;
 pub mod goal;
 pub mod keys;
 pub mod message;
-#[doc(hidden)]
 pub mod outcome;
 pub mod overrides;
 pub mod packed;
 pub mod sentence;
-#[doc(hidden)]
 pub mod story;
-#[doc(hidden)]
 pub mod transcript;
 pub mod words;
 
@@ -61,7 +58,6 @@ const FILES: [&str; Lang::ALL.len()] =
 
 /// The title of one side of a comparison, if either side is kafkaraft. "KRaft" next to "kafkaraft" would not tell a
 /// beginner which one is real.
-#[doc(hidden)]
 pub fn side_title(lang: Lang, mode: Mode, other: Mode) -> Option<String> {
     match (mode, other) {
         (Mode::KafkaRaft, _) => Some(tr(lang, "compare.side.raft")),
@@ -71,7 +67,6 @@ pub fn side_title(lang: Lang, mode: Mode, other: Mode) -> Option<String> {
 }
 
 /// The label that keeps a picture of an old release or of kafkaraft from being taken for Kafka today.
-#[doc(hidden)]
 pub fn cluster_caveat(lang: Lang, genesis: &Genesis) -> Option<String> {
     if genesis.mode == Mode::KafkaRaft {
         return Some(tr(lang, "compare.kafkaraft"));
@@ -99,7 +94,6 @@ pub fn learn(lang: Lang, json: &str) -> Result<(), String> {
 }
 
 /// Loads some strings of a language, which are used until [`learn`] loads all of them.
-#[doc(hidden)]
 pub fn learn_part(lang: Lang, json: &str) -> Result<(), String> {
     parse_into(&PARTS[lang as usize], json)
 }
@@ -215,7 +209,6 @@ pub fn capital(text: &str) -> String {
 }
 
 /// Removes each space between two Chinese characters. A text has one before a placeholder that may start in Latin letters.
-#[doc(hidden)]
 pub fn without_stray_spaces(text: &str) -> String {
     let is_chinese = |c: char| ('\u{4e00}'..='\u{9fff}').contains(&c);
     let mut words = text.split(' ');

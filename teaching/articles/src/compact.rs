@@ -10,7 +10,6 @@ const PLACED_GROUP: &str = "<g transform=\"translate(";
 const MIN_SHARED: usize = 100;
 
 /// The same shapes with classes for common attributes, and without the quotes that HTML does not need.
-#[doc(hidden)]
 pub fn compact(markup: &str) -> String {
     let mut markup = markup.to_owned();
     for attribute in DEFAULTS {

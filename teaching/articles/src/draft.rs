@@ -8,7 +8,6 @@ use kraftscope_words::words::Words;
 
 /// What [`check_draft`] found.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Report {
     /// The title of each figure and variant, followed by the name and the caption of each of its beats.
     pub outline: Vec<String>,

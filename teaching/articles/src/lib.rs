@@ -37,12 +37,9 @@ mod sequence;
 mod strip;
 mod welcome;
 
-#[doc(hidden)]
 pub use compact::compact;
-#[doc(hidden)]
 pub use draft::check_draft;
 pub use pages::Topic;
-#[doc(hidden)]
 pub use welcome::welcome_files;
 
 use kraftscope_words::Lang;
@@ -90,7 +87,6 @@ impl Site<'_> {
     }
 
     /// Every page, with only the wanted files of keyframes, which take most of the time.
-    #[doc(hidden)]
     pub fn all_pages(&self, is_wanted: impl Fn(&str) -> bool + Sync) -> Result<Files, String> {
         let pages = Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| (topic, lang)));
         let mut files: Files = self.sitemap().into_iter().collect();

@@ -11,10 +11,8 @@ use zip::read::{ArchiveOffset, Config, ZipFileEntry, ZipReadOptions};
 use zip::unstable::read::ZipIterable;
 
 /// The size of the largest archive that is graded.
-#[doc(hidden)]
 pub const MAX_ARCHIVE_BYTES: usize = 500_000_000;
 /// The size of the largest other file that is unpacked from an archive, or opened in the page.
-#[doc(hidden)]
 pub const MAX_FILE_BYTES: usize = 20_000_000;
 
 /// A part that every office document has: in Office Open XML (`.docx`), and in OpenDocument (`.odt`).
@@ -45,7 +43,6 @@ pub(crate) enum SkipReason {
 }
 
 /// Whether a file starts like a ZIP archive.
-#[doc(hidden)]
 pub fn is_archive(bytes: &[u8]) -> bool {
     bytes.starts_with(b"PK\x03\x04")
 }

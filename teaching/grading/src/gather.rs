@@ -31,7 +31,6 @@ pub struct Submission {
 
 impl Submission {
     /// Whether the file or its link was too large to read.
-    #[doc(hidden)]
     pub const fn is_too_large(&self) -> bool {
         matches!(self.text, Err(Some(Broken::Bomb)))
     }
@@ -61,7 +60,6 @@ impl Found {
     }
 
     /// Lists a file that is too large to search, so that it is not mistaken for one without an answer.
-    #[doc(hidden)]
     pub fn add_too_large(&mut self, name: &str) {
         self.add_unread(name, Some(Broken::Bomb));
     }

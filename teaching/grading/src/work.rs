@@ -45,7 +45,6 @@ impl Work {
     }
 
     /// Like [`Work::choose`], for the card with this name or number.
-    #[doc(hidden)]
     pub fn choose_on(&mut self, label: &str, option: usize) {
         self.lines.push(format!("chose {label} {}", option.saturating_add(1)));
     }
@@ -56,7 +55,6 @@ impl Work {
     }
 
     /// Like [`Work::reach`], for the card with this name or number.
-    #[doc(hidden)]
     pub fn reach_on(&mut self, label: &str, script: &str) {
         self.lines.push(format!("goal {label}"));
         self.play(script);

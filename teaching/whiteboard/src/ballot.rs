@@ -7,7 +7,6 @@ use crate::logs::{Logs, rank};
 
 /// The result of an election in which one row is the only candidate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Ballot {
     /// The candidate. If it is down, it restarts first.
     pub row: usize,

@@ -26,7 +26,6 @@ pub enum Kind {
 
 /// The logs of one partition's replicas. It may describe a state that cannot happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Drawing {
     /// The protocol.
     pub kind: Kind,
@@ -42,7 +41,6 @@ pub struct Drawing {
 
 /// One replica.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Row {
     /// The epoch of each record. `None` is an empty cell, and a gap if a record follows.
     pub cells: Vec<Option<Epoch>>,

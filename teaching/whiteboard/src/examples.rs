@@ -4,7 +4,6 @@ use crate::drawing::Drawing;
 
 /// A figure, or a series of related ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Example {
     /// Its name in links and text keys.
     pub id: &'static str,
@@ -18,7 +17,6 @@ pub struct Example {
 
 /// The source of an example.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Credit {
     /// The people or the institution.
     pub authors: &'static str,

@@ -7,7 +7,6 @@ use std::ops::Range;
 
 /// The end of a leader's epoch.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Handover {
     /// The previous leader.
     pub from: usize,

@@ -12,7 +12,6 @@ use std::fmt;
 
 /// Why a drawing cannot happen.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Violation {
     /// The rule that it breaks.
     pub rule: Rule,

@@ -6,7 +6,6 @@ use serde::{Deserialize, Serialize};
 
 /// One step of a history. Epochs in which nothing of consequence happens have no steps.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Step {
     /// The epoch of the latest leader.
     pub epoch: Epoch,

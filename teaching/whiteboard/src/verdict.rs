@@ -23,7 +23,6 @@ pub enum Verdict {
 
 /// One possible history of a drawing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Solution {
     /// A scenario that ends at the drawn state, with the action `baseline`. More lines can be appended.
     pub scenario: String,

@@ -16,7 +16,6 @@ pub(crate) const KEYWORD: &str = "story";
 
 /// The story of one wrong option.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AnswerStory {
     /// The index of the option.
     pub option: usize,

@@ -10,7 +10,6 @@ use kraftscope_words::Sign;
 
 /// A story, computed to its end.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct StoryRun {
     /// The run.
     pub history: History,

@@ -20,7 +20,6 @@ use std::collections::BTreeMap;
 
 /// An article in one language.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ArticleText {
     /// Its sections, as cards.
     pub lesson: Lesson,
@@ -30,7 +29,6 @@ pub struct ArticleText {
 
 /// A choice between runs.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Control {
     /// What the reader chooses.
     pub label: Vec<Inline>,
@@ -40,7 +38,6 @@ pub struct Control {
 
 /// One of the runs.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ControlOption {
     /// The text of its button.
     pub label: Vec<Inline>,

@@ -63,7 +63,6 @@ impl Article {
     }
 
     /// Parses the article with the controls of its figures.
-    #[doc(hidden)]
     pub fn text(&self, language: Lang) -> Result<ArticleText, LessonError> {
         ArticleText::read(self.files[language.of_lessons() as usize])
     }

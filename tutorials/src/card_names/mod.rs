@@ -26,7 +26,6 @@ pub struct CardNames<'a> {
 
 /// A card as it was when cards had only numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NumberedCard<'a> {
     /// The name that it was given.
     pub name: &'a str,

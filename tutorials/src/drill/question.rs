@@ -11,7 +11,6 @@ use kraftscope_core::world::words::Names;
 
 /// One decision of a run, for a student to make.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Question {
     /// What the node decided, and why.
     pub decision: Decision,

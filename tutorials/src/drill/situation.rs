@@ -29,7 +29,6 @@ pub enum Situation {
 
 /// A request for a vote, in an epoch whose leader the voter does not know.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Vote {
     /// The deciding controller.
     pub me: Voter,
@@ -43,7 +42,6 @@ pub struct Vote {
 
 /// The end of a controller's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Voter {
     /// The controller.
     pub id: NodeId,
@@ -55,7 +53,6 @@ pub struct Voter {
 
 /// A partition that needs a leader. Unclean elections are off.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Election {
     /// The active controller.
     pub me: NodeId,
@@ -67,7 +64,6 @@ pub struct Election {
 
 /// A replica, as the controller knows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Candidate {
     /// The broker.
     pub id: NodeId,
@@ -81,7 +77,6 @@ pub struct Candidate {
 
 /// A partition, as its leader knows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Replication {
     /// The leader.
     pub me: Replica,
@@ -93,7 +88,6 @@ pub struct Replication {
 
 /// A replica, as the leader knows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Replica {
     /// The broker.
     pub id: NodeId,
@@ -105,7 +99,6 @@ pub struct Replica {
 
 /// A follower that may join or leave the ISR. Times are in tenths of a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Membership {
     /// The leader.
     pub me: Replica,
@@ -125,7 +118,6 @@ pub struct Membership {
 
 /// A batch that waits for its acknowledgement.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Acknowledgement {
     /// The offsets of its records.
     pub batch: Range<u64>,
@@ -139,7 +131,6 @@ pub struct Acknowledgement {
 
 /// A follower's log, and the leader's answer that it diverges.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Truncation {
     /// The follower.
     pub me: NodeId,
@@ -155,7 +146,6 @@ pub struct Truncation {
 
 /// A leader epoch in one log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Epoch {
     /// Its number.
     pub number: u64,

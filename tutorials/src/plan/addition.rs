@@ -16,7 +16,6 @@ const MOVED_SUMMARY: (&str, usize) = ("12-why-not-raft-per-partition", 8);
 
 /// What an added step presents.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-#[non_exhaustive]
 pub enum Addition {
     /// A built-in lesson: these 1-based cards, or else all of them.
     Lesson(String, Option<RangeInclusive<usize>>),

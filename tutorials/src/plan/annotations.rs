@@ -23,7 +23,6 @@ use serde::{Deserialize, Serialize};
 
 /// What a lecturer can write about a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Field {
     /// Replaces the step's title.
     Heading,
@@ -77,7 +76,6 @@ impl Field {
 
 /// What a lecturer has added to a plan besides steps. The default describes a plan in formats 1 to 4.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Annotations {
     /// Distinguishes the plans that one browser keeps.
     pub id: Option<u32>,
@@ -135,7 +133,6 @@ impl Annotations {
 
     /// Like [`Annotations::set_at`], for a lecturer's edit. The right choice stays right if it moves, and is forgotten
     /// if it is deleted.
-    #[doc(hidden)]
     pub fn edit_at(&mut self, step: &str, picture: Option<usize>, field: Field, text: String) {
         if field == Field::Choices
             && let Ok(number) = self.get_at(step, picture, Field::Right).parse::<usize>()

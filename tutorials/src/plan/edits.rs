@@ -100,7 +100,6 @@ impl Edits {
     }
 
     /// The text that [`Edits::read`] parses.
-    #[doc(hidden)]
     pub fn annotated_text(&self, annotations: &Annotations) -> String {
         let mut text = format!("plan {FORMAT}\nfrom {}\n{}", self.plan, annotations.header());
         text.extend(self.topic.iter().map(|topic| format!("topic {topic}\n")));
@@ -112,7 +111,6 @@ impl Edits {
     }
 
     /// Whether the plan is the blank one, or has a text step or a rehearsed demonstration.
-    #[doc(hidden)]
     pub fn is_own(&self) -> bool {
         self.plan == BLANK || self.has_step(|name| text_number(name).is_some() || name.starts_with("shown:"))
     }

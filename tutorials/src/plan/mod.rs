@@ -10,9 +10,7 @@ mod parse;
 #[cfg(test)]
 mod tests;
 
-#[doc(hidden)]
 pub use addition::Addition;
-#[doc(hidden)]
 pub use annotations::{Annotations, Field};
 pub use edits::{Edits, MAX_STEP_MINUTES, StepEdit, is_topic};
 
@@ -37,12 +35,10 @@ macro_rules! plans {
 plans!["first-class", "replication", "designs", "elections", "operations"];
 
 /// The name of the plan without steps, from which lecturers build their own. It is not one of [`PLANS`].
-#[doc(hidden)]
 pub const BLANK: &str = "blank";
 const BLANK_FILES: [&str; Lang::WRITTEN.len()] =
     [include_str!("../../plans/blank/en.md"), include_str!("../../plans/blank/zh.md")];
 /// The plan for a first class, and the lesson that only this plan presents: `classes/first-class/{en,zh}.md`.
-#[doc(hidden)]
 pub const FIRST_CLASS: &str = "first-class";
 const FIRST_CLASS_FILES: [&str; Lang::WRITTEN.len()] =
     [include_str!("../../classes/first-class/en.md"), include_str!("../../classes/first-class/zh.md")];
@@ -59,7 +55,6 @@ pub fn takeaways(name: &str, language: Lang) -> Vec<(String, Vec<Inline>)> {
 }
 
 /// The items of a built-in plan's homework that practise this step, such as `lab vote`.
-#[doc(hidden)]
 pub fn practice(name: &str, step: &str) -> Vec<String> {
     parse::block(source(name, Lang::English).unwrap_or_default(), "practice")
         .filter_map(|line| line.split_once(": "))
@@ -69,13 +64,11 @@ pub fn practice(name: &str, step: &str) -> Vec<String> {
 }
 
 /// The names of the lessons that students should take before a built-in plan.
-#[doc(hidden)]
 pub fn preparation(name: &str) -> Vec<String> {
     parse::block(source(name, Lang::English).unwrap_or_default(), "before").map(str::to_owned).collect()
 }
 
 /// The text of the lesson that a step names: a lesson of the course, or the lesson of [`FIRST_CLASS`].
-#[doc(hidden)]
 pub fn lesson_source(name: &str, language: Lang) -> Option<&'static str> {
     if name == FIRST_CLASS {
         return Some(FIRST_CLASS_FILES[language.of_lessons() as usize]);
@@ -152,13 +145,11 @@ impl PlanStep {
     }
 
     /// The text step with this number. Its words are among the plan's [`Annotations`].
-    #[doc(hidden)]
     pub fn of_text(number: u32, minutes: u32) -> PlanStep {
         PlanStep { name: format!("{TEXT_PREFIX}{number}"), minutes, ..PlanStep::default() }
     }
 
     /// Whether it is such a step.
-    #[doc(hidden)]
     pub fn is_text(&self) -> bool {
         text_number(&self.name).is_some()
     }

@@ -45,7 +45,6 @@ impl Lesson {
 
 impl Goal {
     /// Whether these actions and a wait reach the goal from its `start`, without a mistake.
-    #[doc(hidden)]
     pub fn is_reached_by(&self, start: &History, actions: &[Action]) -> bool {
         let mut history = start.clone();
         actions.iter().all(|action| history.act(history.now(), *action).is_ok())

@@ -21,7 +21,7 @@
 //! converge. Any failing run can be shrunk to a short scenario. The crate has no clock or threads of its own: the
 //! caller (the command line or a web worker) advances it a given number of events at a time.
 //!
-//! Reading order (`cargo xtask docs --internal` documents the public modules that have no link here):
+//! Reading order:
 //!
 //! - generating a run from a seed: [`fault`], [`preset`], [`swarm`], [`plan`];
 //! - executing it: `script`, `driver`, `heal`, `manual_recovery`, `converge`, `deadlines`, `history`,
@@ -37,18 +37,12 @@
 #[macro_use]
 mod rows;
 
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod converge;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod deadlines;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod driver;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod explore;
 pub mod fault;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod heal;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod history;
 pub mod hunt;
 mod limits;
@@ -56,13 +50,10 @@ mod manual_recovery;
 mod members;
 pub mod plan;
 pub mod preset;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod refine;
 mod retention;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod rng;
 pub mod run;
-#[cfg_attr(not(feature = "internal-docs"), doc(hidden))]
 pub mod script;
 pub mod shrink;
 mod sites;

@@ -19,7 +19,6 @@ use std::fmt;
 
 /// A documented way in which the simulator differs from Kafka.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KnownDifference {
     /// Kafka elects a last known leader that reports its new directory before it is unfenced.
     EarlyDirectoryReport,

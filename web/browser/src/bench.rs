@@ -8,12 +8,12 @@
 //! `--link` only a link to a long run, and `--loading` only visits to `dist/`, or to the folder after `--dist`.
 use crate::cases;
 use crate::page::Page;
-use crate::shell;
 use crate::sizes;
 use crate::stage::Stage;
 use anyhow::Result;
 use serde_json::{Value, json};
 use xtask::Profile;
+use xtask::shell;
 
 /// The number of frames measured on the large stage.
 const PLAYED_FRAMES: u32 = 240;

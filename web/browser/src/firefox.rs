@@ -4,7 +4,6 @@
 //! `[1, id, error, result]`. The commands are WebDriver's, under different names.
 use crate::engine::Engine;
 use crate::process::{ChildProcess, TempDir};
-use crate::shell;
 use crate::webdriver::{Crash, Session, TIMEOUT, Transport, check_error};
 use anyhow::{Context, Result, bail, ensure};
 use launch::{Prerequisite, browsers};
@@ -14,6 +13,7 @@ use std::net::TcpStream;
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
+use xtask::shell;
 
 pub(crate) const ENGINE: Engine = Engine { name: "Firefox", prerequisite: Prerequisite::FIREFOX, start };
 

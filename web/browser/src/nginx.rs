@@ -1,6 +1,5 @@
 //! Debian's nginx with its stock settings and MIME types, serving the page on a loopback port.
 use crate::process::{ChildProcess, TempDir};
-use crate::shell;
 use crate::webdriver::TIMEOUT;
 use anyhow::{Result, ensure};
 use page_server::Site;
@@ -8,6 +7,7 @@ use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
+use xtask::shell;
 
 const PROGRAM: &str = "usr/sbin/nginx";
 const STOCK_CONFIG: &str = "etc/nginx/nginx.conf";

@@ -3,7 +3,6 @@ mod conditions;
 mod waits;
 
 use crate::host::Host;
-use crate::shell;
 use crate::stage::Bundles;
 use crate::webdriver::{Element, Pointer, Session, file_url};
 use anyhow::{Context, Result, ensure};
@@ -15,6 +14,7 @@ use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
+use xtask::shell;
 
 /// The timeout for loading the page: long enough for a large module on a slow, busy machine.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(60);

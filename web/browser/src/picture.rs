@@ -4,11 +4,11 @@
 //! The page renders it once for each window size. Only the parts that are identical in every language are kept, so it
 //! contains no text. Its colours come from the style sheets. A test checks that the file is up to date.
 use crate::page::{Page, View};
-use crate::shell;
 use crate::stage::Stage;
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 use xtask::Profile;
+use xtask::shell;
 
 /// The output path, relative to the project root.
 pub(crate) const FILE: &str = "static/opening.html";

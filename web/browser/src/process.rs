@@ -62,7 +62,7 @@ impl TempDir {
 
     /// A directory for a browser's profile. Ubuntu's browsers are snaps, which cannot see the system's temporary files.
     pub(crate) fn for_profile() -> Result<Self> {
-        Self::inside(&crate::shell::target_dir()?.join("tmp"))
+        Self::inside(&xtask::shell::target_dir()?.join("tmp"))
     }
 
     fn inside(parent: &Path) -> Result<Self> {

@@ -3,7 +3,6 @@
 //! Each moment is reached through the scripting API, so the screenshots are the same on every machine.
 use crate::cards;
 use crate::page::{Page, View, parse_size};
-use crate::shell;
 use crate::stage::Stage;
 use anyhow::{Context, Result, ensure};
 use std::path::{Path, PathBuf};

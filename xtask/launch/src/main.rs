@@ -17,8 +17,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   serve [--port N] [--no-open] [--release]   build the page, serve it locally and rebuild on change
   dist                                       build dist/: the page and the articles for a static host, and a single-file
                                              build; KRAFTSCOPE_URL is their public URL, for share links and the sitemap
-  package [--verify]                         build the npm package and the crates in target/package/; --verify then
-                                             installs the command from those crates outside the clone, and runs it
+  package [--verify]                         build the npm package and the library crates in target/package/; --verify
+                                             then compiles those crates outside the clone
   page FILE                                  write only the single-file build
   test [--full] [--strict] [--native | --rust | --kafka | --tidy | --browser [FILTER] | --dist [FILTER]]
                                              run the quick tests, or one suite. --kafka (or --clients) runs kcat,

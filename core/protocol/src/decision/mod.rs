@@ -26,7 +26,6 @@ macro_rules! table {
     ($(#[$doc:meta])* $table:ident: $row:ty; $($(#[$about:meta])* $variant:ident $name:literal $data:expr,)+) => {
         $(#[$doc])*
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[non_exhaustive]
         pub enum $table {
             $($(#[$about])* $variant,)+
         }
@@ -126,7 +125,6 @@ pub struct Decision {
 
 /// One condition of a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Check {
     /// What is asked.
     pub question: Question,
@@ -142,7 +140,6 @@ pub struct Check {
 
 /// The answer to a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Status {
     /// Yes.
     Passed,
@@ -154,7 +151,6 @@ pub enum Status {
 
 /// An offset that is chosen from several.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Formula {
     /// Whether the value is the highest offset that a majority has reached. Otherwise it is the minimum.
     pub by_majority: bool,

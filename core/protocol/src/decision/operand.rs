@@ -5,7 +5,6 @@ use crate::time::Span;
 
 /// A value that a check reads, as the deciding node knows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Operand {
     /// The value.
     pub value: Value,
@@ -19,7 +18,6 @@ pub struct Operand {
 
 /// An operand's value or a decision's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Value {
     /// The node has no such value.
     Unknown,
@@ -41,7 +39,6 @@ pub enum Value {
 
 /// What an operand describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Origin {
     /// A log end offset.
     LogEnd,

@@ -312,7 +312,6 @@ impl Process {
     }
 
     /// Its copy of the metadata log, so that the simulator can share the storage of equal copies.
-    #[doc(hidden)]
     pub fn metadata_log_mut(&mut self) -> Option<&mut Log<MetadataRecord>> {
         let quorum = match self {
             Process::Broker(broker) => &mut broker.kraft_mut()?.quorum,

@@ -11,7 +11,6 @@ use serde::{Deserialize, Serialize};
 
 /// An answer that a node gives once, whatever Kafka's rule says.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Override {
     /// The deciding node.
     pub node: NodeId,
@@ -23,7 +22,6 @@ pub struct Override {
 
 /// A rule, and what it is applied to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Case {
     /// Whether this candidate gets the vote.
     Vote(NodeId),
@@ -43,7 +41,6 @@ pub enum Case {
 
 /// The outcome of a [`Case`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Answer {
     /// Grant the vote, have the follower in the ISR, or acknowledge the batch.
     Yes,

@@ -9,7 +9,6 @@ use core::fmt;
 
 /// A Kafka release that is simulated by a neighbouring release line.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StandIn {
     /// The number that was asked for, such as `3.8.1`.
     pub stated: String,

@@ -188,7 +188,6 @@ impl<R: Clone> Log<R> {
     }
 
     /// Like [`Log::share_with`], but keeps the last chunk, which the next append would have to copy.
-    #[doc(hidden)]
     pub fn share_full_chunks_with(&mut self, other: &Log<R>)
     where
         R: PartialEq,

@@ -7,7 +7,6 @@ use core::cmp::Ordering;
 ///
 /// The standard library's sort is compiled again for each type and key, and each copy adds kilobytes to the page. This
 /// one allocates, so the hottest paths call the library directly.
-#[doc(hidden)]
 pub trait Order<T> {
     /// Like `sort`.
     fn order(&mut self)

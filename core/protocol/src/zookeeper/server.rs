@@ -40,7 +40,6 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 /// `syncLimit` of 5 ticks: how long a leader and its followers may go without hearing from each other.
-#[doc(hidden)]
 pub const SYNC_LIMIT: Span = Span(TICK.0 * 5);
 /// How often the leader pings its followers, which respond with their active sessions.
 pub(super) const PING: Span = Span(TICK.0 / 2);

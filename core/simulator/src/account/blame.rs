@@ -27,7 +27,6 @@ pub type TimedAction = (Position, Action);
 
 /// The actions behind one kind of change.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Causes {
     /// In no particular order, and possibly repeated.
     pub actions: Vec<TimedAction>,
@@ -37,7 +36,6 @@ pub struct Causes {
 
 /// The causes of an episode's changes.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Attribution {
     /// The changes of leader.
     pub leader: Causes,

@@ -9,7 +9,6 @@ use kraftscope_protocol::time::{Span, Time};
 
 /// A period of waiting, divided into phases.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Breakdown {
     /// Its start.
     pub start: Time,

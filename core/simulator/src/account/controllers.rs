@@ -10,7 +10,6 @@ use kraftscope_protocol::quorum::majority;
 
 /// The latest election of a controller. With ZooKeeper, it has none of these details.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ControllerElection {
     /// The winner's epoch, and who voted for it.
     pub votes: Option<(LeaderEpoch, NodeList)>,
@@ -26,7 +25,6 @@ pub struct ControllerElection {
 
 /// The leader of a KRaft quorum, and its surroundings at the cursor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Majority {
     /// The active controller.
     pub leader: NodeId,

@@ -12,7 +12,6 @@ use kraftscope_protocol::time::Time;
 
 /// The actions that disturb a run at one instant.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fault {
     /// The event and the time of its first action.
     pub at: Position,

@@ -14,7 +14,6 @@ use kraftscope_protocol::time::Span;
 
 /// A group at the cursor, and how it got there.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Membership {
     /// The number of members, according to the coordinator.
     pub members: u32,
@@ -30,7 +29,6 @@ pub struct Membership {
 
 /// The end of a consumer's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Departure {
     /// The consumer.
     pub consumer: NodeId,

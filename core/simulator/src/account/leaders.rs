@@ -6,7 +6,6 @@ use kraftscope_protocol::note::{ChangeReason, LeaderChoice, Note};
 
 /// The elections and ISR changes of one partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Leadership {
     /// Whether a leader has been elected, even the same one again.
     pub has_election: bool,

@@ -56,7 +56,6 @@ pub use controllers::{ControllerElection, Majority};
 pub(crate) use faults::are_one_step;
 pub use faults::{Fault, fault_at, faults};
 pub use focus::{Focus, SHORT_WAIT};
-#[doc(hidden)]
 pub use groups::coordinator_partition;
 pub use groups::{Departure, Membership};
 pub use journey::{Journey, Track, fate};
@@ -78,7 +77,6 @@ pub use survival::{Rescue, Survivor};
 pub use timeline::{Expiry, Interval, Lane, PartitionTimeline, Tenure, Timeline, TimelineTracker};
 pub use transactions::Abort;
 pub use trial::Trial;
-#[doc(hidden)]
 pub use turning::{Access, MIN_STOP, Passage, Service, Stop, Story, Turn, TurningPoint};
 pub use waits::{Ending, Wait};
 pub(crate) use waits::{oldest_open_batch, open_serials};

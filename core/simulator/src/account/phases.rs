@@ -11,7 +11,6 @@ use kraftscope_protocol::time::{Span, Time};
 
 /// A part of a wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Phase {
     /// What the write was waiting for.
     pub kind: PhaseKind,
@@ -23,7 +22,6 @@ pub struct Phase {
 
 /// What a write waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum PhaseKind {
     /// The voters notice that the active controller is silent.
     ControllerTimeout,

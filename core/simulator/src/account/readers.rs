@@ -12,7 +12,6 @@ use kraftscope_protocol::time::Span;
 const PATIENCE: Span = Span::secs(10);
 /// A partition whose committed records have been waiting for a consumer, which has not read it lately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stall {
     /// The partition.
     pub partition: TopicPartition,

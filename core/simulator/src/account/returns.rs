@@ -11,7 +11,6 @@ use kraftscope_protocol::znode::ZooKeeperError;
 
 /// The first follower that has joined the ISR and is still in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Rejoining {
     /// The follower.
     pub broker: NodeId,
@@ -29,7 +28,6 @@ pub struct Rejoining {
 
 /// Records that a replica has deleted because the leader lacks them.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Truncation {
     /// The series of records.
     pub records: Vec<Record>,

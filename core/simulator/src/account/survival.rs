@@ -14,7 +14,6 @@ const MAX_AGE_EVENTS: u64 = 5_000;
 
 /// The last record that a leader appended before it was replaced, and which the new leader has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Survivor {
     /// The record.
     pub record: Record,
@@ -30,7 +29,6 @@ pub struct Survivor {
 
 /// How a record reached the new leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Rescue {
     /// The new leader had copied it as a follower.
     Copied,

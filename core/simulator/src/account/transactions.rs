@@ -12,7 +12,6 @@ const LONG_OPEN: Span = Span::secs(10);
 
 /// An aborted transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Abort {
     /// The limit that it exceeded, if the coordinator aborted it for that reason.
     pub timeout: Option<Span>,

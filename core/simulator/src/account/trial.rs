@@ -18,7 +18,6 @@ const MAX_EVENTS: u64 = 30_000;
 const TRIAL_LIMIT: Span = Span::secs(70);
 /// What becomes of one more record. With `acks=0`, it is sent with `acks=1`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Trial {
     /// The producer's wait, which is open if the write does not succeed.
     pub wait: Wait,

@@ -16,7 +16,6 @@ use kraftscope_protocol::wire::ErrorCode;
 
 /// The time for which a producer waited for one batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Wait {
     /// The producer.
     pub producer: NodeId,
@@ -40,7 +39,6 @@ pub struct Wait {
 
 /// The end of a wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Ending {
     /// The batch is still waiting.
     Open,

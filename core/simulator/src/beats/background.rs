@@ -15,7 +15,6 @@ use kraftscope_protocol::wire::Api;
 
 /// The state of a vote or a pre-vote once the answers in a beat have arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tally {
     /// All voters.
     pub voters: NodeList,

@@ -395,7 +395,6 @@ impl Classifier {
 
 impl Action {
     /// The time after which a controller will start an election, if this action sets it.
-    #[doc(hidden)]
     pub fn election_timeout(&self) -> Option<Span> {
         match *self {
             Action::SetTimer(node, Timer::Election | Timer::QuorumFetch, to)

@@ -26,7 +26,6 @@ macro_rules! timeouts {
     ($($(#[$doc:meta])* $name:ident $word:literal $setting:literal;)+) => {
         /// A kind of timer. When several are running, the first in this list explains the wait.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        #[non_exhaustive]
         pub enum Timeout {
             $($(#[$doc])* $name,)+
         }

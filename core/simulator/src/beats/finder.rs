@@ -47,21 +47,18 @@ impl Finder {
 
     /// Also finds the beats of a steady workload in which a message arrives from a process that has failed, or a
     /// retry is appended.
-    #[doc(hidden)]
     #[must_use]
     pub const fn with_late_messages(self) -> Finder {
         Finder { has_late_messages: true, ..self }
     }
 
     /// Also finds the beats of these records in a steady workload, and those in which a record is read again.
-    #[doc(hidden)]
     #[must_use]
     pub const fn with_key_records(self, records: KeyRecords) -> Finder {
         Finder { key_records: Some(records), ..self }
     }
 
     /// Finds only the first failed write, and the first election without a majority, after each action.
-    #[doc(hidden)]
     #[must_use]
     pub const fn without_repeats(self) -> Finder {
         Finder { omits_repeats: true, ..self }
@@ -69,7 +66,6 @@ impl Finder {
 
     /// Leaves out attempts, such as a retry, a pre-vote or a proposal, the replies that only confirm a result, and the
     /// last traffic of a failed process.
-    #[doc(hidden)]
     #[must_use]
     pub const fn without_attempts(self) -> Finder {
         Finder { omits_attempts: true, ..self }
@@ -77,14 +73,12 @@ impl Finder {
 
     /// Leaves out a short pause in which nothing is blocked, and a step that only echoes an earlier one. Lessons and stored
     /// demonstrations count beats, so they keep these.
-    #[doc(hidden)]
     #[must_use]
     pub const fn without_routine(self) -> Finder {
         Finder { omits_routine: true, ..self }
     }
 
     /// Lets an idle beat last this long in a run without a known end.
-    #[doc(hidden)]
     #[must_use]
     pub const fn with_idle_span(self, max_idle_span: Span) -> Finder {
         Finder { max_idle_span, ..self }

@@ -44,7 +44,6 @@ struct RecordId {
 
 /// A record in one broker's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RecordCopy {
     /// Its partition.
     pub partition: TopicPartition,

@@ -4,7 +4,6 @@ macro_rules! kinds {
     ($($(#[$doc:meta])* $name:ident $word:literal $(= $number:literal)?;)+) => {
         /// The kind of a beat. When one event has facts of several kinds, the last in this list wins.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        #[non_exhaustive]
         pub enum Kind {
             $($(#[$doc])* $name $(= $number)?,)+
         }

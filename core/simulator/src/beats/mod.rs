@@ -36,14 +36,12 @@ pub use crate::history::Position;
 pub use background::{Background, Tally};
 pub use countdown::{Countdown, Timeout, countdowns};
 pub use finder::Finder;
-#[doc(hidden)]
 pub use key_records::{KeyRecords, RecordCopy};
 pub use kind::Kind;
 pub use metadata::Cause;
 pub use obstacle::Obstacle;
 pub use past::{before, between};
 pub use search::{Progress, Search, Stretch};
-#[doc(hidden)]
 pub use settling::end_of;
 pub use settling::{has_settled, settle};
 pub use subject::{METADATA_PARTITION, Subject};
@@ -134,7 +132,6 @@ pub enum Cargo {
 
 impl Pulse {
     /// Whether a Raft leader sends it to restart a follower's election timer. Other heartbeats renew a session.
-    #[doc(hidden)]
     pub fn is_raft_heartbeat(&self) -> bool {
         self.cargo == Cargo::Heartbeat && self.api == Api::AppendEntries.name()
     }
@@ -172,7 +169,6 @@ impl Beat {
     }
 
     /// The position after which its turning points lie. Those of a [`Kind::Loss`] precede it.
-    #[doc(hidden)]
     pub fn news_start(&self) -> Position {
         let (Kind::Loss, Some(first)) = (self.kind, self.parts.first()) else { return self.from };
         Position { event: self.to.event, time: Time(first.at.time.0.saturating_sub(1)) }

@@ -16,7 +16,6 @@ const LONG: Span = Span::secs(2);
 
 /// The main obstacle during an idle beat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Obstacle {
     /// The partition. [`METADATA_PARTITION`] means that no controller can act.
     pub partition: TopicPartition,

@@ -90,7 +90,6 @@ impl Subject {
     }
 
     /// Whether it is one partition's Raft group in this mode. The controller and its sessions then take no part.
-    #[doc(hidden)]
     pub fn is_raft_group(self, mode: Mode) -> bool {
         matches!(self, Subject::Partition(_) | Subject::Voters(_))
             && mode.replication() == ReplicationPlane::Raft

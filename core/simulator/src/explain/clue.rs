@@ -9,7 +9,6 @@ use kraftscope_protocol::wire::ErrorCode;
 
 /// Identifies a note's decision among the decisions of one event.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Clue {
     /// The rule. A vote includes a pre-vote.
     pub rule: RuleKind,

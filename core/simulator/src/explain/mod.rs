@@ -7,7 +7,6 @@ pub mod chain;
 mod clue;
 mod decisions;
 mod readers;
-#[doc(hidden)]
 pub mod states;
 pub mod stuck;
 

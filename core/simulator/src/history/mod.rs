@@ -365,7 +365,6 @@ impl History {
     }
 
     /// A copy of the run with its cursor at this event, without its later actions and its other branches.
-    #[doc(hidden)]
     #[must_use]
     pub fn fork(&self, event: StepId) -> History {
         let mut copy = self.clone();

@@ -21,7 +21,6 @@ use kraftscope_protocol::time::{Span, Time};
 pub const MAX_EVENTS_PER_LINE: u64 = 300_000;
 
 /// Where the script lines `run` and `seek` leave the clock, and the newest semantics that a script can have.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScriptTiming {
     /// At the time that the line asks for.
@@ -72,7 +71,6 @@ impl History {
     }
 
     /// Like [`History::from_text`], with this timing for the script and for later calls of [`play_line`].
-    #[doc(hidden)]
     pub fn from_text_with(text: &str, timing: ScriptTiming) -> Result<History, ScenarioError> {
         let (mut history, mut reading) = ScriptRunner::begin_with(text, timing)?;
         reading.go_on(&mut history, u64::MAX)?;
@@ -81,7 +79,6 @@ impl History {
 
     /// Sets the timing of the script lines that follow, and returns the previous one. A recording does not need it,
     /// because it has the time of every action.
-    #[doc(hidden)]
     pub const fn set_script_timing(&mut self, timing: ScriptTiming) -> ScriptTiming {
         core::mem::replace(&mut self.script_timing, timing)
     }
@@ -136,7 +133,6 @@ impl ScriptRunner {
     }
 
     /// Like [`ScriptRunner::begin`], with this timing.
-    #[doc(hidden)]
     pub fn begin_with(text: &str, timing: ScriptTiming) -> Result<(History, ScriptRunner), ScenarioError> {
         let scenario = Scenario::parse_as(text, timing.semantics())?;
         let release = scenario.genesis.settings.release;
@@ -171,7 +167,6 @@ impl ScriptRunner {
     }
 
     /// The time that the current `run` line and those directly after it will reach. `None` during any other line.
-    #[doc(hidden)]
     pub fn undisturbed_until(&self) -> Option<Time> {
         let spans = self.lines.get(self.next..)?.iter().map_while(|(_, line)| match line {
             Line::Run(span) => Some(span.0),

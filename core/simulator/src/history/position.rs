@@ -22,7 +22,6 @@ impl Position {
 
 impl History {
     /// Moves the cursor to a position, which can be between two events.
-    #[doc(hidden)]
     pub fn seek_position(&mut self, position: Position) {
         self.seek(position.event);
         self.wait(position.time);

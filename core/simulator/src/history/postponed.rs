@@ -7,7 +7,6 @@ use kraftscope_protocol::id::StepId;
 impl History {
     /// Like [`History::step`], but leaves a snapshot that is due to [`History::continue_snapshot`], unless the previous
     /// one is unfinished.
-    #[doc(hidden)]
     pub fn step_postponing_snapshot(&mut self) -> Option<StepId> {
         if self.postponed.is_some() {
             return self.step();
@@ -20,7 +19,6 @@ impl History {
     }
 
     /// Does one stage of a postponed snapshot, at the cursor. Returns whether there was one.
-    #[doc(hidden)]
     pub fn continue_snapshot(&mut self) -> bool {
         let Some(stage) = self.postponed.take() else { return false };
         // A replay would not reproduce a state in which the clock has moved on.

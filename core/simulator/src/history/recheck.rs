@@ -20,7 +20,6 @@ pub struct Recheck {
 impl History {
     /// Simulates new events without the checker, until a [`Recheck`] has finished. Does nothing if the cursor is in the
     /// past or there is no checker.
-    #[doc(hidden)]
     pub fn defer_checks(&mut self) {
         if self.event() == self.end() && self.live.checker().is_some() {
             self.branch.checked_until = Some(self.end());
@@ -28,7 +27,6 @@ impl History {
     }
 
     /// The last checked event, if later checks of this branch are deferred.
-    #[doc(hidden)]
     pub const fn checked_until(&self) -> Option<StepId> {
         self.branch.checked_until
     }

@@ -22,7 +22,6 @@ pub struct Replay {
 
 /// The details of an event that a run does not store.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EventReport {
     /// The message that the event delivered, lost, held, delayed or duplicated.
     pub message: Option<(PacketId, InFlight)>,
@@ -106,7 +105,6 @@ impl Replay {
     }
 
     /// A faster [`Replay::advance_reporting`], which leaves the sent messages and the decisions empty.
-    #[doc(hidden)]
     pub fn advance_with_message(&mut self, history: &History) -> Option<EventReport> {
         let upcoming = self.upcoming_message(history);
         let handled = self.sim.handled();
@@ -173,7 +171,6 @@ impl History {
     }
 
     /// Like [`History::again`], but simulates a new event past the end of the run.
-    #[doc(hidden)]
     pub fn again_or_simulate(&self, copy: &mut Sim, step: &mut Step) -> bool {
         if copy.event() < self.end() { self.branch.advance(copy, step) } else { copy.step_into(step) }
     }

@@ -9,9 +9,7 @@ use kraftscope_protocol::note::{Note, NoteLane};
 ///
 /// An event's log entry is kept if one of its notes is, or if it is more than a scheduled message or timer. Except in
 /// an outline, the time of every event is kept too.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Retention {
     /// Every note and every log entry.
     #[default]
@@ -46,7 +44,6 @@ impl Retention {
 
 impl History {
     /// From now on, keeps only this much of old events. The details are replayed when the cursor returns to them.
-    #[doc(hidden)]
     pub fn set_retention(&mut self, retention: Retention) {
         for branch in self.others.iter_mut().chain([&mut self.branch]) {
             branch.event_log.set_retention(retention, &branch.script);
@@ -54,7 +51,6 @@ impl History {
     }
 
     /// Calls `visit` with each event up to the cursor and all of its notes. It replays what has not been kept.
-    #[doc(hidden)]
     pub fn for_each_event(&self, mut visit: impl FnMut(StepId, &StepLog, &[NoteLog])) {
         for chunk in self.branch.complete_chunks(self.event()) {
             for (event, step, notes) in chunk.events().take_while(|(event, ..)| *event <= self.event()) {

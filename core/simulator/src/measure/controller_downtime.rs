@@ -14,7 +14,6 @@ use kraftscope_protocol::time::{Span, Time};
 
 /// A period without a working controller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Vacancy {
     /// When the controller was lost.
     pub start: Time,

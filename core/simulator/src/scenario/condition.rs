@@ -42,7 +42,6 @@ pub enum Compare {
 
 /// One part of a [`Condition`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-#[non_exhaustive]
 pub enum Clause {
     /// `leader orders-0 = broker-1`
     Leader(TopicPartition, Compare, Option<NodeId>),
@@ -141,7 +140,6 @@ impl Condition {
     }
 
     /// Whether the condition is about the checker's findings, and so cannot be evaluated while checks are deferred.
-    #[doc(hidden)]
     pub fn needs_checker(&self) -> bool {
         self.0.iter().any(|clause| match clause {
             Clause::Counted(count, ..) => matches!(count, Count::Broken | Count::Lost),

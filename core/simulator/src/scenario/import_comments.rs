@@ -8,7 +8,6 @@ use crate::world::genesis::Genesis;
 use alloc::string::String;
 
 /// The start of an import's comment. The number of its format follows.
-#[doc(hidden)]
 pub const IMPORT_COMMENT: &str = "# kraftscope-import ";
 
 impl Genesis {

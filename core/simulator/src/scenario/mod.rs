@@ -119,7 +119,6 @@ impl Scenario {
     }
 
     /// Parses a scenario from a file that was written for these semantics. The text itself can ask for older ones.
-    #[doc(hidden)]
     pub fn parse_as(text: &str, semantics: Semantics) -> Result<Scenario, ScenarioError> {
         let text = to_current_format(text);
         let case = case::Case::parse_scenario(&text)?;

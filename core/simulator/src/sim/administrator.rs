@@ -29,7 +29,6 @@ pub(super) struct Request {
 
 impl Sim {
     /// The number of admin requests that have no answer yet.
-    #[doc(hidden)]
     pub const fn open_requests(&self) -> usize {
         self.admin_requests.len()
     }

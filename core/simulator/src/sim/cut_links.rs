@@ -25,7 +25,6 @@ use kraftscope_protocol::zookeeper::SYNC_LIMIT;
 
 /// The most messages that a cut link holds in each direction. About that many small requests fit into a producer's
 /// default `send.buffer.bytes`.
-#[doc(hidden)]
 pub const MAX_HELD_MESSAGES: usize = 1000;
 
 impl Sim {

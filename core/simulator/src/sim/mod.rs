@@ -171,7 +171,6 @@ impl Sim {
     }
 
     /// The messages in flight, followed by those held at cut links.
-    #[doc(hidden)]
     pub fn packets(&self) -> impl Iterator<Item = (PacketId, &InFlight)> {
         let held = self.held.iter().map(|held| (held.id, &held.packet));
         self.queue.packets().map(|(_, id, packet)| (id, packet)).chain(held)
@@ -193,7 +192,6 @@ impl Sim {
     }
 
     /// Drops the checker. This does not affect the simulation or its digests.
-    #[doc(hidden)]
     pub fn stop_checking(&mut self) {
         self.checker = None;
     }

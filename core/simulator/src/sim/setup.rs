@@ -73,7 +73,6 @@ impl Sim {
     }
 
     /// Whether a user's action has to wait for a node that the cluster already counts as ready.
-    #[doc(hidden)]
     pub fn must_wait(&self, action: Action) -> bool {
         self.must_wait_for_client(action)
             || matches!(action, Action::Call(node, Command::ShutDown) if self.is_unaware_of_unfencing(node))
@@ -92,7 +91,6 @@ impl Sim {
 
     /// Whether the action calls a client that setup is about to start. The cluster is `ready` a few events before its
     /// clients run, so a script lets those events happen first. They take no time.
-    #[doc(hidden)]
     pub fn must_wait_for_client(&self, action: Action) -> bool {
         let Action::Call(node, _) = action else { return false };
         matches!(node.kind(), NodeKind::Producer | NodeKind::Consumer)

@@ -93,7 +93,6 @@ fn sessions(sim: &Sim, ensemble: Option<&EnsembleView>) -> Vec<SessionView> {
 
 impl QuorumRole {
     /// The role of the process that has this quorum state.
-    #[doc(hidden)]
     pub const fn of(quorum: &Quorum) -> QuorumRole {
         if quorum.halted().is_some() {
             return QuorumRole::Halted;

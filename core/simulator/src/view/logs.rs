@@ -18,7 +18,6 @@ use kraftscope_protocol::segments::{Segment, Segments};
 
 impl Sim {
     /// A replica's log with only the entry at this offset, for an entry that is too old for [`Sim::view`].
-    #[doc(hidden)]
     pub fn log_view_at(&self, row: &PartitionView, copy: &ReplicaView, offset: Offset) -> Option<LogView> {
         let log_of = |broker| disk(self, broker)?.replicas.get(&row.partition);
         let leader = || {

@@ -149,7 +149,6 @@ pub struct LogView {
 
 impl LogView {
     /// The start of the whole log, including the records that are only in the remote tier.
-    #[doc(hidden)]
     pub fn log_start(&self) -> Offset {
         self.tiering.map_or(self.start, |tiering| tiering.start)
     }

@@ -112,7 +112,6 @@ impl Ensemble {
     }
 
     /// Whether committed transactions have been erased.
-    #[doc(hidden)]
     pub const fn has_lost_writes(&self) -> bool {
         self.erased_names.is_some()
     }

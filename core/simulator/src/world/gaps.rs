@@ -59,7 +59,6 @@ const ADDED: [(Release, &str); 14] = [
 
 /// A setting or a limit that a run's release lacks or objects to, or that its mode does not simulate; or an override.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Gap {
     /// A setting, the run's release, and the first release that has the setting.
     Setting(String, Release, Release),

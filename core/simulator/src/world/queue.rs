@@ -42,7 +42,6 @@ pub struct InFlight {
 
 impl InFlight {
     /// The link that the packet travels on.
-    #[doc(hidden)]
     pub const fn link(&self) -> Link {
         Link { from: self.from, to: self.to }
     }

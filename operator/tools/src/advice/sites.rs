@@ -53,7 +53,6 @@ pub enum SiteFault {
 
 /// The lasting effects of one fault. It lists only partitions that are not affected without the fault.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct SiteOutlook {
     /// Partitions without a running leader.
     pub leaders: Vec<String>,

@@ -6,7 +6,6 @@ macro_rules! caveats {
     ($($name:ident $text:literal;)*) => {
         /// A caveat on one step of the script. The web app's translations are under `tools.caveat.<Name>`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-        #[non_exhaustive]
         pub enum Caveat {
             $(#[doc = $text] $name,)*
         }

@@ -63,19 +63,16 @@ impl ClipSource {
     }
 
     /// The same stretch, folded by the lines of a `beats` block.
-    #[doc(hidden)]
     pub fn with_beats(self, beats: Vec<String>) -> ClipSource {
         ClipSource { beats, ..self }
     }
 
     /// The same stretch from a node's point of view.
-    #[doc(hidden)]
     pub fn with_viewpoint(self, node: Option<NodeId>) -> ClipSource {
         ClipSource { viewpoint: node.map(|node| node.to_string()), ..self }
     }
 
     /// The same stretch with a number on each record.
-    #[doc(hidden)]
     pub fn with_record_label(self, record_label: Option<RecordLabel>) -> ClipSource {
         ClipSource { record_label, ..self }
     }
@@ -122,7 +119,6 @@ pub struct Clip {
     /// Its start and its end.
     pub ends: [Position; 2],
     /// The node whose point of view is shown.
-    #[doc(hidden)]
     pub viewpoint: Option<NodeId>,
     /// For each beat, its step of the storyboard.
     steps: Vec<BeatStep>,
@@ -160,7 +156,6 @@ impl Clip {
     }
 
     /// The states of the cluster that the motion of each beat shows.
-    #[doc(hidden)]
     pub fn footage(&self) -> Vec<Footage> {
         let mut cursor = self.history.clone();
         let footage = |step| Footage::of_step(&mut cursor, step, |cursor| self.snapshot(cursor));
@@ -168,14 +163,12 @@ impl Clip {
     }
 
     /// The last frame of each beat.
-    #[doc(hidden)]
     pub fn last_frames(&self, cursor: &mut History, stage: &Stage<'_>) -> Vec<Picture> {
         let last_frame = |beat| self.sample(cursor, stage, beat, std::iter::once(1.0));
         self.beats.iter().flat_map(last_frame).collect()
     }
 
     /// The caption of the beat with this index.
-    #[doc(hidden)]
     pub fn caption(&self, stage: &Stage<'_>, index: usize) -> Caption {
         match &self.steps[index].caption {
             Some(text) => caption::authored(text),
@@ -208,7 +201,6 @@ impl Clip {
 }
 
 /// The markup of an item in a still figure.
-#[doc(hidden)]
 pub fn visible_markup(item: &Item) -> String {
     let mut item = visible(item);
     let whole = |at: Point| Point::new(at.x.round(), at.y.round());

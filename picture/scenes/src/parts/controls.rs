@@ -31,7 +31,6 @@ pub enum Setting {
 
 /// Where a setting can be clicked.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Control {
     /// The setting that it changes.
     pub setting: Setting,
@@ -43,7 +42,6 @@ pub struct Control {
 
 impl Stage<'_> {
     /// Makes these settings look like controls, and returns those that the picture shows.
-    #[doc(hidden)]
     pub fn add_controls(
         &self,
         picture: &mut Picture,

@@ -119,7 +119,6 @@ pub fn countdown_hit(countdown: Countdown) -> Option<Hit> {
         Timeout::Transaction => Timer::TransactionCoordinator,
         Timeout::Retention => Timer::LogRetention,
         Timeout::Cleaner => Timer::LogCleaner,
-        _ => return None,
     };
     Some(Hit::Timer(countdown.node, timer))
 }

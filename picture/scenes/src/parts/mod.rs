@@ -5,12 +5,10 @@ pub(crate) mod canvas;
 pub(crate) mod card;
 pub(crate) mod clients;
 pub(crate) mod columns;
-#[doc(hidden)]
 pub mod controls;
 pub(crate) mod conventions;
 pub(crate) mod countdown;
 pub(crate) mod election;
-#[doc(hidden)]
 pub mod emblem;
 pub(crate) mod facts;
 pub(crate) mod figure;

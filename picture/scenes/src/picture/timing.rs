@@ -42,7 +42,6 @@ const fn loses_records(beat: &Beat) -> bool {
 
 /// Whether the beat's caption states an outcome, such as the count of a vote. It then appears when the motion has
 /// ended. Other captions describe the motion itself, and accompany it.
-#[doc(hidden)]
 pub const fn states_result(beat: &Beat) -> bool {
     match (beat.kind, beat.parts.as_slice()) {
         (Kind::Commit | Kind::Reject | Kind::Duplicate | Kind::Truncate | Kind::Violation, _)

@@ -24,7 +24,6 @@ const MIN_ROOM: (f64, f64) = (1366.0, 640.0);
 
 /// What a scene shows about one thing, such as a broker.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Section {
     /// The name of that thing.
     pub title: String,

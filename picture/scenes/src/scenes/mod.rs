@@ -1,7 +1,6 @@
 //! The scenes. Each lays out its nodes and wires on a canvas, and this module chooses between them.
 
 mod animate;
-#[doc(hidden)]
 pub mod chart;
 pub(crate) mod cluster;
 pub mod description;
@@ -26,7 +25,6 @@ use kraftscope_core::view::ClusterView;
 
 /// The layout of a frame of a wait, without its clock and its messages. A large cluster takes milliseconds to lay out,
 /// so the page uses one for several frames.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct Backdrop(CanvasOf<()>);
 
@@ -55,21 +53,18 @@ impl Stage<'_> {
     }
 
     /// The same frame for reduced motion. Its clocks and rings belong to that moment, and its messages are at rest.
-    #[doc(hidden)]
     pub fn lapse_still(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
         let so_far = Beat { to: Position { time: time_at(beat, progress), ..beat.to }, ..beat.clone() };
         self.lapse(&so_far, now, 1.0)
     }
 
     /// The layout of that frame.
-    #[doc(hidden)]
     pub fn backdrop(&self, beat: &Beat, now: &Snapshot, progress: f64) -> Backdrop {
         let beat = &*now.witnessed(beat);
         Backdrop(self.lay_out_at_rest(Some(beat), now, time_at(beat, progress)).with_stage(()))
     }
 
     /// Like [`Self::lapse`], with the layout of another frame of the same beat, cluster and stage.
-    #[doc(hidden)]
     pub fn lapse_over(&self, backdrop: Backdrop, beat: &Beat, now: &Snapshot, progress: f64) -> Picture {
         draw_lapse(backdrop.0.with_stage(self), &now.witnessed(beat), now, progress)
     }

@@ -32,7 +32,6 @@ pub struct ArrowId {
 
 /// What a scene knows about a message that it draws.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Arrow {
     /// The sender, or `None` if the beat does not say which ZooKeeper server, controller or replica it is.
     pub from: Option<NodeId>,

@@ -62,7 +62,6 @@ pub enum GuessStatus {
 
 /// What the marks of a card are for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum MarkStyle {
     /// A choice, in which each option has a letter.
     #[default]

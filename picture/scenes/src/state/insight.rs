@@ -69,7 +69,6 @@ pub(crate) struct Leadership {
 
 impl Snapshot {
     /// Gives a producer's card the button *Send*, unless the scene is drawn from a point of view.
-    #[doc(hidden)]
     pub fn add_send_button(&mut self, producer: NodeId) {
         if self.belief().is_none() {
             self.insight_mut(producer).has_send_button = true;
@@ -85,7 +84,6 @@ impl Snapshot {
     }
 
     /// Counts a record as lost only once its last copy is gone, because an open question may be about that copy.
-    #[doc(hidden)]
     pub fn withhold_losses(&mut self) {
         for machine in &mut self.machines {
             machine.insight.lost = machine.insight.erased;
@@ -94,7 +92,6 @@ impl Snapshot {
     }
 
     /// Leaves out the records that were written before the consumers first started.
-    #[doc(hidden)]
     pub fn omit_initial_skips(&mut self) {
         for machine in &mut self.machines {
             machine.insight.skipped.clear();

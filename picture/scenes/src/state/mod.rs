@@ -15,5 +15,4 @@ pub(crate) mod query;
 pub(crate) mod servers;
 pub(crate) mod snapshot;
 pub(crate) mod stage;
-#[doc(hidden)]
 pub mod wire;

@@ -17,7 +17,6 @@ const MAX_SEARCH_EVENTS: u64 = 40_000;
 
 /// One message of a run.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Packet {
     /// Its number in actions.
     pub id: PacketId,

@@ -17,7 +17,6 @@ pub(crate) struct Pin {
 
 impl Snapshot {
     /// Keeps an offset in view. `sim` is the cluster of this snapshot.
-    #[doc(hidden)]
     pub fn pin(&mut self, sim: &Sim, partition: TopicPartition, offset: Offset) {
         let view = self.view.clone();
         let Some(row) = view.partitions.iter().find(|row| row.partition == partition) else { return };

@@ -9,7 +9,6 @@ const STEP: &str = "step";
 
 /// A question about a decision. Each part that is given narrows it; without any, it is about the current beat.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Query {
     /// The rule.
     pub rule: Option<RuleKind>,

@@ -27,7 +27,6 @@ pub enum Payload {
 
 /// The most decisive messages that a failed process has left on the wire.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Wire {
     /// What they carry.
     pub payload: Payload,

@@ -12,7 +12,6 @@ use kraftscope_core::world::action::{Action, Change};
 const MAX_NAMED_NODES: usize = 7;
 
 /// Actions that differ only in their nodes.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActionGroup {
     first: Action,

@@ -52,7 +52,6 @@ pub fn in_lesson(
 }
 
 /// The caption in the first screen's words, `welcome.beat.NAME`, if it has one for this beat.
-#[doc(hidden)]
 pub fn plain(words: &Words<'_>, beat: &Beat) -> Option<Caption> {
     let beat = &super::partition::narrowed(beat);
     let mut draft = Draft { words, beat, lab: None, args: Vec::new(), named: Vec::new() };
@@ -65,7 +64,6 @@ pub fn plain(words: &Words<'_>, beat: &Beat) -> Option<Caption> {
 }
 
 /// A caption from a `beats` block. A phrase between asterisks is emphasised.
-#[doc(hidden)]
 pub fn authored(text: &str) -> Caption {
     let pieces = text.split('*').enumerate().filter(|(_, piece)| !piece.is_empty());
     let phrases =

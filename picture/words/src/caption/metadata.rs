@@ -159,7 +159,6 @@ impl Draft<'_> {
 }
 
 /// The read or write that says most about several that happen together.
-#[doc(hidden)]
 pub fn principal_request<'a>(requests: impl Iterator<Item = &'a Part>) -> Option<&'a Part> {
     requests.min_by_key(|part| match part.znode() {
         Some(Path::PartitionState(_)) => 0,

@@ -113,7 +113,6 @@ pub(crate) fn key_of(words: &Words<'_>, beat: &Beat) -> Option<String> {
 }
 
 /// The caption under `key` and, if there is one, `KEY.why`. The names of `nodes` are marked.
-#[doc(hidden)]
 pub fn from_key(words: &Words<'_>, key: &str, args: &[(&str, String)], nodes: &[NodeId]) -> Caption {
     let phrases = link(words, authored(&capital(&words.tell(key, args))).phrases, nodes);
     let why = format!("{key}.why");

@@ -8,7 +8,6 @@ use kraftscope_core::id::NodeKind;
 use kraftscope_core::note::Note;
 
 /// A sentence that does not give the result away. Most name the message that is on its way.
-#[doc(hidden)]
 pub fn pending(words: &Words<'_>, beat: &Beat) -> Caption {
     // A violation is the result of the beat's other facts.
     let kinds = beat.parts.iter().filter_map(|part| part.kind);

@@ -9,9 +9,7 @@ use kraftscope_core::world::action::Action;
 const MAX_NAME_WORDS: usize = 19;
 
 /// Two groups of processes. Every link between them is cut in both directions, and no link within them is.
-#[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Sides {
     /// The side with fewer processes, or else the side of the first process.
     pub smaller: Vec<NodeId>,

@@ -8,9 +8,7 @@ mod cause;
 mod remark;
 mod values;
 
-#[doc(hidden)]
 pub use cause::{are_connected, cause};
-#[doc(hidden)]
 pub use remark::{delay, remark};
 pub use values::Fact;
 
@@ -24,7 +22,6 @@ use std::cmp::Ordering;
 
 /// The explanation of one decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Card {
     /// Such as "Why controller 2 says no".
     pub title: String,
@@ -44,7 +41,6 @@ pub struct Card {
 
 /// One check in words.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Row {
     /// What the node asks itself.
     pub question: String,
@@ -66,7 +62,6 @@ pub fn card(words: &Words<'_>, decision: &Decision) -> Card {
 }
 
 /// Explains a decision to a reader who has not been taught the `hidden` signs.
-#[doc(hidden)]
 pub fn card_without(words: &Words<'_>, decision: &Decision, hidden: &[Sign]) -> Card {
     let writer = CardWriter { words, decision, avoids_watermark: hidden.contains(&Sign::HighWatermark) };
     let formula = decision.formula.as_ref().filter(|formula| formula.terms.len() > 1);

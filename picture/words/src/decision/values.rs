@@ -10,7 +10,6 @@ const MAX_SEPARATE_ROWS: usize = 3;
 
 /// A labelled value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Fact {
     /// Such as "Log end reported by broker 3".
     pub label: String,

@@ -20,7 +20,6 @@ use value::Value;
 
 /// The fields about one partition, or those of the message as a whole.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Section {
     /// `None` for the message as a whole.
     pub partition: Option<TopicPartition>,
@@ -30,7 +29,6 @@ pub struct Section {
 
 /// One field of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Field {
     /// Its name in the protocol.
     pub name: &'static str,

@@ -39,7 +39,6 @@ pub struct Run<'a> {
 
 /// The result of a run, or of two variants of it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Outcome {
     /// The verdict.
     pub headline: String,
@@ -57,7 +56,6 @@ pub struct Outcome {
 
 /// One value in both runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Row {
     /// What is measured.
     pub label: String,

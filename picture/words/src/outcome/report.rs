@@ -14,7 +14,6 @@ use kraftscope_core::world::action::Action;
 
 /// The timeline and the ledger of one run, which a result shows below its verdict.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RunReport {
     /// Where the timeline starts, usually just before the first action.
     pub start: Position,
@@ -36,7 +35,6 @@ pub struct RunReport {
 
 /// The actions of one instant.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mark {
     /// After the last of them.
     pub at: Position,
@@ -46,7 +44,6 @@ pub struct Mark {
 
 /// One row of the timeline, with its texts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LabelledLane {
     /// What it shows.
     pub kind: LaneKind,
@@ -62,7 +59,6 @@ pub struct LabelledLane {
 
 /// What a lane shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LaneKind {
     /// The states of the writes.
     Writes,
@@ -80,7 +76,6 @@ pub enum LaneKind {
 
 /// A part of a lane.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Segment {
     /// The event after which the cluster is in this state.
     pub start: Position,
@@ -111,7 +106,6 @@ pub enum Tone {
 
 /// One kind of harm in the ledger.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HarmEntry {
     /// The kind.
     pub kind: HarmKind,

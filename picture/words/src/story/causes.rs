@@ -71,7 +71,6 @@ pub(crate) fn of_harm(
         HarmCause::DeliveryTimeout { producer } => ("delivery", node(producer)),
         HarmCause::BlockTimeout { producer } => ("block", node(producer)),
         HarmCause::Error { producer, error } => ("error", failure(producer, error)),
-        _ => return None,
     };
     args.push(("records", records));
     args.push(("acks", u8::from(kind == HarmKind::Lost).to_string()));

@@ -24,7 +24,6 @@ use sentences::{Narrator, Sentence};
 
 /// A beat's caption with the turning points that it states.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Telling {
     /// The caption.
     pub caption: Caption,

@@ -125,7 +125,6 @@ impl Narrator<'_> {
                 self.failure(["refused", "refused.why"], &[], *command, *error)
             }
             Turn::Exit { client, error } => self.failure(["exit", "exit.why"], &[*client], None, *error),
-            _ => return None,
         })
     }
 

@@ -25,7 +25,6 @@ pub(crate) fn reader_name(words: &Words<'_>, reader: Reader) -> String {
     match reader {
         Reader::Group(group) => words.tell("outcome.word.group", &[("group", group.to_string())]),
         Reader::Consumer(node) => words.node(node),
-        _ => words.tell("outcome.word.client", &[]),
     }
 }
 

@@ -164,7 +164,6 @@ fn signs(turn: &Turn) -> (&'static [&'static str], Option<NodeId>) {
         Turn::Truncation { broker, .. } => (&["truncate", "discard"], Some(*broker)),
         Turn::Refusal { .. } => (&["refused"], None),
         Turn::Exit { client, .. } => (&["fails for good", "fenced"], Some(*client)),
-        _ => panic!("{turn:?} has no signs"),
     }
 }
 

@@ -22,7 +22,6 @@ const PLACEHOLDERS: [&str; 6] = ["-", "ex", "n/a", "needs grading", "in progress
 
 /// Why a title or a part of a heading does not determine the column.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum UnknownColumn {
     /// No grade column has this text in its heading. It is empty for a task without a title.
     Missing(String),

@@ -22,7 +22,6 @@ pub struct Recipients<'a> {
 
 /// Something that the instructor should check, as a sentence.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Remark {
     /// The sentence.
     pub text: String,

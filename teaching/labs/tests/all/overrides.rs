@@ -88,7 +88,6 @@ fn has_harm(history: &History, Harm { kind, node, offset, span, .. }: Harm) -> b
                 && !recent.any(|note| matches!(note, Note::HighWatermarkAdvanced { .. }))
         }
         HarmKind::NoAcknowledgement => !is_acknowledged,
-        _ => panic!("{kind:?} has no condition"),
     }
 }
 

@@ -26,7 +26,6 @@ const FAILOVER_TIME: Span = Span::secs(15);
 
 /// What an exam would ask about a state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Answers {
     /// Who can succeed the leader, if it fails now or there is none? One entry for each running follower.
     pub candidates: Vec<Candidate>,
@@ -40,7 +39,6 @@ pub struct Answers {
 
 /// An election in which one row has the first chance: its Raft timer runs out first, or it is first in the replica list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Candidate {
     /// The candidate.
     pub row: usize,
@@ -54,7 +52,6 @@ pub struct Candidate {
 
 /// How much of a log will last, in numbers of records.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Commitment {
     /// That log: the leader's or, with no leader or a stale Raft leader, the most recent one.
     pub log: Vec<Epoch>,

@@ -12,7 +12,6 @@ use serde::{Deserialize, Serialize};
 
 /// Where a continuation of the drawn state ends.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SettledRun {
     /// The final state, with its leader, if any. A winner's no-op may take it beyond the limits of a drawing.
     pub state: Drawing,
@@ -30,7 +29,6 @@ pub struct SettledRun {
 
 /// How a follower came to match its leader.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Repair {
     /// The follower.
     pub row: usize,
@@ -42,7 +40,6 @@ pub struct Repair {
 
 /// A continuation of [`Solution::scenario`](crate::Solution::scenario).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Watch {
     /// Script lines to append to the scenario, each with its line break. They leave the logs as drawn.
     pub setup: String,

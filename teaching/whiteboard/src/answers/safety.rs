@@ -9,7 +9,6 @@ use serde::{Deserialize, Serialize};
 
 /// A row that can become the leader, and then removes the records that it lacks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Threat {
     /// The possible leader.
     pub row: usize,

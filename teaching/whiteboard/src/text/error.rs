@@ -7,7 +7,6 @@ use std::fmt;
 
 /// Why a text is not a drawing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ParseError {
     /// The line, from 1.
     pub line: usize,
@@ -22,7 +21,6 @@ pub struct ParseError {
 
 /// How to correct a text that is well-formed, but has no single meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Advice {
     /// It is unclear where a row or its records begin.
     OneRowPerLine,

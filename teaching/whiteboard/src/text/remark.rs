@@ -29,7 +29,6 @@ impl fmt::Display for Remark {
 
 /// Something in a text that was ignored or interpreted, or that was added to its drawing.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "each variant describes its fields")]
 pub enum Warning {
     /// Rows or columns were renumbered.

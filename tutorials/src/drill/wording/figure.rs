@@ -10,7 +10,6 @@ use std::ops::Range;
 
 /// What the deciding node sees.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Figure {
     /// The other nodes.
     pub others: Vec<FigureNode>,
@@ -24,7 +23,6 @@ pub struct Figure {
 
 /// One node of a figure.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FigureNode {
     /// The node. It is `None` only in the default value.
     pub node: Option<NodeId>,
@@ -42,7 +40,6 @@ pub struct FigureNode {
 
 /// A role or a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tag {
     /// Its name in style sheets, such as `leader` or `fenced`.
     pub kind: &'static str,
@@ -52,7 +49,6 @@ pub struct Tag {
 
 /// One record of a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Record {
     /// Its offset.
     pub offset: u64,
@@ -64,7 +60,6 @@ pub struct Record {
 
 /// A request or a response.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Message {
     /// Who sent it.
     pub heading: String,
@@ -76,7 +71,6 @@ pub struct Message {
 
 /// A position between two records.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Mark {
     /// Its name in style sheets, such as `hw`.
     pub kind: &'static str,

@@ -14,7 +14,6 @@ use kraftscope_words::words::Words;
 
 /// The text around a figure.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Prompt {
     /// Who the student is: "You are broker 2".
     pub title: String,
@@ -28,7 +27,6 @@ pub struct Prompt {
 
 /// The response to an answer.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Feedback {
     /// "Correct", or the mistake.
     pub heading: String,

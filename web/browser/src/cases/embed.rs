@@ -1,10 +1,10 @@
 //! The page when embedded in other pages or opened from the command line.
 use super::{Case, Page, View};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "embedded clusters have separate runs and share one module", run: embeds },

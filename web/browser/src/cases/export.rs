@@ -1,10 +1,10 @@
 //! Exports: each file is intercepted as it is saved, and then inspected.
 use super::{Case, Page, View};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case {

@@ -41,7 +41,7 @@ fn archive(photos: usize, answer: &[u8]) -> Result<PathBuf> {
 }
 
 fn grades_large_archives(page: &mut Page) -> Result<()> {
-    let folder = crate::shell::root().join("cli/tests/tasks");
+    let folder = xtask::shell::root().join("cli/tests/tasks");
     let answer = std::fs::read(folder.join("answer-1.txt"))?;
     let large = archive(8, &answer)?;
     page.drop_files(&[large.clone(), folder.join("task-1.txt")])?;

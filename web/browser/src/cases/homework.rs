@@ -251,7 +251,7 @@ fn fills(page: &mut Page) -> Result<()> {
 }
 
 fn asks(page: &mut Page) -> Result<()> {
-    let folder = crate::shell::root().join("cli/tests/moodle");
+    let folder = xtask::shell::root().join("cli/tests/moodle");
     page.drop_files(
         &["task.txt", "submissions.zip", "worksheet.csv", "grade-export.csv"].map(|name| folder.join(name)),
     )?;
@@ -272,7 +272,7 @@ fn asks(page: &mut Page) -> Result<()> {
 }
 
 fn groups(page: &mut Page) -> Result<()> {
-    let folder = crate::shell::root().join("cli/tests/moodle");
+    let folder = xtask::shell::root().join("cli/tests/moodle");
     page.drop_files(
         &["task.txt", "submissions-groups.zip", "worksheet-groups.csv"].map(|name| folder.join(name)),
     )?;

@@ -1,9 +1,9 @@
 //! Labs: the list, the editor, verdicts, counterexamples on the stage, links and reloads.
 use super::oncall::{appears, type_keys};
 use super::{Case, Page, View, accessibility, script_api};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "a lab's verdict is the same in the browser and natively", run: same_verdicts },

@@ -1,8 +1,8 @@
 //! The lessons, taken by a student who always gives the first answer and asks for the solution.
 use super::{Case, Page, View};
-use crate::shell;
 use anyhow::{Context, Result, bail, ensure};
 use serde_json::json;
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "every lesson can be taken to its end by its buttons", run: can_be_taken },

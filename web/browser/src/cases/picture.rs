@@ -1,8 +1,8 @@
 //! The placeholder image shown while the page loads.
 use super::{Case, Page, View};
 use crate::picture;
-use crate::shell;
 use anyhow::{Result, ensure};
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "the placeholder picture is up to date", run: is_of_today },

@@ -16,9 +16,9 @@ fn rows() -> impl Iterator<Item = (&'static str, &'static str)> {
 mod tests {
     use super::*;
     use crate::cases::runner::names;
-    use crate::shell;
     use std::collections::BTreeSet;
     use std::path::{Path, PathBuf};
+    use xtask::shell;
 
     /// Each folder in these is a screen, or a large part of one.
     const SCREENS: [&str; 3] = ["web/src/screens", "web/src/activities", "web/src/view"];

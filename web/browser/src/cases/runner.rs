@@ -3,13 +3,13 @@ use super::verdict::{Tally, Verdict};
 use super::{AREAS, Case, DIST_AREAS, QUICK_CASES, engines, required};
 use crate::engine::{ENGINES, Engine};
 use crate::page::Page;
-use crate::shell;
 use crate::stage::Stage;
 use anyhow::{Context, Result, ensure};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use xtask::Profile;
+use xtask::shell;
 
 /// Running more browsers than this only slows them all down.
 const MAX_BROWSERS: usize = 4;

@@ -1,9 +1,9 @@
 //! The scripting API, `window.kraftscope`: runs are deterministic, so every way of reaching a point gives the same
 //! state.
 use super::{Case, Page};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "steps forward and back pass through the same states", run: steps_back },

@@ -1,11 +1,11 @@
 //! Failures in the page's environment never lose the user's work, and are explained in one sentence.
 use super::links::packed;
 use super::{Case, Page};
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "two tabs keep separate runs and share lesson progress", run: has_two_tabs },

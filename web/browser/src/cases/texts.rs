@@ -1,9 +1,9 @@
 //! Texts load on demand: one language at startup, and each lesson when it is opened.
 use super::{Case, Page, View, downloads};
 use crate::host::Fault;
-use crate::shell;
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
+use xtask::shell;
 
 pub(super) const CASES: &[Case] = &[
     Case { name: "the first load has one language file and no lesson", run: loads_little },

@@ -93,9 +93,9 @@ fn parse_step(line: &str) -> Result<Step<'_>> {
 mod tests {
     use super::*;
     use crate::manual::FOLDER;
-    use crate::shell;
     use std::collections::BTreeSet;
     use std::path::{Path, PathBuf};
+    use xtask::shell;
 
     /// `kraftscope measure` draws these, with the commands that the manual gives beside them.
     const CHARTS: [&str; 2] = ["docs/known.svg", "docs/scale.svg"];

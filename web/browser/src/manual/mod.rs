@@ -4,7 +4,6 @@
 mod list;
 
 use crate::page::{Page, View};
-use crate::shell;
 use crate::stage::Stage;
 use anyhow::{Context, Result, ensure};
 use base64::Engine;
@@ -12,6 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use list::{Picture, Step};
 use serde_json::json;
 use xtask::Profile;
+use xtask::shell;
 
 /// The folder of the list and the pictures, relative to the project root.
 const FOLDER: &str = "docs/pictures";

@@ -93,7 +93,6 @@ pub(super) fn warning(words: &Words<'_>, warning: &Warning) -> String {
         Warning::Shortened { count } => say("shortened").with("n", count),
         Warning::AddedNoOp { row, epoch } => say("no-op").broker(row).with("epoch", epoch),
         Warning::AddedRow => say("row"),
-        _ => return warning.to_string(),
     };
     sentence.text()
 }

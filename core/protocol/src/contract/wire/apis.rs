@@ -7,7 +7,6 @@ macro_rules! api_names {
         ///
         /// `Disconnect` is not an API: it marks a broken connection.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[non_exhaustive]
         #[allow(missing_docs, reason = "each variant is documented with its messages")]
         pub enum Api {
             $($api,)*

@@ -84,7 +84,6 @@ pub struct Ledger {
 /// An application that should get each record once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Reader {
     /// All members of a group.
     Group(Text),
@@ -94,7 +93,6 @@ pub enum Reader {
 
 /// What one reader has got of its topics. With `read_committed`, aborted records are neither skipped nor unread.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct Reading {
     /// The group or consumer.
     #[serde(flatten)]
@@ -115,7 +113,6 @@ pub struct Reading {
 
 /// The records of one partition that were harmed in the same way, for the same reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Harm {
     /// What happened to them.
     pub kind: HarmKind,
@@ -139,7 +136,6 @@ pub struct Harm {
 
 /// The kinds of harm, the worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum HarmKind {
     /// Lost, although it was acknowledged.
     Lost,
@@ -159,7 +155,6 @@ pub enum HarmKind {
 
 /// Why records were harmed. Each comment begins with the kinds of harm that can have this cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the comment of each cause covers its fields")]
 pub enum HarmCause {
     /// Either loss: `leader` accepted them with `acks` 0 or 1, and `successor` took over without having copied them.
@@ -217,7 +212,6 @@ pub enum HarmCause {
 
 /// The classes of the ledger, in their order of precedence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RecordClass {
     /// Its producer has no result yet, or it is on its way with `acks=0`.
     Waiting,
@@ -233,7 +227,6 @@ pub enum RecordClass {
 
 /// What has become of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RecordFate {
     /// Its class.
     pub class: RecordClass,

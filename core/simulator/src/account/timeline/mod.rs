@@ -19,7 +19,6 @@ pub(super) const FLEETING: Span = Span::millis(100);
 
 /// A part of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Timeline {
     /// The partitions of the user's topics.
     pub partitions: BTreeMap<TopicPartition, PartitionTimeline>,
@@ -31,7 +30,6 @@ pub struct Timeline {
 
 /// The lanes of one partition.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PartitionTimeline {
     /// One for each producer of its topic. While there is none, a lane without a client shows what one would meet.
     pub writes: Vec<(Option<NodeId>, Lane)>,
@@ -47,7 +45,6 @@ pub struct PartitionTimeline {
 
 /// The writes or the reads of one client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Lane {
     /// Each starts where the previous one ends. The first has no length if an action changes the state at once.
     pub intervals: Vec<Interval>,
@@ -57,7 +54,6 @@ pub struct Lane {
 
 /// A period with one state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Interval {
     /// The obstacle.
     pub state: State,
@@ -77,7 +73,6 @@ pub struct Interval {
 
 /// A timeout that has run out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Expiry {
     /// The session of this broker or group member.
     Session(NodeId),
@@ -89,7 +84,6 @@ pub enum Expiry {
 
 /// The nodes that have a role, until the next tenure starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Tenure {
     /// Sorted, and empty if nobody has it.
     pub nodes: NodeList,

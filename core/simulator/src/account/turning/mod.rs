@@ -25,7 +25,6 @@ use kraftscope_protocol::wire::ErrorCode;
 
 /// A change that matters to the people who use the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct TurningPoint {
     /// The event that brought it about, and the time at which it became certain.
     pub at: Position,
@@ -35,7 +34,6 @@ pub struct TurningPoint {
 
 /// The kinds of turning points.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 #[allow(missing_docs, reason = "the comment of each kind covers its fields")]
 pub enum Turn {
     /// A client's writes or reads stop. The stop is described as far as the run has got.
@@ -106,7 +104,6 @@ impl Turn {
 
 impl Account<'_> {
     /// The turning points, in the order in which they became certain.
-    #[doc(hidden)]
     pub fn turning_points(&self) -> Vec<TurningPoint> {
         let end = self.history.now();
         let stops = stops::all(self.timeline(), end, &|partition, first| self.is_inherited(partition, first));
@@ -116,7 +113,6 @@ impl Account<'_> {
 
 impl Ledger {
     /// The turning points that are harms, for a telling that follows no stops. They are ordered by kind.
-    #[doc(hidden)]
     pub fn turning_points(&self) -> impl Iterator<Item = TurningPoint> {
         self.moments().iter().map(harm)
     }

@@ -35,7 +35,6 @@ pub enum Access {
 
 /// A time in which no record gets through, or in which a group has no running member.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Stop {
     /// What has stopped.
     pub service: Service,
@@ -139,7 +138,6 @@ impl Stop {
 
 impl PartitionTimeline {
     /// The lanes of the writes, and then those of the reads.
-    #[doc(hidden)]
     pub fn lanes(&self) -> impl Iterator<Item = (Access, &Lane)> + Clone {
         let writes = self.writes.iter().map(|(producer, lane)| (Access::Writes(*producer), lane));
         writes.chain(self.reads.iter().map(|(reader, lane)| (Access::Reads(*reader), lane)))
@@ -148,7 +146,6 @@ impl PartitionTimeline {
 
 impl Account<'_> {
     /// A lane's outline without the time that a client or a partition needs to start.
-    #[doc(hidden)]
     pub fn without_startups(&self, partition: TopicPartition, lane: &Lane) -> Vec<Interval> {
         let counted = counted(&lane.outline(), &|first| self.is_inherited(partition, first));
         counted.into_iter().map(|(interval, _)| interval).collect()

@@ -14,7 +14,6 @@ const LEAD_IN_EVENTS: u64 = 10_000;
 
 /// What a part of a run has to tell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Passage {
     /// Its turning points, in order.
     pub points: Vec<TurningPoint>,

@@ -16,7 +16,6 @@ const MAX_SEARCHED_NOTES: usize = 20_000;
 
 /// What starts a change of the metadata.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Cause {
     /// A broker registers.
     Registration,

@@ -23,7 +23,6 @@ use kraftscope_protocol::wire::ErrorCode;
 
 /// The first obstacle on the path of a write or a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum State {
     /// There is none.
     Works,
@@ -113,7 +112,6 @@ pub enum State {
 
 /// What a state means for the client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Flow {
     /// There is no client, or no topic.
     Absent,
@@ -127,7 +125,6 @@ pub enum Flow {
 
 /// What the cluster needs next to remove an obstacle by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Remedy {
     /// The session of this broker or group member must expire.
     Session(NodeId),
@@ -151,7 +148,6 @@ pub enum Remedy {
 
 /// A state, and what the cluster is doing about it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Status {
     /// The obstacle.
     pub state: State,

@@ -27,7 +27,6 @@ const SEMANTICS_LINES: [(Semantics, &str); 2] =
     [(Semantics::OldCutLinks, "cut-links-keep-latest"), (Semantics::V0_1, "semantics 0.1")];
 
 /// The cluster line that selects these semantics, unless they are the current ones.
-#[doc(hidden)]
 pub fn semantics_line(semantics: Semantics) -> Option<&'static str> {
     SEMANTICS_LINES.iter().find(|(known, _)| *known == semantics).map(|(_, line)| *line)
 }
@@ -78,7 +77,6 @@ fn with_unlimited_retention(text: &str) -> String {
 ///
 /// # Errors
 /// Fails if a line is invalid, or if a handwritten cluster has something that is [not simulated](Genesis::refusal).
-#[doc(hidden)]
 pub fn genesis_of(case: &Case<'_>, text: &str, newest: Semantics) -> Result<Genesis, ScenarioError> {
     let format = format_of(text).or_else(|| is_format_1_without_header(text).then_some(1));
     let semantics = match format {
@@ -124,7 +122,6 @@ fn keep_old_topics(text: &str, genesis: &mut Genesis) {
 }
 
 /// Whether a line of this scenario text cuts a link, or lets random faults do so.
-#[doc(hidden)]
 pub fn cuts_links(text: &str) -> bool {
     text.lines().map(uncomment).any(|line| {
         let is_time = |word: &&str| word.starts_with(|first: char| first == '@' || first.is_ascii_digit());

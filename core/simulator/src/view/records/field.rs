@@ -8,7 +8,6 @@ use kraftscope_protocol::id::{NodeId, NodeList};
 
 /// One field, under Kafka's name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Field {
     /// The name, such as `leaderEpoch` in a record or `leader_epoch` in a znode.
     pub name: &'static str,

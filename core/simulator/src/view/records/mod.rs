@@ -25,7 +25,6 @@ use kraftscope_protocol::record::{Entry, MetadataRecord};
 
 /// One node's replica of the metadata log.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct MetadataLog<'a> {
     /// The records and snapshots.
     pub disk: &'a QuorumDisk,

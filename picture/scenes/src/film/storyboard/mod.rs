@@ -18,7 +18,6 @@ const MAX_SETTLING: Span = Span::millis(2000);
 
 /// The steps in which a card or a figure shows its beats.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Storyboard {
     /// The steps in order, including those after the key beat.
     pub steps: Vec<BeatStep>,
@@ -28,7 +27,6 @@ pub struct Storyboard {
 
 /// One beat, or several that are folded into the last of them.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct BeatStep {
     /// What to draw.
     pub beat: Beat,

@@ -54,7 +54,6 @@ pub fn subject() -> Subject {
 
 /// What follows a visitor's fault: the steady writes end, and one record shows the fault's effect, unless one is on
 /// its way already.
-#[doc(hidden)]
 pub fn after_fault(view: &ClusterView) -> Vec<Action> {
     let Some(producer) = view.producers.iter().find(|it| it.health == Health::Up) else { return Vec::new() };
     let stop = (producer.interval > Span::ZERO).then_some(Command::SetRate { interval: Span::ZERO });

@@ -18,7 +18,6 @@ pub fn subject_for(history: &History, scene: Subject) -> Subject {
 }
 
 /// [`subject_for`], followed by the other subjects that the actions have affected, with a few partitions at most.
-#[doc(hidden)]
 pub fn subjects_for(history: &History, scene: Subject) -> Vec<Subject> {
     let affected = if is_wide(scene) { affected(history) } else { Vec::new() };
     if affected.is_empty() { vec![choose(history, scene, choice::for_faults)] } else { affected }
