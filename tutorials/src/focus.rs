@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 /// One thing on the stage.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Thing {
+pub(crate) enum Thing {
     /// `broker-1`: a process.
     Node(NodeId),
     /// `orders-0`: a partition's whole row.
@@ -27,7 +27,7 @@ pub enum Thing {
 
 impl Thing {
     /// Parses the name of a thing. The error lists what was expected.
-    pub fn parse(text: &str, names: &Names) -> Result<Thing, String> {
+    pub(crate) fn parse(text: &str, names: &Names) -> Result<Thing, String> {
         if let Some(api) = text.strip_prefix("message:") {
             return Ok(Thing::Message(api.to_owned()));
         }
@@ -58,7 +58,12 @@ impl Thing {
 }
 
 /// Everything that this text and focus refer to at this moment. The error identifies the unknown name.
-pub fn things(text: &[Block], focus: &str, moment: &Moment<'_>, names: &Names) -> Result<Vec<Thing>, String> {
+pub(crate) fn things(
+    text: &[Block],
+    focus: &str,
+    moment: &Moment<'_>,
+    names: &Names,
+) -> Result<Vec<Thing>, String> {
     let focus = moment.tell(focus)?;
     let mut found: Vec<Thing> = Vec::new();
     for word in focus.split_whitespace() {

@@ -22,7 +22,7 @@ pub struct Term {
 
 impl Term {
     /// All forms of the term, starting with its name.
-    pub fn all_forms(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn all_forms(&self) -> impl Iterator<Item = &str> {
         [&self.name].into_iter().chain(&self.forms).map(String::as_str)
     }
 

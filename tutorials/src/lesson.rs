@@ -251,7 +251,7 @@ impl Lesson {
     }
 
     /// Whether the lesson demonstrates an invariant violation, that is, whether a card waits for or expects one.
-    pub fn breaks_a_promise(&self) -> bool {
+    pub(crate) fn breaks_a_promise(&self) -> bool {
         let lines = self.cards.iter().flat_map(|card| &card.script);
         lines.into_iter().any(|line| line.split_whitespace().any(|word| word == "broken"))
     }
@@ -361,7 +361,7 @@ impl Card {
     }
 
     /// The focus after the script has run, which defaults to the focus before it.
-    pub fn focus_after(&self) -> &str {
+    pub(crate) fn focus_after(&self) -> &str {
         if self.after.focus.is_empty() { &self.before.focus } else { &self.after.focus }
     }
 
@@ -376,7 +376,7 @@ impl Card {
 
 impl CardContent {
     /// The first claim that is false at this moment.
-    pub fn false_claim(&self, moment: &Moment<'_>) -> Option<&str> {
+    pub(crate) fn false_claim(&self, moment: &Moment<'_>) -> Option<&str> {
         self.holds.iter().map(String::as_str).find(|claim| !moment.holds(claim))
     }
 }

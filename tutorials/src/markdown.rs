@@ -78,7 +78,7 @@ pub struct Fence<'a> {
 
 impl<'a> Fence<'a> {
     /// The kind of block, such as `genesis`.
-    pub fn kind(&self) -> &'a str {
+    pub(crate) fn kind(&self) -> &'a str {
         self.info.trim_start()
     }
 
@@ -114,7 +114,7 @@ pub struct Section<'a> {
 
 impl<'a> Section<'a> {
     /// All lines below the heading, for formats that have no fenced blocks.
-    pub fn lines(&self) -> impl Iterator<Item = Line<'a>> + use<'a> {
+    pub(crate) fn lines(&self) -> impl Iterator<Item = Line<'a>> + use<'a> {
         (self.line + 1..).zip(self.text.lines()).map(line)
     }
 }
@@ -169,7 +169,7 @@ pub fn sections(source: &str, syntax: Syntax) -> Vec<Section<'_>> {
 }
 
 /// Joins lines into one text, ending each with `\n`.
-pub fn join<'a>(lines: impl IntoIterator<Item = Line<'a>>) -> String {
+pub(crate) fn join<'a>(lines: impl IntoIterator<Item = Line<'a>>) -> String {
     lines.into_iter().flat_map(|line| [line.text, "\n"]).collect()
 }
 

@@ -28,7 +28,7 @@ impl<'a> Moment<'a> {
     }
 
     /// Whether this thing exists yet; the text may mention a partition that is created later.
-    pub fn knows(&self, thing: &Thing) -> bool {
+    pub(crate) fn knows(&self, thing: &Thing) -> bool {
         match thing {
             Thing::Partition(partition) => leader_of(self.history.sim(), *partition).is_some(),
             Thing::Node(_) | Thing::Records(..) | Thing::Message(_) | Thing::Sign(_) => true,
@@ -37,7 +37,7 @@ impl<'a> Moment<'a> {
 
     /// Evaluates a placeholder: `hw orders-0`, `leader orders-0`, or `passed`, the time since the card's script
     /// started.
-    pub fn figure(&self, ask: &str) -> Result<String, String> {
+    pub(crate) fn figure(&self, ask: &str) -> Result<String, String> {
         let sim = self.history.sim();
         if ask != "passed" {
             return figure(ask, &self.history.names(), sim);
@@ -74,7 +74,7 @@ impl<'a> Moment<'a> {
 }
 
 /// Replaces the placeholders in `text` with these values.
-pub fn fill(text: &str, figures: &[Figure]) -> String {
+pub(crate) fn fill(text: &str, figures: &[Figure]) -> String {
     figures.iter().fold(text.to_owned(), |text, (ask, value)| text.replace(&format!("{{{ask}}}"), value))
 }
 

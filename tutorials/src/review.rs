@@ -84,14 +84,14 @@ impl Predict {
 
 impl Card {
     /// The number of words shown before the script runs, excluding the answer choices.
-    pub fn words_before(&self) -> f64 {
+    pub(crate) fn words_before(&self) -> f64 {
         let question = self.predict.iter().flat_map(|predict| &predict.question);
         let goal = self.goal.iter().flat_map(|goal| &goal.text);
         count_words(&runs(&self.before.text).chain(question).chain(goal).collect::<Vec<_>>())
     }
 
     /// The number of words shown after the script has run, including the longest answer explanation.
-    pub fn words_after(&self) -> f64 {
+    pub(crate) fn words_after(&self) -> f64 {
         let answers = self.predict.iter().flat_map(|predict| &predict.answers);
         let longest = answers.map(|answer| count_words(&answer.explanation.iter().collect::<Vec<_>>()));
         count_words(&runs(&self.after.text).collect::<Vec<_>>()) + longest.fold(0.0, f64::max)

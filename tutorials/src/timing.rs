@@ -54,7 +54,7 @@ pub struct OldTiming {
 
 impl FileFormat {
     /// The newest semantics that the file's runs can have.
-    pub const fn semantics(self) -> Semantics {
+    pub(crate) const fn semantics(self) -> Semantics {
         match self {
             FileFormat::Undeclared | FileFormat::ExactTiming => Semantics::V0_1,
             FileFormat::Current => Semantics::Current,

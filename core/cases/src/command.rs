@@ -22,7 +22,7 @@ pub struct Verb {
 
 impl Verb {
     /// The first word of the usage line.
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         self.usage.split(' ').next().unwrap_or_default()
     }
 
@@ -94,7 +94,7 @@ impl<'a> Command<'a> {
     }
 
     /// Wraps a line that the interpreter parses itself.
-    pub fn verbatim(line: u32, text: &'a str) -> Command<'a> {
+    pub(crate) fn verbatim(line: u32, text: &'a str) -> Command<'a> {
         let verb = text.split_whitespace().next().unwrap_or_default();
         Command { line, text, verb, positional: Vec::new(), named: Vec::new() }
     }
@@ -140,42 +140,50 @@ impl<'a> Command<'a> {
     }
 
     /// The positional argument at `index` (0-based). Flags are counted too, so put them last.
-    pub fn at(&self, index: usize) -> Option<&'a str> {
+    pub(crate) fn at(&self, index: usize) -> Option<&'a str> {
         self.positional.get(index).copied()
     }
 
     /// All positional arguments.
-    pub fn positional(&self) -> &[&'a str] {
+    pub(crate) fn positional(&self) -> &[&'a str] {
         &self.positional
     }
 
     /// Whether the flag is present.
-    pub fn has(&self, flag: &str) -> bool {
+    pub(crate) fn has(&self, flag: &str) -> bool {
         self.positional.contains(&flag)
     }
 
     /// The value of a named argument.
-    pub fn value(&self, key: &str) -> Option<&'a str> {
+    pub(crate) fn value(&self, key: &str) -> Option<&'a str> {
         self.values(key).next()
     }
 
     /// All values of a repeatable named argument.
-    pub fn values(&self, key: &str) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn values(&self, key: &str) -> impl Iterator<Item = &'a str> {
         self.named.iter().filter(move |(name, _)| *name == key).map(|(_, value)| *value)
     }
 
     /// Parses the positional argument at `index` with `read`, whose error describes the expected value.
-    pub fn read<T>(&self, index: usize, read: impl Fn(&str) -> Result<T, String>) -> Result<T, String> {
+    pub(crate) fn read<T>(
+        &self,
+        index: usize,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> Result<T, String> {
         self.at(index).map_or_else(|| Err(format!("'{}' is missing an argument", self.text)), read)
     }
 
     /// Parses a named argument with `read`, or returns `None` if it is absent.
-    pub fn maybe<T>(&self, key: &str, read: impl Fn(&str) -> Result<T, String>) -> Result<Option<T>, String> {
+    pub(crate) fn maybe<T>(
+        &self,
+        key: &str,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> Result<Option<T>, String> {
         self.value(key).map(|value| read(value).map_err(|what| format!("{key}={value}: {what}"))).transpose()
     }
 
     /// Parses a named argument with `read`, or returns `default` if it is absent.
-    pub fn or<T>(
+    pub(crate) fn or<T>(
         &self,
         key: &str,
         default: T,
@@ -185,7 +193,7 @@ impl<'a> Command<'a> {
     }
 
     /// Parses a required named argument with `read`.
-    pub fn need<T>(&self, key: &str, read: impl Fn(&str) -> Result<T, String>) -> Result<T, String> {
+    pub(crate) fn need<T>(&self, key: &str, read: impl Fn(&str) -> Result<T, String>) -> Result<T, String> {
         self.maybe(key, read)?.ok_or_else(|| format!("'{key}=' is missing"))
     }
 }
@@ -221,7 +229,7 @@ fn token(text: &str) -> Result<(Token<'_>, &str), String> {
 }
 
 /// Returns a parser for numbers up to the given limit, so that hostile input cannot exhaust memory.
-pub fn at_most(max: u64) -> impl Fn(&str) -> Result<u64, String> {
+pub(crate) fn at_most(max: u64) -> impl Fn(&str) -> Result<u64, String> {
     move |text| match words::number::<u64>(text)? {
         number if number <= max => Ok(number),
         _ => Err(format!("'{text}' is too large: the maximum is {max}")),
@@ -229,17 +237,17 @@ pub fn at_most(max: u64) -> impl Fn(&str) -> Result<u64, String> {
 }
 
 /// Parses an offset or another Kafka `long`. It is bounded so that incrementing it cannot overflow.
-pub fn number(text: &str) -> Result<u64, String> {
+pub(crate) fn number(text: &str) -> Result<u64, String> {
     at_most(1 << 53)(text)
 }
 
 /// Parses an epoch or another Kafka `int`. It is bounded so that its successor can be represented.
-pub fn small(text: &str) -> Result<u32, String> {
+pub(crate) fn small(text: &str) -> Result<u32, String> {
     at_most(i32::MAX as u64)(text).map(|number| number as u32)
 }
 
 /// Parses `on` or `off`, `true` or `false`, `yes` or `no`.
-pub fn truth(text: &str) -> Result<bool, String> {
+pub(crate) fn truth(text: &str) -> Result<bool, String> {
     match text {
         "on" | "true" | "yes" => Ok(true),
         "off" | "false" | "no" => Ok(false),
@@ -248,12 +256,12 @@ pub fn truth(text: &str) -> Result<bool, String> {
 }
 
 /// Parses a duration.
-pub fn span(text: &str) -> Result<Span, String> {
+pub(crate) fn span(text: &str) -> Result<Span, String> {
     words::span(text)
 }
 
 /// Returns a parser that maps each word in `choices` to its value.
-pub fn one_of<T: Copy>(choices: &[(&'static str, T)]) -> impl Fn(&str) -> Result<T, String> {
+pub(crate) fn one_of<T: Copy>(choices: &[(&'static str, T)]) -> impl Fn(&str) -> Result<T, String> {
     move |text| {
         let found = choices.iter().find(|(name, _)| *name == text).map(|(_, value)| *value);
         found.ok_or_else(|| {
@@ -264,7 +272,9 @@ pub fn one_of<T: Copy>(choices: &[(&'static str, T)]) -> impl Fn(&str) -> Result
 }
 
 /// Returns a parser that maps `none`, `-` and `-1` to `None` and passes anything else to `read`.
-pub fn or_none<T>(read: impl Fn(&str) -> Result<T, String>) -> impl Fn(&str) -> Result<Option<T>, String> {
+pub(crate) fn or_none<T>(
+    read: impl Fn(&str) -> Result<T, String>,
+) -> impl Fn(&str) -> Result<Option<T>, String> {
     move |text| match text {
         "none" | "-" | "-1" => Ok(None),
         _ => read(text).map(Some),
@@ -272,7 +282,7 @@ pub fn or_none<T>(read: impl Fn(&str) -> Result<T, String>) -> impl Fn(&str) -> 
 }
 
 /// Parses a broker id. 0 is allowed because Kafka's tests number brokers from 0.
-pub fn broker(text: &str) -> Result<NodeId, String> {
+pub(crate) fn broker(text: &str) -> Result<NodeId, String> {
     let wrong = || format!("invalid broker '{text}': expected a number from 0 to 99");
     let digits = text.strip_prefix("broker-").unwrap_or(text);
     let number: u16 = digits.parse().map_err(|_| wrong())?;
@@ -280,7 +290,7 @@ pub fn broker(text: &str) -> Result<NodeId, String> {
 }
 
 /// Splits `1,2,3` or `[1,2,3]` into items. `-` and `[]` are empty lists.
-pub fn items(text: &str) -> Vec<&str> {
+pub(crate) fn items(text: &str) -> Vec<&str> {
     let bare = text.strip_prefix('[').and_then(|inside| inside.strip_suffix(']')).unwrap_or(text);
     match bare.trim() {
         "" | "-" | "none" => Vec::new(),
@@ -289,12 +299,12 @@ pub fn items(text: &str) -> Vec<&str> {
 }
 
 /// Returns a parser for a list whose items are parsed with `read`.
-pub fn list<T>(read: impl Fn(&str) -> Result<T, String>) -> impl Fn(&str) -> Result<Vec<T>, String> {
+pub(crate) fn list<T>(read: impl Fn(&str) -> Result<T, String>) -> impl Fn(&str) -> Result<Vec<T>, String> {
     move |text| items(text).into_iter().map(&read).collect()
 }
 
 /// Parses a list of brokers. Duplicates are kept, as they would be in a request to Kafka.
-pub fn brokers(text: &str) -> Result<NodeList, String> {
+pub(crate) fn brokers(text: &str) -> Result<NodeList, String> {
     let ids = list(broker)(text)?;
     if ids.len() > NODE_LIST_CAPACITY as usize {
         return Err(format!("'{text}' has {} members: the maximum is {NODE_LIST_CAPACITY}", ids.len()));
@@ -303,7 +313,7 @@ pub fn brokers(text: &str) -> Result<NodeList, String> {
 }
 
 /// Formats a broker id, or `none`.
-pub fn show_broker(id: Option<NodeId>) -> String {
+pub(crate) fn show_broker(id: Option<NodeId>) -> String {
     id.map_or(String::from("none"), |id| id.number().to_string())
 }
 

@@ -224,7 +224,7 @@ impl Advisor {
     ///
     /// # Errors
     /// If the broker is not running.
-    pub fn outlook(&self, broker: NodeId) -> Result<Outlook, String> {
+    pub(crate) fn outlook(&self, broker: NodeId) -> Result<Outlook, String> {
         let Assessment { certain, possible, has_unknown_facts, has_unreproduced_fault } =
             self.assess(broker)?;
         let is_unknown = has_unknown_facts || has_unreproduced_fault;

@@ -11,7 +11,7 @@ pub(crate) const MAX_NODE_ID: u16 = 29_999;
 
 /// Everything that is known about a cluster.
 #[derive(Clone, Debug, Default)]
-pub struct ClusterDescription {
+pub(crate) struct ClusterDescription {
     /// The release stated in the input, such as `3.9.1`.
     pub release: Option<String>,
     /// The release inferred from the layout of the tool output.
@@ -138,7 +138,7 @@ impl Partition {
 
 /// Settings that were not imported.
 #[derive(Clone, Debug, Default)]
-pub struct SkippedSettings {
+pub(crate) struct SkippedSettings {
     /// Passwords and keys.
     pub secrets: BTreeSet<String>,
     /// Sizes in bytes, which were converted to records.
@@ -209,7 +209,7 @@ pub(crate) struct Origins {
 
 impl ClusterDescription {
     /// Whether there is anything to simulate.
-    pub fn has_cluster(&self) -> bool {
+    pub(crate) fn has_cluster(&self) -> bool {
         let has_nodes = !self.brokers.is_empty() || !self.quorum.voters.is_empty();
         has_nodes || self.has_broker_settings || !self.topics.is_empty() || !self.groups.is_empty()
     }

@@ -43,7 +43,8 @@ pub struct Remark {
 macro_rules! remarks {
     ($($kind:ident $name:ident($($gap:ident),*);)*) => {
         /// The key and placeholders of every message.
-        pub const SENTENCES: &[(&str, &[&str])] = &[$((stringify!($name), &[$(stringify!($gap)),*]),)*];
+        #[cfg(test)]
+        pub(crate) const SENTENCES: &[(&str, &[&str])] = &[$((stringify!($name), &[$(stringify!($gap)),*]),)*];
 
         $(pub(crate) fn $name($($gap: impl ToString),*) -> Remark {
             Remark { kind: Kind::$kind, key: stringify!($name), args: vec![$((stringify!($gap), $gap.to_string())),*] }
@@ -269,7 +270,7 @@ pub(crate) fn grouped(mut remarks: Vec<Remark>) -> Vec<Remark> {
 }
 
 /// The message templates for each language, by language tag.
-pub const LANGUAGES: [(&str, &str); 3] = [
+pub(crate) const LANGUAGES: [(&str, &str); 3] = [
     ("en", include_str!("../i18n/en.json")),
     ("zh", include_str!("../i18n/zh.json")),
     ("pt", include_str!("../i18n/pt.json")),

@@ -58,7 +58,7 @@ pub struct Consequence {
 
 impl HarmKind {
     /// Every kind, with its name in runs and text keys.
-    pub const ALL: &[(HarmKind, &str)] = &[
+    pub(crate) const ALL: &[(HarmKind, &str)] = &[
         (HarmKind::AcknowledgedLoss, "acknowledged-loss"),
         (HarmKind::CommittedLoss, "committed-loss"),
         (HarmKind::Divergence, "divergence"),

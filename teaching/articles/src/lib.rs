@@ -98,14 +98,6 @@ impl Site<'_> {
         Ok(files)
     }
 
-    /// The files of one page.
-    ///
-    /// # Errors
-    /// Fails if its text cannot be parsed or run.
-    pub fn page(&self, topic: Topic, lang: Lang) -> Result<Files, String> {
-        self.files(topic, lang, |_| true)
-    }
-
     /// The same, with the keyframes of only those figures for which a file is wanted.
     fn files(&self, topic: Topic, lang: Lang, is_wanted: impl Fn(&str) -> bool) -> Result<Files, String> {
         let name = topic.name();

@@ -56,7 +56,7 @@
 //! written in format 7.
 
 use crate::text::{abridge, one_line, starts_with_word};
-use crate::work::{read_shift, shift_lines};
+use crate::work::shift_lines;
 use crate::{Task, Work};
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, seal};
@@ -146,12 +146,13 @@ impl Answer {
     }
 
     /// The seed and the commands, if this is a well-formed answer to an incident.
-    pub fn shift(&self) -> Option<(u64, Vec<String>)> {
+    #[cfg(test)]
+    pub(crate) fn shift(&self) -> Option<(u64, Vec<String>)> {
         read_shift(&self.script)
     }
 
     /// Whether this text starts like an answer.
-    pub fn is_answer(text: &str) -> bool {
+    pub(crate) fn is_answer(text: &str) -> bool {
         starts_with_word(text, "answer")
     }
 

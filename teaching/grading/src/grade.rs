@@ -72,7 +72,7 @@ pub struct GradedReply {
 
 impl GradedReply {
     /// Whether the instructor still has to score this reply. An empty one earns no point.
-    pub const fn awaits_score(&self) -> bool {
+    pub(crate) const fn awaits_score(&self) -> bool {
         self.right.is_none() && self.percent.is_none() && !self.is_omitted && !self.text.is_empty()
     }
 }
@@ -175,7 +175,7 @@ impl Mark {
     }
 
     /// Whether the submission is a readable answer to the task, and so gets a grade.
-    pub const fn is_graded(&self) -> bool {
+    pub(crate) const fn is_graded(&self) -> bool {
         !matches!(self.verdict, Verdict::Other | Verdict::Cut | Verdict::Unreadable | Verdict::Missing)
     }
 
@@ -193,7 +193,7 @@ impl Mark {
     }
 
     /// The points available to this answer, whatever else is graded with it.
-    pub fn max_points(&self) -> u32 {
+    pub(crate) fn max_points(&self) -> u32 {
         let questions = self.replies.iter().filter(|reply| !reply.is_omitted).count();
         questions as u32 + self.max_item_points().max(1)
     }

@@ -51,9 +51,11 @@ pub use lesson_rubric::LessonRubric;
 pub use missed::missed;
 pub use origin::Origin;
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
-pub use rubric::{ITEM_POINTS, Rubric, Score};
+pub(crate) use rubric::ITEM_POINTS;
+pub use rubric::{Rubric, Score};
 pub use sheet::{Say, cell, csv, max_points, table, with_maximum};
-pub use similarity::{Sign, resembles};
+pub use similarity::Sign;
+pub(crate) use similarity::resembles;
 pub use work::Work;
 
 pub use questions::{Format, Quiz};

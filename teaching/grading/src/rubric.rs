@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The points for a challenge, a lab or an incident in homework. A lesson has a point for each question and goal, which
 /// comes to about as many.
-pub const ITEM_POINTS: u32 = 5;
+pub(crate) const ITEM_POINTS: u32 = 5;
 
 /// What earns points in an item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

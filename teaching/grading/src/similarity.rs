@@ -44,7 +44,7 @@ pub enum Sign {
 }
 
 /// For each answer, the most similar other answer and the reason; `None` if nothing is suspicious.
-pub fn resembles(marks: &[Mark]) -> Vec<Option<(usize, Sign)>> {
+pub(crate) fn resembles(marks: &[Mark]) -> Vec<Option<(usize, Sign)>> {
     let mut best = vec![None; marks.len()];
     let mut flag = |partners: Vec<Option<usize>>, sign: &dyn Fn(&Mark) -> Option<Sign>| {
         for ((best, mark), partner) in best.iter_mut().zip(marks).zip(partners) {

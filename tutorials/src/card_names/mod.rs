@@ -130,7 +130,7 @@ impl<'a> CardNames<'a> {
     }
 
     /// The smallest range of positions, counted from 1, that has all these cards.
-    pub fn span(&self, labels: &[impl AsRef<str>]) -> Option<RangeInclusive<usize>> {
+    pub(crate) fn span(&self, labels: &[impl AsRef<str>]) -> Option<RangeInclusive<usize>> {
         let cards: Vec<usize> =
             labels.iter().map(|label| self.find(label.as_ref())).collect::<Option<_>>()?;
         Some(cards.iter().min()? + 1..=cards.iter().max()? + 1)

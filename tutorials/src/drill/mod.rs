@@ -99,7 +99,7 @@ impl Rule {
     }
 
     /// The kind of its decisions.
-    pub const fn kind(self) -> RuleKind {
+    pub(crate) const fn kind(self) -> RuleKind {
         match self {
             Rule::Vote => RuleKind::Vote,
             Rule::Leader => RuleKind::Leader,

@@ -167,7 +167,7 @@ impl Situation {
     }
 
     /// The deciding node.
-    pub const fn node(&self) -> NodeId {
+    pub(crate) const fn node(&self) -> NodeId {
         match self {
             Situation::Vote(vote) => vote.me.id,
             Situation::Leader(election) => election.me,
@@ -264,7 +264,7 @@ impl Election {
 
 impl Replication {
     /// The leader and its followers.
-    pub fn replicas(&self) -> impl Iterator<Item = &Replica> {
+    pub(crate) fn replicas(&self) -> impl Iterator<Item = &Replica> {
         std::iter::once(&self.me).chain(&self.followers)
     }
 
@@ -300,12 +300,12 @@ impl Acknowledgement {
 
 impl Truncation {
     /// The follower's log end offset.
-    pub fn log_end(&self) -> u64 {
+    pub(crate) fn log_end(&self) -> u64 {
         self.epochs.last().map_or(0, |epoch| epoch.end)
     }
 
     /// Where the follower's records up to the leader's epoch end.
-    pub fn own_end(&self) -> u64 {
+    pub(crate) fn own_end(&self) -> u64 {
         self.epochs.iter().rfind(|epoch| epoch.number <= self.reply.number).map_or(0, |epoch| epoch.end)
     }
 

@@ -119,7 +119,8 @@ impl Annotations {
     }
 
     /// Replaces the text of a step's field.
-    pub fn set(&mut self, step: &str, field: Field, text: String) {
+    #[cfg(test)]
+    pub(crate) fn set(&mut self, step: &str, field: Field, text: String) {
         self.set_at(step, None, field, text);
     }
 

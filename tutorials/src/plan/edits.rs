@@ -156,7 +156,7 @@ impl Edits {
     ///
     /// # Errors
     /// If a step is unknown or listed twice.
-    pub fn apply(&self, mut plan: Plan) -> Result<Plan, String> {
+    pub(crate) fn apply(&self, mut plan: Plan) -> Result<Plan, String> {
         let mut rest = std::mem::take(&mut plan.steps);
         for StepEdit { name, minutes, skipped } in &self.steps {
             if plan.steps.iter().chain(&rest).all(|step| step.name != *name) {

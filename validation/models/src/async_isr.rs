@@ -17,14 +17,14 @@ use alloc::format;
 use alloc::string::String;
 
 /// The leader, which never changes.
-pub const LEADER: Replica = 0;
+pub(crate) const LEADER: Replica = 0;
 /// The maximum number of replicas in a state.
-pub const MAX_REPLICAS: u32 = 6;
+pub(crate) const MAX_REPLICAS: u32 = 6;
 /// The maximum number of versions in a state. Versions start at 0.
-pub const MAX_VERSIONS: u32 = 8;
+pub(crate) const MAX_VERSIONS: u32 = 8;
 
 /// The bit for `ValidHighWatermark`: every member of the controller's ISR has all records below the high watermark.
-pub const VALID_HIGH_WATERMARK: u32 = 0;
+pub(crate) const VALID_HIGH_WATERMARK: u32 = 0;
 
 /// The model and its bounds.
 #[derive(Clone, Copy, Debug)]
@@ -159,17 +159,17 @@ impl State {
     }
 
     /// The controller's ISR and version.
-    pub fn controller(&self) -> (ReplicaSet, u32) {
+    pub(crate) fn controller(&self) -> (ReplicaSet, u32) {
         (u32::from(self.isr), u32::from(self.version))
     }
 
     /// The leader's ISR, version and pending ISR.
-    pub fn leader(&self) -> (ReplicaSet, u32, ReplicaSet) {
+    pub(crate) fn leader(&self) -> (ReplicaSet, u32, ReplicaSet) {
         (u32::from(self.leader_isr), u32::from(self.leader_version), u32::from(self.pending_isr))
     }
 
     /// The log end offset of `replica`.
-    pub fn end(&self, replica: Replica) -> u32 {
+    pub(crate) fn end(&self, replica: Replica) -> u32 {
         u32::from(self.offsets[usize::from(replica)])
     }
 }

@@ -190,7 +190,8 @@ impl<M: Model> Explorer<M> {
     }
 
     /// The witnesses seen so far: the union of [`Model::witnessed`] over all states.
-    pub fn witnessed(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn witnessed(&self) -> u64 {
         self.tree.witnessed
     }
 

@@ -12,14 +12,14 @@ pub const STRONG: u32 = 1;
 /// Every replica that considers itself the leader agrees with every member of *its own view* of the ISR on all records
 /// below its high watermark.
 #[inline]
-pub fn weak_isr(state: &impl Replicas) -> bool {
+pub(crate) fn weak_isr(state: &impl Replicas) -> bool {
     leaders(state).all(|leader| agree(state, leader, state.believed(leader).isr))
 }
 
 /// Every replica that considers itself the leader agrees with every member of the *controller's* ISR on all records
 /// below its high watermark. The next leader therefore has every record that a consumer has seen.
 #[inline]
-pub fn strong_isr(state: &impl Replicas) -> bool {
+pub(crate) fn strong_isr(state: &impl Replicas) -> bool {
     let isr = state.quorum().isr;
     leaders(state).all(|leader| agree(state, leader, isr))
 }

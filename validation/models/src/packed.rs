@@ -47,7 +47,7 @@ pub struct Packed<const R: usize, const L: usize, const E: usize> {
 
 impl<const R: usize, const L: usize, const E: usize> Packed<R, L, E> {
     /// The initial state: empty logs, no leader, and every replica in the ISR.
-    pub fn initial(size: Size) -> Self {
+    pub(crate) fn initial(size: Size) -> Self {
         let nothing = PackedReplica { log: [0; L], end: 0, hw: 0, epoch: 0, leader: NO_LEADER, isr: 0 };
         Self {
             replicas: [nothing; R],
@@ -61,7 +61,7 @@ impl<const R: usize, const L: usize, const E: usize> Packed<R, L, E> {
 
     /// A hash of the state. Different states almost certainly have different fingerprints.
     #[inline]
-    pub fn fingerprint(&self) -> u64 {
+    pub(crate) fn fingerprint(&self) -> u64 {
         let mut hash = fold(0, word(&[self.next_epoch, self.next_record, self.isr]));
         for replica in &self.replicas[..usize::from(self.size[0])] {
             if L <= 4 {

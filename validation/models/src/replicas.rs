@@ -117,12 +117,12 @@ pub trait Replicas {
 
 /// The members of a set, in ascending order.
 #[inline]
-pub fn members(set: ReplicaSet) -> impl Iterator<Item = Replica> {
+pub(crate) fn members(set: ReplicaSet) -> impl Iterator<Item = Replica> {
     (0..ReplicaSet::BITS as u8).filter(move |&replica| contains(set, replica))
 }
 
 /// Whether `replica` is in `set`.
 #[inline]
-pub const fn contains(set: ReplicaSet, replica: Replica) -> bool {
+pub(crate) const fn contains(set: ReplicaSet, replica: Replica) -> bool {
     set & (1 << replica) != 0
 }

@@ -47,7 +47,7 @@ impl Default for Seen {
 impl Seen {
     /// Adds a fingerprint. Returns `true` if it was not already present.
     #[inline]
-    pub fn insert(&mut self, fingerprint: u64) -> Result<bool, OutOfMemory> {
+    pub(crate) fn insert(&mut self, fingerprint: u64) -> Result<bool, OutOfMemory> {
         let key = fingerprint.max(1);
         let slot = self.find(key);
         if self.slots[slot] == key {
@@ -62,13 +62,9 @@ impl Seen {
     }
 
     /// The number of fingerprints in the set.
-    pub fn len(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn len(&self) -> u64 {
         self.len
-    }
-
-    /// Whether the set is empty.
-    pub fn is_empty(&self) -> bool {
-        self.len == 0
     }
 
     /// The slot that holds `key`, or the slot where it would be inserted.

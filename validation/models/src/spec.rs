@@ -106,10 +106,10 @@ pub struct Size {
 
 impl Size {
     /// The largest size that a packed state can hold. This is far too large to explore exhaustively.
-    pub const MAX: Self = Self { replicas: 8, log: 16, records: 15, max_epoch: 14 };
+    pub(crate) const MAX: Self = Self { replicas: 8, log: 16, records: 15, max_epoch: 14 };
 
     /// Checks that a state can hold this size. The error names the value that is out of range.
-    pub fn check(self) -> Result<(), String> {
+    pub(crate) fn check(self) -> Result<(), String> {
         let within = |what: &str, value: u32, low: u32, high: u32| {
             if (low..=high).contains(&value) {
                 return Ok(());

@@ -12,16 +12,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 /// The legend for the output of [`state`].
-pub const LEGEND: &str = "\
+pub(crate) const LEGEND: &str = "\
 quorum: epoch, leader, {ISR}. Replica: L leads, F0 follows 0, - has no leader; epoch, {its own ISR},
 high watermark, [log: record and its epoch].";
 
 /// The legend for the output of [`async_state`].
-pub const ASYNC_LEGEND: &str = "\
+pub(crate) const ASYNC_LEGEND: &str = "\
 controller: version, {ISR}. leader: version, {ISR}, +{pending ISR}. ends: log end offsets by replica; replica 0 leads.";
 
 /// Describes a partition action as a sentence. `after` is the resulting state.
-pub fn action(action: Action, after: &impl Replicas) -> String {
+pub(crate) fn action(action: Action, after: &impl Replicas) -> String {
     let leader_of = |epoch| match after.request(epoch).and_then(|request| request.leader) {
         Some(leader) => format!("{leader}"),
         None => "nobody".into(),
@@ -74,7 +74,7 @@ pub fn state(state: &impl Replicas) -> String {
 }
 
 /// Describes an `AsyncIsr` action as a sentence.
-pub fn async_action(action: async_isr::Action) -> String {
+pub(crate) fn async_action(action: async_isr::Action) -> String {
     use async_isr::Action;
     match action {
         Action::ControllerShrinkIsr { replica } => format!("the controller removes {replica} from the ISR"),
@@ -88,7 +88,7 @@ pub fn async_action(action: async_isr::Action) -> String {
 }
 
 /// Formats an `AsyncIsr` state as one line.
-pub fn async_state(state: &async_isr::State, replicas: u32) -> String {
+pub(crate) fn async_state(state: &async_isr::State, replicas: u32) -> String {
     let (isr, version) = state.controller();
     let (leader_isr, leader_version, pending) = state.leader();
     let ends: Vec<String> =

@@ -85,7 +85,7 @@ struct ObservedIsr {
 
 impl LivenessDeadlines {
     /// Restarts all deadlines.
-    pub fn begin(&mut self, now: Time) {
+    pub(crate) fn begin(&mut self, now: Time) {
         self.since = [now; STAGES];
         self.ends.clear();
         self.work.clear();
@@ -142,7 +142,7 @@ impl LivenessDeadlines {
     }
 
     /// Observes the cluster's progress. Call this before checking the goals.
-    pub fn look(&mut self, sim: &Sim, core: &Core) {
+    pub(crate) fn look(&mut self, sim: &Sim, core: &Core) {
         let Some(image) = truth(sim) else { return };
         self.hear_end(sim);
         for (&id, found) in &image.partitions {
@@ -180,12 +180,12 @@ impl LivenessDeadlines {
 
     /// The metadata offset that every broker must have reached by now. If partitions change constantly (a follower that
     /// replicates one record per round trip keeps joining and leaving the ISR), no broker is ever fully caught up.
-    pub fn known_by_now(&self, now: Time) -> Option<Offset> {
+    pub(crate) fn known_by_now(&self, now: Time) -> Option<Offset> {
         self.ends.front().filter(|&&(then, _)| then + MAX_METADATA_DELAY <= now).map(|&(_, end)| end)
     }
 
     /// Whether `goal`, the first unreached goal, has missed its deadline.
-    pub fn is_late(&mut self, goal: Goal, sim: &Sim) -> bool {
+    pub(crate) fn is_late(&mut self, goal: Goal, sim: &Sim) -> bool {
         self.since[..stage(goal)].fill(sim.now());
         sim.now().since(self.since[stage(goal)]) > goal.limit(sim)
     }
@@ -200,7 +200,13 @@ impl LivenessDeadlines {
     ///   accepted after it has caught up again.
     /// - The ISR was too small (KIP-966), and `min.insync.replicas` was then lowered. A leader that learns of both at
     ///   once applies them in this order, whichever came first (`BrokerMetadataPublisher.onMetadataUpdate`).
-    pub fn stands_still(&self, id: TopicPartition, leader: &LeaderState, end: Offset, max_lag: Span) -> bool {
+    pub(crate) fn stands_still(
+        &self,
+        id: TopicPartition,
+        leader: &LeaderState,
+        end: Offset,
+        max_lag: Span,
+    ) -> bool {
         let Some(seen) = self.isrs.get(&id) else { return false };
         let eased = self.min_isr_set.get(&id.topic).is_some_and(|&(when, _)| when >= seen.since)
             || self.frozen_by_old_minimum.contains(&id);

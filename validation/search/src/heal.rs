@@ -68,7 +68,7 @@ impl Core {
 
     /// Returns this core without `nodes`.
     #[must_use]
-    pub fn without(&self, nodes: &[NodeId]) -> Core {
+    pub(crate) fn without(&self, nodes: &[NodeId]) -> Core {
         let members = self.members.iter().copied().filter(|id| !nodes.contains(id)).collect();
         Core { members, dead: self.dead.clone() }
     }

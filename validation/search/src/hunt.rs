@@ -168,7 +168,7 @@ impl Hunt {
     ///
     /// # Errors
     /// See [`Hunt::new`].
-    pub fn of(swarm: Swarm, seed: u64, counts_losses: bool) -> Result<Hunt, String> {
+    pub(crate) fn of(swarm: Swarm, seed: u64, counts_losses: bool) -> Result<Hunt, String> {
         swarm.check()?;
         swarm.draw(seed).0.validate().map_err(|error| error.to_string())?;
         Ok(Hunt { swarm, counts_losses, next: seed, run: None, progress: Progress::default() })

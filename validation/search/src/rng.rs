@@ -15,38 +15,33 @@ impl SearchRng {
         SearchRng(Rng::stream(seed, purpose))
     }
 
-    /// 64 random bits.
-    pub const fn bits(&mut self) -> u64 {
-        self.0.next()
-    }
-
     /// A random number below `n`, or 0 if `n` is 0.
-    pub fn below(&mut self, n: u32) -> u32 {
+    pub(crate) fn below(&mut self, n: u32) -> u32 {
         self.0.below(n)
     }
 
     /// A random number in `low..=high`.
-    pub fn between(&mut self, low: u32, high: u32) -> u32 {
+    pub(crate) fn between(&mut self, low: u32, high: u32) -> u32 {
         low + self.0.below(high.saturating_sub(low) + 1)
     }
 
     /// Returns `true` with a probability of `parts` percent.
-    pub fn percent(&mut self, parts: u32) -> bool {
+    pub(crate) fn percent(&mut self, parts: u32) -> bool {
         self.0.below(100) < parts
     }
 
     /// Returns `true` with a probability of `parts` per million.
-    pub fn in_a_million(&mut self, parts: u32) -> bool {
+    pub(crate) fn in_a_million(&mut self, parts: u32) -> bool {
         self.0.chance(parts)
     }
 
     /// A random element, or `None` if the slice is empty.
-    pub fn pick<T: Copy>(&mut self, from: &[T]) -> Option<T> {
+    pub(crate) fn pick<T: Copy>(&mut self, from: &[T]) -> Option<T> {
         from.get(self.0.below(from.len() as u32) as usize).copied()
     }
 
     /// A random element chosen by weight, or `None` if all weights are zero.
-    pub fn weighted<T: Copy>(&mut self, from: &[(T, u32)]) -> Option<T> {
+    pub(crate) fn weighted<T: Copy>(&mut self, from: &[(T, u32)]) -> Option<T> {
         let sum: u32 = from.iter().map(|(_, weight)| weight).sum();
         let mut left = self.0.below(sum);
         from.iter()
@@ -59,12 +54,12 @@ impl SearchRng {
     }
 
     /// A random duration in `low..=high`.
-    pub fn span(&mut self, low: Span, high: Span) -> Span {
+    pub(crate) fn span(&mut self, low: Span, high: Span) -> Span {
         self.0.within(&(low..=high))
     }
 
     /// A random outage duration: usually short, but sometimes longer than every timeout.
-    pub fn outage(&mut self) -> Span {
+    pub(crate) fn outage(&mut self) -> Span {
         match self.below(10) {
             0..=2 => self.span(Span::millis(1), Span::millis(200)),
             3..=6 => self.span(Span::millis(200), Span::secs(3)),

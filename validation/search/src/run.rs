@@ -169,7 +169,7 @@ impl Run {
     }
 
     /// Whether every step is checked against the abstract model.
-    pub const fn refines(&self) -> bool {
+    pub(crate) const fn refines(&self) -> bool {
         self.refinement.is_some()
     }
 
@@ -184,7 +184,7 @@ impl Run {
     }
 
     /// Whether losses that the configuration allows count as violations.
-    pub const fn counts_losses(&self) -> bool {
+    pub(crate) const fn counts_losses(&self) -> bool {
         self.counts_losses
     }
 
@@ -196,7 +196,7 @@ impl Run {
     }
 
     /// The invariants that are checked; empty means all.
-    pub const fn sought(&self) -> &'static [&'static str] {
+    pub(crate) const fn sought(&self) -> &'static [&'static str] {
         self.sought
     }
 
@@ -206,7 +206,7 @@ impl Run {
     }
 
     /// The actions performed during the storm.
-    pub fn script(&self) -> &[ScriptedAction] {
+    pub(crate) fn script(&self) -> &[ScriptedAction] {
         &self.script
     }
 
@@ -216,7 +216,7 @@ impl Run {
     }
 
     /// When the storm ended and which nodes were healed, or the time of the violation if the storm never ended.
-    pub fn ending(&self) -> Ending {
+    pub(crate) fn ending(&self) -> Ending {
         let (time, nth) = self.instant;
         self.ending.clone().unwrap_or(Ending { time, nth, core: None })
     }

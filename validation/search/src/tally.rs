@@ -36,7 +36,7 @@ pub struct Tally {
 
 impl Tally {
     /// Counts the notes of one step.
-    pub fn note(&mut self, notes: &[Note]) {
+    pub(crate) fn note(&mut self, notes: &[Note]) {
         for note in notes {
             match note {
                 Note::LeaderElected { .. } | Note::BecameQuorumLeader { .. } => self.elections += 1,
@@ -51,7 +51,7 @@ impl Tally {
     }
 
     /// Adds the final counts of a finished run.
-    pub fn finish(&mut self, sim: &Sim) {
+    pub(crate) fn finish(&mut self, sim: &Sim) {
         self.seeds += 1;
         self.steps += sim.event().0;
         self.handled += sim.handled();

@@ -53,7 +53,7 @@ impl Violation {
     }
 
     /// The violations in this step.
-    pub fn all_of_step(step: &Step) -> impl Iterator<Item = Violation> + '_ {
+    pub(crate) fn all_of_step(step: &Step) -> impl Iterator<Item = Violation> + '_ {
         step.notes.iter().filter_map(|note| match *note {
             Note::InvariantBroken { invariant, partition, node, offset } => {
                 let row = INVARIANTS.get(usize::from(invariant))?;
@@ -65,19 +65,22 @@ impl Violation {
     }
 
     /// The violation for a healed cluster that did not converge.
-    pub fn of_goal(sim: &Sim, &UnmetGoal { goal, partition, node }: &UnmetGoal) -> Violation {
+    pub(crate) fn of_goal(sim: &Sim, &UnmetGoal { goal, partition, node }: &UnmetGoal) -> Violation {
         let broken = Violation::of((goal.id(), goal.statement()), (sim.event(), sim.now()));
         Violation { partition, node, ..broken }
     }
 
     /// The violation for a finished run whose client history fails a check.
-    pub fn of_history(sim: &Sim, &Broken { promise, partition, client: node, offset }: &Broken) -> Violation {
+    pub(crate) fn of_history(
+        sim: &Sim,
+        &Broken { promise, partition, client: node, offset }: &Broken,
+    ) -> Violation {
         let broken = Violation::of((promise.id(), promise.statement()), (sim.event(), sim.now()));
         Violation { partition, node, offset, ..broken }
     }
 
     /// The violation for a step that the abstract model does not allow.
-    pub fn of_mismatch(step: &Step, mismatch: &Mismatch, partition: TopicPartition) -> Violation {
+    pub(crate) fn of_mismatch(step: &Step, mismatch: &Mismatch, partition: TopicPartition) -> Violation {
         let promise = (
             "REFINE",
             "Every step of a replica is allowed by the KIP-320 model or leaves its state unchanged.",
@@ -87,7 +90,7 @@ impl Violation {
     }
 
     /// The violation for a lost acknowledged record (S11).
-    pub fn of_loss(
+    pub(crate) fn of_loss(
         step: &Step,
         partition: TopicPartition,
         offset: Offset,

@@ -26,7 +26,7 @@ use web_sys::Element;
 use yew::{AppHandle, Callback, Renderer};
 
 /// Runs the export with this name, such as `picture.png`. A handout or a worksheet comes with its HTML.
-pub fn export(store: &Rc<Store>, work: &str, handout: &str) {
+pub(crate) fn export(store: &Rc<Store>, work: &str, handout: &str) {
     let page = Object::new();
     let lang = store.model().lang;
     set(&page, "title", &store.model().title().into());

@@ -5,13 +5,13 @@ mod export;
 mod handle;
 mod host;
 
-pub use export::export;
+pub(crate) use export::export;
 
 use crate::store::Store;
 use std::rc::Rc;
 
 /// Installs `window.kraftscope` and `window.kraftscopeHost`.
-pub fn install(store: &Rc<Store>) {
+pub(crate) fn install(store: &Rc<Store>) {
     handle::install(store);
     host::install(store);
 }

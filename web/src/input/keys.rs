@@ -23,13 +23,13 @@ pub struct Press<'a> {
 
 impl Press<'_> {
     /// Whether it is a letter, a digit or punctuation, without a modifier other than Shift.
-    pub fn is_character(&self) -> bool {
+    pub(crate) fn is_character(&self) -> bool {
         self.key.chars().count() == 1 && self.key != " " && !self.control && !self.alt
     }
 }
 
 /// The shortcuts listed in the help, in order, each with the translation key of its description.
-pub const HELP: &[(&str, &str)] = &[
+pub(crate) const HELP: &[(&str, &str)] = &[
     ("Space", "keys.play"),
     ("→", "keys.forward"),
     ("←", "keys.back"),
@@ -58,7 +58,7 @@ pub const HELP: &[(&str, &str)] = &[
 ];
 
 /// The shortcuts for presentation mode, where they take precedence.
-pub const LECTURE: &[(&str, &str)] = &[
+pub(crate) const LECTURE: &[(&str, &str)] = &[
     ("PgDn PgUp → ←", "keys.lecture"),
     ("Home", "keys.lecture-begin"),
     ("0 … 9", "keys.vote"),
@@ -71,13 +71,13 @@ pub const LECTURE: &[(&str, &str)] = &[
 
 /// Maps a key press to a message. `None` leaves the key to the browser. In presentation mode the remote's keys take
 /// precedence.
-pub fn message(press: Press<'_>, presenting: bool) -> Option<Msg> {
+pub(crate) fn message(press: Press<'_>, presenting: bool) -> Option<Msg> {
     let lecture = if presenting { of_lecture(press) } else { None };
     lecture.map(Msg::from).or_else(|| anywhere(press))
 }
 
 /// Like [`message`] on a page without a stage, where most keys belong to the browser.
-pub fn message_on_page(press: Press<'_>) -> Option<Msg> {
+pub(crate) fn message_on_page(press: Press<'_>) -> Option<Msg> {
     let is_general =
         |msg: &Msg| matches!(msg, Msg::Page(PageMsg::Close | PageMsg::Open(Overlay::Search | Overlay::Help)));
     anywhere(press).filter(is_general)

@@ -4,7 +4,7 @@
 use super::dom;
 
 /// The release and, if the page was built in a Git clone, its commit: `0.1.0 (7928ee89)`.
-pub fn version() -> String {
+pub(crate) fn version() -> String {
     let release = env!("CARGO_PKG_VERSION");
     match dom::attribute("meta[name=kraftscope-commit]", "content") {
         Some(commit) => format!("{release} ({commit})"),
@@ -13,6 +13,6 @@ pub fn version() -> String {
 }
 
 /// The URL of the licences of kraftscope and its dependencies. In the single file, it is a `data:` URL.
-pub fn licenses() -> Option<String> {
+pub(crate) fn licenses() -> Option<String> {
     dom::attribute("link[rel=license]", "href")
 }

@@ -7,7 +7,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{HtmlDocument, HtmlElement, HtmlTextAreaElement};
 
 /// Copies `text`, and tells `done` whether it is on the clipboard.
-pub fn copy(text: String, done: impl Fn(bool) + 'static) {
+pub(crate) fn copy(text: String, done: impl Fn(bool) + 'static) {
     // The API is missing on a plain-HTTP host, and refuses in a frame that lacks the permission.
     let clipboard = window().map(|window| window.navigator().clipboard());
     let Some(clipboard) = clipboard.filter(|clipboard| !clipboard.is_undefined()) else {

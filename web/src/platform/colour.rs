@@ -24,12 +24,12 @@ fn value(style: Option<CssStyleDeclaration>, property: &str) -> String {
 }
 
 /// The literal value of a CSS variable. Empty if the page has no styles.
-pub fn variable(name: &str) -> String {
+pub(crate) fn variable(name: &str) -> String {
     value(root().and_then(|root| computed(&root)), name)
 }
 
 /// The current colour of a CSS variable, such as `rgb(251, 250, 246)`. Empty if the page has no styles.
-pub fn shown(name: &str) -> String {
+pub(crate) fn shown(name: &str) -> String {
     // The probe is the page's `head`, because changing the root element's style restyles the whole page.
     let probe = root().and_then(|root| root.first_element_child()?.dyn_into::<HtmlElement>().ok());
     let Some(probe) = probe else { return String::new() };
@@ -40,7 +40,7 @@ pub fn shown(name: &str) -> String {
 }
 
 /// The page's background colour, which is a cheap way to detect a theme change.
-pub fn ground() -> String {
+pub(crate) fn ground() -> String {
     let body = window().and_then(|window| window.document()?.body());
     value(body.and_then(|body| computed(&body)), "background-color")
 }

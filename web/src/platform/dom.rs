@@ -10,30 +10,30 @@ fn root() -> Option<web_sys::Element> {
 }
 
 /// Sets an attribute of the root element; an empty value removes it.
-pub fn set_root(name: &str, value: &str) {
+pub(crate) fn set_root(name: &str, value: &str) {
     if let Some(root) = root() {
         let _ = if value.is_empty() { root.remove_attribute(name) } else { root.set_attribute(name, value) };
     }
 }
 
 /// The value of an attribute of the root element, if present.
-pub fn root_value(name: &str) -> Option<String> {
+pub(crate) fn root_value(name: &str) -> Option<String> {
     root()?.get_attribute(name)
 }
 
 /// Whether the page is embedded in another page. If so, it writes to neither browser storage nor its URL, and always
 /// loads the state that its URL specifies.
-pub fn is_embedded() -> bool {
+pub(crate) fn is_embedded() -> bool {
     root_value("data-embed").is_some()
 }
 
 /// Whether a media query matches, such as `(prefers-reduced-motion: reduce)`.
-pub fn media(query: &str) -> bool {
+pub(crate) fn media(query: &str) -> bool {
     window().and_then(|window| window.match_media(query).ok().flatten()).is_some_and(|list| list.matches())
 }
 
 /// Whether the user prefers reduced motion. This is called every frame, so the query is parsed only once.
-pub fn prefers_reduced_motion() -> bool {
+pub(crate) fn prefers_reduced_motion() -> bool {
     thread_local! {
         static QUERY: Option<web_sys::MediaQueryList> =
             window().and_then(|window| window.match_media("(prefers-reduced-motion: reduce)").ok().flatten());
@@ -42,7 +42,7 @@ pub fn prefers_reduced_motion() -> bool {
 }
 
 /// The language that the loader chose: the stored one, or else the browser's first preference.
-pub fn language() -> String {
+pub(crate) fn language() -> String {
     root_value("lang").unwrap_or_default()
 }
 
@@ -59,17 +59,17 @@ fn value(target: Option<web_sys::EventTarget>) -> String {
 }
 
 /// A field's value after an input event.
-pub fn typed(event: &InputEvent) -> String {
+pub(crate) fn typed(event: &InputEvent) -> String {
     value(event.target())
 }
 
 /// A field's value after a change event. A checkbox gives `true` or `false`.
-pub fn changed(event: &Event) -> String {
+pub(crate) fn changed(event: &Event) -> String {
     value(event.target())
 }
 
 /// The id of the element that an event came from.
-pub fn target_id(event: &Event) -> String {
+pub(crate) fn target_id(event: &Event) -> String {
     event.target().map(|target| target.unchecked_into::<web_sys::Element>().id()).unwrap_or_default()
 }
 
@@ -87,7 +87,7 @@ pub fn all(selector: &str) -> Vec<web_sys::Element> {
 }
 
 /// Sets the title of the window, unless it is unchanged.
-pub fn set_title(title: &str) {
+pub(crate) fn set_title(title: &str) {
     if let Some(document) = window().and_then(|window| window.document())
         && document.title() != title
     {
@@ -96,29 +96,29 @@ pub fn set_title(title: &str) {
 }
 
 /// Moves the focus to the element with this id.
-pub fn focus(id: &str) {
+pub(crate) fn focus(id: &str) {
     let _ = element(id).map(|element| element.focus());
 }
 
 /// Clicks the element with this id.
-pub fn click(id: &str) {
+pub(crate) fn click(id: &str) {
     element(id).inspect(|element| element.click());
 }
 
 /// Clicks the element that received this event.
-pub fn click_target(event: &Event) {
+pub(crate) fn click_target(event: &Event) {
     if let Some(element) = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlElement>().ok()) {
         element.click();
     }
 }
 
 /// Scrolls the element with this id to its top or its end.
-pub fn scroll(id: &str, to_end: bool) {
+pub(crate) fn scroll(id: &str, to_end: bool) {
     element(id).inspect(|element| element.set_scroll_top(if to_end { element.scroll_height() } else { 0 }));
 }
 
 /// Scrolls as little as it takes to show an element.
-pub fn reveal(id: &str) {
+pub(crate) fn reveal(id: &str) {
     if let Some(element) = element(id) {
         call(&element, "scrollIntoView", r#"{"block":"nearest"}"#);
     }
@@ -134,21 +134,21 @@ pub(super) fn call(element: &wasm_bindgen::JsValue, method: &str, options: &str)
 }
 
 /// Opens the browser's print dialog.
-pub fn print() {
+pub(crate) fn print() {
     if let Some(window) = window() {
         let _ = window.print();
     }
 }
 
 /// Whether the user has selected any text.
-pub fn has_selection() -> bool {
+pub(crate) fn has_selection() -> bool {
     window()
         .and_then(|window| window.get_selection().ok()?)
         .is_some_and(|selection| !selection.is_collapsed())
 }
 
 /// The pointer's position within the event's target, from 0 at its left edge to 1 at its right edge.
-pub fn share_of_width(event: &yew::MouseEvent) -> f64 {
+pub(crate) fn share_of_width(event: &yew::MouseEvent) -> f64 {
     let area = event.target().map(|it| it.unchecked_into::<web_sys::Element>().get_bounding_client_rect());
     area.map_or(0.0, |area| {
         ((f64::from(event.client_x()) - area.left()) / area.width().max(1.0)).clamp(0.0, 1.0)
@@ -156,7 +156,7 @@ pub fn share_of_width(event: &yew::MouseEvent) -> f64 {
 }
 
 /// Dispatches an event on `window`. `detail` is JSON.
-pub fn announce(name: &str, detail: &str) {
+pub(crate) fn announce(name: &str, detail: &str) {
     let Some(window) = window() else { return };
     let init = web_sys::CustomEventInit::new();
     init.set_detail(&js_sys::JSON::parse(detail).unwrap_or_default());
@@ -165,7 +165,7 @@ pub fn announce(name: &str, detail: &str) {
 }
 
 /// Draws these pixels in black on white, whatever the theme: scanners need that, also in a copy of the picture.
-pub fn plot(canvas: &NodeRef, pixels: impl Iterator<Item = (usize, usize)>) {
+pub(crate) fn plot(canvas: &NodeRef, pixels: impl Iterator<Item = (usize, usize)>) {
     let Some(canvas) = canvas.cast::<web_sys::HtmlCanvasElement>() else { return };
     let Ok(Some(pen)) = canvas.get_context("2d") else { return };
     let pen: web_sys::CanvasRenderingContext2d = pen.unchecked_into();
@@ -176,7 +176,7 @@ pub fn plot(canvas: &NodeRef, pixels: impl Iterator<Item = (usize, usize)>) {
 }
 
 /// An element's vertical scroll offset and visible height, in CSS pixels.
-pub fn scrolled(event: &Event) -> (f64, f64) {
+pub(crate) fn scrolled(event: &Event) -> (f64, f64) {
     let element = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
     element
         .map_or((0.0, 0.0), |element| (f64::from(element.scroll_top()), f64::from(element.client_height())))
@@ -185,7 +185,7 @@ pub fn scrolled(event: &Event) -> (f64, f64) {
 /// Whether a key press targets a text field, and whether it targets a button, a link or a checkbox.
 ///
 /// A remote's keys never belong to a field or a list that merely has the focus, nor to a clicked button in a presentation.
-pub fn focus_kind(event: &yew::KeyboardEvent) -> (bool, bool) {
+pub(crate) fn focus_kind(event: &yew::KeyboardEvent) -> (bool, bool) {
     let Some(element) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) else {
         return (false, false);
     };
@@ -209,7 +209,7 @@ pub fn focus_kind(event: &yew::KeyboardEvent) -> (bool, bool) {
 }
 
 /// Sets an element's text, unless it is unchanged.
-pub fn set_text(node: &NodeRef, text: &str) {
+pub(crate) fn set_text(node: &NodeRef, text: &str) {
     if let Some(element) = node.get()
         && element.text_content().as_deref() != Some(text)
     {
@@ -218,47 +218,47 @@ pub fn set_text(node: &NodeRef, text: &str) {
 }
 
 /// Sets an attribute of an element.
-pub fn set_attribute(node: &NodeRef, name: &str, value: &str) {
+pub(crate) fn set_attribute(node: &NodeRef, name: &str, value: &str) {
     if let Some(element) = node.cast::<web_sys::Element>() {
         let _ = element.set_attribute(name, value);
     }
 }
 
 /// Sets a style property of an element.
-pub fn set_style(node: &NodeRef, name: &str, value: &str) {
+pub(crate) fn set_style(node: &NodeRef, name: &str, value: &str) {
     if let Some(element) = node.cast::<web_sys::HtmlElement>() {
         let _ = element.style().set_property(name, value);
     }
 }
 
 /// The width of an element in CSS pixels.
-pub fn width(node: &NodeRef) -> f64 {
+pub(crate) fn width(node: &NodeRef) -> f64 {
     node.cast::<web_sys::Element>().map_or(0.0, |element| f64::from(element.client_width()))
 }
 
 /// The pointer's distance from an element's left edge, in CSS pixels.
-pub fn x_within(node: &NodeRef, event: &yew::MouseEvent) -> f64 {
+pub(crate) fn x_within(node: &NodeRef, event: &yew::MouseEvent) -> f64 {
     let left =
         node.cast::<web_sys::Element>().map_or(0.0, |element| element.get_bounding_client_rect().left());
     f64::from(event.client_x()) - left
 }
 
 /// An element's horizontal and vertical scroll offsets, in pixels.
-pub fn scroll_of(element: &NodeRef) -> (f64, f64) {
+pub(crate) fn scroll_of(element: &NodeRef) -> (f64, f64) {
     let place =
         |element: web_sys::Element| (f64::from(element.scroll_left()), f64::from(element.scroll_top()));
     element.cast::<web_sys::Element>().map(place).unwrap_or_default()
 }
 
 /// Captures the pointer, so that this element receives its events until it is released.
-pub fn capture(element: &NodeRef, pointer: i32) {
+pub(crate) fn capture(element: &NodeRef, pointer: i32) {
     if let Some(element) = element.cast::<web_sys::Element>() {
         let _ = element.set_pointer_capture(pointer);
     }
 }
 
 /// Positions an element in the window, shifted as needed to stay inside it. The position (0, 0) centres it.
-pub fn place(node: &NodeRef, x: f64, y: f64) {
+pub(crate) fn place(node: &NodeRef, x: f64, y: f64) {
     let Some((window, element)) = window().zip(node.cast::<web_sys::HtmlElement>()) else { return };
     let size =
         |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|value| value.as_f64()).unwrap_or(0.0);
@@ -276,7 +276,7 @@ pub fn place(node: &NodeRef, x: f64, y: f64) {
 ///
 /// A screen reader's click can claim to be a mouse's: Chromium gives it a `detail` of 1, and on an SVG shape the position
 /// (0, 0). So a position counts only if it is on the button that got the click.
-pub fn is_pointer_click(event: &yew::MouseEvent) -> bool {
+pub(crate) fn is_pointer_click(event: &yew::MouseEvent) -> bool {
     let x = f64::from(event.client_x());
     let y = f64::from(event.client_y());
     let lacks_device =
@@ -296,34 +296,34 @@ fn button_area(event: &Event) -> Option<web_sys::DomRect> {
 }
 
 /// The point below the left edge of the button that was clicked.
-pub fn below_button(event: &yew::MouseEvent) -> (f64, f64) {
+pub(crate) fn below_button(event: &yew::MouseEvent) -> (f64, f64) {
     button_area(event).map_or((0.0, 0.0), |area| (area.left(), area.bottom() + 6.0))
 }
 
 /// Sets the value of an input. Returns whether it was different.
-pub fn set_value(node: &NodeRef, value: &str) -> bool {
+pub(crate) fn set_value(node: &NodeRef, value: &str) -> bool {
     let field = node.cast::<web_sys::HtmlInputElement>().filter(|field| field.value() != value);
     field.inspect(|field| field.set_value(value)).is_some()
 }
 
 /// Moves the focus to the first button or list in an element.
-pub fn focus_within(node: &NodeRef) {
+pub(crate) fn focus_within(node: &NodeRef) {
     focus_first(node, "button, select");
 }
 
 /// Moves the focus to the first match of a selector in an element.
-pub fn focus_first(node: &NodeRef, selector: &str) {
+pub(crate) fn focus_first(node: &NodeRef, selector: &str) {
     let first = node.cast::<web_sys::Element>().and_then(|element| element.query_selector(selector).ok()?);
     let _ = first.map(|first| first.unchecked_into::<web_sys::HtmlElement>().focus());
 }
 
 /// Reloads the page.
-pub fn reload() {
+pub(crate) fn reload() {
     let _ = window().map(|window| window.location().reload());
 }
 
 /// Lets the arrow keys move the focus among the buttons of a list.
-pub fn walk_list(event: yew::KeyboardEvent) {
+pub(crate) fn walk_list(event: yew::KeyboardEvent) {
     let by = match event.key().as_str() {
         "ArrowDown" | "ArrowRight" => 1,
         "ArrowUp" | "ArrowLeft" => -1,
@@ -345,14 +345,14 @@ pub fn walk_list(event: yew::KeyboardEvent) {
 }
 
 /// Scrolls an element to this vertical offset, in CSS pixels.
-pub fn scroll_to(node: &NodeRef, top: f64) {
+pub(crate) fn scroll_to(node: &NodeRef, top: f64) {
     if let Some(element) = node.cast::<web_sys::Element>() {
         element.set_scroll_top(top as i32);
     }
 }
 
 /// Calls `changed` whenever the window is resized.
-pub fn on_resize(changed: impl Fn() + 'static) {
+pub(crate) fn on_resize(changed: impl Fn() + 'static) {
     listen("resize", changed);
 }
 
@@ -364,6 +364,6 @@ pub(super) fn listen(kind: &str, handler: impl Fn() + 'static) {
 }
 
 /// An attribute of the first element that matches a selector.
-pub fn attribute(selector: &str, name: &str) -> Option<String> {
+pub(crate) fn attribute(selector: &str, name: &str) -> Option<String> {
     window()?.document()?.query_selector(selector).ok()??.get_attribute(name)
 }

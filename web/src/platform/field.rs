@@ -9,7 +9,7 @@ fn area(id: &str) -> Option<HtmlTextAreaElement> {
 }
 
 /// The byte offset in `text` of this UTF-16 offset, which is how browsers count.
-pub fn byte_offset(text: &str, utf16: usize) -> usize {
+pub(crate) fn byte_offset(text: &str, utf16: usize) -> usize {
     let mut units = 0;
     let mut ends = text.char_indices().filter(|(_, letter)| {
         units += letter.len_utf16();
@@ -19,14 +19,14 @@ pub fn byte_offset(text: &str, utf16: usize) -> usize {
 }
 
 /// The caret's byte offset in a text area.
-pub fn caret(id: &str) -> usize {
+pub(crate) fn caret(id: &str) -> usize {
     area(id).map_or(0, |area| {
         byte_offset(&area.value(), area.selection_end().ok().flatten().unwrap_or(0) as usize)
     })
 }
 
 /// Focuses a text area and selects the text between two byte offsets.
-pub fn select(id: &str, from: usize, to: usize) {
+pub(crate) fn select(id: &str, from: usize, to: usize) {
     let Some(area) = area(id) else { return };
     let text = area.value();
     let utf16 = |at: usize| text.get(..at).unwrap_or(&text).encode_utf16().count() as u32;
@@ -36,14 +36,14 @@ pub fn select(id: &str, from: usize, to: usize) {
 }
 
 /// Selects all the text of a text area.
-pub fn select_all(id: &str) {
+pub(crate) fn select_all(id: &str) {
     if let Some(area) = area(id) {
         let _ = area.set_selection_range(0, area.text_length());
     }
 }
 
 /// Replaces the ASCII word of this length before the caret. Unlike setting the value, this can be undone.
-pub fn replace_word(id: &str, length: usize, word: &str) {
+pub(crate) fn replace_word(id: &str, length: usize, word: &str) {
     let Some((area, document)) = area(id).zip(window().and_then(|window| window.document())) else { return };
     let end = area.selection_end().ok().flatten().unwrap_or(0);
     let _ = area.set_selection_range(end.saturating_sub(length as u32), end);
@@ -55,11 +55,11 @@ pub fn replace_word(id: &str, length: usize, word: &str) {
 }
 
 /// The value of a select element, if it is on the page.
-pub fn choice(id: &str) -> Option<String> {
+pub(crate) fn choice(id: &str) -> Option<String> {
     Some(dom::element(id)?.dyn_into::<HtmlSelectElement>().ok()?.value())
 }
 
 /// Whether an input event inserted text.
-pub fn is_insertion(event: &yew::InputEvent) -> bool {
+pub(crate) fn is_insertion(event: &yew::InputEvent) -> bool {
     event.has_type::<yew::InputEvent>() && event.input_type().starts_with("insert")
 }

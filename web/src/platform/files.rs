@@ -14,7 +14,7 @@ fn document() -> Option<web_sys::Document> {
 }
 
 /// Downloads a file with this name.
-pub fn download(name: &str, bytes: &[u8]) {
+pub(crate) fn download(name: &str, bytes: &[u8]) {
     let _ = try_download(name, bytes);
 }
 
@@ -33,7 +33,7 @@ fn try_download(name: &str, bytes: &[u8]) -> Result<(), JsValue> {
 }
 
 /// The files of an `<input type="file">` that has changed, as an array. The field is emptied for the next choice.
-pub fn chosen(event: &web_sys::Event) -> JsValue {
+pub(crate) fn chosen(event: &web_sys::Event) -> JsValue {
     let Some(field) = event.target().map(JsCast::unchecked_into::<web_sys::HtmlInputElement>) else {
         return JsValue::NULL;
     };
@@ -55,7 +55,7 @@ pub enum ReadError {
 
 /// Reads an array of files and dropped folders. `done` gets each file's name and contents, which may be
 /// [partial](File::is_partial).
-pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) + 'static) {
+pub(crate) fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) + 'static) {
     let file = |pair: JsValue| {
         let pair: js_sys::Array = pair.unchecked_into();
         File {
@@ -73,7 +73,7 @@ pub fn read(files: &JsValue, done: impl Fn(Result<Vec<File>, ReadError>) + 'stat
 }
 
 /// Whether a link opens only on the computer that made it.
-pub fn is_local(link: &str) -> bool {
+pub(crate) fn is_local(link: &str) -> bool {
     let authority = link.split(['/', '#', '?']).nth(2).unwrap_or_default();
     let host = match authority.rsplit_once(':') {
         Some((host, _)) if !authority.ends_with(']') => host,
@@ -84,12 +84,12 @@ pub fn is_local(link: &str) -> bool {
 }
 
 /// The best link to hand to other people: the public one, or else this page's.
-pub fn shared_link(fragment: &str) -> String {
+pub(crate) fn shared_link(fragment: &str) -> String {
     public_link(fragment).unwrap_or_else(|| link(fragment))
 }
 
 /// Lets the user choose files, and passes them on as an array.
-pub fn pick(chosen: impl FnOnce(JsValue) + 'static) {
+pub(crate) fn pick(chosen: impl FnOnce(JsValue) + 'static) {
     let Some(input) = document().and_then(|document| document.create_element("input").ok()) else { return };
     let input: web_sys::HtmlInputElement = input.unchecked_into();
     input.set_type("file");
@@ -101,13 +101,13 @@ pub fn pick(chosen: impl FnOnce(JsValue) + 'static) {
 }
 
 /// The part of the URL after `#`.
-pub fn fragment() -> String {
+pub(crate) fn fragment() -> String {
     let hash = window().and_then(|window| window.location().hash().ok()).unwrap_or_default();
     hash.trim_start_matches('#').to_owned()
 }
 
 /// The part of the URL after `?`.
-pub fn query() -> String {
+pub(crate) fn query() -> String {
     let search = window().and_then(|window| window.location().search().ok()).unwrap_or_default();
     search.trim_start_matches('?').to_owned()
 }
@@ -121,37 +121,37 @@ fn history() -> Option<web_sys::History> {
 }
 
 /// Sets the URL fragment without adding a history entry, and tags the entry with `mark`.
-pub fn set_fragment(fragment: &str, mark: &str) {
+pub(crate) fn set_fragment(fragment: &str, mark: &str) {
     let Some(history) = history() else { return };
     let _ = history.replace_state_with_url(&mark.into(), "", Some(&format!("#{fragment}")));
 }
 
 /// Like `set_fragment`, but adds a history entry so that the back button returns to the previous URL.
-pub fn push_fragment(fragment: &str, mark: &str) {
+pub(crate) fn push_fragment(fragment: &str, mark: &str) {
     let Some(history) = history() else { return };
     let _ = history.push_state_with_url(&mark.into(), "", Some(&format!("#{fragment}")));
 }
 
 /// Whether the current history entry is tagged with `mark`.
-pub fn is_marked(mark: &str) -> bool {
+pub(crate) fn is_marked(mark: &str) -> bool {
     let state = window().and_then(|window| window.history().ok()).and_then(|history| history.state().ok());
     state.is_some_and(|state| state.as_string().as_deref() == Some(mark))
 }
 
 /// The page's URL with another fragment.
-pub fn link(fragment: &str) -> String {
+pub(crate) fn link(fragment: &str) -> String {
     let href = window().and_then(|window| window.location().href().ok()).unwrap_or_default();
     let base = href.split(['#', '?']).next().unwrap_or_default();
     format!("{base}#{fragment}")
 }
 
 /// The address of a hosted copy, if the user has entered one.
-pub fn hosted_address() -> Option<String> {
+pub(crate) fn hosted_address() -> Option<String> {
     storage::load(HOSTED_ADDRESS)
 }
 
 /// Stores that address, or forgets it if `link` is empty. Returns `false` if other people could not open it.
-pub fn set_hosted_address(link: &str) -> bool {
+pub(crate) fn set_hosted_address(link: &str) -> bool {
     if link.trim().is_empty() {
         storage::forget(HOSTED_ADDRESS);
         return true;
@@ -168,7 +168,7 @@ pub fn set_hosted_address(link: &str) -> bool {
 
 /// Like `link`, but for sharing. A page opened from disk or served from this machine uses its published URL. Returns
 /// `None` if the page is on disk and its published URL is unknown.
-pub fn public_link(fragment: &str) -> Option<String> {
+pub(crate) fn public_link(fragment: &str) -> Option<String> {
     if is_local(&link(""))
         && let Some(address) = hosted_address()
     {
@@ -186,27 +186,27 @@ pub fn public_link(fragment: &str) -> Option<String> {
 }
 
 /// The URL of the articles' folder, ending in a slash. A single file that is not published has none.
-pub fn articles() -> Option<String> {
+pub(crate) fn articles() -> Option<String> {
     let index = dom::attribute("link[rel=help]", "href")?;
     index.strip_suffix("en/index.html").map(str::to_owned)
 }
 
 /// Calls `changed` whenever the user edits the fragment or follows a link to another one.
-pub fn on_fragment(changed: impl Fn(String) + 'static) {
+pub(crate) fn on_fragment(changed: impl Fn(String) + 'static) {
     dom::listen("hashchange", move || changed(fragment()));
 }
 
 /// Calls `failed` whenever `static/download/retry.js` reports a download that it has to retry.
-pub fn on_failed_download(failed: impl Fn() + 'static) {
+pub(crate) fn on_failed_download(failed: impl Fn() + 'static) {
     dom::listen("kraftscope-download-failed", failed);
 }
 
 /// Calls `leaving` when the page is reloaded, navigated away from or closed.
-pub fn on_leave(leaving: impl Fn() + 'static) {
+pub(crate) fn on_leave(leaving: impl Fn() + 'static) {
     dom::listen("pagehide", leaving);
 }
 
 /// Calls `changed` when the page is hidden, or shown again.
-pub fn on_visibility_change(changed: impl Fn() + 'static) {
+pub(crate) fn on_visibility_change(changed: impl Fn() + 'static) {
     dom::listen("visibilitychange", changed);
 }

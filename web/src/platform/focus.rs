@@ -13,7 +13,7 @@ fn target(event: &Event) -> Option<Element> {
 }
 
 /// Whether the event's element got the focus from the keyboard.
-pub fn is_visible(event: &Event) -> bool {
+pub(crate) fn is_visible(event: &Event) -> bool {
     target(event).is_some_and(|target| target.matches(":focus-visible").unwrap_or(false))
 }
 
@@ -28,7 +28,7 @@ pub(super) fn mark_if_clicked(event: Event) {
 }
 
 /// Keeps a click from focusing a thing, so that the arrow keys still move through time afterwards.
-pub fn decline(event: &Event) {
+pub(crate) fn decline(event: &Event) {
     event.prevent_default();
     let focused = super::window().and_then(|window| window.document()?.active_element());
     if let Some(field) = focused.and_then(|focused| focused.dyn_into::<HtmlElement>().ok()) {
@@ -37,7 +37,7 @@ pub fn decline(event: &Event) {
 }
 
 /// Focuses the thing that was clicked without a pointer, so that the focus returns to it when its menu closes.
-pub fn accept(event: &Event) {
+pub(crate) fn accept(event: &Event) {
     if let Some(thing) = target(event).filter(|target| target.matches(FOCUSABLE).unwrap_or(false)) {
         dom::call(&thing, "focus", r#"{"preventScroll":true,"focusVisible":true}"#);
     }
@@ -50,7 +50,7 @@ fn things(stage: &NodeRef) -> Vec<SvgElement> {
 }
 
 /// Gives the stage a single tab stop: the element that was focused last, or else the first one.
-pub fn keep_one_stop(stage: &NodeRef) {
+pub(crate) fn keep_one_stop(stage: &NodeRef) {
     let all = things(stage);
     let focused = super::window().and_then(|window| window.document()?.active_element());
     let is_focused =
@@ -66,7 +66,7 @@ pub fn keep_one_stop(stage: &NodeRef) {
 }
 
 /// Moves the focus to the nearest element in the direction of an arrow key. Returns whether the key was handled.
-pub fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
+pub(crate) fn walk(stage: &NodeRef, event: &KeyboardEvent) -> bool {
     let (x, y) = match event.key().as_str() {
         "ArrowLeft" => (-1.0, 0.0),
         "ArrowRight" => (1.0, 0.0),
@@ -115,12 +115,12 @@ fn focused() -> Option<web_sys::Element> {
 }
 
 /// Records which element has the focus, if the keyboard put it there.
-pub fn remember() {
+pub(crate) fn remember() {
     OPENER.set(focused().filter(|element| element.matches(":focus-visible").unwrap_or(false)));
 }
 
 /// Returns the focus to that element, unless another has taken it.
-pub fn restore() {
+pub(crate) fn restore() {
     if let Some(opener) = OPENER.take()
         && focused().is_none()
     {
@@ -129,7 +129,7 @@ pub fn restore() {
 }
 
 /// Moves the focus to Play if the keyboard's element has disappeared. Space and the arrow keys work as usual there.
-pub fn recover() {
+pub(crate) fn recover() {
     let Some(latest) = LATEST.take() else { return };
     if latest.is_connected() {
         LATEST.set(Some(latest));
@@ -142,14 +142,14 @@ pub fn recover() {
 }
 
 /// Moves the focus to the first element that matches a selector.
-pub fn move_to(selector: &str) {
+pub(crate) fn move_to(selector: &str) {
     if let Some(element) = dom::all(selector).first() {
         let _ = element.unchecked_ref::<HtmlElement>().focus();
     }
 }
 
 /// Whether the page may move the focus. It does not take it from a page around it, a dialog or a text field.
-pub fn is_available() -> bool {
+pub(crate) fn is_available() -> bool {
     let is_ours = super::window().and_then(|window| window.document()?.has_focus().ok()) == Some(true);
     is_ours && dom::all(":is([role=dialog], .editor, .explainers, textarea):focus-within").is_empty()
 }
@@ -160,7 +160,7 @@ pub(super) fn note_user_action() {
 }
 
 /// Whether there has been a key press or a click since the page opened.
-pub fn has_user_acted() -> bool {
+pub(crate) fn has_user_acted() -> bool {
     HAS_USER_ACTED.get()
 }
 

@@ -66,7 +66,7 @@ impl PartialEq for Frames {
 
 /// Ends a subscription when it is dropped.
 #[derive(Debug)]
-pub struct FrameGuard {
+pub(crate) struct FrameGuard {
     frames: Frames,
     id: u32,
 }
@@ -80,7 +80,7 @@ impl Drop for FrameGuard {
 impl Frames {
     /// Calls `draw` once per animation frame until the guard is dropped.
     #[must_use]
-    pub fn subscribe(&self, draw: impl Fn(&Tick) + 'static) -> FrameGuard {
+    pub(crate) fn subscribe(&self, draw: impl Fn(&Tick) + 'static) -> FrameGuard {
         let id = self.0.next.replace(self.0.next.get() + 1);
         self.0.list.borrow_mut().push((id, Rc::new(draw)));
         frame_loop::wake();
@@ -88,7 +88,7 @@ impl Frames {
     }
 
     /// Sends one tick to every subscriber.
-    pub fn show(&self, tick: &Tick) {
+    pub(crate) fn show(&self, tick: &Tick) {
         let list: Vec<Subscriber> = self.0.list.borrow().iter().map(|(_, draw)| Rc::clone(draw)).collect();
         for draw in list {
             draw(tick);
@@ -99,7 +99,7 @@ impl Frames {
     }
 
     /// The frame that a prerendered page shows.
-    pub fn last_tick(&self) -> Option<Tick> {
+    pub(crate) fn last_tick(&self) -> Option<Tick> {
         self.0.last_tick.borrow().clone()
     }
 }
@@ -112,13 +112,13 @@ pub struct FrameTimes {
 }
 
 /// A sort key for durations. Non-negative floats have the same order as their bit patterns.
-pub fn millis(time: &f64) -> u64 {
+pub(crate) fn millis(time: &f64) -> u64 {
     time.to_bits()
 }
 
 /// Statistics for recent frames.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub struct FrameReport {
+pub(crate) struct FrameReport {
     /// The number of frames since the last report.
     pub count: u64,
     /// The median duration in milliseconds.
@@ -134,7 +134,7 @@ impl FrameTimes {
     const MAX_SAMPLES: usize = 3600;
 
     /// Records a frame's duration.
-    pub fn add(&self, millis: f64) {
+    pub(crate) fn add(&self, millis: f64) {
         let mut latest = self.latest.borrow_mut();
         if latest.len() == Self::MAX_SAMPLES {
             latest.drain(..Self::MAX_SAMPLES / 2);
@@ -144,7 +144,7 @@ impl FrameTimes {
     }
 
     /// Returns the statistics since the last report.
-    pub fn report(&self) -> FrameReport {
+    pub(crate) fn report(&self) -> FrameReport {
         let mut sorted = std::mem::take(&mut *self.latest.borrow_mut());
         sorted.sort_by_key(millis);
         let at = |share: f64| {

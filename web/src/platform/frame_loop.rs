@@ -57,7 +57,7 @@ impl State {
 }
 
 /// Keeps the loop running for a moment, and restarts it if it sleeps.
-pub fn wake() {
+pub(crate) fn wake() {
     LOOP.with(|state| {
         state.awake_until.set(clock() + LINGER_MS);
         if !state.is_running.get() {
@@ -68,7 +68,7 @@ pub fn wake() {
 
 /// Calls `tick` in every frame with the milliseconds since the page was opened, and whether the loop has slept since
 /// the previous call. A panic ends the loop.
-pub fn run(tick: impl Fn(f64, bool) + 'static) {
+pub(crate) fn run(tick: impl Fn(f64, bool) + 'static) {
     let Some(window) = window() else { return };
     let callback = Closure::new(move || LOOP.with(|state| state.frame(&tick)));
     LOOP.with(|state| drop(state.callback.set(callback)));

@@ -8,7 +8,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
 /// A property of `window`, or `undefined`.
-pub fn global(name: &str) -> JsValue {
+pub(crate) fn global(name: &str) -> JsValue {
     window().and_then(|window| Reflect::get(&window, &name.into()).ok()).unwrap_or_default()
 }
 
@@ -18,17 +18,17 @@ pub fn text(object: &JsValue, name: &str) -> Option<String> {
 }
 
 /// Sets a property.
-pub fn set(object: &JsValue, name: &str, value: &JsValue) {
+pub(crate) fn set(object: &JsValue, name: &str, value: &JsValue) {
     let _ = Reflect::set(object, &name.into(), value);
 }
 
 /// Adds a method with up to two arguments.
-pub fn define(object: &Object, name: &str, call: impl Fn(JsValue, JsValue) -> JsValue + 'static) {
+pub(crate) fn define(object: &Object, name: &str, call: impl Fn(JsValue, JsValue) -> JsValue + 'static) {
     set(object, name, &Closure::<dyn Fn(JsValue, JsValue) -> JsValue>::new(call).into_js_value());
 }
 
 /// Passes a promise's value, or the message of its error, to `on_done`.
-pub fn on_settled(promise: &Promise, on_done: impl FnOnce(Result<JsValue, String>) + 'static) {
+pub(crate) fn on_settled(promise: &Promise, on_done: impl FnOnce(Result<JsValue, String>) + 'static) {
     let on_done = Rc::new(Cell::new(Some(on_done)));
     let settle = move |result: Result<JsValue, String>| {
         if let Some(on_done) = on_done.take() {
@@ -45,7 +45,7 @@ pub fn on_settled(promise: &Promise, on_done: impl FnOnce(Result<JsValue, String
 }
 
 /// Sets `window.kraftscope.ready`. Called once the first frame is drawn.
-pub fn ready() {
+pub(crate) fn ready() {
     if window().is_some() {
         set(&global("kraftscope"), "ready", &JsValue::TRUE);
     }

@@ -22,7 +22,7 @@ thread_local! {
 
 /// Flushes pending renders and does the work that waits for them. Call it only from browser callbacks, never during a render
 /// or an update.
-pub fn catch_up() {
+pub(crate) fn catch_up() {
     // The first poll does the work; later ones would only wait for the timer.
     let _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
     for work in AFTER_RENDER.take() {
@@ -31,7 +31,7 @@ pub fn catch_up() {
 }
 
 /// Does `work`, such as moving the focus, once the page is rendered and before the next frame.
-pub fn after_render(work: impl FnOnce() + 'static) {
+pub(crate) fn after_render(work: impl FnOnce() + 'static) {
     let Some(window) = window() else { return };
     AFTER_RENDER.with_borrow_mut(|all| all.push(Box::new(work)));
     let _ = window.request_animation_frame(Closure::once_into_js(catch_up).unchecked_ref());
@@ -69,14 +69,14 @@ fn dismiss(selector: &str) -> bool {
 }
 
 /// Lets the dismissed definition of this event's term open again.
-pub fn undo_dismissal(event: &web_sys::Event) {
+pub(crate) fn undo_dismissal(event: &web_sys::Event) {
     if let Some(term) = event.target() {
         let _ = term.unchecked_into::<web_sys::Element>().remove_attribute("data-dismissed");
     }
 }
 
 /// Calls `pressed` for every key press on the page. It returns whether it handled the press.
-pub fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
+pub(crate) fn on_key(pressed: impl Fn(&Press<'_>) -> bool + 'static) {
     let Some(window) = window() else { return };
     let first = Closure::<dyn Fn()>::new(catch_up).into_js_value();
     for moment in ["keydown", "keyup"] {

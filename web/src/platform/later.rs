@@ -6,7 +6,7 @@ use js_sys::{Function, Promise};
 use wasm_bindgen::{JsCast, JsValue};
 
 /// Calls a function such as `picture.png` with `given`, and passes its result or error to `on_done`.
-pub fn call(work: &str, given: &JsValue, on_done: impl Fn(Result<JsValue, String>) + 'static) {
+pub(crate) fn call(work: &str, given: &JsValue, on_done: impl Fn(Result<JsValue, String>) + 'static) {
     let promise = window()
         .and_then(|_| global("kraftscopeLater").dyn_into::<Function>().ok())
         .and_then(|load| load.call2(&JsValue::NULL, &work.into(), given).ok())
@@ -16,6 +16,6 @@ pub fn call(work: &str, given: &JsValue, on_done: impl Fn(Result<JsValue, String
 }
 
 /// Calls a function that has no argument and no result.
-pub fn start(work: &str) {
+pub(crate) fn start(work: &str) {
     call(work, &JsValue::NULL, drop);
 }

@@ -21,7 +21,7 @@ pub enum Signal {
 }
 
 /// Subscribes to the cluster's updates until the connection fails.
-pub fn subscribe(report: impl Fn(Signal) + 'static) {
+pub(crate) fn subscribe(report: impl Fn(Signal) + 'static) {
     let Ok(source) = EventSource::new(PATH) else { return report(Signal::Closed) };
     let own = source.clone();
     let listener = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
@@ -41,7 +41,7 @@ pub fn subscribe(report: impl Fn(Signal) + 'static) {
 }
 
 /// Posts a command, and calls `failed` if the cluster does not accept it.
-pub fn post(command: &str, failed: impl FnOnce() + 'static) {
+pub(crate) fn post(command: &str, failed: impl FnOnce() + 'static) {
     let Ok(request) = XmlHttpRequest::new() else { return failed() };
     let done = request.clone();
     let on_end = Closure::once_into_js(move || {

@@ -36,12 +36,12 @@ pub(crate) fn window() -> Option<web_sys::Window> {
 }
 
 /// Milliseconds since 1970.
-pub fn date() -> f64 {
+pub(crate) fn date() -> f64 {
     window().map_or(0.0, |_| js_sys::Date::now())
 }
 
 /// The local time of day at this [`date`], such as `10:35`.
-pub fn time_of_day(date: f64) -> String {
+pub(crate) fn time_of_day(date: f64) -> String {
     let date = window().map(|_| js_sys::Date::new(&date.into()));
     date.map(|date| format!("{}:{:02}", date.get_hours(), date.get_minutes())).unwrap_or_default()
 }
@@ -53,7 +53,7 @@ thread_local! {
 }
 
 /// A random number below `limit`.
-pub fn random(limit: u32) -> u32 {
+pub(crate) fn random(limit: u32) -> u32 {
     #[cfg(test)]
     if let Some(number) = TEST_RNG.with_borrow_mut(|rng| Some(rng.as_mut()?.below(limit))) {
         return number;
@@ -62,6 +62,6 @@ pub fn random(limit: u32) -> u32 {
 }
 
 /// Milliseconds since the page was opened.
-pub fn clock() -> f64 {
+pub(crate) fn clock() -> f64 {
     window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }

@@ -20,12 +20,12 @@ const TEXT: [[&str; Lang::WRITTEN.len()]; 5] = [
 static FAILED: AtomicBool = AtomicBool::new(false);
 
 /// Whether the program has panicked, after which none of its code may run.
-pub fn has_failed() -> bool {
+pub(crate) fn has_failed() -> bool {
     FAILED.load(Ordering::Relaxed)
 }
 
 /// Shows the message, and writes the panic to the console.
-pub fn on_panic(info: &std::panic::PanicHookInfo<'_>) {
+pub(crate) fn on_panic(info: &std::panic::PanicHookInfo<'_>) {
     FAILED.store(true, Ordering::Relaxed);
     let message = info.to_string();
     error(&message);

@@ -23,11 +23,11 @@ pub struct Paper {
 }
 
 /// The font size in CSS pixels.
-pub const FONT_SIZE: f64 = 11.0;
+pub(crate) const FONT_SIZE: f64 = 11.0;
 
 impl Paper {
     /// Wraps this canvas element. Returns `None` if there is no canvas.
-    pub fn of(canvas: &NodeRef) -> Option<Paper> {
+    pub(crate) fn of(canvas: &NodeRef) -> Option<Paper> {
         let canvas = canvas.cast::<HtmlCanvasElement>()?;
         let ctx = canvas.get_context("2d").ok()??.dyn_into::<CanvasRenderingContext2d>().ok()?;
         let colours = Vec::new();
@@ -36,7 +36,7 @@ impl Paper {
     }
 
     /// Resizes the canvas to its displayed size. Returns the width and height in CSS pixels.
-    pub fn fit(&mut self) -> (f64, f64) {
+    pub(crate) fn fit(&mut self) -> (f64, f64) {
         let canvas = &self.canvas;
         self.size = (f64::from(canvas.client_width()), f64::from(canvas.client_height()));
         self.ratio = window().map_or(1.0, |window| window.device_pixel_ratio()).clamp(1.0, 3.0);
@@ -46,7 +46,7 @@ impl Paper {
     }
 
     /// Whether the theme has changed since the colours were read. If so, clears the cached colours.
-    pub fn theme_changed(&mut self) -> bool {
+    pub(crate) fn theme_changed(&mut self) -> bool {
         let ground = colour::ground();
         let changed = ground != self.ground;
         if changed {
@@ -57,14 +57,14 @@ impl Paper {
     }
 
     /// Clears the canvas.
-    pub fn clear(&self) {
+    pub(crate) fn clear(&self) {
         let _ = self.ctx.set_transform(self.ratio, 0.0, 0.0, self.ratio, 0.0, 0.0);
         self.ctx.clear_rect(0.0, 0.0, self.size.0, self.size.1);
         self.ctx.set_font(&format!("{FONT_SIZE}px {}", self.font));
     }
 
     /// Sets the drawing colour from this CSS variable.
-    pub fn ink(&mut self, variable_name: &'static str) {
+    pub(crate) fn ink(&mut self, variable_name: &'static str) {
         let known = self.colours.iter().position(|(name, _)| *name == variable_name);
         let at = known.unwrap_or_else(|| {
             self.colours.push((variable_name, colour::shown(variable_name)));
@@ -75,12 +75,12 @@ impl Paper {
     }
 
     /// Fills a box: left, top, width, height in CSS pixels.
-    pub fn fill(&self, x: f64, y: f64, width: f64, height: f64) {
+    pub(crate) fn fill(&self, x: f64, y: f64, width: f64, height: f64) {
         self.ctx.fill_rect(x, y, width, height);
     }
 
     /// Draws line segments of this width, each given by its start and end points.
-    pub fn lines(&self, width: f64, lines: &[[f64; 4]]) {
+    pub(crate) fn lines(&self, width: f64, lines: &[[f64; 4]]) {
         self.ctx.set_line_width(width);
         // Browsers are slow to draw a single path with thousands of segments.
         for some in lines.chunks(256) {
@@ -94,7 +94,7 @@ impl Paper {
     }
 
     /// Draws small text starting at `x` and vertically centred on `y`.
-    pub fn write(&self, x: f64, y: f64, words: &str) {
+    pub(crate) fn write(&self, x: f64, y: f64, words: &str) {
         let _ = self.ctx.fill_text(words, x, y + FONT_SIZE * 0.36);
     }
 }
@@ -113,7 +113,7 @@ pub struct LocalPoint {
 }
 
 /// The pointer's position within an element.
-pub fn within(node: &NodeRef, event: &MouseEvent) -> LocalPoint {
+pub(crate) fn within(node: &NodeRef, event: &MouseEvent) -> LocalPoint {
     place(node, f64::from(event.client_x()), f64::from(event.client_y()))
 }
 
@@ -136,14 +136,14 @@ pub struct Scroll {
 
 /// Listens for wheel events on an element until it is dropped, and prevents them from scrolling or zooming the page.
 #[derive(Debug)]
-pub struct WheelWatch {
+pub(crate) struct WheelWatch {
     element: web_sys::Element,
     listener: Closure<dyn FnMut(WheelEvent)>,
 }
 
 impl WheelWatch {
     /// Calls `turned` for every wheel event on the element.
-    pub fn of(node: &NodeRef, turned: impl Fn(Scroll) + 'static) -> Option<WheelWatch> {
+    pub(crate) fn of(node: &NodeRef, turned: impl Fn(Scroll) + 'static) -> Option<WheelWatch> {
         let element = node.cast::<web_sys::Element>()?;
         let node = node.clone();
         let listener = Closure::<dyn FnMut(WheelEvent)>::new(move |event: WheelEvent| {
@@ -174,7 +174,7 @@ impl Drop for WheelWatch {
 }
 
 /// Sets an attribute, bypassing the virtual DOM, unless it already has that value.
-pub fn set_attribute(node: &NodeRef, name: &str, value: &str) {
+pub(crate) fn set_attribute(node: &NodeRef, name: &str, value: &str) {
     if let Some(element) = node.cast::<web_sys::Element>()
         && element.get_attribute(name).as_deref() != Some(value)
     {

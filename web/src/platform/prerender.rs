@@ -17,12 +17,12 @@ pub fn assume_stage(size: (f64, f64)) {
 }
 
 /// The size of the stage while a page is prerendered. It is `None` in a browser.
-pub fn assumed_stage() -> Option<(f64, f64)> {
+pub(crate) fn assumed_stage() -> Option<(f64, f64)> {
     if cfg!(target_arch = "wasm32") { None } else { STAGE.get() }
 }
 
 /// The size of the stage for which the loader's picture was laid out, until the page has replaced it.
-pub fn shown_stage() -> Option<(f64, f64)> {
+pub(crate) fn shown_stage() -> Option<(f64, f64)> {
     let size: Array = window().map(|_| global("kraftscopeShownStage"))?.dyn_into().ok()?;
     size.get(0).as_f64().zip(size.get(1).as_f64())
 }

@@ -25,7 +25,7 @@ pub(super) fn request_persistence() {
 
 /// Whether storage may be deleted after seven days without a visit. WebKit does that in Safari and in the other browsers
 /// of an iPhone or iPad, but not in an installed app.
-pub fn expires_in_a_week() -> bool {
+pub(crate) fn expires_in_a_week() -> bool {
     text("vendor").is_some_and(|vendor| vendor.starts_with("Apple"))
         && !dom::media("(display-mode: standalone)")
 }

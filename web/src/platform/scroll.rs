@@ -4,14 +4,14 @@ use web_sys::Element;
 use yew::NodeRef;
 
 /// Tells the style sheet whether the stage scrolls. Always allowing it would show a scrollbar for a rounding error.
-pub fn allow(stage: &NodeRef, is_tall: bool) {
+pub(crate) fn allow(stage: &NodeRef, is_tall: bool) {
     if let Some(element) = stage.cast::<Element>() {
         let _ = element.toggle_attribute_with_force("data-tall", is_tall);
     }
 }
 
 /// Scrolls a sequence to its current row, clear of its header and with a glimpse of the next row.
-pub fn reveal_current(rows: &NodeRef) {
+pub(crate) fn reveal_current(rows: &NodeRef) {
     const GLIMPSE: f64 = 48.0;
     let Some(element) = rows.cast::<Element>() else { return };
     let area = |selector| Some(element.query_selector(selector).ok()??.get_bounding_client_rect());
@@ -22,7 +22,7 @@ pub fn reveal_current(rows: &NodeRef) {
 }
 
 /// Scrolls as little as possible to show the picture from `top` to `bottom`, in CSS pixels. The page does not move.
-pub fn reveal(stage: &NodeRef, top: f64, bottom: f64) {
+pub(crate) fn reveal(stage: &NodeRef, top: f64, bottom: f64) {
     if let Some(element) = stage.cast::<Element>() {
         let least = bottom.ceil() as i32 - element.client_height();
         element.set_scroll_top(element.scroll_top().max(least).min(top as i32));

@@ -8,7 +8,7 @@ use web_sys::{Element, Window};
 
 /// The open window, which closes when this is dropped.
 #[derive(Debug)]
-pub struct SpeakerWindow {
+pub(crate) struct SpeakerWindow {
     window: Window,
     root: Element,
     _keys: Closure<dyn Fn(web_sys::KeyboardEvent)>,
@@ -16,7 +16,7 @@ pub struct SpeakerWindow {
 
 impl SpeakerWindow {
     /// Opens the window and sends its key presses to `pressed`. Returns `None` if the browser blocks it.
-    pub fn open(title: &str, pressed: impl Fn(&Press<'_>) -> bool + 'static) -> Option<SpeakerWindow> {
+    pub(crate) fn open(title: &str, pressed: impl Fn(&Press<'_>) -> bool + 'static) -> Option<SpeakerWindow> {
         let own = window()?;
         let opened =
             own.open_with_url_and_target_and_features("", "kraftscope-notes", "popup,width=760,height=860");
@@ -46,12 +46,12 @@ impl SpeakerWindow {
     }
 
     /// Whether the speaker has closed the window.
-    pub fn is_closed(&self) -> bool {
+    pub(crate) fn is_closed(&self) -> bool {
         self.window.closed().unwrap_or(true)
     }
 
     /// The element that the page renders into.
-    pub const fn root(&self) -> &Element {
+    pub(crate) const fn root(&self) -> &Element {
         &self.root
     }
 }

@@ -8,9 +8,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, Node};
 
 /// The id of the live region.
-pub const REGION: &str = "aloud";
+pub(crate) const REGION: &str = "aloud";
 /// The id of the live region that replaces it while a modal dialog is open.
-pub const DIALOG_REGION: &str = "dialog-aloud";
+pub(crate) const DIALOG_REGION: &str = "dialog-aloud";
 /// A change of focus interrupts a screen reader, so an announcement waits this long for one.
 const DELAY_MS: u32 = 300;
 /// An announcement is removed after this time, or it would be read again at the end of the page.
@@ -36,7 +36,7 @@ thread_local! {
 }
 
 /// The paragraphs that the page shows, each once.
-pub fn paragraphs() -> Vec<Paragraph> {
+pub(crate) fn paragraphs() -> Vec<Paragraph> {
     let mut all = Vec::new();
     let covered = dom::element(DIALOG_REGION).map(|_| dom::all(COVERED_ALERTS));
     for source in dom::all(SOURCES).into_iter().chain(covered.into_iter().flatten()) {
@@ -84,7 +84,7 @@ fn collect(node: &Node, paragraphs: &mut Vec<Paragraph>) {
 }
 
 /// Has a screen reader say this, after any change of focus.
-pub fn announce(text: String) {
+pub(crate) fn announce(text: String) {
     PENDING.with_borrow_mut(|pending| {
         if pending.is_empty() {
             Timeout::new(DELAY_MS, speak).forget();

@@ -7,7 +7,7 @@ use web_sys::XmlHttpRequest;
 
 /// Fetches a file and passes its text to `on_done`. The loader reports failures, and retries until the file arrives.
 /// With `is_sync` there is a single synchronous attempt, which can end in an error.
-pub fn fetch(file: &str, is_sync: bool, on_done: impl FnOnce(Result<String, String>) + 'static) {
+pub(crate) fn fetch(file: &str, is_sync: bool, on_done: impl FnOnce(Result<String, String>) + 'static) {
     if let Some(text) = embedded(file) {
         return on_done(Ok(text));
     }
@@ -19,28 +19,28 @@ pub fn fetch(file: &str, is_sync: bool, on_done: impl FnOnce(Result<String, Stri
 }
 
 /// The URL of a file, unless it is [`embedded`].
-pub fn address(file: &str) -> String {
+pub(crate) fn address(file: &str) -> String {
     format!("{}/{file}", global("kraftscopeTexts").as_string().unwrap_or_default())
 }
 
 /// Whether texts cost no download: they are embedded, or come from the development server.
-pub fn are_local() -> bool {
+pub(crate) fn are_local() -> bool {
     global("kraftscopeTexts").is_object() || global("kraftscopeIsDeferred").is_truthy()
 }
 
 /// Whether this build has this catalogue as a file, on its host or embedded.
-pub fn has_catalog(file: &str) -> bool {
+pub(crate) fn has_catalog(file: &str) -> bool {
     global("kraftscopeHasCatalogs").is_truthy()
         || Reflect::get(&global("kraftscopeTexts"), &file.into()).is_ok_and(|text| text.is_truthy())
 }
 
 /// The text of a file in the single-file build.
-pub fn embedded(file: &str) -> Option<String> {
+pub(crate) fn embedded(file: &str) -> Option<String> {
     js::text(&global("kraftscopeTexts"), file)
 }
 
 /// Discards a download that has turned out to be damaged, so that the next [`fetch`] asks the host again.
-pub fn discard(file: &str) {
+pub(crate) fn discard(file: &str) {
     call_loader("discard", file);
 }
 
@@ -65,7 +65,7 @@ fn fetch_now(file: &str) -> Option<String> {
 }
 
 /// Reports to the loader that the page cannot start. The loader displays the error.
-pub fn give_up(why: &str) {
+pub(crate) fn give_up(why: &str) {
     if let Ok(on_done) = global("kraftscopeFailed").dyn_into::<Function>() {
         let _ = on_done.call1(&JsValue::NULL, &why.into());
     }

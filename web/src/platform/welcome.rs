@@ -7,7 +7,7 @@ use js_sys::{Array, Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 
 /// The position of the keyframes, if they have started.
-pub fn playback() -> Option<Playback> {
+pub(crate) fn playback() -> Option<Playback> {
     let welcome = player()?;
     let position: Function = Reflect::get(&welcome, &"position".into()).ok()?.dyn_into().ok()?;
     let numbers: Array = position.call0(&welcome).ok()?.dyn_into().ok()?;
@@ -22,7 +22,7 @@ pub fn playback() -> Option<Playback> {
 }
 
 /// The first screen's part of the language file, if it has arrived.
-pub fn words() -> Option<String> {
+pub(crate) fn words() -> Option<String> {
     js::text(&player()?, "words")
 }
 

@@ -23,7 +23,7 @@ struct Thread {
 
 impl Worker {
     /// Starts a worker. `hear` receives each of its messages, or an error.
-    pub fn start(hear: impl Fn(Result<Vec<u8>, String>) + 'static) -> Worker {
+    pub(crate) fn start(hear: impl Fn(Result<Vec<u8>, String>) + 'static) -> Worker {
         let hear: Listener = Rc::new(hear);
         let worker = Worker(Rc::default());
         let cell = Rc::downgrade(&worker.0);
@@ -40,7 +40,7 @@ impl Worker {
     }
 
     /// Posts a message to a worker that has reported that it is ready.
-    pub fn post(&self, bytes: &[u8]) {
+    pub(crate) fn post(&self, bytes: &[u8]) {
         if let Some(thread) = self.0.get() {
             let copy = Uint8Array::from(bytes);
             let _ = thread.inner.post_message_with_transfer(&copy, &Array::of1(&copy.buffer()));

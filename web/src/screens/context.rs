@@ -42,7 +42,7 @@ pub enum Client {
 
 impl Client {
     /// The client whose worker handles this one's requests. Slow work has its own worker, which is ended to cancel it.
-    pub const fn worker(self) -> Client {
+    pub(crate) const fn worker(self) -> Client {
         match self {
             Client::Shift | Client::CommandWords => Client::Shift,
             Client::Judge

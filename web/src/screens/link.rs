@@ -12,32 +12,42 @@ pub struct Link(pub Callback<AppMsg>);
 
 impl Link {
     /// Sends a message now.
-    pub fn now(&self, msg: impl Into<AppMsg>) {
+    pub(crate) fn now(&self, msg: impl Into<AppMsg>) {
         self.0.emit(msg.into());
     }
 
     /// Sends this message on a click.
-    pub fn on_click(&self, msg: impl Into<AppMsg>) -> Callback<MouseEvent> {
+    pub(crate) fn on_click(&self, msg: impl Into<AppMsg>) -> Callback<MouseEvent> {
         self.on(msg.into())
     }
 
     /// Sends this message on any event.
-    pub fn on<Event: 'static>(&self, msg: AppMsg) -> Callback<Event> {
+    pub(crate) fn on<Event: 'static>(&self, msg: AppMsg) -> Callback<Event> {
         self.0.reform(move |_| msg.clone())
     }
 
     /// Sends `make(text)` when a field's change is committed.
-    pub fn on_change<M: Into<AppMsg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
+    pub(crate) fn on_change<M: Into<AppMsg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
         self.0.reform(move |event: Event| make(dom::changed(&event)).into())
     }
 
     /// Sends `make(text)` on every keystroke in a field.
-    pub fn on_input<M: Into<AppMsg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<InputEvent> {
+    pub(crate) fn on_input<M: Into<AppMsg>>(
+        &self,
+        make: impl Fn(String) -> M + 'static,
+    ) -> Callback<InputEvent> {
         self.0.reform(move |event: InputEvent| make(dom::typed(&event)).into())
     }
 
     /// A link to a place. A plain click opens it in this page, and the browser handles any other.
-    pub fn to(&self, place: Place, id: &str, class: &'static str, is_current: bool, content: Html) -> Html {
+    pub(crate) fn to(
+        &self,
+        place: Place,
+        id: &str,
+        class: &'static str,
+        is_current: bool,
+        content: Html,
+    ) -> Html {
         let href = format!("#{place}");
         let link = self.clone();
         let onclick = move |event: MouseEvent| {

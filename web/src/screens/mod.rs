@@ -105,7 +105,7 @@ impl<M: Into<Msg>> From<M> for AppMsg {
 /// The state of all screens.
 #[derive(Debug, Default)]
 #[allow(missing_docs, reason = "each field is named after its screen")]
-pub struct Screens {
+pub(crate) struct Screens {
     pub alerts: alerts::Alerts,
     pub search: search::Search,
     pub assign: assign::Assign,
@@ -150,7 +150,7 @@ pub enum Input {
 
 impl Screens {
     /// Handles an input, and returns the work for the browser.
-    pub fn update(&mut self, model: &mut Model, input: Input) -> Vec<Command> {
+    pub(crate) fn update(&mut self, model: &mut Model, input: Input) -> Vec<Command> {
         let mut requests = std::mem::take(&mut self.requests);
         let cx = &mut Context::new(model, &mut requests);
         match input {

@@ -12,7 +12,7 @@ pub struct Records(Vec<String>);
 
 impl Records {
     /// Hands the stored records to the model, including those of other tabs.
-    pub fn load(&mut self, model: &mut Model) {
+    pub(crate) fn load(&mut self, model: &mut Model) {
         let stored: Records = storage::read(PROGRESS);
         for record in stored.0.iter().filter(|record| !self.0.contains(record)) {
             resume::catch_up_lesson(model, record, self.named_like(record));
@@ -22,7 +22,7 @@ impl Records {
     }
 
     /// Stores a record, and keeps what other tabs have added to it.
-    pub fn save(&mut self, record: String, model: &mut Model) {
+    pub(crate) fn save(&mut self, record: String, model: &mut Model) {
         let known = self.named_like(&record).map(str::to_owned);
         self.replace(record.clone());
         storage::update(PROGRESS, move |stored: &mut Records| stored.add(&record, known.as_deref()));

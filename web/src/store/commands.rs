@@ -36,7 +36,7 @@ impl Store {
     }
 
     /// Opens an array of files that the user chose or dropped on the page.
-    pub fn open_files(self: &Rc<Self>, chosen: &JsValue) {
+    pub(crate) fn open_files(self: &Rc<Self>, chosen: &JsValue) {
         let store = Rc::clone(self);
         files::read(chosen, move |read| store.dispatch(FilesMsg::Read(read).into()));
     }

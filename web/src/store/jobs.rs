@@ -16,12 +16,12 @@ pub(super) const CHECKS_PER_FRAME: f64 = 10.0;
 
 impl Store {
     /// Registers the callback that renders the progress indicator.
-    pub fn on_progress(&self, draw: Callback<()>) {
+    pub(crate) fn on_progress(&self, draw: Callback<()>) {
         self.draw_progress.replace(draw);
     }
 
     /// Updates the view that a job has left behind. Called before the page is rendered.
-    pub fn catch_up(&self) {
+    pub(crate) fn catch_up(&self) {
         if let Ok(mut model) = self.model.try_borrow_mut() {
             model.catch_up();
         }

@@ -181,7 +181,7 @@ impl Store {
     }
 
     /// Borrows the screens for rendering.
-    pub fn screens(&self) -> Ref<'_, Screens> {
+    pub(crate) fn screens(&self) -> Ref<'_, Screens> {
         self.screens.borrow()
     }
 
@@ -193,12 +193,12 @@ impl Store {
     }
 
     /// Registers the callback that triggers a render.
-    pub fn on_change(&self, draw: Callback<()>) {
+    pub(crate) fn on_change(&self, draw: Callback<()>) {
         *self.draw.borrow_mut() = draw;
     }
 
     /// Records that rendering has finished, which ends the frame.
-    pub fn drawn(self: &Rc<Self>) {
+    pub(crate) fn drawn(self: &Rc<Self>) {
         let store = Rc::clone(self);
         keyboard::after_render(move || store.follow_render());
         frame_loop::wake();
@@ -210,7 +210,7 @@ impl Store {
     }
 
     /// Milliseconds from navigation to the first frame.
-    pub const fn opened(&self) -> f64 {
+    pub(crate) const fn opened(&self) -> f64 {
         self.first_render_time.get()
     }
 
@@ -222,7 +222,7 @@ impl Store {
     }
 
     /// Like `dispatch`, but synchronous: any assets that the message needs are fetched before this returns.
-    pub fn dispatch_now(self: &Rc<Self>, msg: Msg) {
+    pub(crate) fn dispatch_now(self: &Rc<Self>, msg: Msg) {
         self.fetch_sync.set(true);
         self.dispatch(msg.into());
         self.fetch_sync.set(false);
@@ -240,12 +240,12 @@ impl Store {
     }
 
     /// The element for the speaker's notes, if that window is open.
-    pub fn notes_place(&self) -> Option<web_sys::Element> {
+    pub(crate) fn notes_place(&self) -> Option<web_sys::Element> {
         self.speaker.borrow().as_ref().map(|speaker| speaker.root().clone())
     }
 
     /// The start time of the presentation, on the frame clock.
-    pub const fn lecture_began(&self) -> f64 {
+    pub(crate) const fn lecture_began(&self) -> f64 {
         self.lecture_began.get()
     }
 
@@ -268,7 +268,7 @@ impl Store {
     }
 
     /// The link to the run at its cursor.
-    pub fn link(&self) -> String {
+    pub(crate) fn link(&self) -> String {
         let model = self.model.borrow();
         files::link(
             &Address {
@@ -287,7 +287,7 @@ impl Store {
     }
 
     /// Applies the language, theme and presentation mode to the document.
-    pub fn apply_appearance(&self) {
+    pub(crate) fn apply_appearance(&self) {
         let model = self.model.borrow();
         dom::set_root("lang", model.lang.tag());
         dom::set_root("data-theme", if model.theme == Theme::Auto { "" } else { model.theme.name() });
@@ -301,7 +301,7 @@ impl Store {
 
     /// Starts the frame loop, listens for keys and URL changes, and calls `mount` once the initial content has loaded
     /// or a download has failed.
-    pub fn run(self: &Rc<Self>, mount: fn(Rc<Store>)) {
+    pub(crate) fn run(self: &Rc<Self>, mount: fn(Rc<Store>)) {
         let store = Rc::clone(self);
         frame_loop::run(move |wall, has_slept| {
             if has_slept {

@@ -21,7 +21,7 @@ const PLACE: &str = "place";
 
 /// Tracks the target that was last written to the URL.
 #[derive(Debug, Default)]
-pub struct Router {
+pub(crate) struct Router {
     current_place: RefCell<Option<Place>>,
     /// The next target to open was reached through a link or the back button, so it already has a history entry.
     has_history_entry: Cell<bool>,
@@ -34,17 +34,17 @@ pub struct Router {
 }
 
 /// Whether this tab's stored state is at least as recent as this fragment.
-pub fn is_known(fragment: &str) -> bool {
+pub(crate) fn is_known(fragment: &str) -> bool {
     storage::load(KNOWN_FRAGMENTS).is_some_and(|left| left.split(' ').any(|known| known == fragment))
 }
 
 /// Records that the page shows the run in its URL.
-pub fn arrive(fragment: &str) {
+pub(crate) fn arrive(fragment: &str) {
     files::set_fragment(fragment, OWN);
 }
 
 /// The message that a URL fragment requests.
-pub fn message(fragment: &str) -> Option<Msg> {
+pub(crate) fn message(fragment: &str) -> Option<Msg> {
     Some(match Address::read(fragment)? {
         Ok(address) => OpenMsg::Link(Box::new(address)).into(),
         Err(why) => LinkMsg::Lost(why).into(),
@@ -53,22 +53,22 @@ pub fn message(fragment: &str) -> Option<Msg> {
 
 impl Router {
     /// A router for a page that has just handled the fragment in its URL.
-    pub fn at_start() -> Router {
+    pub(crate) fn at_start() -> Router {
         Router { last_fragment: RefCell::new(files::fragment()), ..Router::default() }
     }
 
     /// Records that the page starts at a link's target instead of the user's own run.
-    pub fn begin(&self) {
+    pub(crate) fn begin(&self) {
         self.has_history_entry.set(true);
     }
 
     /// Records whether the model is waiting for a download. A link stays in the URL until its target has loaded.
-    pub fn set_loading(&self, is_loading: bool) {
+    pub(crate) fn set_loading(&self, is_loading: bool) {
         self.is_loading.set(is_loading);
     }
 
     /// Handles a change of the URL by the user, and returns the message to dispatch.
-    pub fn follow(&self, fragment: &str, model: &Model) -> Option<Msg> {
+    pub(crate) fn follow(&self, fragment: &str, model: &Model) -> Option<Msg> {
         self.has_history_entry.set(true);
         self.is_behind.set(false);
         self.last_fragment.replace(files::fragment());
@@ -85,7 +85,7 @@ impl Router {
     }
 
     /// Writes the page's current target to the URL if it has changed.
-    pub fn turn(&self, model: &Model) {
+    pub(crate) fn turn(&self, model: &Model) {
         let place = model.place();
         let has_history_entry = self.has_history_entry.replace(false);
         if !has_history_entry && *self.current_place.borrow() == place {
@@ -113,19 +113,19 @@ impl Router {
     }
 
     /// Whether the words of a search are waiting for [`Router::catch_up`].
-    pub fn is_behind(&self) -> bool {
+    pub(crate) fn is_behind(&self) -> bool {
         self.is_behind.get()
     }
 
     /// Writes those words to the URL.
-    pub fn catch_up(&self) {
+    pub(crate) fn catch_up(&self) {
         if self.is_behind.take() {
             self.keep("", None);
         }
     }
 
     /// Updates the URL with the run's current text and scene.
-    pub fn keep(&self, text: &str, scene: Option<String>) {
+    pub(crate) fn keep(&self, text: &str, scene: Option<String>) {
         if self.is_loading.get() && self.has_history_entry.get() {
             return;
         }
@@ -145,7 +145,7 @@ impl Router {
 
     /// Handles the page unloading. It is too late to change the URL, so the URL is recorded as leading to the stored
     /// state. If this tab has no storage, the URL is the only state.
-    pub fn leave(&self, is_kept: bool) {
+    pub(crate) fn leave(&self, is_kept: bool) {
         if !is_kept {
             storage::forget(KNOWN_FRAGMENTS);
         // A URL that the user typed and the page could not parse stays unknown.
@@ -156,7 +156,7 @@ impl Router {
 }
 
 /// Whether the page, rather than the user, wrote the current URL.
-pub fn is_written_by_page() -> bool {
+pub(crate) fn is_written_by_page() -> bool {
     files::is_marked(OWN) || files::is_marked(PLACE)
 }
 

@@ -15,13 +15,13 @@ use kraftscope_tutorials::{Challenge, Lesson};
 use kraftscope_words::consequence::Consequence;
 
 /// The version of a stored scene. The scene follows, as a link names it.
-pub const SCENE_FORMAT: &str = "v1 ";
+pub(crate) const SCENE_FORMAT: &str = "v1 ";
 /// The storage key of the stage's level of detail.
-pub const DEPTH: &str = "depth";
+pub(crate) const DEPTH: &str = "depth";
 /// The storage key of the switch for shortcuts of one character.
-pub const LETTER_KEYS: &str = "letter-keys";
+pub(crate) const LETTER_KEYS: &str = "letter-keys";
 /// The storage key of the draft of a challenge based on the user's own run.
-pub const MAKING: &str = "making";
+pub(crate) const MAKING: &str = "making";
 
 /// The page's initial state.
 #[derive(Debug)]
@@ -35,17 +35,17 @@ pub struct Opening {
 }
 
 /// Whether the URL asks for the default cluster, ignoring any stored state.
-pub fn is_fresh() -> bool {
+pub(crate) fn is_fresh() -> bool {
     files::query().starts_with("new")
 }
 
 /// Whether the URL asks for the live cluster.
-pub fn is_live() -> bool {
+pub(crate) fn is_live() -> bool {
     files::query().starts_with("live")
 }
 
 /// Whether to start in the simplified view, which applies to first visits and to users who chose it.
-pub fn is_plain() -> bool {
+pub(crate) fn is_plain() -> bool {
     storage::load(DEPTH).map_or_else(|| storage::load(SESSION).is_none(), |depth| depth == "plain")
 }
 
@@ -55,7 +55,7 @@ fn is_newcomer() -> bool {
 }
 
 /// The initial state for the current URL: a link's target, the stored state, or the default cluster.
-pub fn open(lang: Lang, theme: Theme) -> Opening {
+pub(crate) fn open(lang: Lang, theme: Theme) -> Opening {
     if is_live() {
         let mut model = Model::opening(lang, theme);
         live::wait_for_cluster(&mut model);
@@ -175,7 +175,7 @@ fn load(text: String, lang: Lang, theme: Theme) -> Result<Model, String> {
 }
 
 /// The window's width class. The style sheets use the same breakpoints.
-pub fn width_class() -> WidthClass {
+pub(crate) fn width_class() -> WidthClass {
     if dom::media("(max-width: 759px)") {
         WidthClass::Narrow
     } else if dom::media("(max-width: 1199px)") {

@@ -27,7 +27,7 @@ impl Store {
     }
 
     /// The input for drawing the current frame.
-    pub fn tick(&self, wall: f64) -> Tick {
+    pub(crate) fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();
         let now = if model.plays_beats() {
             model.session.recent_snapshot(model.subject())

@@ -39,7 +39,7 @@ impl Store {
     }
 
     /// Fetches the language file if it is missing. With `is_sync`, it has arrived or failed when this returns.
-    pub fn fetch_words(self: &Rc<Self>, is_sync: bool) {
+    pub(crate) fn fetch_words(self: &Rc<Self>, is_sync: bool) {
         match &mut *self.missing_words.borrow_mut() {
             Some(missing) if is_sync || !missing.is_fetching => missing.is_fetching = true,
             _ => return,

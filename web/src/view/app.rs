@@ -401,7 +401,7 @@ fn cut_off(session: &Session, event: StepId) -> Option<Action> {
 }
 
 /// The text for the cursor position. `stuck` says what blocks the cluster.
-pub fn narration(model: &Model, stuck: Option<String>) -> Narration {
+pub(crate) fn narration(model: &Model, stuck: Option<String>) -> Narration {
     if let Some(caption) = compare::caption(model).or_else(|| demonstration::caption(model)) {
         return caption.into();
     }

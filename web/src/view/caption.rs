@@ -9,7 +9,7 @@ use crate::widgets::icon::icon;
 use yew::prelude::*;
 
 /// The sentence, with each process in its colour from the scene.
-pub fn sentence(caption: &Caption) -> Html {
+pub(crate) fn sentence(caption: &Caption) -> Html {
     let phrase = |Phrase { text, strong, node }: &Phrase| {
         let text = text.clone();
         match node {
@@ -24,7 +24,7 @@ pub fn sentence(caption: &Caption) -> Html {
 }
 
 /// The sentence in large text, with the reason below it.
-pub fn caption(caption: &Caption) -> Html {
+pub(crate) fn caption(caption: &Caption) -> Html {
     html! {
         <div class="caption">
             <p data-testid="sentence">{ sentence(caption) }</p>
@@ -34,7 +34,7 @@ pub fn caption(caption: &Caption) -> Html {
 }
 
 /// The buttons of a stop, if it has any.
-pub fn prompt_buttons(buttons: &[PromptButton], send: &Dispatcher) -> Html {
+pub(crate) fn prompt_buttons(buttons: &[PromptButton], send: &Dispatcher) -> Html {
     let button = |PromptButton { id, label, look, msg }| {
         html! { <button class={classes!("button", look)} data-testid={id} onclick={send.on_click(msg)}>{ label }</button> }
     };
@@ -51,7 +51,7 @@ pub struct Controls {
 }
 
 /// The back, play/pause and forward buttons. A disabled button stays focusable so that keyboard focus is not lost.
-pub fn controls(lang: Lang, Controls { playing, enabled }: Controls, send: &Dispatcher) -> Html {
+pub(crate) fn controls(lang: Lang, Controls { playing, enabled }: Controls, send: &Dispatcher) -> Html {
     let buttons = [
         ("back", "back", TimeMsg::Back),
         ("play", if playing { "pause" } else { "play" }, TimeMsg::Toggle),

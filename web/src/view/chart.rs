@@ -23,7 +23,7 @@ const SCALES: [f64; 10] = [1.4, 1.3, 1.2, 1.1, 1.0, 0.92, 0.85, 0.78, 0.72, 0.67
 
 /// Props of [`ChartView`].
 #[derive(Clone, Debug, PartialEq, Properties)]
-pub struct ChartProps {
+pub(crate) struct ChartProps {
     /// The chart.
     pub chart: GrowingChart,
     /// The time when the page was rendered.
@@ -40,7 +40,7 @@ pub struct ChartProps {
 }
 
 /// The largest drawing of a chart that fits a room.
-pub fn fitted(chart: &Chart, room: (f64, f64)) -> (Picture, Vec<Spot>) {
+pub(crate) fn fitted(chart: &Chart, room: (f64, f64)) -> (Picture, Vec<Spot>) {
     fitted_up_to(chart, room, f64::INFINITY)
 }
 
@@ -66,7 +66,7 @@ fn fitted_up_to(chart: &Chart, (width, height): (f64, f64), max_scale: f64) -> (
 
 /// The chart. A slide fills its parent, and any other chart takes the height that it needs.
 #[component]
-pub fn ChartView(props: &ChartProps) -> Html {
+pub(crate) fn ChartView(props: &ChartProps) -> Html {
     let frame = use_node_ref();
     let size = use_size(&frame);
     // The clock of the latest frame, with the time of the render that it follows.

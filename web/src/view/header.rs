@@ -26,7 +26,7 @@ struct HeaderProps {
 }
 
 /// The header.
-pub fn header(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
+pub(crate) fn header(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
     let is_staged = model.page.is_none();
     let card = if is_staged { model.profile().card } else { None };
     let back_link = [

@@ -29,7 +29,7 @@ struct StripProps {
 }
 
 /// Renders the strip, or nothing if no record is being followed.
-pub fn journey(model: &Model, send: &Dispatcher) -> Html {
+pub(crate) fn journey(model: &Model, send: &Dispatcher) -> Html {
     let Some(followed) = &model.followed else { return Html::default() };
     let props = StripProps {
         lang: model.lang,
@@ -125,7 +125,7 @@ fn line(props: &StripProps, words: &Words<'_>, moment: &Moment, drawn: Option<Ht
 }
 
 /// What a picture is waiting for, as a sentence.
-pub fn waiting(journey: &Journey, words: &Words<'_>, wait: &Wait) -> String {
+pub(crate) fn waiting(journey: &Journey, words: &Words<'_>, wait: &Wait) -> String {
     let args = [
         ("nodes", words.nodes(&wait.nodes)),
         ("n", wait.nodes.len().to_string()),

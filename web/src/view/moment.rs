@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// The description of the current moment.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Narration {
+pub(crate) struct Narration {
     /// The latest notable event.
     pub sentence: String,
     /// The same sentence in structured form, if it is a beat's caption.
@@ -43,7 +43,7 @@ impl From<Caption> for Narration {
 /// Props of [`moment`].
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct MomentProps {
+pub(crate) struct MomentProps {
     pub lang: Lang,
     pub narration: Narration,
     /// The progress of a long-running job.
@@ -54,7 +54,7 @@ pub struct MomentProps {
 }
 
 /// The strip between the stage and the playback controls.
-pub fn moment(props: &MomentProps) -> Html {
+pub(crate) fn moment(props: &MomentProps) -> Html {
     let MomentProps { lang, narration, busy, checked, send } = props.clone();
     html! {
         <div class={classes!("moment", narration.prompt.is_some().then_some("is-prompt"))}>

@@ -16,7 +16,7 @@ const WHITEBOARD: &str = "whiteboard";
 
 /// Props of [`picker`].
 #[derive(Clone, Debug, PartialEq)]
-pub struct PickerProps {
+pub(crate) struct PickerProps {
     lang: Lang,
     /// For each scene: its name in scenario text, its title, and whether it is shown.
     scenes: Vec<(String, String, bool)>,
@@ -26,7 +26,7 @@ pub struct PickerProps {
 
 impl PickerProps {
     /// The scenes of this run.
-    pub fn of(model: &Model, send: &Dispatcher) -> PickerProps {
+    pub(crate) fn of(model: &Model, send: &Dispatcher) -> PickerProps {
         let mut all = Subject::choices(&model.session.view(), MAX_PARTITIONS);
         let shown = model.subject();
         if !all.contains(&shown) {
@@ -61,7 +61,7 @@ fn choose(name: String, shows_sequence: bool) -> PageMsg {
 }
 
 /// The list.
-pub fn picker(PickerProps { lang, scenes, shows_sequence, send }: &PickerProps) -> Html {
+pub(crate) fn picker(PickerProps { lang, scenes, shows_sequence, send }: &PickerProps) -> Html {
     let shows_sequence = *shows_sequence;
     html! {
         <select class="field scene-picker" data-testid="scene-picker" aria-label={tr(*lang, "picker.label")} title={tr(*lang, "picker.title")}

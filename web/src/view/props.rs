@@ -31,7 +31,7 @@ impl Dispatcher {
     }
 
     /// The store, for components that draw outside the virtual DOM.
-    pub const fn store(&self) -> &Rc<Store> {
+    pub(crate) const fn store(&self) -> &Rc<Store> {
         &self.0
     }
 }

@@ -9,7 +9,7 @@ use crate::widgets::icon::icon;
 use yew::prelude::*;
 
 /// The panel, if it is open.
-pub fn sidebar(model: &Model, setup: &Setup, send: &Dispatcher) -> Html {
+pub(crate) fn sidebar(model: &Model, setup: &Setup, send: &Dispatcher) -> Html {
     if !model.shows_left() {
         return Html::default();
     }

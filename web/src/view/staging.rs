@@ -20,7 +20,7 @@ use kraftscope_tutorials::Inline;
 use yew::prelude::*;
 
 /// The stage, with the second cluster of a lesson's card.
-pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
+pub(crate) fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
     let frames = &send.store().frames;
     let second = &send.store().beside_frames;
     let own = with_guesses(scene(model, &model.session, frames.clone(), ask.clone()), model, send);
@@ -78,7 +78,7 @@ pub fn stage(model: &Model, send: &Dispatcher, ask: &Callback<Ask>) -> Html {
 }
 
 /// The current scene, drawn for `session`: the main run or a pane's run.
-pub fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>) -> SceneProps {
+pub(crate) fn scene(model: &Model, session: &Session, frames: Frames, on: Callback<Ask>) -> SceneProps {
     let is_narrated = model.profile().is_narrated;
     let card = model.profile().card.map(|(_, card)| card);
     let predict = model.profile().card.and_then(|(lesson, card)| lesson.cards.get(card)?.predict.as_ref());

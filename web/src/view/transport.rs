@@ -15,7 +15,7 @@ use kraftscope_core::time::Time;
 use yew::prelude::*;
 
 /// The bar below the stage.
-pub fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html {
+pub(crate) fn transport(model: &Model, narration: Narration, send: &Dispatcher) -> Html {
     let lang = model.lang;
     let session = &model.session;
     let enabled =
@@ -132,14 +132,14 @@ fn time_of_day(time: Time) -> String {
 
 /// Props of [`Clock`].
 #[derive(Clone, Debug, PartialEq, Properties)]
-pub struct ClockProps {
+pub(crate) struct ClockProps {
     /// Gives access to the frame loop.
     pub send: Dispatcher,
 }
 
 /// The virtual time, updated every frame outside the virtual DOM.
 #[component]
-pub fn Clock(props: &ClockProps) -> Html {
+pub(crate) fn Clock(props: &ClockProps) -> Html {
     let node = use_node_ref();
     {
         let node = node.clone();

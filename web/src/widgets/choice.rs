@@ -22,14 +22,14 @@ pub struct Choice {
 }
 
 /// The answers to a question.
-pub fn choices(question: String, choices: impl Iterator<Item = Html>) -> Html {
+pub(crate) fn choices(question: String, choices: impl Iterator<Item = Html>) -> Html {
     html! {
         <ul role="radiogroup" aria-label={question} onkeydown={dom::walk_list}>{ for choices }</ul>
     }
 }
 
 /// One answer. It keeps the focus after being chosen.
-pub fn choice(lang: Lang, choice: Choice, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn choice(lang: Lang, choice: Choice, onclick: Callback<MouseEvent>) -> Html {
     let Choice { number, text, why, is_chosen, verdict, is_settled } = choice;
     let why = if is_chosen && verdict != "open" { why } else { None };
     let onclick = if is_settled { Callback::noop() } else { onclick };

@@ -8,10 +8,16 @@ use yew::prelude::*;
 
 /// The error for the open dialog, as a context.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DialogError(pub Option<Html>);
+pub(crate) struct DialogError(pub Option<Html>);
 
 /// A dialog in the centre of the page.
-pub fn dialog(lang: Lang, id: &'static str, title: String, close: Callback<MouseEvent>, body: Html) -> Html {
+pub(crate) fn dialog(
+    lang: Lang,
+    id: &'static str,
+    title: String,
+    close: Callback<MouseEvent>,
+    body: Html,
+) -> Html {
     html! {
         <div class="veil" onclick={close.clone()}>
             <section class="dialogue" role="dialog" aria-modal="true" aria-label={title.clone()} data-testid={id}
@@ -30,12 +36,12 @@ pub fn dialog(lang: Lang, id: &'static str, title: String, close: Callback<Mouse
 
 /// A dialog's error and live region.
 #[component]
-pub fn DialogMessages() -> Html {
+pub(crate) fn DialogMessages() -> Html {
     let error = use_context::<DialogError>().and_then(|error| error.0);
     html! { <>{ live_region(speech::DIALOG_REGION) }{ for error }</> }
 }
 
 /// An element for `speech` to write to.
-pub fn live_region(id: &'static str) -> Html {
+pub(crate) fn live_region(id: &'static str) -> Html {
     html! { <p class="hidden-words aloud" {id} aria-live="polite" aria-atomic="true" data-testid={id} /> }
 }

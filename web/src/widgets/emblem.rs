@@ -9,17 +9,17 @@ const LARGE: f64 = 44.0;
 const SMALL: f64 = 22.0;
 
 /// The figure of a process. Its crown needs room above it.
-pub fn large(emblem: Emblem) -> Html {
+pub(crate) fn large(emblem: Emblem) -> Html {
     Html::from_html_unchecked(emblem.element(LARGE).into())
 }
 
 /// The figure of a process within a line of text.
-pub fn small(emblem: Emblem) -> Html {
+pub(crate) fn small(emblem: Emblem) -> Html {
     Html::from_html_unchecked(emblem.element(SMALL).into())
 }
 
 /// The letter that links the option at this position of a list to its mark in the picture.
-pub fn option(position: usize) -> Html {
+pub(crate) fn option(position: usize) -> Html {
     html! {
         <i class="guess-badge" aria-hidden="true" data-letter={letter(position)}>
             { Html::from_html_unchecked(emblem::diamond().into()) }

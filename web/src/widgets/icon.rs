@@ -38,7 +38,7 @@ fn path(name: &str) -> &'static str {
 }
 
 /// The icon with this name.
-pub fn icon(name: &str) -> Html {
+pub(crate) fn icon(name: &str) -> Html {
     html! {
         <svg class="sign" viewBox="0 0 16 16" width="16" height="16" aria-hidden="true" focusable="false">
             <path d={path(name)} fill="currentColor" fill-rule="evenodd" />

@@ -9,12 +9,12 @@ use yew::prelude::*;
 use yew::virtual_dom::{Key, VComp};
 
 /// Renders `draw(props)`, reusing the previous result while both are unchanged.
-pub fn memo<P: PartialEq + 'static>(draw: fn(&P) -> Html, props: P) -> Html {
+pub(crate) fn memo<P: PartialEq + 'static>(draw: fn(&P) -> Html, props: P) -> Html {
     hold(None, Rc::new(Drawing { draw, props }))
 }
 
 /// Like [`memo`], for an item in a keyed list.
-pub fn keyed<P: PartialEq + 'static>(key: impl Into<Key>, draw: fn(&P) -> Html, props: P) -> Html {
+pub(crate) fn keyed<P: PartialEq + 'static>(key: impl Into<Key>, draw: fn(&P) -> Html, props: P) -> Html {
     hold(Some(key.into()), Rc::new(Drawing { draw, props }))
 }
 

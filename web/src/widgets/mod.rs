@@ -10,10 +10,10 @@ mod qr;
 mod reproduction;
 mod values;
 
-pub use dialog::{DialogError, DialogMessages, dialog, live_region};
-pub use qr::qr_code;
-pub use reproduction::reproduction;
-pub use values::values;
+pub(crate) use dialog::{DialogError, DialogMessages, dialog, live_region};
+pub(crate) use qr::qr_code;
+pub(crate) use reproduction::reproduction;
+pub(crate) use values::values;
 
 use crate::i18n::{Lang, t, tr};
 use yew::prelude::*;
@@ -22,22 +22,22 @@ use yew::prelude::*;
 const LONG_LINK_CHARS: usize = 8000;
 
 /// A text with the placeholder `{n}`.
-pub fn count(lang: Lang, key: &str, n: impl ToString) -> String {
+pub(crate) fn count(lang: Lang, key: &str, n: impl ToString) -> String {
     t(lang, key, &[("n", n.to_string())])
 }
 
 /// A text with the placeholders `{n}` and `{of}`.
-pub fn share(lang: Lang, key: &str, n: usize, of: usize) -> String {
+pub(crate) fn share(lang: Lang, key: &str, n: usize, of: usize) -> String {
     t(lang, key, &[("n", n.to_string()), ("of", of.to_string())])
 }
 
 /// The warning for a link with this many characters, if it needs one.
-pub fn long_link_warning(lang: Lang, length: usize) -> Option<String> {
+pub(crate) fn long_link_warning(lang: Lang, length: usize) -> Option<String> {
     (length > LONG_LINK_CHARS).then(|| count(lang, "share.long", length))
 }
 
 /// An element with a class and a test id, either of which may be empty.
-pub fn tagged(tag: &'static str, class: &'static str, id: &str, content: Html) -> Html {
+pub(crate) fn tagged(tag: &'static str, class: &'static str, id: &str, content: Html) -> Html {
     let class = Some(class).filter(|it| !it.is_empty());
     let id = Some(id.to_owned()).filter(|it| !it.is_empty());
     html! { <@{tag} {class} data-testid={id}>{ content }</@> }
@@ -49,37 +49,37 @@ pub fn text(tag: &'static str, class: &'static str, text: impl Into<String>) -> 
 }
 
 /// An element with a class, which may be empty, and children.
-pub fn parent(tag: &'static str, class: &'static str, children: Vec<Html>) -> Html {
+pub(crate) fn parent(tag: &'static str, class: &'static str, children: Vec<Html>) -> Html {
     tagged(tag, class, "", children.into_iter().collect())
 }
 
 /// A paragraph of small print.
-pub fn note(words: String) -> Html {
+pub(crate) fn note(words: String) -> Html {
     text("p", "note", words)
 }
 
 /// Controls side by side.
-pub fn row(children: Vec<Html>) -> Html {
+pub(crate) fn row(children: Vec<Html>) -> Html {
     parent("div", "row", children)
 }
 
 /// Markup from the worker, which has escaped all text in it.
-pub fn markup(class: &'static str, markup: &str) -> Html {
+pub(crate) fn markup(class: &'static str, markup: &str) -> Html {
     tagged("div", class, "", Html::from_html_unchecked(markup.to_owned().into()))
 }
 
 /// A message that screen readers announce when it changes. `role` is `status` or `alert`.
-pub fn message(role: &'static str, class: &'static str, id: &'static str, words: String) -> Html {
+pub(crate) fn message(role: &'static str, class: &'static str, id: &'static str, words: String) -> Html {
     html! { <p {role} {class} data-testid={id}>{ words }</p> }
 }
 
 /// A button. `look` holds further classes, such as `primary`.
-pub fn button(id: &str, look: &'static str, label: String, onclick: Callback<MouseEvent>) -> Html {
+pub(crate) fn button(id: &str, look: &'static str, label: String, onclick: Callback<MouseEvent>) -> Html {
     html! { <button type="button" class={classes!("button", look)} data-testid={id.to_owned()} {onclick}>{ label }</button> }
 }
 
 /// A button that is either on or off.
-pub fn toggle(
+pub(crate) fn toggle(
     id: &str,
     look: &'static str,
     label: String,
@@ -92,7 +92,7 @@ pub fn toggle(
 }
 
 /// A button that shows only a sign. It stays focusable without `onclick`, but does nothing.
-pub fn sign_button(
+pub(crate) fn sign_button(
     id: &str,
     sign: &'static str,
     label: String,
@@ -105,12 +105,12 @@ pub fn sign_button(
 }
 
 /// A checkbox with its label.
-pub fn checkbox(id: String, label: String, checked: bool, onchange: Callback<Event>) -> Html {
+pub(crate) fn checkbox(id: String, label: String, checked: bool, onchange: Callback<Event>) -> Html {
     html! { <label><input type="checkbox" data-testid={id} {checked} {onchange} />{ label }</label> }
 }
 
 /// A list to choose from. Each option has a value and a label.
-pub fn select(
+pub(crate) fn select(
     id: &str,
     label: String,
     options: Vec<(String, String)>,
@@ -128,7 +128,7 @@ pub fn select(
 }
 
 /// A field for several lines. Without `oninput`, it holds a link to copy.
-pub fn text_area(
+pub(crate) fn text_area(
     id: &'static str,
     label: String,
     value: &str,
@@ -141,51 +141,51 @@ pub fn text_area(
 }
 
 /// A form that does not leave the page when it is submitted.
-pub fn form(id: &'static str, class: &'static str, submit: Callback<()>, children: Vec<Html>) -> Html {
+pub(crate) fn form(id: &'static str, class: &'static str, submit: Callback<()>, children: Vec<Html>) -> Html {
     html! { <form {class} data-testid={id} onsubmit={on_submit(submit)}>{ for children }</form> }
 }
 
 /// Handles a form's submission in place of the browser.
-pub fn on_submit(submit: Callback<()>) -> Callback<SubmitEvent> {
+pub(crate) fn on_submit(submit: Callback<()>) -> Callback<SubmitEvent> {
     submit.reform(|event: SubmitEvent| event.prevent_default())
 }
 
 /// The button that submits a form.
-pub fn submit(id: &'static str, look: &'static str, label: String) -> Html {
+pub(crate) fn submit(id: &'static str, look: &'static str, label: String) -> Html {
     html! { <button class={classes!("button", look)} data-testid={id}>{ label }</button> }
 }
 
 /// The id of a screen's heading, which gets the focus when the screen opens.
-pub const HEADING: &str = "heading";
+pub(crate) const HEADING: &str = "heading";
 
 /// A screen's heading.
-pub fn heading(title: String) -> Html {
+pub(crate) fn heading(title: String) -> Html {
     html! { <h2 id={HEADING} tabindex="-1">{ title }</h2> }
 }
 
 /// A page without a stage. `look` holds further classes.
-pub fn page(id: &'static str, look: &'static str, children: Vec<Html>) -> Html {
+pub(crate) fn page(id: &'static str, look: &'static str, children: Vec<Html>) -> Html {
     html! { <div key={id} class={classes!("page", look)} data-testid={id}>{ for children }</div> }
 }
 
 /// A field with its label above it.
-pub fn labelled(label: String, field: Html) -> Html {
+pub(crate) fn labelled(label: String, field: Html) -> Html {
     parent("label", "", vec![label.into(), field])
 }
 
 /// A table with these cells in its head, and these rows.
-pub fn table(id: &str, head: Vec<Html>, rows: Vec<Html>) -> Html {
+pub(crate) fn table(id: &str, head: Vec<Html>, rows: Vec<Html>) -> Html {
     let parts = [parent("thead", "", vec![parent("tr", "", head)]), parent("tbody", "", rows)];
     tagged("table", "data", id, parts.into_iter().collect())
 }
 
 /// The width of a text in Latin letters. A Chinese character takes two.
-pub fn columns(text: &str) -> usize {
+pub(crate) fn columns(text: &str) -> usize {
     text.chars().map(|letter| if letter < '\u{2e80}' { 1 } else { 2 }).sum()
 }
 
 /// A number with a thin space between thousands.
-pub fn grouped(number: u64) -> String {
+pub(crate) fn grouped(number: u64) -> String {
     let digits = number.to_string();
     let mut out = String::new();
     for (place, digit) in digits.chars().enumerate() {
@@ -198,17 +198,17 @@ pub fn grouped(number: u64) -> String {
 }
 
 /// A part of a screen with a title.
-pub fn section(class: &'static str, title: String, children: Vec<Html>) -> Html {
+pub(crate) fn section(class: &'static str, title: String, children: Vec<Html>) -> Html {
     html! { <section {class}><h3>{ title }</h3>{ for children }</section> }
 }
 
 /// The message that the worker is busy.
-pub fn busy(words: String) -> Html {
+pub(crate) fn busy(words: String) -> Html {
     message("status", "oc-message is-busy", "loading", words)
 }
 
 /// The message that the worker has failed, with ways to continue.
-pub fn failure(lang: Lang, id: &str, why: &str, buttons: Vec<Html>) -> Html {
+pub(crate) fn failure(lang: Lang, id: &str, why: &str, buttons: Vec<Html>) -> Html {
     let parts = [heading(tr(lang, "oncall.failed")), note(why.to_owned()), row(buttons)];
     tagged("div", "oc-message", id, parts.into_iter().collect())
 }

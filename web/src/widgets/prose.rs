@@ -9,18 +9,18 @@ use yew::prelude::*;
 const MAX_UNBROKEN_CODE: usize = 16;
 
 /// Renders styled text.
-pub fn runs(all: &[Inline]) -> Html {
+pub(crate) fn runs(all: &[Inline]) -> Html {
     ProseRenderer::default().runs(all)
 }
 
 /// Paragraphs and lists.
-pub fn blocks(all: &[Block]) -> Html {
+pub(crate) fn blocks(all: &[Block]) -> Html {
     ProseRenderer::default().blocks(all)
 }
 
 /// Renders prose, filling in figures from the run and defining glossary terms on first use.
 #[derive(Debug, Default)]
-pub struct ProseRenderer<'a> {
+pub(crate) struct ProseRenderer<'a> {
     /// The glossary terms.
     pub terms: &'a [Term],
     /// The values of placeholders such as `{hw orders-0}`.
@@ -35,12 +35,12 @@ pub struct ProseRenderer<'a> {
 
 impl<'a> ProseRenderer<'a> {
     /// Creates a renderer with these terms and figures.
-    pub fn new(terms: &'a [Term], figures: &'a [Figure]) -> ProseRenderer<'a> {
+    pub(crate) fn new(terms: &'a [Term], figures: &'a [Figure]) -> ProseRenderer<'a> {
         ProseRenderer { terms, figures, explained: RefCell::default(), link_target: None, language: None }
     }
 
     /// A renderer for a presentation. Its links open a new tab, so that the class and the speaker's window stay open.
-    pub fn presenting(figures: &'a [Figure]) -> ProseRenderer<'a> {
+    pub(crate) fn presenting(figures: &'a [Figure]) -> ProseRenderer<'a> {
         ProseRenderer { link_target: Some("_blank"), ..ProseRenderer::new(&[], figures) }
     }
 
@@ -55,7 +55,7 @@ impl<'a> ProseRenderer<'a> {
     }
 
     /// Renders styled text.
-    pub fn runs(&self, all: &[Inline]) -> Html {
+    pub(crate) fn runs(&self, all: &[Inline]) -> Html {
         let runs = html! { <>{ for all.iter().map(|run| self.run(run)) }</> };
         match self.language {
             Some(lang) => html! { <span {lang}>{ runs }</span> },
@@ -64,7 +64,7 @@ impl<'a> ProseRenderer<'a> {
     }
 
     /// Paragraphs and lists.
-    pub fn blocks(&self, all: &[Block]) -> Html {
+    pub(crate) fn blocks(&self, all: &[Block]) -> Html {
         let block = |(i, block): (usize, &Block)| match block {
             Block::Paragraph(text) => html! { <p key={i}>{ self.runs(text) }</p> },
             Block::List(items) => html! {

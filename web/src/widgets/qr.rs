@@ -9,7 +9,7 @@ use yew::prelude::*;
 const QUIET_ZONE: usize = 4;
 
 /// The code, which fills its parent.
-pub fn qr_code(code: &QrCode) -> Html {
+pub(crate) fn qr_code(code: &QrCode) -> Html {
     html! { <Canvas code={code.clone()} /> }
 }
 

@@ -6,7 +6,7 @@ use kraftscope_tutorials::Reproduction;
 use yew::prelude::*;
 
 /// A link to the recording. The single-file build has no address for it, and downloads it instead.
-pub fn reproduction(lang: Lang, Reproduction { release, file }: Reproduction) -> Html {
+pub(crate) fn reproduction(lang: Lang, Reproduction { release, file }: Reproduction) -> Html {
     let onclick = move |event: MouseEvent| {
         if let Some(text) = texts::embedded(file) {
             event.prevent_default();

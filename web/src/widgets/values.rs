@@ -4,7 +4,7 @@ use crate::i18n::decision::Fact;
 use yew::prelude::*;
 
 /// A box with one row for each value, or nothing if there are none.
-pub fn values(facts: &[Fact]) -> Html {
+pub(crate) fn values(facts: &[Fact]) -> Html {
     let row = |fact: &Fact| {
         html! {
             <div data-decided={fact.decided.to_string()} data-computed={fact.is_result.then_some("")}>

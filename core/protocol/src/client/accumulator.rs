@@ -289,16 +289,11 @@ impl RecordAccumulator {
 
     /// Returns a failed batch to the front of its queue, after any batches with lower sequence numbers (`reenqueue`,
     /// `insertInSequenceOrder`).
-    pub fn reenqueue(&mut self, batch: Batch) {
+    pub(crate) fn reenqueue(&mut self, batch: Batch) {
         let queue = self.queues.entry(batch.partition).or_default();
         let comes_before = |other: &&Batch| other.has_sequence() && other.base_sequence < batch.base_sequence;
         let place = if batch.has_sequence() { queue.iter().take_while(comes_before).count() } else { 0 };
         queue.insert(place, batch);
-    }
-
-    /// Removes and returns the batches that have reached their [`Batch::deadline`] (`expiredBatches`).
-    pub fn take_expired(&mut self, settings: &Settings, now: Time) -> Vec<Batch> {
-        self.take_expired_among(&self.waiting_partitions(), settings, now)
     }
 
     /// [`RecordAccumulator::take_expired`] for the `waiting` partitions.
@@ -319,7 +314,7 @@ impl RecordAccumulator {
     }
 
     /// Removes and returns the batches that were never sent (`abortUndrainedBatches`).
-    pub fn take_unsent(&mut self) -> Vec<Batch> {
+    pub(crate) fn take_unsent(&mut self) -> Vec<Batch> {
         let mut unsent = Vec::new();
         for queue in self.queues.values_mut() {
             let (sent, never): (VecDeque<Batch>, VecDeque<Batch>) =
@@ -328,11 +323,6 @@ impl RecordAccumulator {
             unsent.extend(never);
         }
         unsent
-    }
-
-    /// When the next queued batch expires.
-    pub fn next_expiry(&self, settings: &Settings) -> Option<Time> {
-        self.queues.values().filter_map(|queue| queue.front()).map(|batch| batch.deadline(settings)).min()
     }
 
     /// The number of queued records.

@@ -11,7 +11,7 @@ const MIN_BACKOFF: Span = Span::millis(1);
 
 /// Returns `min(initial * 2^attempts * in[0.8, 1.2], max)`, or `max` without jitter if `max <= initial`. `attempts`
 /// starts at 0.
-pub fn backoff(initial: Span, max: Span, attempts: u32, out: &mut Out) -> Span {
+pub(crate) fn backoff(initial: Span, max: Span, attempts: u32, out: &mut Out) -> Span {
     if max <= initial {
         return max.max(MIN_BACKOFF);
     }
@@ -22,7 +22,7 @@ pub fn backoff(initial: Span, max: Span, attempts: u32, out: &mut Out) -> Span {
 }
 
 /// Returns `min(initial * 2^attempts, max)`, the delay before jitter is applied.
-pub fn doubled(initial: Span, max: Span, attempts: u32) -> Span {
+pub(crate) fn doubled(initial: Span, max: Span, attempts: u32) -> Span {
     let factor = 1u64.checked_shl(attempts).unwrap_or(u64::MAX);
     Span(initial.0.saturating_mul(factor)).min(max)
 }

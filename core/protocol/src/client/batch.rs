@@ -80,12 +80,12 @@ impl Batch {
     }
 
     /// The number of records.
-    pub fn count(&self) -> u32 {
+    pub(crate) fn count(&self) -> u32 {
         self.totals.0
     }
 
     /// The size of the batch, in bytes.
-    pub fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         self.totals.1
     }
 
@@ -99,7 +99,7 @@ impl Batch {
 
     /// Whether the batch accepts no more records, given `batch.size` (`isFull`). A larger record gets a buffer of its
     /// estimated size, which it does not quite fill.
-    pub fn is_full(&self, batch_size: u32) -> bool {
+    pub(crate) fn is_full(&self, batch_size: u32) -> bool {
         self.capacity_for(1, batch_size.max(self.memory)) == 0
     }
 
@@ -162,17 +162,17 @@ impl Batch {
     }
 
     /// Whether a sequence number has been assigned (`hasSequence`).
-    pub const fn has_sequence(&self) -> bool {
+    pub(crate) const fn has_sequence(&self) -> bool {
         self.base_sequence.is_some()
     }
 
     /// The sequence number of the last record.
-    pub fn last_sequence(&self) -> Sequence {
+    pub(crate) fn last_sequence(&self) -> Sequence {
         self.base_sequence.plus(self.count().saturating_sub(1))
     }
 
     /// Assigns the producer id, epoch and base sequence (`setProducerState`).
-    pub fn set_producer_state(&mut self, producer: ProducerIdAndEpoch, base: Sequence) {
+    pub(crate) fn set_producer_state(&mut self, producer: ProducerIdAndEpoch, base: Sequence) {
         self.producer = producer;
         self.base_sequence = base;
     }
@@ -198,7 +198,7 @@ impl Batch {
 
     /// When the batch expires in its queue: after `delivery.timeout.ms` or, before 2.1, `request.timeout.ms` after its
     /// linger time or backoff (`maybeExpire`).
-    pub fn deadline(&self, settings: &Settings) -> Time {
+    pub(crate) fn deadline(&self, settings: &Settings) -> Time {
         self.delivery_deadline(settings).unwrap_or_else(|| {
             let delay = if self.attempts == 0 { settings.linger } else { self.backoff };
             self.last_attempt + delay + settings.request_timeout
@@ -216,7 +216,7 @@ impl Batch {
     }
 
     /// Records the leader epoch if it is newer (`maybeUpdateLeaderEpoch`).
-    pub fn maybe_update_leader_epoch(&mut self, latest: Option<LeaderEpoch>) {
+    pub(crate) fn maybe_update_leader_epoch(&mut self, latest: Option<LeaderEpoch>) {
         if latest.is_some() && self.leader_epoch < latest {
             self.leader_epoch = latest;
             self.attempts_at_leader_change = Some(self.attempts);
@@ -224,7 +224,7 @@ impl Batch {
     }
 
     /// Whether the leader has changed since the last failure, in which case the backoff is skipped (KIP-951).
-    pub fn has_new_leader(&self) -> bool {
+    pub(crate) fn has_new_leader(&self) -> bool {
         self.attempts > 0 && self.attempts_at_leader_change == Some(self.attempts)
     }
 
@@ -235,7 +235,7 @@ impl Batch {
     }
 
     /// Records a failed attempt and picks the backoff before the retry (`reenqueued`).
-    pub fn reenqueued(&mut self, settings: &Settings, now: Time, out: &mut Out) {
+    pub(crate) fn reenqueued(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         self.backoff = backoff(settings.retry_backoff, settings.retry_backoff_max, self.attempts, out);
         self.attempts += 1;
         self.last_attempt = now;

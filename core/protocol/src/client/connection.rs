@@ -68,7 +68,7 @@ pub struct Connection {
 
 impl Connection {
     /// A connection that has never been opened.
-    pub const NEW: Connection = Connection {
+    pub(crate) const NEW: Connection = Connection {
         state: ConnectionState::Disconnected { until: Time::ZERO },
         in_flight: Vec::new(),
         failures: 0,
@@ -82,12 +82,12 @@ impl Connection {
     }
 
     /// Whether a connection attempt is allowed now.
-    pub fn can_connect(&self, now: Time) -> bool {
+    pub(crate) fn can_connect(&self, now: Time) -> bool {
         matches!(self.state, ConnectionState::Disconnected { until } if until <= now)
     }
 
     /// The end of the reconnect backoff, if one is in progress.
-    pub fn backs_off_until(&self, now: Time) -> Option<Time> {
+    pub(crate) fn backs_off_until(&self, now: Time) -> Option<Time> {
         match self.state {
             ConnectionState::Disconnected { until } if until > now => Some(until),
             ConnectionState::Disconnected { .. } | ConnectionState::Connecting | ConnectionState::Ready => {
@@ -97,18 +97,18 @@ impl Connection {
     }
 
     /// Whether a metadata update is in flight on this connection.
-    pub fn awaits_update(&self) -> bool {
+    pub(crate) fn awaits_update(&self) -> bool {
         let is_update = |purpose| matches!(purpose, Purpose::Metadata | Purpose::Connect { update: true });
         self.in_flight.iter().any(|request| is_update(request.purpose))
     }
 
     /// The earliest deadline of any in-flight request.
-    pub fn deadline(&self) -> Option<Time> {
+    pub(crate) fn deadline(&self) -> Option<Time> {
         self.in_flight.iter().map(|request| request.deadline).min()
     }
 
     /// Marks the connection as ready and resets the failure counts.
-    pub fn become_ready(&mut self) {
+    pub(crate) fn become_ready(&mut self) {
         self.state = ConnectionState::Ready;
         self.failures = 0;
         self.setup_failures = 0;
@@ -116,7 +116,7 @@ impl Connection {
 
     /// Marks the connection as lost and returns the requests that were in flight. The backoff starts at
     /// `reconnect.backoff.ms` and doubles with every failure.
-    pub fn become_disconnected(
+    pub(crate) fn become_disconnected(
         &mut self,
         settings: &Settings,
         now: Time,

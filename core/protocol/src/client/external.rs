@@ -76,7 +76,7 @@ impl ExternalClient {
     /// Returns this client as it is after a crash and restart. Its connections are lost, but serial numbers continue so
     /// that every record in a run stays unique.
     #[must_use]
-    pub fn restarted(&self) -> ExternalClient {
+    pub(crate) fn restarted(&self) -> ExternalClient {
         ExternalClient { name: self.name, next_value: self.next_value, ..ExternalClient::new(self.id) }
     }
 

@@ -93,7 +93,7 @@ impl Metadata {
     }
 
     /// The partitions of `topic`, including leaderless ones.
-    pub fn partitions_of(
+    pub(crate) fn partitions_of(
         &self,
         topic: TopicId,
     ) -> impl Iterator<Item = (TopicPartition, LeaderAndEpoch)> + '_ {
@@ -122,7 +122,7 @@ impl Metadata {
 
     /// Discards all brokers and leaders, keeps the latest epochs, and requests an update from the bootstrap servers
     /// (`rebootstrap`).
-    pub fn begin_anew(&mut self, bootstrap: NodeList) {
+    pub(crate) fn begin_anew(&mut self, bootstrap: NodeList) {
         self.brokers = bootstrap.into();
         Arc::make_mut(&mut self.partitions).values_mut().for_each(|known| known.leader = None);
         self.version = self.version.wrapping_add(1);
@@ -174,7 +174,7 @@ impl Metadata {
 
     /// Merges the entries that are at least as recent as the cached ones, and returns whether anything changed. An
     /// entry without an epoch is always accepted and clears the cached epoch (`updateLatestMetadata`).
-    pub fn merge(&mut self, response: &MetadataResponse, out: &mut Out) -> bool {
+    pub(crate) fn merge(&mut self, response: &MetadataResponse, out: &mut Out) -> bool {
         if response.topics.iter().any(|(id, name)| self.topics.get(id) != Some(name)) {
             Arc::make_mut(&mut self.topics).extend(response.topics.iter().copied());
         }
@@ -192,7 +192,7 @@ impl Metadata {
     }
 
     /// Whether any topic is known to be deleted, which is marked by an empty name.
-    pub fn knows_deleted(&self) -> bool {
+    pub(crate) fn knows_deleted(&self) -> bool {
         self.topics.values().any(Text::is_empty)
     }
 

@@ -65,18 +65,18 @@ const REBOOTSTRAP_TRIGGER: Span = Span::secs(300);
 impl NetworkClient {
     /// Called at process start. Correlation ids start from the current time in microseconds, so a response to a
     /// previous incarnation cannot match a new request. With TCP, such a response would be lost with its connection.
-    pub const fn open(&mut self, now: Time) {
+    pub(crate) const fn open(&mut self, now: Time) {
         let apart = self.next_correlation.0 & (1 << 31);
         self.next_correlation = Correlation((now.0 as u32).wrapping_add(1).wrapping_add(apart));
     }
 
     /// Uses a separate range of correlation ids, for a second client in the same process.
-    pub const fn set_apart(&mut self) {
+    pub(crate) const fn set_apart(&mut self) {
         self.next_correlation = Correlation(1 << 31);
     }
 
     /// Whether `envelope` is the response to an in-flight request.
-    pub fn waits_for(&self, envelope: &Envelope) -> bool {
+    pub(crate) fn waits_for(&self, envelope: &Envelope) -> bool {
         let connection = self.connections.get(&envelope.from);
         connection.is_some_and(|connection| {
             connection.in_flight.iter().any(|asked| asked.correlation == envelope.correlation)
@@ -101,7 +101,7 @@ impl NetworkClient {
 
     /// Whether a request can be sent to `node` now. If `node` is disconnected, connects as soon as the backoff allows
     /// (`ready`).
-    pub fn ready(&mut self, node: NodeId, settings: &Settings, now: Time, out: &mut Out) -> bool {
+    pub(crate) fn ready(&mut self, node: NodeId, settings: &Settings, now: Time, out: &mut Out) -> bool {
         if self.can_send(node, settings) {
             return true;
         }
@@ -139,7 +139,7 @@ impl NetworkClient {
     }
 
     /// Sends a request. It either gets a response or is returned as failed by [`NetworkClient::disconnect`].
-    pub fn send(
+    pub(crate) fn send(
         &mut self,
         node: NodeId,
         message: Message,
@@ -151,7 +151,7 @@ impl NetworkClient {
     }
 
     /// Like `send`, for a request that may take longer than `request.timeout.ms`.
-    pub fn send_within(
+    pub(crate) fn send_within(
         &mut self,
         node: NodeId,
         message: Message,
@@ -163,7 +163,7 @@ impl NetworkClient {
     }
 
     /// Sends a request that has no response (`acks=0`).
-    pub fn send_one_way(&mut self, node: NodeId, message: Message, out: &mut Out) {
+    pub(crate) fn send_one_way(&mut self, node: NodeId, message: Message, out: &mut Out) {
         let correlation = self.take_correlation();
         out.send(node, correlation, message);
     }
@@ -206,14 +206,14 @@ impl NetworkClient {
 
     /// Whether an earlier data request on this connection is still unanswered. Responses arrive in request order, so
     /// the earlier response must have been lost, which TCP allows only when the connection fails.
-    pub fn overtakes(&self, envelope: &Envelope) -> bool {
+    pub(crate) fn overtakes(&self, envelope: &Envelope) -> bool {
         let Some(connection) = self.connections.get(&envelope.from) else { return false };
         let mut data = connection.in_flight.iter().filter(|request| request.purpose == Purpose::Data);
         data.position(|request| request.correlation == envelope.correlation).is_some_and(|place| place > 0)
     }
 
     /// Classifies a response, and applies it if it contains metadata.
-    pub fn on_response(
+    pub(crate) fn on_response(
         &mut self,
         envelope: &Envelope,
         settings: &Settings,
@@ -246,7 +246,7 @@ impl NetworkClient {
     }
 
     /// Handles the loss of the connection to `node` (`processDisconnection`). Returns the data requests that failed.
-    pub fn disconnect(
+    pub(crate) fn disconnect(
         &mut self,
         node: NodeId,
         settings: &Settings,
@@ -276,7 +276,7 @@ impl NetworkClient {
 
     /// Closes the connection to `node` after a request timeout (`handleTimedOutRequests`). Returns the data requests
     /// that failed.
-    pub fn on_request_timeout(
+    pub(crate) fn on_request_timeout(
         &mut self,
         node: NodeId,
         settings: &Settings,
@@ -340,7 +340,7 @@ impl NetworkClient {
     /// Rebootstraps if no metadata has arrived for too long: closes every connection, forgets all leaders and falls
     /// back to the bootstrap servers (`handleRebootstrap`). This stops a consumer's repeated attempts to contact
     /// unreachable leaders from blocking requests to the bootstrap servers. Returns the data requests that failed.
-    pub fn maybe_begin_anew(&mut self, now: Time, out: &mut Out) -> Vec<Correlation> {
+    pub(crate) fn maybe_begin_anew(&mut self, now: Time, out: &mut Out) -> Vec<Correlation> {
         if self.update_since.is_none_or(|since| now.since(since) <= REBOOTSTRAP_TRIGGER) {
             return Vec::new();
         }
@@ -357,7 +357,7 @@ impl NetworkClient {
     }
 
     /// Requests metadata if an update is due and a broker is available (`maybeUpdate`).
-    pub fn maybe_update(&mut self, settings: &Settings, now: Time, out: &mut Out) {
+    pub(crate) fn maybe_update(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         if self.is_updating() || self.metadata.next_update(settings) > now {
             return;
         }
@@ -426,7 +426,7 @@ impl NetworkClient {
     }
 
     /// Arms the network timers: request timeouts, reconnects and the next metadata update.
-    pub fn arm(&mut self, settings: &Settings, now: Time, out: &mut Out) {
+    pub(crate) fn arm(&mut self, settings: &Settings, now: Time, out: &mut Out) {
         let reconnects = self.alarms.timers().any(|timer| matches!(timer, Timer::Reconnect(_)));
         // Reconnect timers sort after request timers, so setting them does not move the cursor's place.
         let mut cursor = 0;

@@ -41,7 +41,7 @@ impl LoadStats {
     }
 
     /// The exclusive upper bound for the random number.
-    pub fn range_end(&self) -> u32 {
+    pub(crate) fn range_end(&self) -> u32 {
         self.cumulative.last().copied().unwrap_or(0)
     }
 

@@ -5,7 +5,7 @@
 use crate::wire::ErrorCode;
 
 /// `RetriableException`: the same request may succeed later.
-pub const fn is_retriable(error: ErrorCode) -> bool {
+pub(crate) const fn is_retriable(error: ErrorCode) -> bool {
     is_invalid_metadata(error)
         || matches!(
             error,
@@ -21,7 +21,7 @@ pub const fn is_retriable(error: ErrorCode) -> bool {
 }
 
 /// `InvalidMetadataException`: the leader may have changed, so the client should refresh its metadata.
-pub const fn is_invalid_metadata(error: ErrorCode) -> bool {
+pub(crate) const fn is_invalid_metadata(error: ErrorCode) -> bool {
     matches!(
         error,
         ErrorCode::UnknownTopicOrPartition

@@ -54,7 +54,7 @@ pub struct Position {
 
 /// The result of validating a position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Validated {
+pub(crate) enum Validated {
     /// The position has moved since the request, or is waiting for a different response.
     Outdated,
     /// The leader's log contains the consumed records.
@@ -77,7 +77,7 @@ impl Position {
     /// Applies the leader from the metadata. After a change of leader or epoch, the position must be validated before
     /// the next fetch if `detects` is set, a consumed record could have been truncated, and the epoch is known
     /// (`maybeValidatePosition`, `validatePosition`). If the metadata has no leader, the old one is still used.
-    pub fn maybe_validate(&mut self, known: LeaderAndEpoch, detects: bool) {
+    pub(crate) fn maybe_validate(&mut self, known: LeaderAndEpoch, detects: bool) {
         if self.offset.is_none() || known.leader.is_none() || self.current_leader == Some(known) {
             return;
         }
@@ -94,7 +94,7 @@ impl Position {
     }
 
     /// Switches to the read replica chosen by the leader (`updatePreferredReadReplica`).
-    pub fn prefer(&mut self, partition: TopicPartition, replica: NodeId, until: Time, out: &mut Out) {
+    pub(crate) fn prefer(&mut self, partition: TopicPartition, replica: NodeId, until: Time, out: &mut Out) {
         if self.preferred.is_none_or(|(known, _)| known != replica) {
             out.note(Note::ReadReplicaChosen { partition, replica });
         }
@@ -102,7 +102,12 @@ impl Position {
     }
 
     /// Switches back to the leader, and returns whether there was a preferred replica (`clearPreferredReadReplica`).
-    pub fn drop_preferred(&mut self, partition: TopicPartition, error: ErrorCode, out: &mut Out) -> bool {
+    pub(crate) fn drop_preferred(
+        &mut self,
+        partition: TopicPartition,
+        error: ErrorCode,
+        out: &mut Out,
+    ) -> bool {
         let Some((replica, _)) = self.preferred.take() else { return false };
         out.note(Note::ReadReplicaDropped { partition, replica, error });
         true
@@ -110,7 +115,7 @@ impl Position {
 
     /// Applies the leader's end offset for `offset_epoch` (`maybeCompleteValidation`). `asked` is the position at the
     /// time of the request, and `end` is `None` if the leader does not know the epoch.
-    pub fn complete_validation(
+    pub(crate) fn complete_validation(
         &mut self,
         asked: &FetchPosition,
         end: Option<(LeaderEpoch, Offset)>,
@@ -141,7 +146,7 @@ impl Position {
     }
 
     /// Discards the position so that a new one is looked up (`requestOffsetReset`).
-    pub fn reset(&mut self, to: OffsetReset) {
+    pub(crate) fn reset(&mut self, to: OffsetReset) {
         self.reset_from = self.offset.take();
         self.offset_epoch = None;
         self.awaits_validation = false;
@@ -150,7 +155,7 @@ impl Position {
     }
 
     /// The position to validate; `None` if no record has been consumed or there is no leader.
-    pub fn fetch_position(&self) -> Option<FetchPosition> {
+    pub(crate) fn fetch_position(&self) -> Option<FetchPosition> {
         let offset = self.offset?;
         let epoch = self.offset_epoch?;
         let leader = self.current_leader?;
@@ -190,7 +195,7 @@ impl Consumed {
 
     /// The `count` records of a series that follow the first `skipped`.
     #[must_use]
-    pub fn slice(self, skipped: u32, count: u32) -> Consumed {
+    pub(crate) fn slice(self, skipped: u32, count: u32) -> Consumed {
         Consumed {
             offset: self.offset.plus(u64::from(skipped)),
             record: self.record.slice(skipped, count),

@@ -111,7 +111,7 @@ impl TransactionManager {
     /// Whether `first`, the batch at the head of its queue, can be drained (`shouldStopDrainBatchesForPartition`). If
     /// so, assigns its sequence number. An existing number is kept, because the batch may already have been appended
     /// with it.
-    pub fn admit(&mut self, first: &mut Batch) -> bool {
+    pub(crate) fn admit(&mut self, first: &mut Batch) -> bool {
         if !self.has_producer_id() {
             return false;
         }
@@ -143,7 +143,7 @@ impl TransactionManager {
 
     /// Completes a batch that was acknowledged or found in the log, so there are no gaps up to `last`
     /// (`handleCompletedBatch`).
-    pub fn on_completed(&mut self, partition: TopicPartition, last: Sequence, key: BatchKey) {
+    pub(crate) fn on_completed(&mut self, partition: TopicPartition, last: Sequence, key: BatchKey) {
         if let Some(entry) = self.partitions.get_mut(&partition) {
             entry.last_acked_sequence = entry.last_acked_sequence.max(Some(last));
             entry.in_flight.retain(|other| *other != key);
@@ -163,7 +163,7 @@ impl TransactionManager {
     }
 
     /// Everything up to `last` was appended (`maybeUpdateLastAckedSequence`).
-    pub fn on_acked(&mut self, partition: TopicPartition, last: Sequence) {
+    pub(crate) fn on_acked(&mut self, partition: TopicPartition, last: Sequence) {
         if let Some(entry) = self.partitions.get_mut(&partition) {
             entry.last_acked_sequence = entry.last_acked_sequence.max(Some(last));
         }
@@ -172,7 +172,7 @@ impl TransactionManager {
     /// Handles a batch that was reported to the application as failed (`handleFailedBatch`). `renumber` means that its
     /// sequence numbers were not used, so later batches would leave a gap. Kafka assumes this unless the retries were
     /// exhausted.
-    pub fn on_failed(&mut self, batch: &Batch, renumber: bool) {
+    pub(crate) fn on_failed(&mut self, batch: &Batch, renumber: bool) {
         if let Some(entry) = self.partitions.get_mut(&batch.partition) {
             entry.in_flight.retain(|other| *other != batch.key());
         }
@@ -189,7 +189,7 @@ impl TransactionManager {
     }
 
     /// Marks a batch that expired after being retried. It may or may not have been appended.
-    pub fn mark_unresolved(&mut self, batch: &Batch) {
+    pub(crate) fn mark_unresolved(&mut self, batch: &Batch) {
         let next = Sequence(batch.last_sequence().0 + 1);
         let known = self.unresolved.entry(batch.partition).or_insert(next);
         *known = next.max(*known);
@@ -197,7 +197,7 @@ impl TransactionManager {
 
     /// Whether a rejected batch can be retried (`canRetry`). This may also request an epoch bump. A transactional
     /// producer cannot bump its own epoch and has to abort instead.
-    pub fn can_retry(&mut self, batch: &Batch, error: ErrorCode, transactional: bool) -> bool {
+    pub(crate) fn can_retry(&mut self, batch: &Batch, error: ErrorCode, transactional: bool) -> bool {
         if error != ErrorCode::OutOfOrderSequenceNumber {
             return super::retriable::is_retriable(error);
         }
@@ -224,7 +224,7 @@ impl TransactionManager {
 
     /// Resolves the outcome of expired batches in partitions that have nothing left in flight
     /// (`maybeResolveSequences`).
-    pub fn maybe_resolve_sequences(&mut self) {
+    pub(crate) fn maybe_resolve_sequences(&mut self) {
         if self.unresolved.is_empty() {
             return;
         }
@@ -244,7 +244,7 @@ impl TransactionManager {
 
     /// Bumps the epoch if required, discarding the id if its epochs are exhausted (`bumpIdempotentProducerEpoch`).
     /// Returns the partitions whose batches must be renumbered.
-    pub fn maybe_bump_epoch(&mut self) -> Option<BTreeSet<TopicPartition>> {
+    pub(crate) fn maybe_bump_epoch(&mut self) -> Option<BTreeSet<TopicPartition>> {
         if !core::mem::take(&mut self.epoch_bump_required) {
             return None;
         }
@@ -259,7 +259,7 @@ impl TransactionManager {
 
     /// Renumbers, in order, all incomplete batches of `partition` that have a sequence number
     /// (`startSequencesAtBeginning`).
-    pub fn start_at_beginning(&mut self, partition: TopicPartition, batches: &mut [&mut Batch]) {
+    pub(crate) fn start_at_beginning(&mut self, partition: TopicPartition, batches: &mut [&mut Batch]) {
         batches.sort_by_key(|batch| batch.key());
         let entry = self.partitions.entry(partition).or_default();
         entry.in_flight.clear();
@@ -278,7 +278,7 @@ impl TransactionManager {
 
 impl TransactionManager {
     /// Adopts a new epoch from the transaction coordinator and resets all sequence numbers (`resetSequenceNumbers`).
-    pub fn begin_with(&mut self, producer: ProducerIdAndEpoch) {
+    pub(crate) fn begin_with(&mut self, producer: ProducerIdAndEpoch) {
         *self = TransactionManager { producer, ..TransactionManager::default() };
     }
 

@@ -18,7 +18,7 @@ pub struct Alarms {
 impl Alarms {
     /// Arms `timer` for `due`, or disarms it if `due` is `None`. A time in the past fires immediately.
     #[inline]
-    pub fn set(&mut self, timer: Timer, due: Option<Time>, now: Time, out: &mut Out) {
+    pub(crate) fn set(&mut self, timer: Timer, due: Option<Time>, now: Time, out: &mut Out) {
         // Few calls change anything. Inlining the check lets the compiler search for a known kind of timer, which saves
         // a quarter of its cost.
         if self.due(timer) != due {
@@ -60,7 +60,7 @@ impl Alarms {
     }
 
     /// Records that `timer` has fired.
-    pub fn fired(&mut self, timer: Timer) {
+    pub(crate) fn fired(&mut self, timer: Timer) {
         if let Some(at) = self.position(timer) {
             self.armed.remove(at);
         }
@@ -68,7 +68,7 @@ impl Alarms {
 
     /// When `timer` is due.
     #[inline]
-    pub fn due(&self, timer: Timer) -> Option<Time> {
+    pub(crate) fn due(&self, timer: Timer) -> Option<Time> {
         self.armed.iter().find(|(armed, _)| armed.is(timer)).map(|&(_, due)| due)
     }
 

@@ -312,58 +312,58 @@ impl Out {
 
     /// Sends a message.
     #[inline]
-    pub fn send(&mut self, to: NodeId, correlation: Correlation, message: Message) {
+    pub(crate) fn send(&mut self, to: NodeId, correlation: Correlation, message: Message) {
         self.effects.push(Effect::Send { to, correlation, message });
     }
 
     /// Sends `message` as the response to the request with this correlation id.
     #[inline]
-    pub fn respond(&mut self, to: NodeId, correlation: Correlation, message: Message) {
+    pub(crate) fn respond(&mut self, to: NodeId, correlation: Correlation, message: Message) {
         self.send(to, correlation, message);
     }
 
     /// Arms `timer` to fire after exactly `span`.
     #[inline]
-    pub fn arm(&mut self, timer: Timer, span: Span) {
+    pub(crate) fn arm(&mut self, timer: Timer, span: Span) {
         self.arm_within(timer, span..=span);
     }
 
     /// Arms `timer` to fire after a random delay within `range`.
     #[inline]
-    pub fn arm_within(&mut self, timer: Timer, range: RangeInclusive<Span>) {
+    pub(crate) fn arm_within(&mut self, timer: Timer, range: RangeInclusive<Span>) {
         self.effects.push(Effect::Arm(timer, range));
     }
 
     /// Cancels `timer`.
     #[inline]
-    pub fn disarm(&mut self, timer: Timer) {
+    pub(crate) fn disarm(&mut self, timer: Timer) {
         self.effects.push(Effect::Disarm(timer));
     }
 
     /// Reports an event.
     #[inline]
-    pub fn note(&mut self, note: Note) {
+    pub(crate) fn note(&mut self, note: Note) {
         self.effects.push(Effect::Note(note));
     }
 
     /// Replies to a command.
-    pub fn reply(&mut self, call: CallId, outcome: CommandResult) {
+    pub(crate) fn reply(&mut self, call: CallId, outcome: CommandResult) {
         self.effects.push(Effect::Reply(call, outcome));
     }
 
     /// Ends a process that has finished stopping gracefully.
-    pub fn stop(&mut self) {
+    pub(crate) fn stop(&mut self) {
         self.note(Note::Stopped);
         self.effects.push(Effect::Exit { clean: true });
     }
 
     /// Whether the node has asked to exit while handling this input.
-    pub fn exits(&self) -> bool {
+    pub(crate) fn exits(&self) -> bool {
         self.effects.iter().any(|effect| matches!(effect, Effect::Exit { .. }))
     }
 
     /// A random number below `n` (0 if `n` is 0). Used where Kafka would call `Random.nextInt`.
-    pub fn pick(&mut self, n: u32) -> u32 {
+    pub(crate) fn pick(&mut self, n: u32) -> u32 {
         self.dice.below(n)
     }
 }
@@ -394,7 +394,7 @@ pub enum Loss {
 
 impl Loss {
     /// The end offset after this loss, for a log that ends at `end` and is flushed up to `flushed`.
-    pub fn new_end(self, flushed: Offset, end: Offset) -> Offset {
+    pub(crate) fn new_end(self, flushed: Offset, end: Offset) -> Offset {
         match self {
             Loss::Nothing => end,
             Loss::Unflushed => flushed.min(end),

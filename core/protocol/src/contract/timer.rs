@@ -58,7 +58,7 @@ macro_rules! timers {
 
             /// The component that owns the timer.
             #[inline]
-            pub const fn part(self) -> Subsystem {
+            pub(crate) const fn part(self) -> Subsystem {
                 match self {
                     $(Timer::$name { .. } => Subsystem::$part,)*
                 }

@@ -18,7 +18,7 @@ pub type GroupAssignment = ShortMap<Text, Vec<TopicPartition>>;
 
 /// A member as an assignor sees it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct MemberSubscription {
+pub(crate) struct MemberSubscription {
     /// The member id.
     pub member: Text,
     /// `group.instance.id`.
@@ -28,7 +28,11 @@ pub struct MemberSubscription {
 }
 
 /// Computes the assignment on the leader of a classic group (`ConsumerPartitionAssignor.assign`).
-pub fn by_leader(strategy: Strategy, claims: &[MemberSubscription], topics: &Catalogue) -> GroupAssignment {
+pub(crate) fn by_leader(
+    strategy: Strategy,
+    claims: &[MemberSubscription],
+    topics: &Catalogue,
+) -> GroupAssignment {
     let assignor = match strategy {
         Strategy::Range => range,
         Strategy::RoundRobin => round_robin,
@@ -39,7 +43,7 @@ pub fn by_leader(strategy: Strategy, claims: &[MemberSubscription], topics: &Cat
 }
 
 /// Computes the assignment on the coordinator.
-pub fn by_coordinator(
+pub(crate) fn by_coordinator(
     assignor: ServerAssignor,
     claims: &[MemberSubscription],
     topics: &Catalogue,

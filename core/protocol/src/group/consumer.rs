@@ -237,7 +237,7 @@ impl ConsumerGroup {
     }
 
     /// Removes a member that left or was fenced (`consumerGroupFenceMember`). Its partitions are released immediately.
-    pub fn remove(&mut self, id: Text) {
+    pub(crate) fn remove(&mut self, id: Text) {
         if self.members.remove(&id).is_some() {
             self.target.remove(&id);
             let members = &self.members;

@@ -38,7 +38,7 @@ pub enum Readers<'a> {
 
 impl OffsetTimestamps {
     /// Treats all of `offsets` as committed at `now`, when the coordinator loaded them.
-    pub fn begin(now: Time, offsets: &Offsets) -> OffsetTimestamps {
+    pub(crate) fn begin(now: Time, offsets: &Offsets) -> OffsetTimestamps {
         OffsetTimestamps { committed: offsets.keys().map(|&at| (at, now)).collect(), empty_since: None }
     }
 
@@ -48,7 +48,7 @@ impl OffsetTimestamps {
     }
 
     /// Removes a deleted partition.
-    pub fn forget(&mut self, at: TopicPartition) {
+    pub(crate) fn forget(&mut self, at: TopicPartition) {
         self.committed.remove(&at);
     }
 

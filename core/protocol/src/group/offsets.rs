@@ -53,7 +53,7 @@ impl ConsumerGroup {
     ///
     /// # Errors
     /// `UNKNOWN_MEMBER_ID`, `STALE_MEMBER_EPOCH`.
-    pub fn check_fetch(&self, request: &OffsetFetchRequest) -> Result<(), ErrorCode> {
+    pub(crate) fn check_fetch(&self, request: &OffsetFetchRequest) -> Result<(), ErrorCode> {
         match request.member {
             None => Ok(()),
             Some((member, epoch)) => self.check_epoch(member, epoch),

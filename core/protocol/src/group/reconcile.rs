@@ -67,19 +67,19 @@ pub struct Member {
 
 impl Member {
     /// Whether the member owns this partition, including one that is pending revocation.
-    pub fn holds(&self, partition: TopicPartition) -> bool {
+    pub(crate) fn holds(&self, partition: TopicPartition) -> bool {
         self.assigned.contains(&partition) || self.revoking.contains(&partition)
     }
 
     /// Whether the member has reached this target epoch (`isReconciledTo`). An absent static member is at epoch -2, so
     /// it never has.
-    pub fn is_reconciled_to(&self, target_epoch: u32) -> bool {
+    pub(crate) fn is_reconciled_to(&self, target_epoch: u32) -> bool {
         self.state == MemberState::Stable && self.epoch == target_epoch && !self.away
     }
 
     /// Takes one step towards `target`. `owned` lists the partitions that the member reports owning, if it sent any
     /// list. `is_held` returns whether another member holds a partition.
-    pub fn reconcile(
+    pub(crate) fn reconcile(
         &mut self,
         (target_epoch, target): (u32, &[TopicPartition]),
         owned: Option<&[TopicPartition]>,

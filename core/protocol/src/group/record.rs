@@ -94,12 +94,12 @@ impl GroupRecord {
     }
 
     /// A fact about a partition.
-    pub const fn of(kind: Kind, at: TopicPartition) -> GroupRecord {
+    pub(crate) const fn of(kind: Kind, at: TopicPartition) -> GroupRecord {
         GroupRecord { kind, value: pack(at) }
     }
 
     /// A committed offset.
-    pub fn offset(at: TopicPartition, offset: Offset) -> GroupRecord {
+    pub(crate) fn offset(at: TopicPartition, offset: Offset) -> GroupRecord {
         GroupRecord { kind: Kind::Offset(at), value: u32::try_from(offset.0).unwrap_or(u32::MAX) }
     }
 
@@ -120,12 +120,12 @@ impl GroupRecord {
     }
 
     /// The partition encoded in the value.
-    pub const fn partition(self) -> TopicPartition {
+    pub(crate) const fn partition(self) -> TopicPartition {
         TopicPartition { topic: TopicId((self.value >> 16) as u16), partition: self.value as u16 }
     }
 
     /// Encodes the fact as a record from this coordinator for this group.
-    pub fn encode(self, group: Text, coordinator: NodeId) -> Record {
+    pub(crate) fn encode(self, group: Text, coordinator: NodeId) -> Record {
         let (letter, member) = match self.kind {
             Kind::Offset(at) | Kind::Expired(at) | Kind::OffsetEpoch(at) | Kind::OffsetMetadata(at) => {
                 let letter = match self.kind {
@@ -229,12 +229,12 @@ fn unescape(id: &str) -> String {
 }
 
 /// Combines a member id and an instance id into one string.
-pub fn joined(member: Text, instance: Text) -> Text {
+pub(crate) fn joined(member: Text, instance: Text) -> Text {
     short(&format!("{}={}", write_member(member), escape(instance.as_str())))
 }
 
 /// Splits a string produced by [`joined`].
-pub fn parted(both: Text) -> Option<(Text, Text)> {
+pub(crate) fn parted(both: Text) -> Option<(Text, Text)> {
     let (member, instance) = both.as_str().split_once('=')?;
     Some((read_member(member), Text::new(&unescape(instance))?))
 }
@@ -248,7 +248,7 @@ pub fn has_room(group: Text, member: Text, instance: Option<Text>) -> bool {
 }
 
 /// Builds a member id. Kafka appends a random UUID to the client id; the simulator appends a number.
-pub fn member_id(consumer: NodeId, number: u32) -> Text {
+pub(crate) fn member_id(consumer: NodeId, number: u32) -> Text {
     short(&format!("{MEMBER}{}-{}", consumer.number(), number % 100_000))
 }
 

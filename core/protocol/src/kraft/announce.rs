@@ -149,7 +149,7 @@ impl Quorum {
     }
 
     /// Leader: steps down (`KafkaRaftClient.resign`). Returns false if this replica is not the leader.
-    pub fn resign_because(&mut self, reason: ResignReason, out: &mut Out) -> bool {
+    pub(crate) fn resign_because(&mut self, reason: ResignReason, out: &mut Out) -> bool {
         let Role::Leader(leader) = &self.role else { return false };
         if self.halted.is_some() {
             return false;

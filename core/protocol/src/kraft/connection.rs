@@ -77,7 +77,7 @@ impl Connections {
     }
 
     /// Whether a request may be sent to `node` now.
-    pub fn is_ready(&self, node: NodeId) -> bool {
+    pub(crate) fn is_ready(&self, node: NodeId) -> bool {
         self.state(node) == ConnectionState::Ready
     }
 
@@ -92,7 +92,7 @@ impl Connections {
     }
 
     /// Whether any request is in flight.
-    pub fn has_request_in_flight(&self) -> bool {
+    pub(crate) fn has_request_in_flight(&self) -> bool {
         self.connections.iter().any(|c| c.state.in_flight().is_some())
     }
 
@@ -102,7 +102,7 @@ impl Connections {
     }
 
     /// Whether any connection except the one to `leader` is paused.
-    pub fn has_pause(&self, leader: Option<NodeId>) -> bool {
+    pub(crate) fn has_pause(&self, leader: Option<NodeId>) -> bool {
         self.paused().any(|paused| Some(paused) != leader)
     }
 

@@ -195,7 +195,7 @@ impl LeaderState {
     }
 
     /// Whether this leader is among the voters.
-    pub const fn is_voter(&self) -> bool {
+    pub(crate) const fn is_voter(&self) -> bool {
         self.me < self.voters
     }
 

@@ -26,7 +26,7 @@ use serde::Serialize;
 
 /// The requester of a voter change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum VoterChangeRequester {
+pub(crate) enum VoterChangeRequester {
     /// A user's command.
     Call(CallId),
     /// A node's request, with its correlation id.

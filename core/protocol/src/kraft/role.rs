@@ -117,12 +117,12 @@ pub struct Ballots {
 
 impl Ballots {
     /// The nominee votes for itself.
-    pub fn of(nominee: NodeId) -> Ballots {
+    pub(crate) fn of(nominee: NodeId) -> Ballots {
         Ballots { granted: NodeList::of(&[nominee]), refused: NodeList::EMPTY }
     }
 
     /// Records a response. A second response from the same voter replaces the first.
-    pub fn record(&mut self, voter: NodeId, granted: bool) {
+    pub(crate) fn record(&mut self, voter: NodeId, granted: bool) {
         let (into, from) = if granted {
             (&mut self.granted, &mut self.refused)
         } else {
@@ -133,12 +133,12 @@ impl Ballots {
     }
 
     /// Whether this voter has answered.
-    pub fn has_answered(&self, voter: NodeId) -> bool {
+    pub(crate) fn has_answered(&self, voter: NodeId) -> bool {
         self.granted.contains(voter) || self.refused.contains(voter)
     }
 
     /// The current result among these voters.
-    pub fn tally(&self, voters: &VoterSet) -> Tally {
+    pub(crate) fn tally(&self, voters: &VoterSet) -> Tally {
         let unanswered = voters.ids().iter().filter(|&id| !self.has_answered(id)).count();
         tally(voters.len(), self.granted.len(), unanswered as u32)
     }

@@ -59,7 +59,7 @@ impl Snapshots {
     }
 
     /// The snapshot with this id.
-    pub fn get(&self, id: SnapshotId) -> Option<&Snapshot> {
+    pub(crate) fn get(&self, id: SnapshotId) -> Option<&Snapshot> {
         let place = self.0.binary_search_by_key(&id, |snapshot| snapshot.id).ok()?;
         self.0.get(place).map(Arc::as_ref)
     }

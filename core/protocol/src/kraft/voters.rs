@@ -38,13 +38,13 @@ impl VoterHistory {
 
     /// Rereads the history from `disk`, keeping the bootstrap set.
     #[must_use]
-    pub fn reread(&self, disk: &QuorumDisk) -> VoterHistory {
+    pub(crate) fn reread(&self, disk: &QuorumDisk) -> VoterHistory {
         VoterHistory::read(self.bootstrap, disk)
     }
 
     /// The set in effect for the record before `end`, which a snapshot ending there must contain. `None` if the log had
     /// no set by then.
-    pub fn at(&self, end: Offset) -> Option<VoterSet> {
+    pub(crate) fn at(&self, end: Offset) -> Option<VoterSet> {
         self.records.iter().rev().find(|(offset, _)| *offset < end).map(|&(_, voters)| voters)
     }
 
@@ -54,20 +54,20 @@ impl VoterHistory {
     }
 
     /// The log offset of the current set; `None` for the bootstrap set.
-    pub fn last_offset(&self) -> Option<Offset> {
+    pub(crate) fn last_offset(&self) -> Option<Offset> {
         self.records.last().map(|&(offset, _)| offset)
     }
 
     /// Adds the `VotersRecord` at `offset`. Only the last set below the log start is kept, because earlier ones can no
     /// longer be needed for a truncation or a snapshot.
-    pub fn append(&mut self, offset: Offset, voters: VoterSet, log_start: Offset) {
+    pub(crate) fn append(&mut self, offset: Offset, voters: VoterSet, log_start: Offset) {
         let below = self.records.iter().take_while(|&&(offset, _)| offset < log_start).count();
         self.records.drain(..below.saturating_sub(1));
         self.records.push((offset, voters));
     }
 
     /// Drops the sets at or after `end`. Returns whether the current set changed.
-    pub fn truncate(&mut self, end: Offset) -> bool {
+    pub(crate) fn truncate(&mut self, end: Offset) -> bool {
         let before = self.records.len();
         self.records.truncate(self.records.partition_point(|&(offset, _)| offset < end));
         self.records.len() < before

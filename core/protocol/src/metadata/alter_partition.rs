@@ -22,7 +22,7 @@ use crate::wire::{AlterPartitionRequest, ErrorCode, IsrAnswer, IsrProposal};
 use alloc::vec::Vec;
 
 /// Processes every proposal in a request whose broker epoch has been validated.
-pub fn alter_partitions(
+pub(crate) fn alter_partitions(
     image: &Image,
     settings: &Settings,
     request: &AlterPartitionRequest,
@@ -49,7 +49,7 @@ pub fn alter_partitions(
 }
 
 /// The response to a proposal that is rejected with `error`.
-pub fn refusal(proposal: &IsrProposal, error: ErrorCode) -> IsrAnswer {
+pub(crate) fn refusal(proposal: &IsrProposal, error: ErrorCode) -> IsrAnswer {
     IsrAnswer {
         partition: proposal.partition,
         error,

@@ -105,7 +105,7 @@ impl<'a> PartitionChangeBuilder<'a> {
     }
 
     /// Assigns `replicas` to the disks that `disk_of` returns. All other replicas stay in their directories.
-    pub fn set_directories(&mut self, replicas: NodeList, disk_of: impl Fn(NodeId) -> DiskNumber) {
+    pub(crate) fn set_directories(&mut self, replicas: NodeList, disk_of: impl Fn(NodeId) -> DiskNumber) {
         self.moved = (replicas, Directories::of(&replicas, disk_of));
     }
 

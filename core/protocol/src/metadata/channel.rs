@@ -23,7 +23,7 @@ const RECONNECT_BACKOFF: Span = Span::millis(50);
 
 /// A channel from a broker to the active controller.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct ControllerChannel {
+pub(crate) struct ControllerChannel {
     timer: Timer,
     retry_timeout: Span,
     /// How long one attempt waits for its response.
@@ -52,7 +52,7 @@ enum RequestState {
 
 impl ControllerChannel {
     /// Creates a channel that uses `timer` and abandons a request `retry_timeout` after it was created.
-    pub const fn new(timer: Timer, retry_timeout: Span) -> ControllerChannel {
+    pub(crate) const fn new(timer: Timer, retry_timeout: Span) -> ControllerChannel {
         ControllerChannel {
             timer,
             retry_timeout,
@@ -71,12 +71,12 @@ impl ControllerChannel {
 
     /// Called at process start. Correlation ids count up from the current microsecond, so a response to an earlier
     /// incarnation of this broker never matches a new request. TCP would have dropped it with the connection.
-    pub const fn open(&mut self, now: Time) {
+    pub(crate) const fn open(&mut self, now: Time) {
         self.next_correlation = Correlation(now.0 as u32);
     }
 
     /// Whether a request is queued or in flight.
-    pub const fn is_busy(&self) -> bool {
+    pub(crate) const fn is_busy(&self) -> bool {
         self.request.is_some()
     }
 
@@ -91,7 +91,7 @@ impl ControllerChannel {
     }
 
     /// The controller that this channel currently sends to.
-    pub const fn controller(&self) -> Option<NodeId> {
+    pub(crate) const fn controller(&self) -> Option<NodeId> {
         self.controller
     }
 
@@ -99,19 +99,19 @@ impl ControllerChannel {
     ///
     /// # Panics
     /// If the channel is busy.
-    pub fn send(&mut self, now: Time, known: Option<NodeId>, message: Message, out: &mut Out) {
+    pub(crate) fn send(&mut self, now: Time, known: Option<NodeId>, message: Message, out: &mut Out) {
         assert!(!self.is_busy(), "the previous request is still pending: {:?}", self.request);
         self.request = Some(Request { created: now, message, state: RequestState::Queued { failed: None } });
         self.maybe_send(now, known, out);
     }
 
     /// Called when the broker learns of a new quorum leader or loses the current one.
-    pub fn on_controller(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) {
+    pub(crate) fn on_controller(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) {
         self.maybe_send(now, known, out);
     }
 
     /// Handles the channel's timer. Returns whether the request was abandoned.
-    pub fn on_timer(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) -> bool {
+    pub(crate) fn on_timer(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) -> bool {
         let Some(request) = &mut self.request else {
             return false;
         };
@@ -128,7 +128,7 @@ impl ControllerChannel {
     }
 
     /// Handles a response. Returns whether it matches the request and came from the active controller.
-    pub fn on_response(
+    pub(crate) fn on_response(
         &mut self,
         now: Time,
         envelope: &Envelope,
@@ -149,7 +149,7 @@ impl ControllerChannel {
     }
 
     /// Handles a broken connection to `node`.
-    pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
+    pub(crate) fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
         let in_flight = self.request.as_ref().map(|request| request.state);
         if matches!(in_flight, Some(RequestState::InFlight { to, .. }) if to == node) {
             self.requeue(now, node, out);
@@ -157,7 +157,7 @@ impl ControllerChannel {
     }
 
     /// Drops the request.
-    pub fn close(&mut self, out: &mut Out) {
+    pub(crate) fn close(&mut self, out: &mut Out) {
         if self.request.take().is_some() {
             out.disarm(self.timer);
         }

@@ -135,7 +135,7 @@ impl QuorumController {
     }
 
     /// Called at process start. Starts the interval to the first snapshot.
-    pub fn boot(&mut self, now: Time) {
+    pub(crate) fn boot(&mut self, now: Time) {
         self.snapshots.reset(now);
     }
 
@@ -173,7 +173,7 @@ impl QuorumController {
     }
 
     /// Creates a snapshot of the committed state. Returns `None` if it already exists or there is nothing to write.
-    pub fn make_snapshot(&self, quorum: &mut Quorum, out: &mut Out) -> Option<SnapshotId> {
+    pub(crate) fn make_snapshot(&self, quorum: &mut Quorum, out: &mut Out) -> Option<SnapshotId> {
         quorum.create_snapshot(self.stable.next(), self.stable.image().records(), out)
     }
 
@@ -236,7 +236,7 @@ impl QuorumController {
     /// Handles a failed event: the active controller can no longer trust its state and renounces. It also resigns as
     /// quorum leader; before KAFKA-13104 it did not, which left the quorum with a leader but no controller. Returns
     /// false if it is not active.
-    pub fn fail(&mut self, quorum: &mut Quorum, out: &mut Out) -> bool {
+    pub(crate) fn fail(&mut self, quorum: &mut Quorum, out: &mut Out) -> bool {
         let Some(active) = self.active.take() else { return false };
         self.failed_epoch = Some(active.epoch);
         out.note(Note::ControllerFailed { epoch: active.epoch });

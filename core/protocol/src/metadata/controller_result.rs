@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 /// Records, and notes about them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ControllerResult {
+pub(crate) struct ControllerResult {
     /// The records to append atomically, in this order.
     pub records: Vec<MetadataRecord>,
     /// The notes to emit once the records are appended.
@@ -24,23 +24,23 @@ pub struct ControllerResult {
 
 impl ControllerResult {
     /// An empty result.
-    pub const fn new() -> ControllerResult {
+    pub(crate) const fn new() -> ControllerResult {
         ControllerResult { records: Vec::new(), notes: Vec::new(), rule_calls: Vec::new() }
     }
 
     /// Adds a record.
-    pub fn record(&mut self, record: MetadataRecord) {
+    pub(crate) fn record(&mut self, record: MetadataRecord) {
         self.records.push(record);
     }
 
     /// Adds a note.
-    pub fn note(&mut self, note: Note) {
+    pub(crate) fn note(&mut self, note: Note) {
         self.notes.push(note);
     }
 
     /// Adds a change to a partition whose state was `before`, with notes on its leader and ISR. Returns the new
     /// registration.
-    pub fn change(
+    pub(crate) fn change(
         &mut self,
         partition: TopicPartition,
         before: &PartitionRegistration,

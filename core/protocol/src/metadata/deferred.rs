@@ -33,7 +33,7 @@ pub enum Reply {
 
 impl Reply {
     /// Sends the reply.
-    pub fn tell(self, out: &mut Out) {
+    pub(crate) fn tell(self, out: &mut Out) {
         match self {
             Reply::Nobody => {}
             Reply::Broker { to, correlation, message } => out.respond(to, correlation, message),
@@ -43,7 +43,7 @@ impl Reply {
 
     /// The reply to send instead after losing leadership, when it is unknown whether the records will survive.
     #[must_use]
-    pub fn not_controller(self) -> Reply {
+    pub(crate) fn not_controller(self) -> Reply {
         match self {
             Reply::Nobody => Reply::Nobody,
             Reply::Caller(call, _) => Reply::Caller(call, CommandResult::Refused(ErrorCode::NotController)),
@@ -55,7 +55,7 @@ impl Reply {
 }
 
 /// A response with only `error` set, matching the type of this request or response.
-pub fn error_response(message: &Message, error: ErrorCode) -> Message {
+pub(crate) fn error_response(message: &Message, error: ErrorCode) -> Message {
     match message {
         Message::BrokerRegistrationRequest(_) | Message::BrokerRegistrationResponse(_) => {
             let response = BrokerRegistrationResponse { error, broker_epoch: Default::default() };
@@ -82,19 +82,19 @@ pub fn error_response(message: &Message, error: ErrorCode) -> Message {
 
 /// The queue of deferred replies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct DeferredReplies {
+pub(crate) struct DeferredReplies {
     /// Each reply with the last offset it waits for, in non-decreasing order.
     queue: VecDeque<(Offset, Reply)>,
 }
 
 impl DeferredReplies {
     /// Sends `reply` once the record at `last` commits.
-    pub fn defer(&mut self, last: Offset, reply: Reply) {
+    pub(crate) fn defer(&mut self, last: Offset, reply: Reply) {
         self.queue.push_back((last, reply));
     }
 
     /// Sends a read-only `reply` immediately, or after all pending replies.
-    pub fn follow(&mut self, reply: Reply, out: &mut Out) {
+    pub(crate) fn follow(&mut self, reply: Reply, out: &mut Out) {
         match self.queue.back() {
             Some(&(last, _)) => self.defer(last, reply),
             None => reply.tell(out),
@@ -102,7 +102,7 @@ impl DeferredReplies {
     }
 
     /// Sends the replies whose records are below `high_watermark`.
-    pub fn complete(&mut self, high_watermark: Offset, out: &mut Out) {
+    pub(crate) fn complete(&mut self, high_watermark: Offset, out: &mut Out) {
         while self.queue.front().is_some_and(|&(last, _)| last < high_watermark) {
             if let Some((_, reply)) = self.queue.pop_front() {
                 reply.tell(out);
@@ -111,7 +111,7 @@ impl DeferredReplies {
     }
 
     /// Fails everything that is pending with `NOT_CONTROLLER`.
-    pub fn fail(self, out: &mut Out) {
+    pub(crate) fn fail(self, out: &mut Out) {
         for (_, reply) in self.queue {
             reply.not_controller().tell(out);
         }

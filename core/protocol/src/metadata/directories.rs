@@ -41,7 +41,7 @@ const RETRY_TIMEOUT: Span = Span::secs(60);
 ///
 /// # Errors
 /// `STALE_BROKER_EPOCH` unless the request comes from the broker's current registration.
-pub fn assign_replicas_to_dirs(
+pub(crate) fn assign_replicas_to_dirs(
     image: &Image,
     settings: &Settings,
     request: &AssignReplicasToDirsRequest,
@@ -75,7 +75,7 @@ pub fn assign_replicas_to_dirs(
 
 /// The broker's side.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct AssignmentsManager {
+pub(crate) struct AssignmentsManager {
     me: NodeId,
     directory: DirectoryId,
     /// The index in `log.dirs` of each replica that is not in the first directory.
@@ -92,7 +92,7 @@ pub struct AssignmentsManager {
 
 impl AssignmentsManager {
     /// The manager of a broker whose first log directory is `directory`.
-    pub const fn new(me: NodeId, directory: DirectoryId) -> AssignmentsManager {
+    pub(crate) const fn new(me: NodeId, directory: DirectoryId) -> AssignmentsManager {
         let channel = ControllerChannel::new(Timer::DirectoryAssignmentRequest, RETRY_TIMEOUT);
         AssignmentsManager {
             me,
@@ -107,7 +107,7 @@ impl AssignmentsManager {
     }
 
     /// Called at process start.
-    pub const fn open(&mut self, now: Time) {
+    pub(crate) const fn open(&mut self, now: Time) {
         self.channel.open(now);
     }
 
@@ -125,7 +125,7 @@ impl AssignmentsManager {
     }
 
     /// Records the index in `log.dirs` of the directory that holds this replica.
-    pub fn place(&mut self, partition: TopicPartition, dir: u8) {
+    pub(crate) fn place(&mut self, partition: TopicPartition, dir: u8) {
         if dir == 0 {
             self.placed.remove(&partition);
         } else {
@@ -134,12 +134,12 @@ impl AssignmentsManager {
     }
 
     /// The broker has applied changes to these partitions.
-    pub fn on_metadata(&mut self, image: &Image, changed: &[TopicPartition]) {
+    pub(crate) fn on_metadata(&mut self, image: &Image, changed: &[TopicPartition]) {
         self.outdated |= changed.iter().any(|partition| self.is_misplaced(image, partition));
     }
 
     /// Schedules a request if one is needed. Call it only when the broker is registered.
-    pub fn maybe_schedule(&mut self, out: &mut Out) {
+    pub(crate) fn maybe_schedule(&mut self, out: &mut Out) {
         if self.outdated && !self.scheduled && !self.channel.is_busy() {
             self.scheduled = true;
             out.arm(Timer::DirectoryAssignment, self.delay);
@@ -147,7 +147,7 @@ impl AssignmentsManager {
     }
 
     /// The delay is over: reports the replicas for which `image` names another directory, one directory at a time.
-    pub fn send(
+    pub(crate) fn send(
         &mut self,
         now: Time,
         image: &Image,
@@ -169,7 +169,7 @@ impl AssignmentsManager {
     }
 
     /// The controller's response.
-    pub fn on_response(&mut self, now: Time, envelope: &Envelope, error: ErrorCode, out: &mut Out) {
+    pub(crate) fn on_response(&mut self, now: Time, envelope: &Envelope, error: ErrorCode, out: &mut Out) {
         if !self.channel.on_response(now, envelope, error == ErrorCode::NotController, out) {
             return;
         }
@@ -181,19 +181,19 @@ impl AssignmentsManager {
     }
 
     /// The channel's timer has expired.
-    pub fn on_request_timer(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
+    pub(crate) fn on_request_timer(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
         if self.channel.on_timer(now, controller, out) {
             self.retry_later();
         }
     }
 
     /// The broker has learned of a new quorum leader, or of its loss.
-    pub fn on_controller(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
+    pub(crate) fn on_controller(&mut self, now: Time, controller: Option<NodeId>, out: &mut Out) {
         self.channel.on_controller(now, controller, out);
     }
 
     /// The connection to `node` broke.
-    pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
+    pub(crate) fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
         self.channel.on_disconnected(now, node, out);
     }
 

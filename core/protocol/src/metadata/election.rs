@@ -24,7 +24,7 @@ const MAX_ELECTIONS_PER_ROUND: usize = 1000;
 /// `UNKNOWN_TOPIC_OR_PARTITION`; `ELECTION_NOT_NEEDED` if the preferred replica (or, for an unclean election, any
 /// replica) is the leader; `PREFERRED_LEADER_NOT_AVAILABLE` or `ELIGIBLE_LEADERS_NOT_AVAILABLE` if nothing would
 /// change.
-pub fn elect_leader(
+pub(crate) fn elect_leader(
     image: &Image,
     settings: &Settings,
     partition: TopicPartition,
@@ -50,7 +50,7 @@ pub fn elect_leader(
 }
 
 /// One round of preferred-leader balancing. Returns whether the next one should follow at once.
-pub fn balance_leaders(image: &Image, settings: &Settings, decision: &mut ControllerResult) -> bool {
+pub(crate) fn balance_leaders(image: &Image, settings: &Settings, decision: &mut ControllerResult) -> bool {
     for (&partition, registration) in &image.partitions {
         if registration.leader == registration.replicas.first() {
             continue;
@@ -68,7 +68,7 @@ pub fn balance_leaders(image: &Image, settings: &Settings, decision: &mut Contro
 }
 
 /// Elects a leader for every partition that has none, where its topic allows an unclean election.
-pub fn elect_unclean_leaders(image: &Image, settings: &Settings, decision: &mut ControllerResult) {
+pub(crate) fn elect_unclean_leaders(image: &Image, settings: &Settings, decision: &mut ControllerResult) {
     for (&partition, registration) in image.partitions.iter().filter(|(_, p)| p.leader.is_none()) {
         let builder = builder(image, settings, partition, registration, BrokerTransition::Nobody);
         if builder.election == Election::Unclean

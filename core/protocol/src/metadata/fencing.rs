@@ -23,7 +23,7 @@ use crate::time::Time;
 
 /// The broker whose status this decision changes, which the image does not reflect yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BrokerTransition {
+pub(crate) enum BrokerTransition {
     /// No broker.
     Nobody,
     /// The broker cannot lead and leaves the ISR.
@@ -61,7 +61,7 @@ pub(super) fn decide_fencing(session: &Session, image: &Image, settings: &Settin
 }
 
 /// Fences `broker`: removes it from every ISR and leadership, then updates its registration.
-pub fn fence(
+pub(crate) fn fence(
     image: &Image,
     settings: &Settings,
     broker: NodeId,
@@ -73,7 +73,7 @@ pub fn fence(
 }
 
 /// Unfences `broker`, which may become the leader of leaderless partitions.
-pub fn unfence(image: &Image, settings: &Settings, broker: NodeId, decision: &mut ControllerResult) {
+pub(crate) fn unfence(image: &Image, settings: &Settings, broker: NodeId, decision: &mut ControllerResult) {
     registration_change(image, broker, Some(false), false, decision);
     if settings.replication == ReplicationPlane::Raft {
         return;
@@ -88,7 +88,7 @@ pub fn unfence(image: &Image, settings: &Settings, broker: NodeId, decision: &mu
 }
 
 /// Starts the controlled shutdown of `broker`: updates its registration, then removes it from every ISR and leadership.
-pub fn begin_controlled_shutdown(
+pub(crate) fn begin_controlled_shutdown(
     image: &Image,
     settings: &Settings,
     broker: NodeId,
@@ -101,7 +101,7 @@ pub fn begin_controlled_shutdown(
 }
 
 /// Cleans up after the previous incarnation of a re-registering `broker`, depending on whether it shut down cleanly.
-pub fn clean_up(
+pub(crate) fn clean_up(
     image: &Image,
     settings: &Settings,
     broker: NodeId,
@@ -122,7 +122,12 @@ pub fn clean_up(
 /// Unregisters `broker`: processes the partitions that have it in their ISR, then those that have it in their ELR, then
 /// removes its registration (`handleBrokerUnregistered`). As in Kafka, a replica in the ELR stays there, because the
 /// change only asks for a valid leader.
-pub fn unregister(image: &Image, settings: &Settings, broker: NodeId, decision: &mut ControllerResult) {
+pub(crate) fn unregister(
+    image: &Image,
+    settings: &Settings,
+    broker: NodeId,
+    decision: &mut ControllerResult,
+) {
     let changing = BrokerTransition::Leaves(broker);
     let reason = ChangeReason::Unregistered;
     leave(image, settings, changing, |p| p.isr.contains(broker), reason, decision);
@@ -135,7 +140,7 @@ pub fn unregister(image: &Image, settings: &Settings, broker: NodeId, decision: 
 
 /// Takes the replicas in these log directories out of their ISRs and leaderships. The broker stays unfenced and keeps
 /// its other replicas (`handleDirectoriesOffline`).
-pub fn take_offline(
+pub(crate) fn take_offline(
     image: &Image,
     settings: &Settings,
     broker: NodeId,
@@ -189,7 +194,7 @@ fn leave(
 
 /// A builder that accepts active replicas in an online log directory as leaders (`LeaderAcceptor`), uses unclean
 /// election if the topic allows it, and drops the leaving broker from the target ISR.
-pub fn builder<'a>(
+pub(crate) fn builder<'a>(
     image: &Image,
     settings: &'a Settings,
     partition: TopicPartition,
@@ -224,7 +229,7 @@ pub fn builder<'a>(
 }
 
 /// Whether the controller has made `broker` the leader of any partition (`BrokersToIsrs.hasLeaderships`).
-pub fn has_leaderships(image: &Image, settings: &Settings, broker: NodeId) -> bool {
+pub(crate) fn has_leaderships(image: &Image, settings: &Settings, broker: NodeId) -> bool {
     settings.replication == ReplicationPlane::Isr
         && image.partitions.values().any(|registration| registration.leader == Some(broker))
 }

@@ -74,7 +74,7 @@ impl HeartbeatContext {
     }
 
     /// Whether the broker has applied its own registration.
-    pub fn is_caught_up(&self, request: &BrokerHeartbeatRequest) -> bool {
+    pub(crate) fn is_caught_up(&self, request: &BrokerHeartbeatRequest) -> bool {
         check!(
             MetadataCaughtUp,
             request.current_metadata_offset >= Some(self.registered_at),
@@ -158,12 +158,12 @@ impl HeartbeatTable {
     }
 
     /// Removes the session of this broker incarnation.
-    pub fn remove_session(&mut self, broker: NodeId, broker_epoch: BrokerEpoch) {
+    pub(crate) fn remove_session(&mut self, broker: NodeId, broker_epoch: BrokerEpoch) {
         self.sessions.retain(|s| s.broker != broker || s.broker_epoch != broker_epoch);
     }
 
     /// Every session.
-    pub fn sessions(&self) -> &[Session] {
+    pub(crate) fn sessions(&self) -> &[Session] {
         &self.sessions
     }
 
@@ -187,7 +187,7 @@ impl HeartbeatTable {
     }
 
     /// Removes the state of the broker's previous incarnation (`remove`).
-    pub fn remove(&mut self, broker: NodeId) {
+    pub(crate) fn remove(&mut self, broker: NodeId) {
         self.brokers.remove(&broker);
     }
 

@@ -224,7 +224,7 @@ impl Image {
     }
 
     /// The partitions that this record changes without naming them.
-    pub fn touched_by(&self, record: &MetadataRecord) -> Vec<TopicPartition> {
+    pub(crate) fn touched_by(&self, record: &MetadataRecord) -> Vec<TopicPartition> {
         match *record {
             MetadataRecord::ClearElr { topic } => self.partitions_with_elr(topic),
             MetadataRecord::RemoveTopic { topic } => self.partitions_of(topic),

@@ -66,7 +66,7 @@ impl Image {
     }
 
     /// The partitions that differ between the two images or exist in only one.
-    pub fn partitions_unlike(&self, other: &Image) -> Vec<TopicPartition> {
+    pub(crate) fn partitions_unlike(&self, other: &Image) -> Vec<TopicPartition> {
         let gone = other.partitions.keys().filter(|id| !self.partitions.contains_key(id));
         let unlike = self.partitions.iter().filter(|(id, mine)| other.partitions.get(id) != Some(mine));
         gone.chain(unlike.map(|(id, _)| id)).copied().collect()

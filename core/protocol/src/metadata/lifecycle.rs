@@ -120,7 +120,7 @@ impl Lifecycle {
 
     /// The same lifecycle for a broker that registers this log directory instead of its first one.
     #[must_use]
-    pub const fn with_directory(mut self, directory: DirectoryId) -> Lifecycle {
+    pub(crate) const fn with_directory(mut self, directory: DirectoryId) -> Lifecycle {
         self.directory = directory;
         self
     }
@@ -170,7 +170,7 @@ impl Lifecycle {
     }
 
     /// Reports these failed log directories in every heartbeat, starting at once (`propagateDirectoryFailure`).
-    pub fn on_log_dirs_offline(&mut self, offline: LogDirSet, out: &mut Out) {
+    pub(crate) fn on_log_dirs_offline(&mut self, offline: LogDirSet, out: &mut Out) {
         if core::mem::replace(&mut self.offline, offline) != offline && self.broker_epoch.is_some() {
             self.schedule(Span::ZERO, out);
         }

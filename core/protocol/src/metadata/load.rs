@@ -16,7 +16,7 @@ use crate::wire::{BrokerHeartbeatRequest, Message};
 
 impl QuorumController {
     /// How many partitions this event will change, if it is handled now.
-    pub fn partitions_of(&self, now: Time, input: &Input) -> u64 {
+    pub(crate) fn partitions_of(&self, now: Time, input: &Input) -> u64 {
         let Some(active) = &self.active else { return 0 };
         let image = active.current.image();
         match input {

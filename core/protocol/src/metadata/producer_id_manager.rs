@@ -66,30 +66,30 @@ impl ProducerIdManager {
     /// Configures the manager to allocate blocks directly from ZooKeeper (`ZkProducerIdManager`): the first at startup,
     /// and another whenever one is exhausted.
     #[must_use]
-    pub const fn on_zookeeper(mut self) -> ProducerIdManager {
+    pub(crate) const fn on_zookeeper(mut self) -> ProducerIdManager {
         self.from_zookeeper = Some(true);
         self.requested = true;
         self
     }
 
     /// Whether the caller must now allocate a block from ZooKeeper.
-    pub fn takes_block_from_zookeeper(&mut self) -> bool {
+    pub(crate) fn takes_block_from_zookeeper(&mut self) -> bool {
         self.from_zookeeper.as_mut().is_some_and(|wanted| core::mem::replace(wanted, false))
     }
 
     /// Accepts the allocated block that ends at `end`.
-    pub fn on_block(&mut self, end: Offset) {
+    pub(crate) fn on_block(&mut self, end: Offset) {
         let start = (end.0 as u32).saturating_sub(PRODUCER_ID_BLOCK_SIZE);
         self.next = Some(ProducerIdsBlock::new(ProducerId(start), PRODUCER_ID_BLOCK_SIZE));
     }
 
     /// Called when the ZooKeeper allocation failed.
-    pub fn on_no_block(&mut self, now: Time) {
+    pub(crate) fn on_no_block(&mut self, now: Time) {
         self.give_up(now);
     }
 
     /// Called at process start.
-    pub const fn open(&mut self, now: Time) {
+    pub(crate) const fn open(&mut self, now: Time) {
         self.channel.open(now);
     }
 
@@ -115,7 +115,12 @@ impl ProducerIdManager {
     }
 
     /// The next id (`generateProducerId`).
-    pub fn generate(&mut self, now: Time, controller: Controller, out: &mut Out) -> Option<ProducerId> {
+    pub(crate) fn generate(
+        &mut self,
+        now: Time,
+        controller: Controller,
+        out: &mut Out,
+    ) -> Option<ProducerId> {
         if let Some(id) = self.current.claim_next_id() {
             // Only the id at the threshold triggers the request, so it happens once per block.
             if self.current.claimed() - 1 == self.current.size() * PREFETCH_PERCENT / 100 {
@@ -169,12 +174,12 @@ impl ProducerIdManager {
     }
 
     /// Handles a broken connection to `node`.
-    pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
+    pub(crate) fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
         self.channel.on_disconnected(now, node, out);
     }
 
     /// Called when the active controller changes.
-    pub fn on_controller(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) {
+    pub(crate) fn on_controller(&mut self, now: Time, known: Option<NodeId>, out: &mut Out) {
         self.channel.on_controller(now, known, out);
     }
 

@@ -16,7 +16,7 @@ pub const PRODUCER_ID_BLOCK_SIZE: u32 = 1000;
 
 /// A range of ids that one broker may hand out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct ProducerIdsBlock {
+pub(crate) struct ProducerIdsBlock {
     /// The next id.
     next: ProducerId,
     /// The number of ids left.
@@ -27,15 +27,15 @@ pub struct ProducerIdsBlock {
 
 impl ProducerIdsBlock {
     /// No ids at all (`EMPTY`).
-    pub const EMPTY: ProducerIdsBlock = ProducerIdsBlock::new(ProducerId(0), 0);
+    pub(crate) const EMPTY: ProducerIdsBlock = ProducerIdsBlock::new(ProducerId(0), 0);
 
     /// A block of `size` ids starting at `first`.
-    pub const fn new(first: ProducerId, size: u32) -> ProducerIdsBlock {
+    pub(crate) const fn new(first: ProducerId, size: u32) -> ProducerIdsBlock {
         ProducerIdsBlock { next: first, left: size, size }
     }
 
     /// Takes the next id, if there is one (`claimNextId`).
-    pub fn claim_next_id(&mut self) -> Option<ProducerId> {
+    pub(crate) fn claim_next_id(&mut self) -> Option<ProducerId> {
         self.left = self.left.checked_sub(1)?;
         let id = self.next;
         self.next = ProducerId(id.0 + 1);
@@ -43,12 +43,12 @@ impl ProducerIdsBlock {
     }
 
     /// How many ids were taken.
-    pub const fn claimed(&self) -> u32 {
+    pub(crate) const fn claimed(&self) -> u32 {
         self.size - self.left
     }
 
     /// The initial number of ids.
-    pub const fn size(&self) -> u32 {
+    pub(crate) const fn size(&self) -> u32 {
         self.size
     }
 }

@@ -27,7 +27,7 @@ use crate::wire::ErrorCode;
 /// `UNKNOWN_TOPIC_OR_PARTITION`; `INVALID_REPLICA_ASSIGNMENT` if the target is empty or has a duplicate or unregistered
 /// broker, or if cancelling would need an unclean election that is not allowed; `NO_REASSIGNMENT_IN_PROGRESS`;
 /// `UNKNOWN_SERVER_ERROR` if a former replica that is still in the ELR would return as the leader.
-pub fn reassign(
+pub(crate) fn reassign(
     image: &Image,
     settings: &Settings,
     partition: TopicPartition,

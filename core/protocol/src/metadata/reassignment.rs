@@ -82,7 +82,7 @@ impl Reassignment {
     }
 
     /// The replicas before the reassignment.
-    pub fn original_replicas(&self) -> NodeList {
+    pub(crate) fn original_replicas(&self) -> NodeList {
         minus(&self.replicas, &self.adding)
     }
 }

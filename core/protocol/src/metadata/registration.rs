@@ -26,7 +26,7 @@ use crate::wire::{BrokerRegistrationRequest, ErrorCode};
 ///
 /// # Errors
 /// `DUPLICATE_BROKER_REGISTRATION` while another incarnation of this broker has a valid session.
-pub fn register(
+pub(crate) fn register(
     image: &Image,
     settings: &Settings,
     heartbeats: &mut HeartbeatTable,

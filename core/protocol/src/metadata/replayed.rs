@@ -32,18 +32,18 @@ impl Replayed {
     }
 
     /// The offset of the broker's `RegisterBrokerRecord`; `None` when it is not registered.
-    pub fn registered_at(&self, broker: NodeId) -> Option<Offset> {
+    pub(crate) fn registered_at(&self, broker: NodeId) -> Option<Offset> {
         self.registered_at.get(&broker).copied()
     }
 
     /// Skips ahead to `offset`, ignoring the records in between. Never moves backwards.
-    pub fn skip_to(&mut self, offset: Offset) {
+    pub(crate) fn skip_to(&mut self, offset: Offset) {
         self.next = self.next.max(offset);
     }
 
     /// Loads a snapshot that ends at `end`. Snapshots lack registration offsets, so, as in Kafka, each is set to the
     /// snapshot's last offset.
-    pub fn of_snapshot(end: Offset, records: &[MetadataRecord]) -> Replayed {
+    pub(crate) fn of_snapshot(end: Offset, records: &[MetadataRecord]) -> Replayed {
         let image = Image::of(records);
         let last = Offset(end.0.saturating_sub(1));
         let registered_at = image.brokers.keys().map(|&broker| (broker, last)).collect();
@@ -54,7 +54,7 @@ impl Replayed {
     ///
     /// # Panics
     /// When it is not the next one.
-    pub fn replay(&mut self, offset: Offset, record: &MetadataRecord) {
+    pub(crate) fn replay(&mut self, offset: Offset, record: &MetadataRecord) {
         assert!(offset == self.next, "replaying offset {offset}, but expected {}", self.next);
         self.next = offset.next();
         if record.says_something() {

@@ -32,13 +32,13 @@ impl SnapshotGenerator {
     }
 
     /// Resets the counters at process start, or after a snapshot was loaded or created.
-    pub fn reset(&mut self, now: Time) {
+    pub(crate) fn reset(&mut self, now: Time) {
         self.records = 0;
         self.since = now;
     }
 
     /// Counts `count` more replayed records. Returns whether a snapshot is due, and resets the counters if so.
-    pub fn on_replayed(&mut self, now: Time, count: u64) -> bool {
+    pub(crate) fn on_replayed(&mut self, now: Time, count: u64) -> bool {
         self.records += count;
         let enough = self.records >= u64::from(self.max_records);
         let late = self.interval > Span::ZERO && now.since(self.since) >= self.interval;
@@ -52,7 +52,7 @@ impl SnapshotGenerator {
 
 /// The snapshot that a reader at `next` must load before it can continue to `committed`: the latest one, if it has read
 /// nothing yet or the log starts after `next`.
-pub fn snapshot_to_load(quorum: &Quorum, next: Offset, committed: Offset) -> Option<&Snapshot> {
+pub(crate) fn snapshot_to_load(quorum: &Quorum, next: Offset, committed: Offset) -> Option<&Snapshot> {
     let begins = next == Offset(0) || next < quorum.log().start();
     if begins && next < committed { quorum.snapshots().latest() } else { None }
 }

@@ -27,7 +27,7 @@ const MAX_PARTITIONS_PER_REQUEST: u16 = 10_000;
 
 /// A request to create a topic.
 #[derive(Clone, Copy, Debug)]
-pub struct NewTopic {
+pub(crate) struct NewTopic {
     /// The topic name.
     pub name: Text,
     /// The number of partitions.
@@ -45,7 +45,7 @@ pub struct NewTopic {
 /// In Kafka's order: `TOPIC_ALREADY_EXISTS`; for a manual assignment, `INVALID_REPLICA_ASSIGNMENT` (unknown or repeated
 /// broker, no active replica); otherwise `INVALID_REPLICATION_FACTOR` and `INVALID_PARTITIONS`.
 /// `INVALID_TOPIC_EXCEPTION` for an illegal name, `INVALID_REQUEST` if every topic id is taken.
-pub fn create_topic(
+pub(crate) fn create_topic(
     image: &Image,
     heartbeats: &HeartbeatTable,
     new: NewTopic,
@@ -64,7 +64,11 @@ pub fn create_topic(
 /// # Errors
 /// `TOPIC_ALREADY_EXISTS`; `INVALID_REPLICA_ASSIGNMENT` if the list is empty, has an unknown or repeated broker, or has
 /// no active broker.
-pub fn create_topic_on(image: &Image, name: Text, replicas: NodeList) -> Result<ControllerResult, ErrorCode> {
+pub(crate) fn create_topic_on(
+    image: &Image,
+    name: Text,
+    replicas: NodeList,
+) -> Result<ControllerResult, ErrorCode> {
     let topic = new_id(image, name)?;
     validate(image, &replicas)?;
     created(image, (topic, name), Vec::from([replicas]), ErrorCode::InvalidReplicaAssignment)
@@ -126,7 +130,7 @@ fn place(
 /// `UNKNOWN_TOPIC_OR_PARTITION`; `INVALID_PARTITIONS` if the topic already has that many; for a manual assignment,
 /// `INVALID_REPLICA_ASSIGNMENT` (wrong number of replicas or partitions, unknown or repeated brokers, no active
 /// broker); otherwise `INVALID_REPLICATION_FACTOR`.
-pub fn add_partitions(
+pub(crate) fn add_partitions(
     image: &Image,
     heartbeats: &HeartbeatTable,
     topic: TopicId,
@@ -163,7 +167,7 @@ pub fn add_partitions(
 ///
 /// # Errors
 /// `UNKNOWN_TOPIC_OR_PARTITION`.
-pub fn delete_topic(image: &Image, topic: TopicId) -> Result<ControllerResult, ErrorCode> {
+pub(crate) fn delete_topic(image: &Image, topic: TopicId) -> Result<ControllerResult, ErrorCode> {
     if !image.topics.contains_key(&topic) {
         return Err(ErrorCode::UnknownTopicOrPartition);
     }
@@ -218,7 +222,7 @@ fn manual_assignment(image: &Image, new: NewTopic, first: NodeId) -> Result<Vec<
 ///
 /// # Errors
 /// `UNKNOWN_TOPIC_OR_PARTITION`; `INVALID_CONFIG` for an out-of-range value.
-pub fn configure_topic(
+pub(crate) fn configure_topic(
     image: &Image,
     features: &Features,
     topic: TopicId,

@@ -84,7 +84,7 @@ impl Broker {
     }
 
     /// The control plane, in KRaft mode.
-    pub const fn kraft(&self) -> Option<&KRaftPlane> {
+    pub(crate) const fn kraft(&self) -> Option<&KRaftPlane> {
         match &self.plane {
             Plane::KRaft(plane) => Some(plane),
             Plane::ZooKeeper(_) => None,

@@ -38,7 +38,7 @@ pub struct RaftOptions {
 
 impl RaftOptions {
     /// How long a leader may be silent.
-    pub fn silence(&self) -> Span {
+    pub(crate) fn silence(&self) -> Span {
         self.silence.unwrap_or(self.election.0)
     }
 }
@@ -257,7 +257,7 @@ impl RaftGroup {
     }
 
     /// Drops the leader immediately after a disconnect, so that this member no longer withholds its vote.
-    pub fn lose_leader<R>(&mut self, now: Time, out: &mut RaftOut<R>) {
+    pub(crate) fn lose_leader<R>(&mut self, now: Time, out: &mut RaftOut<R>) {
         if matches!(self.role, RaftRole::Follower) {
             self.leader = None;
             self.last_leader_contact = None;

@@ -145,7 +145,7 @@ impl RaftGroup {
     }
 
     /// Marks a follower as disconnected. It does not count as reachable until it responds again.
-    pub fn lose_follower(&mut self, id: NodeId) {
+    pub(crate) fn lose_follower(&mut self, id: NodeId) {
         if let RaftRole::Leader(leader) = &mut self.role
             && let Some(follower) = leader.progress.iter_mut().find(|follower| follower.id == id)
         {
@@ -181,7 +181,7 @@ impl RaftGroup {
     }
 
     /// Whether this leader has not heard from a majority within the allowed silence, so another leader may exist.
-    pub fn is_in_doubt(&self, now: Time) -> bool {
+    pub(crate) fn is_in_doubt(&self, now: Time) -> bool {
         let Some(leader) = self.as_leader() else { return false };
         let last = self.confirmed(now).unwrap_or(leader.since).max(leader.since);
         now.since(last) >= self.options.silence().max(Span(1))

@@ -25,9 +25,9 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 /// The backoff before retrying after a request-level error.
-pub const RETRY_BACKOFF: Span = Span::millis(50);
+pub(crate) const RETRY_BACKOFF: Span = Span::millis(50);
 /// `controller.socket.timeout.ms`: how long a broker waits for the controller's response.
-pub const REQUEST_TIMEOUT: Span = Span::millis(30_000);
+pub(crate) const REQUEST_TIMEOUT: Span = Span::millis(30_000);
 
 /// The ISR proposals that are queued or in flight.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]

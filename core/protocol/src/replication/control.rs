@@ -49,7 +49,7 @@ impl ReplicaManager {
 
     /// Whether to accept a request with this controller epoch. It is rejected once a later epoch has been seen
     /// (KAFKA-1188).
-    pub fn accepts_controller(&mut self, from: NodeId, epoch: u32, out: &mut Out) -> bool {
+    pub(crate) fn accepts_controller(&mut self, from: NodeId, epoch: u32, out: &mut Out) -> bool {
         if epoch < self.controller_epoch && self.settings.features.controller_epoch_in_requests {
             out.note(Note::ControllerRefused { controller: from, epoch, known: self.controller_epoch });
             return false;

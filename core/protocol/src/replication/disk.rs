@@ -211,7 +211,7 @@ impl ReplicaLog {
     }
 
     /// Advances the log start offset to `start`, which must be within the log. Returns whether it moved.
-    pub fn advance_start(&mut self, start: Offset) -> bool {
+    pub(crate) fn advance_start(&mut self, start: Offset) -> bool {
         let moved = start > self.log_start();
         if moved {
             self.drop_local(start);

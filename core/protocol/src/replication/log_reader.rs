@@ -47,7 +47,7 @@ impl ReplicaLog {
     }
 
     /// Reads up to `max` bytes from `from .. until` in whole batches. The first batch is returned even if it is larger.
-    pub fn read(&self, from: Offset, until: Offset, max: u64) -> Vec<Entry<Record>> {
+    pub(crate) fn read(&self, from: Offset, until: Offset, max: u64) -> Vec<Entry<Record>> {
         self.read_weighed(from, until, max, Record::bytes)
     }
 

@@ -211,12 +211,12 @@ impl ReplicaManager {
     }
 
     /// Whether this timer belongs to replication.
-    pub const fn handles(timer: Timer) -> bool {
+    pub(crate) const fn handles(timer: Timer) -> bool {
         matches!(timer.part(), Subsystem::Replication)
     }
 
     /// Whether this message is for replication.
-    pub const fn handles_message(message: &Message) -> bool {
+    pub(crate) const fn handles_message(message: &Message) -> bool {
         matches!(message.part(), Subsystem::Replication)
     }
 

@@ -59,7 +59,7 @@ impl ReplicaManager {
 
     /// Finds the logs of topics that were deleted while this broker was down, so they can be removed
     /// (`LogManager.loadLog` renames their directories).
-    pub fn find_strays(&self, image: &Image, out: &mut Out) -> Vec<TopicPartition> {
+    pub(crate) fn find_strays(&self, image: &Image, out: &mut Out) -> Vec<TopicPartition> {
         let logs = self.disk.replicas.iter().filter(|(id, _)| image.is_deleted(id.topic));
         let found = logs.map(|(&partition, replica)| {
             let records = replica.leo().saturating_sub(replica.log.start());

@@ -187,7 +187,7 @@ impl ReplicaManager {
     }
 
     /// Answers an admin's offset query.
-    pub fn tell_offset(
+    pub(crate) fn tell_offset(
         &self,
         image: &Image,
         call: CallId,

@@ -32,7 +32,7 @@ use serde::Serialize;
 
 /// A produce request that is queued behind an earlier one on the same connection.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct HeldProduce {
+pub(crate) struct HeldProduce {
     pub(super) from: NodeId,
     correlation: Correlation,
     request: ProduceRequest,
@@ -121,7 +121,7 @@ impl ReplicaManager {
     ///
     /// # Errors
     /// The same as for a produce: not the leader, too few in-sync replicas, a disk failure.
-    pub fn append_as_leader(
+    pub(crate) fn append_as_leader(
         &mut self,
         now: Time,
         image: &Image,

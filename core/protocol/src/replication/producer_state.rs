@@ -23,7 +23,7 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 /// `ProducerStateEntry.NUM_BATCHES_TO_RETAIN`: how many requests an idempotent producer may have in flight.
-pub const BATCHES_TO_RETAIN: usize = 5;
+pub(crate) const BATCHES_TO_RETAIN: usize = 5;
 
 /// The producers of one partition, as one replica knows them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -173,7 +173,7 @@ impl ProducerStateManager {
     }
 
     /// Whether this producer has an open transaction in this log in this epoch.
-    pub fn is_in_transaction(&self, producer: ProducerIdAndEpoch) -> bool {
+    pub(crate) fn is_in_transaction(&self, producer: ProducerIdAndEpoch) -> bool {
         let known = self.producers.get(&producer.producer_id);
         self.transactions.open().contains_key(&producer.producer_id)
             && known.is_some_and(|known| known.epoch == producer.epoch)
@@ -204,7 +204,7 @@ impl ProducerStateManager {
     ///
     /// # Errors
     /// [`ErrorCode::InvalidProducerEpoch`], [`ErrorCode::TransactionCoordinatorFenced`].
-    pub fn check_end(&self, end: &Record, strict: bool) -> Result<(), ErrorCode> {
+    pub(crate) fn check_end(&self, end: &Record, strict: bool) -> Result<(), ErrorCode> {
         let producer = end.stamp.producer();
         let known = self.producers.get(&producer.producer_id).map(|known| known.epoch);
         let is_late = known > Some(producer.epoch) || (strict && self.is_in_transaction(producer));

@@ -24,7 +24,7 @@ impl<T> Default for Purgatory<T> {
 
 impl<T> Purgatory<T> {
     /// Parks a request and returns its key.
-    pub fn park(&mut self, request: T) -> u32 {
+    pub(crate) fn park(&mut self, request: T) -> u32 {
         let free = self.slots.iter().position(Option::is_none).unwrap_or(self.slots.len());
         if free == self.slots.len() {
             self.slots.push(None);
@@ -34,7 +34,7 @@ impl<T> Purgatory<T> {
     }
 
     /// Removes and returns a request.
-    pub fn take(&mut self, key: u32) -> Option<T> {
+    pub(crate) fn take(&mut self, key: u32) -> Option<T> {
         let taken = self.slots.get_mut(key as usize)?.take();
         while self.slots.last().is_some_and(Option::is_none) {
             self.slots.pop();
@@ -105,7 +105,7 @@ pub struct DelayedBatch {
 
 /// The state of a coordinator's record that waits for the high watermark.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum CommitStatus {
+pub(crate) enum CommitStatus {
     /// Waiting for this high watermark.
     For(Offset),
     /// Finished with this error code.
@@ -126,7 +126,7 @@ impl DelayedProduce {
     }
 
     /// Whether the outcome of every batch is known.
-    pub fn is_decided(&self) -> bool {
+    pub(crate) fn is_decided(&self) -> bool {
         self.batches.iter().all(|batch| batch.required.is_none())
     }
 }

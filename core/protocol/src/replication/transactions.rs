@@ -45,7 +45,7 @@ pub struct Transactions {
 
 /// A transaction that has ended (`CompletedTxn`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct EndedTransaction {
+pub(crate) struct EndedTransaction {
     /// The producer id.
     pub producer_id: ProducerId,
     /// The offset of its first record.
@@ -115,7 +115,7 @@ impl Transactions {
     }
 
     /// The completed transactions, in marker order.
-    pub fn ended(&self) -> &[EndedTransaction] {
+    pub(crate) fn ended(&self) -> &[EndedTransaction] {
         &self.ended
     }
 
@@ -125,13 +125,13 @@ impl Transactions {
     }
 
     /// The first record whose transaction is not decided below this high watermark (`firstUnstableOffset`).
-    pub fn first_unstable_offset(&self, hw: Offset) -> Option<Offset> {
+    pub(crate) fn first_unstable_offset(&self, hw: Offset) -> Option<Offset> {
         let undecided = self.ended.iter().rev().take_while(|ended| ended.last_offset >= hw);
         self.open.values().copied().chain(undecided.map(|ended| ended.first_offset)).min()
     }
 
     /// The aborted transactions that a reader of `from .. until` must skip (`collectAbortedTransactions`).
-    pub fn aborted_within(&self, from: Offset, until: Offset) -> Vec<AbortedTransaction> {
+    pub(crate) fn aborted_within(&self, from: Offset, until: Offset) -> Vec<AbortedTransaction> {
         let meets = |ended: &&EndedTransaction| {
             ended.aborted && ended.last_offset >= from && ended.first_offset < until
         };
@@ -164,7 +164,7 @@ impl Transactions {
 impl ReplicaLog {
     /// The aborted transactions that a reader of `from .. until` has to skip. A transaction whose marker was cleaned is
     /// not among them, because the reader would never see it end (`CleanedTransactionMetadata.cleanedIndex`).
-    pub fn aborted_within(&self, from: Offset, until: Offset) -> Vec<AbortedTransaction> {
+    pub(crate) fn aborted_within(&self, from: Offset, until: Offset) -> Vec<AbortedTransaction> {
         let transactions = self.producers.transactions();
         let mut aborted = transactions.aborted_within(from, until);
         if let Some(gaps) = self.segments.as_deref().map(Segments::gaps).filter(|gaps| !gaps.is_empty()) {
@@ -183,7 +183,7 @@ impl ReplicaLog {
 
 /// Control records that wait for the high watermark.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct DelayedMarkers {
+pub(crate) struct DelayedMarkers {
     to: NodeId,
     correlation: Correlation,
     partitions: Vec<(TopicPartition, CommitStatus)>,
@@ -196,7 +196,7 @@ impl ReplicaManager {
     ///
     /// # Errors
     /// `INVALID_TXN_STATE` if no open transaction starts there, and the errors of a produce.
-    pub fn abort_transaction(
+    pub(crate) fn abort_transaction(
         &mut self,
         now: Time,
         image: &Image,
@@ -218,7 +218,7 @@ impl ReplicaManager {
     }
 
     /// Writes transaction markers at a coordinator's request (`KafkaApis.handleWriteTxnMarkersRequest`).
-    pub fn on_write_markers(
+    pub(crate) fn on_write_markers(
         &mut self,
         now: Time,
         image: &Image,
@@ -254,7 +254,7 @@ impl ReplicaManager {
     }
 
     /// Responds to the coordinators whose markers have committed or can no longer commit here.
-    pub fn answer_markers(&mut self, image: &Image, out: &mut Out) {
+    pub(crate) fn answer_markers(&mut self, image: &Image, out: &mut Out) {
         if self.markers.is_empty() {
             return;
         }

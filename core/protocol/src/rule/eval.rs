@@ -9,7 +9,7 @@ use super::value::Value;
 use alloc::vec::Vec;
 
 /// The maximum cost of one evaluation: a step for each operation, and for each item of a list that it handles.
-pub const MAX_STEPS: usize = 2000;
+pub(crate) const MAX_STEPS: usize = 2000;
 
 type Evaluated<T = Value> = Result<T, RuleError>;
 

@@ -17,9 +17,8 @@ mod point;
 mod value;
 
 pub use error::{ErrorKind, RuleError};
-pub use eval::MAX_STEPS;
 pub use overrides::{Answer, Case, Override};
-pub use parser::{MAX_CHARS, MAX_DEPTH, Program};
+pub use parser::Program;
 pub use point::{Field, Point, Scalar, Type};
 pub use value::Value;
 

@@ -12,9 +12,9 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 /// The maximum length of a rule in characters.
-pub const MAX_CHARS: usize = 500;
+pub(crate) const MAX_CHARS: usize = 500;
 /// The maximum nesting of brackets, functions and prefix operators.
-pub const MAX_DEPTH: u32 = 24;
+pub(crate) const MAX_DEPTH: u32 = 24;
 
 /// A rule's expression, parsed and type-checked.
 #[derive(Clone, Debug)]

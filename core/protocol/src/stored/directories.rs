@@ -34,7 +34,7 @@ impl DiskNumber {
 
     /// The directory at this index in `log.dirs` of the same machine.
     #[must_use]
-    pub const fn with_dir(self, dir: u8) -> DiskNumber {
+    pub(crate) const fn with_dir(self, dir: u8) -> DiskNumber {
         DiskNumber(self.0 % REPORTED + dir % MAX_LOG_DIRS * DIR_STRIDE)
     }
 
@@ -77,7 +77,7 @@ impl LogDirSet {
 
     /// The indexes in either set.
     #[must_use]
-    pub const fn union(self, other: LogDirSet) -> LogDirSet {
+    pub(crate) const fn union(self, other: LogDirSet) -> LogDirSet {
         LogDirSet(self.0 | other.0)
     }
 }
@@ -90,10 +90,10 @@ type DiskList = [DiskNumber; NODE_LIST_CAPACITY as usize];
 
 impl Directories {
     /// Every replica is on its broker's first disk.
-    pub const FIRST: Directories = Directories([DiskNumber(0); NODE_LIST_CAPACITY as usize]);
+    pub(crate) const FIRST: Directories = Directories([DiskNumber(0); NODE_LIST_CAPACITY as usize]);
 
     /// The directories of `replicas`, each on the disk that `disk_of` returns.
-    pub fn of(replicas: &NodeList, disk_of: impl Fn(NodeId) -> DiskNumber) -> Directories {
+    pub(crate) fn of(replicas: &NodeList, disk_of: impl Fn(NodeId) -> DiskNumber) -> Directories {
         let mut directories = Directories::default();
         for (disk, replica) in directories.0.iter_mut().zip(replicas.iter()) {
             *disk = disk_of(replica);

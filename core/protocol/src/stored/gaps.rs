@@ -55,7 +55,7 @@ impl Gaps {
     }
 
     /// Whether the record at `offset` was removed, and the first later offset where that changes.
-    pub fn extent(&self, offset: Offset) -> (bool, Offset) {
+    pub(crate) fn extent(&self, offset: Offset) -> (bool, Offset) {
         match self.runs.get(self.runs.partition_point(|run| run.to <= offset)) {
             Some(run) if run.from <= offset => (true, run.to),
             Some(run) => (false, run.from),
@@ -70,21 +70,8 @@ impl Gaps {
         within.map(|run| run.to.min(to).saturating_sub(run.from.max(from))).sum()
     }
 
-    /// The offset that a reader starting at `from` reaches after reading `max` remaining records.
-    pub fn reach(&self, from: Offset, max: u64) -> Offset {
-        let after = self.runs.partition_point(|run| run.to <= from);
-        let mut end = from.plus(max);
-        for run in &self.runs[after..] {
-            if run.from >= end {
-                break;
-            }
-            end = end.plus(run.to.saturating_sub(run.from.max(from)));
-        }
-        end
-    }
-
     /// Drops the gaps at or after the new log end offset.
-    pub fn truncate_to(&mut self, end: Offset) {
+    pub(crate) fn truncate_to(&mut self, end: Offset) {
         let kept = self.runs.partition_point(|run| run.from < end);
         self.runs.truncate(kept);
         if let Some(last) = self.runs.last_mut() {
@@ -93,7 +80,7 @@ impl Gaps {
     }
 
     /// Drops the gaps before the new log start offset.
-    pub fn drop_before(&mut self, start: Offset) {
+    pub(crate) fn drop_before(&mut self, start: Offset) {
         let gone = self.runs.partition_point(|run| run.to <= start);
         self.runs.drain(..gone);
         if let Some(first) = self.runs.first_mut() {
@@ -127,10 +114,6 @@ mod tests {
     fn a_read_counts_existing_records_and_skips_gaps() {
         let gaps = gaps(&[2, 3, 4, 7]);
         assert_eq!(gaps.count(Offset(3), Offset(8)), 3);
-        assert_eq!(gaps.reach(Offset(0), 2), Offset(2));
-        assert_eq!(gaps.reach(Offset(0), 3), Offset(6));
-        assert_eq!(gaps.reach(Offset(3), 3), Offset(9));
-        assert_eq!(gaps.reach(Offset(8), 3), Offset(11));
     }
 
     #[test]

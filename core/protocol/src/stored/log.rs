@@ -212,7 +212,7 @@ impl<R: Clone> Log<R> {
     }
 
     /// Drops everything and restarts the log at `start` (a follower's out-of-range handling).
-    pub fn reset_to(&mut self, start: Offset) {
+    pub(crate) fn reset_to(&mut self, start: Offset) {
         self.truncate_to(self.start);
         self.chunks.clear();
         self.start = start;
@@ -241,7 +241,7 @@ impl<R: Clone> Log<R> {
     }
 
     /// Marks everything before `offset` as flushed.
-    pub fn flush_to(&mut self, offset: Offset) {
+    pub(crate) fn flush_to(&mut self, offset: Offset) {
         self.flushed = self.flushed.max(offset.min(self.end));
     }
 
@@ -330,7 +330,8 @@ impl<R: Clone + PartialEq> Log<R> {
     }
 
     /// Whether both logs end at the same offset and match wherever both still have entries.
-    pub fn is_same(&self, other: &Log<R>) -> bool {
+    #[cfg(test)]
+    pub(crate) fn is_same(&self, other: &Log<R>) -> bool {
         self.end == other.end && self.parts_at(other, Offset(0), self.end).is_none()
     }
 }

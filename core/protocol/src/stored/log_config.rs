@@ -254,7 +254,7 @@ impl LogOverrides {
     }
 
     /// Whether Kafka accepts this change as far as tiering is concerned. Tiering cannot be turned off again.
-    pub fn accepts(&self, settings: &Settings, key: TopicConfig, value: u64) -> bool {
+    pub(crate) fn accepts(&self, settings: &Settings, key: TopicConfig, value: u64) -> bool {
         let mut changed = *self;
         changed.set(key, Some(value).filter(|&value| !key.is_unset(value)));
         changed.is_tiered() >= self.is_tiered() && changed.check_tiering(settings).is_ok()
@@ -324,12 +324,12 @@ impl LogConfig {
     }
 
     /// Whether segment rolling is configured.
-    pub fn has_segments(&self) -> bool {
+    pub(crate) fn has_segments(&self) -> bool {
         self.roll.most > 0 || self.roll.longest != WEEK
     }
 
     /// Whether any setting requires these logs to track segments.
-    pub fn needs_segments(&self) -> bool {
+    pub(crate) fn needs_segments(&self) -> bool {
         self.has_segments()
             || self.retention != WEEK
             || self.retention_records != UNLIMITED

@@ -72,7 +72,7 @@ impl RecordAttributes {
     /// The record belongs to a transaction.
     pub const TRANSACTIONAL: RecordAttributes = RecordAttributes(4);
     /// A control record that ends this producer's transaction.
-    pub const CONTROL: RecordAttributes = RecordAttributes(8);
+    pub(crate) const CONTROL: RecordAttributes = RecordAttributes(8);
     /// The control record is an abort marker.
     pub const ABORT: RecordAttributes = RecordAttributes(16);
     /// The producer keeps its epoch across transactions, although leaders support version 2.
@@ -86,7 +86,7 @@ impl RecordAttributes {
     }
 
     /// Whether no flag is set.
-    pub const fn is_plain(&self) -> bool {
+    pub(crate) const fn is_plain(&self) -> bool {
         self.0 == 0
     }
 
@@ -103,7 +103,7 @@ impl RecordAttributes {
 
     /// These flags with `other` removed.
     #[must_use]
-    pub const fn without(self, other: RecordAttributes) -> RecordAttributes {
+    pub(crate) const fn without(self, other: RecordAttributes) -> RecordAttributes {
         RecordAttributes(self.0 & !other.0)
     }
 }
@@ -451,7 +451,7 @@ pub struct PartitionChange {
 
 impl PartitionChange {
     /// Whether it changes nothing.
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         *self == PartitionChange::default()
     }
 }

@@ -45,7 +45,7 @@ pub struct Contents {
 
 impl Contents {
     /// Adds a record or a series that follows `position` offsets of its segment.
-    pub fn add(&mut self, record: &Record, position: u64, appended: Time) {
+    pub(crate) fn add(&mut self, record: &Record, position: u64, appended: Time) {
         let timestamp = record.timestamp.or(Timestamp::of(appended));
         if self.first.is_none() || position <= u64::from(record.stamp.index) {
             self.first = self.first.max(timestamp);
@@ -89,7 +89,7 @@ pub struct RollParams {
 
 /// The result of rolling a segment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Rolled {
+pub(crate) struct Rolled {
     /// The base offset of the new segment.
     pub base: Offset,
     /// The number of records in the previous segment.
@@ -146,7 +146,7 @@ impl Segments {
 
     /// Rolls a new segment at `end` if the active one cannot fit a batch of `bytes`, or if the batch's largest
     /// `timestamp` is too long after the timestamp of the segment's first batch.
-    pub fn roll_for(
+    pub(crate) fn roll_for(
         &mut self,
         end: Offset,
         (bytes, timestamp): (u64, Timestamp),
@@ -174,7 +174,7 @@ impl Segments {
     }
 
     /// Updates the active segment's append times.
-    pub fn appended(&mut self, now: Time) {
+    pub(crate) fn appended(&mut self, now: Time) {
         if let Some(active) = self.list.last_mut() {
             active.first_timestamp.get_or_insert(now);
             active.largest_timestamp = active.largest_timestamp.max(now);
@@ -182,7 +182,7 @@ impl Segments {
     }
 
     /// Adds a record or a series at `offset` to the active segment.
-    pub fn add(&mut self, offset: Offset, record: &Record, now: Time) {
+    pub(crate) fn add(&mut self, offset: Offset, record: &Record, now: Time) {
         self.appended(now);
         if let Some(active) = self.list.last_mut() {
             active.contents.add(record, offset.saturating_sub(active.base), now);
@@ -190,7 +190,7 @@ impl Segments {
     }
 
     /// Replaces the summary of the segment at `index`, after records were removed from it.
-    pub fn set_contents(&mut self, index: usize, contents: Contents) {
+    pub(crate) fn set_contents(&mut self, index: usize, contents: Contents) {
         self.list[index].contents = contents;
     }
 
@@ -200,13 +200,13 @@ impl Segments {
     }
 
     /// Marks the records in `from .. to` as removed.
-    pub fn remove_range(&mut self, from: Offset, to: Offset) {
+    pub(crate) fn remove_range(&mut self, from: Offset, to: Offset) {
         self.gaps.insert_range(from, to);
         self.horizons.retain(|(at, _)| !(from..to).contains(at));
     }
 
     /// Sets a tombstone's delete horizon when the cleaner first sees it.
-    pub fn keep_until(&mut self, offset: Offset, horizon: Time) {
+    pub(crate) fn keep_until(&mut self, offset: Offset, horizon: Time) {
         if let Err(place) = self.horizons.binary_search_by_key(&offset, |&(at, _)| at) {
             self.horizons.insert(place, (offset, horizon));
         }
@@ -237,7 +237,7 @@ impl Segments {
     }
 
     /// Truncates the segments to the new log end offset.
-    pub fn truncate_to(&mut self, end: Offset) {
+    pub(crate) fn truncate_to(&mut self, end: Offset) {
         let kept = self.list.partition_point(|segment| segment.base <= end).max(1);
         self.list.truncate(kept);
         if let Some(active) = self.list.last_mut()
@@ -252,7 +252,7 @@ impl Segments {
     }
 
     /// Drops the segments that are entirely before the new log start offset.
-    pub fn drop_before(&mut self, start: Offset) {
+    pub(crate) fn drop_before(&mut self, start: Offset) {
         let gone = self.list.partition_point(|segment| segment.base <= start).saturating_sub(1);
         self.list.drain(..gone);
         self.gaps.drop_before(self.list[0].base);

@@ -41,7 +41,7 @@ impl Record {
     }
 
     /// The records of one batch, each with its index in that batch.
-    pub fn indexed(batch: &[Record]) -> impl Iterator<Item = Record> + '_ {
+    pub(crate) fn indexed(batch: &[Record]) -> impl Iterator<Item = Record> + '_ {
         batch.iter().scan(0_u16, |next, record| {
             let index = core::mem::replace(next, next.wrapping_add(record.count as u16));
             Some(Record { stamp: BatchHeader { index, ..record.stamp }, ..*record })

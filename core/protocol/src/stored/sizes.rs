@@ -8,7 +8,7 @@
 /// The size of a batch header, in bytes.
 pub const BATCH_HEADER_BYTES: u32 = 61;
 /// The size of a transaction marker without its batch header.
-pub const MARKER_BYTES: u32 = 17;
+pub(crate) const MARKER_BYTES: u32 = 17;
 /// The largest value that a simulated producer can send, in bytes.
 pub const MAX_VALUE_BYTES: u32 = 1 << 30;
 /// `DefaultRecord.MAX_RECORD_OVERHEAD`: the length, attributes, timestamp delta and offset delta at their longest.
@@ -25,19 +25,19 @@ const fn contents(key: u32, value: u32) -> u32 {
 }
 
 /// The extra bytes in the offset delta of the record at `index` of a batch, and the next index that needs more.
-pub const fn offset_delta(index: u32) -> (u32, u32) {
+pub(crate) const fn offset_delta(index: u32) -> (u32, u32) {
     let bytes = varint(index);
     (bytes - 1, 1 << (7 * bytes - 1))
 }
 
 /// The size of an uncompressed record at the start of a batch, whose key and value have these sizes.
-pub const fn record_bytes(key: u32, value: u32) -> u32 {
+pub(crate) const fn record_bytes(key: u32, value: u32) -> u32 {
     let body = 3 + contents(key, value);
     varint(body) + body
 }
 
 /// The producer's estimate for a batch with only this record, which it checks against `max.request.size`.
-pub const fn upper_bound(key: u32, value: u32) -> u32 {
+pub(crate) const fn upper_bound(key: u32, value: u32) -> u32 {
     BATCH_HEADER_BYTES + MAX_RECORD_OVERHEAD + contents(key, value)
 }
 

@@ -57,7 +57,7 @@ impl VoterSet {
     ///
     /// # Panics
     /// If the index is out of range.
-    pub fn get(&self, place: u32) -> ReplicaKey {
+    pub(crate) fn get(&self, place: u32) -> ReplicaKey {
         let place = place as usize;
         ReplicaKey { id: self.ids.as_slice()[place], directory: self.directories[place] }
     }
@@ -109,7 +109,7 @@ impl VoterSet {
     }
 
     /// The set without this voter; `None` if no voter has this id and directory, or it is the last one (`removeVoter`).
-    pub fn without(&self, key: ReplicaKey) -> Option<VoterSet> {
+    pub(crate) fn without(&self, key: ReplicaKey) -> Option<VoterSet> {
         if !self.contains(key) || self.len() == 1 {
             return None;
         }
@@ -121,7 +121,7 @@ impl VoterSet {
     }
 
     /// The set with this voter's address updated; `None` if it is not a member (`updateVoter`).
-    pub fn updated(&self, voter: Voter) -> Option<VoterSet> {
+    pub(crate) fn updated(&self, voter: Voter) -> Option<VoterSet> {
         if !self.contains(voter.key) {
             return None;
         }
@@ -132,7 +132,7 @@ impl VoterSet {
     }
 
     /// Whether this voter is in the set with a different address (`voterNodeNeedsUpdate`).
-    pub fn needs_update(&self, voter: Voter) -> bool {
+    pub(crate) fn needs_update(&self, voter: Voter) -> bool {
         self.contains(voter.key) && self.voter(voter.key.id) != Some(voter)
     }
 

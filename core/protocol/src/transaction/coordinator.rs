@@ -171,7 +171,7 @@ impl Transaction {
 impl TransactionCoordinator {
     /// Loads or unloads `__transaction_state` partitions after the replicas have applied new metadata (`onElection`,
     /// `onResignation`).
-    pub fn on_metadata(
+    pub(crate) fn on_metadata(
         &mut self,
         now: Time,
         image: &Image,
@@ -260,7 +260,7 @@ impl TransactionCoordinator {
     }
 
     /// Takes the offset commits whose transaction has been verified.
-    pub fn take_released(&mut self) -> Vec<Envelope> {
+    pub(crate) fn take_released(&mut self) -> Vec<Envelope> {
         core::mem::take(&mut self.released)
     }
 
@@ -271,7 +271,7 @@ impl TransactionCoordinator {
     }
 
     /// Handles the timer: finishes loading logs, aborts timed-out transactions and gives up on unresponsive leaders.
-    pub fn on_timer(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
+    pub(crate) fn on_timer(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
         self.alarms.fired(Timer::TransactionCoordinator);
         self.expire_marker_requests(now);
         self.expire_verifications(now, out);
@@ -329,7 +329,7 @@ impl TransactionCoordinator {
     }
 
     /// Called after every broker input. Applies committed states, sends markers and resets the timer.
-    pub fn on_progress(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
+    pub(crate) fn on_progress(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
         if self.shards.is_empty() && self.held.is_empty() {
             return self.alarms.set(Timer::TransactionCoordinator, None, now, out);
         }

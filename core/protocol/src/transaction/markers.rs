@@ -19,7 +19,7 @@ pub(super) const REQUEST_TIMEOUT: Span = Span::secs(30);
 
 /// An outstanding marker request to a leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct MarkersInFlight {
+pub(crate) struct MarkersInFlight {
     leader: NodeId,
     correlation: Correlation,
     /// When the request times out.
@@ -135,7 +135,7 @@ impl TransactionCoordinator {
     }
 
     /// Handles a broken connection to `node`. Requests in both directions fail and are retried.
-    pub fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
+    pub(crate) fn on_disconnected(&mut self, now: Time, node: NodeId, out: &mut Out) {
         self.fail_requests(now, |asked| asked.leader == node);
         self.fail_verifications(node, out);
     }

@@ -89,7 +89,7 @@ pub struct TransactionMetadata {
 
 /// The result of an `InitProducerId`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Init {
+pub(crate) enum Init {
     /// Write this state, then respond to the producer.
     Next(TransactionMetadata),
     /// Abort the open transaction first; the producer retries.
@@ -131,7 +131,11 @@ impl TransactionMetadata {
     ///
     /// # Errors
     /// `CONCURRENT_TRANSACTIONS`, `PRODUCER_FENCED`.
-    pub fn init(&self, expected: Option<ProducerIdAndEpoch>, timeout: Span) -> Result<Init, ErrorCode> {
+    pub(crate) fn init(
+        &self,
+        expected: Option<ProducerIdAndEpoch>,
+        timeout: Span,
+    ) -> Result<Init, ErrorCode> {
         let ProducerIdAndEpoch { producer_id, epoch } = self.producer;
         let is_new = epoch == ProducerEpoch::NONE;
         if !is_new && expected.is_some_and(|expected| expected.producer_id != producer_id) {
@@ -182,7 +186,7 @@ impl TransactionMetadata {
     ///
     /// # Errors
     /// `INVALID_PRODUCER_ID_MAPPING`, `PRODUCER_FENCED`, `CONCURRENT_TRANSACTIONS`.
-    pub fn add(
+    pub(crate) fn add(
         &self,
         producer: ProducerIdAndEpoch,
         partitions: &[TopicPartition],
@@ -207,7 +211,7 @@ impl TransactionMetadata {
     ///
     /// # Errors
     /// The errors of [`TransactionMetadata::add`], and `TRANSACTION_ABORTABLE`.
-    pub fn verify(
+    pub(crate) fn verify(
         &self,
         producer: ProducerIdAndEpoch,
         partitions: &[TopicPartition],
@@ -225,7 +229,12 @@ impl TransactionMetadata {
     ///
     /// # Errors
     /// `INVALID_PRODUCER_ID_MAPPING`, `PRODUCER_FENCED`, `CONCURRENT_TRANSACTIONS`, `INVALID_TXN_STATE`.
-    pub fn end(&self, producer: ProducerIdAndEpoch, commit: bool, bumps: bool) -> Result<End, ErrorCode> {
+    pub(crate) fn end(
+        &self,
+        producer: ProducerIdAndEpoch,
+        commit: bool,
+        bumps: bool,
+    ) -> Result<End, ErrorCode> {
         let is_again = bumps && producer.epoch.next() == self.producer.epoch;
         let is_late = self.state == TransactionState::Ongoing || self.state == TransactionState::Empty;
         if !is_again || is_late {
@@ -265,12 +274,12 @@ impl TransactionMetadata {
     /// The state after a coordinator-initiated abort, which bumps the epoch to fence the producer
     /// (`prepareFenceProducerEpoch`, KAFKA-19367).
     #[must_use]
-    pub fn fenced(&self) -> TransactionMetadata {
+    pub(crate) fn fenced(&self) -> TransactionMetadata {
         self.with_epoch(self.producer.epoch.next(), ProducerEpoch::NONE).decided(false, false)
     }
 
     /// The state after all markers are written (`prepareComplete`).
-    pub fn completed(&self) -> TransactionMetadata {
+    pub(crate) fn completed(&self) -> TransactionMetadata {
         let state = match self.state {
             TransactionState::PrepareCommit => TransactionState::CompleteCommit,
             TransactionState::PrepareAbort => TransactionState::CompleteAbort,
@@ -280,7 +289,7 @@ impl TransactionMetadata {
     }
 
     /// Whether no transaction is open or being ended, so that the id may expire (`isExpirationAllowed`).
-    pub fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.state != TransactionState::Ongoing && self.state.decision().is_none()
     }
 

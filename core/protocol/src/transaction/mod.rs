@@ -31,7 +31,7 @@ use crate::id::{Text, TopicPartition};
 use crate::metadata::image::Image;
 
 /// The maximum number of partitions of `__transaction_state`.
-pub const MAX_TRANSACTIONS_PARTITIONS: u32 = 50;
+pub(crate) const MAX_TRANSACTIONS_PARTITIONS: u32 = 50;
 
 /// How many partitions the topic has (`transaction.state.log.num.partitions`).
 pub fn partitions(settings: &Settings) -> u16 {

@@ -33,12 +33,12 @@ fn fact(id: Text, name: &str, value: u32, coordinator: NodeId) -> Record {
 }
 
 /// Encodes the expiration of this id. Kafka writes a tombstone.
-pub fn encode_expiry(id: Text, coordinator: NodeId) -> Vec<Record> {
+pub(crate) fn encode_expiry(id: Text, coordinator: NodeId) -> Vec<Record> {
     Vec::from([fact(id, "x", 0, coordinator)])
 }
 
 /// Encodes this state as records.
-pub fn encode(id: Text, metadata: &TransactionMetadata, coordinator: NodeId) -> Vec<Record> {
+pub(crate) fn encode(id: Text, metadata: &TransactionMetadata, coordinator: NodeId) -> Vec<Record> {
     let record = |name: &str, value: u32| fact(id, name, value, coordinator);
     let millis = |micros: u64| u32::try_from(micros / 1000).unwrap_or(u32::MAX);
     let mut records = Vec::from([
@@ -88,7 +88,7 @@ pub fn apply(states: &mut ShortMap<Text, TransactionMetadata>, record: &Record) 
 }
 
 /// Replays the whole log into the state of each id.
-pub fn read(log: &Log<Record>) -> ShortMap<Text, TransactionMetadata> {
+pub(crate) fn read(log: &Log<Record>) -> ShortMap<Text, TransactionMetadata> {
     let mut states = ShortMap::new();
     for (_, entry) in log.iter(log.start(), log.end()) {
         apply(&mut states, &entry.body);

@@ -19,7 +19,7 @@ use crate::wire::{
 
 impl TransactionCoordinator {
     /// Handles a transaction message.
-    pub fn on_message(&mut self, now: Time, host: &mut Host<'_>, envelope: Envelope, out: &mut Out) {
+    pub(crate) fn on_message(&mut self, now: Time, host: &mut Host<'_>, envelope: Envelope, out: &mut Out) {
         let Message::Transaction(message) = envelope.message else { return };
         let asker = Requester { node: envelope.from, correlation: envelope.correlation };
         match *message {

@@ -38,7 +38,7 @@ const RETRY_TIMEOUT: Span = Span::millis(100);
 
 /// A produce request that is waiting for verification, or is queued behind one that is.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct HeldProduce {
+pub(crate) struct HeldProduce {
     envelope: Envelope,
     /// The coordinator and correlation id of the verification request, once sent.
     asked: Option<(NodeId, Correlation)>,
@@ -119,7 +119,7 @@ fn is_write(message: &Message) -> bool {
 
 impl TransactionCoordinator {
     /// Admits a produce request. Returns it if it can be handled immediately.
-    pub fn admit(
+    pub(crate) fn admit(
         &mut self,
         now: Time,
         host: &mut Host<'_>,

@@ -23,7 +23,7 @@ pub fn fold(text: &str) -> Cow<'_, str> {
 }
 
 /// The byte offset in `text` that corresponds to a byte offset in `fold(text)`.
-pub fn typed_offset(text: &str, folded_offset: usize) -> usize {
+pub(crate) fn typed_offset(text: &str, folded_offset: usize) -> usize {
     let mut folded = String::new();
     let mut at = 0;
     while at < text.len() && folded.len() < folded_offset {

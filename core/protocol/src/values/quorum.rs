@@ -11,14 +11,14 @@ pub const fn majority(voters: u32) -> u32 {
 
 /// The largest offset that a majority of voters has reached: sort descending (unknown last) and take index
 /// `n / 2` (`LeaderState.maybeUpdateHighWatermark`). `None` when a majority is not known yet.
-pub fn majority_offset(ends: &mut [Option<Offset>]) -> Option<Offset> {
+pub(crate) fn majority_offset(ends: &mut [Option<Offset>]) -> Option<Offset> {
     let voters = ends.len() as u32;
     offset_of_majority(ends, voters)
 }
 
 /// Like `majority_offset`, with an explicit voter count. If `ends` has an extra entry for a non-voter, a majority may
 /// not have reached the result.
-pub fn offset_of_majority(ends: &mut [Option<Offset>], voters: u32) -> Option<Offset> {
+pub(crate) fn offset_of_majority(ends: &mut [Option<Offset>], voters: u32) -> Option<Offset> {
     ends.sort_by(|a, b| b.cmp(a));
     ends.get(voters as usize / 2).copied().flatten()
 }
@@ -44,7 +44,7 @@ pub enum Tally {
 }
 
 /// Tallies an election among `voters`. `granted` includes the candidate's own vote (`EpochElection`).
-pub const fn tally(voters: u32, granted: u32, unanswered: u32) -> Tally {
+pub(crate) const fn tally(voters: u32, granted: u32, unanswered: u32) -> Tally {
     if granted >= majority(voters) {
         Tally::Won
     } else if granted + unanswered < majority(voters) {

@@ -52,13 +52,13 @@ impl ProducerId {
 
 impl ProducerEpoch {
     /// `NO_PRODUCER_EPOCH` (-1).
-    pub const NONE: ProducerEpoch = ProducerEpoch(u16::MAX);
+    pub(crate) const NONE: ProducerEpoch = ProducerEpoch(u16::MAX);
     /// `Short.MAX_VALUE`: an id with this epoch is exhausted.
     pub const MAX: ProducerEpoch = ProducerEpoch(i16::MAX as u16);
 
     /// The next epoch.
     #[must_use]
-    pub const fn next(self) -> ProducerEpoch {
+    pub(crate) const fn next(self) -> ProducerEpoch {
         ProducerEpoch(self.0 + 1)
     }
 }
@@ -70,7 +70,7 @@ impl Sequence {
     /// `NO_SEQUENCE` (-1).
     pub const NONE: Sequence = Sequence(u32::MAX);
     /// The first sequence number of every producer epoch.
-    pub const FIRST: Sequence = Sequence(0);
+    pub(crate) const FIRST: Sequence = Sequence(0);
     /// `Integer.MAX_VALUE`, after which the sequence wraps to 0.
     pub const MAX: Sequence = Sequence(SEQUENCES - 1);
 
@@ -82,7 +82,7 @@ impl Sequence {
 
     /// Subtracts `count`, wrapping around (`decrementSequence`).
     #[must_use]
-    pub const fn minus(self, count: u32) -> Sequence {
+    pub(crate) const fn minus(self, count: u32) -> Sequence {
         Sequence(self.0.wrapping_add(SEQUENCES).wrapping_sub(count) % SEQUENCES)
     }
 

@@ -51,7 +51,7 @@ impl<K, V> ShortMap<K, V> {
     }
 
     /// Iterates over the entries in key order, with mutable values.
-    pub fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> + ExactSizeIterator {
+    pub(crate) fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> + ExactSizeIterator {
         self.entries.iter_mut().map(|(key, value)| (&*key, value))
     }
 
@@ -71,7 +71,7 @@ impl<K, V> ShortMap<K, V> {
     }
 
     /// Consumes the map and iterates over its values.
-    pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> + ExactSizeIterator {
+    pub(crate) fn into_values(self) -> impl DoubleEndedIterator<Item = V> + ExactSizeIterator {
         self.entries.into_iter().map(|(_, value)| value)
     }
 
@@ -126,13 +126,8 @@ impl<K: Ord, V> ShortMap<K, V> {
         self.place(key).ok().map(|at| self.entries.remove(at).1)
     }
 
-    /// The first entry.
-    pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.iter().next()
-    }
-
     /// Removes and returns the first entry.
-    pub fn pop_first(&mut self) -> Option<(K, V)> {
+    pub(crate) fn pop_first(&mut self) -> Option<(K, V)> {
         (!self.entries.is_empty()).then(|| self.entries.remove(0))
     }
 
@@ -152,7 +147,7 @@ pub struct Entry<'a, K, V> {
 
 impl<'a, K: Ord, V> Entry<'a, K, V> {
     /// Returns the entry's value, inserting `value()` if the entry is vacant.
-    pub fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
+    pub(crate) fn or_insert_with(self, value: impl FnOnce() -> V) -> &'a mut V {
         let at = match self.place {
             Ok(at) => at,
             Err(at) => {
@@ -290,17 +285,17 @@ impl<T> ShortSet<T> {
     }
 
     /// The number of items.
-    pub const fn len(&self) -> usize {
+    pub(crate) const fn len(&self) -> usize {
         self.items.len()
     }
 
     /// Whether the set is empty.
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.items.is_empty()
     }
 
     /// Removes all items.
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.items.clear();
     }
 
@@ -326,7 +321,7 @@ impl<T: Ord> ShortSet<T> {
     }
 
     /// Removes `item` and returns whether it was present.
-    pub fn remove(&mut self, item: &T) -> bool {
+    pub(crate) fn remove(&mut self, item: &T) -> bool {
         let place = self.items.binary_search(item);
         if let Ok(at) = place {
             self.items.remove(at);
@@ -407,7 +402,6 @@ mod tests {
             }
             assert_eq!(short.get(&key), tree.get(&key));
             assert!(short.iter().eq(tree.iter()));
-            assert_eq!(short.first_key_value(), tree.first_key_value());
             assert_eq!(digest(&short), digest(&tree));
         }
     }

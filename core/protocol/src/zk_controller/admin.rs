@@ -8,7 +8,8 @@
 //!
 //! Left out: policies, quotas.
 
-pub use super::placement::{assign_replicas, assign_replicas_by_rack};
+pub use super::placement::assign_replicas;
+pub(crate) use super::placement::assign_replicas_by_rack;
 
 use super::KafkaController;
 use super::placement::spread;
@@ -74,7 +75,7 @@ struct Task {
 
 /// The admin operations in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Administrator {
+pub(crate) struct Administrator {
     tasks: Vec<Task>,
 }
 

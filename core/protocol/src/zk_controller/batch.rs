@@ -22,7 +22,7 @@ use serde::Serialize;
 
 /// The pending LeaderAndIsr, StopReplica and UpdateMetadata requests, by broker.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct ControllerBrokerRequestBatch {
+pub(crate) struct ControllerBrokerRequestBatch {
     leader_and_isr: ShortMap<NodeId, ShortMap<TopicPartition, PartitionInfo>>,
     stop_replica: ShortMap<NodeId, ShortMap<TopicPartition, (Option<LeaderEpoch>, bool)>>,
     update_brokers: ShortSet<NodeId>,
@@ -33,7 +33,7 @@ pub struct ControllerBrokerRequestBatch {
 
 impl ControllerBrokerRequestBatch {
     /// Queues a LeaderAndIsr entry for `brokers` and a metadata update for all brokers.
-    pub fn add_leader_and_isr(
+    pub(crate) fn add_leader_and_isr(
         &mut self,
         context: &ControllerContext,
         brokers: impl IntoIterator<Item = NodeId>,
@@ -50,7 +50,7 @@ impl ControllerBrokerRequestBatch {
     }
 
     /// Queues a StopReplica entry for a broker.
-    pub fn add_stop_replica(
+    pub(crate) fn add_stop_replica(
         &mut self,
         context: &ControllerContext,
         broker: NodeId,
@@ -64,7 +64,7 @@ impl ControllerBrokerRequestBatch {
     }
 
     /// Queues an UpdateMetadata request for `brokers`, with these partitions and the live brokers.
-    pub fn add_update_metadata(
+    pub(crate) fn add_update_metadata(
         &mut self,
         context: &ControllerContext,
         brokers: impl IntoIterator<Item = NodeId>,
@@ -76,7 +76,7 @@ impl ControllerBrokerRequestBatch {
     }
 
     /// Queues an UpdateMetadata request for `brokers` that marks these partitions as deleted.
-    pub fn add_deleted(
+    pub(crate) fn add_deleted(
         &mut self,
         brokers: impl IntoIterator<Item = NodeId>,
         partitions: impl IntoIterator<Item = TopicPartition>,
@@ -86,12 +86,12 @@ impl ControllerBrokerRequestBatch {
     }
 
     /// Marks the pending requests as listing all of their recipients' partitions.
-    pub const fn set_full(&mut self) {
+    pub(crate) const fn set_full(&mut self) {
         self.full = true;
     }
 
     /// Drains the batch and returns the requests in the order each broker receives them.
-    pub fn take(
+    pub(crate) fn take(
         &mut self,
         me: NodeId,
         context: &ControllerContext,

@@ -40,12 +40,12 @@ pub struct ControllerChannelManager {
 
 impl ControllerChannelManager {
     /// Opens a channel unless one already exists.
-    pub fn add_broker(&mut self, broker: NodeId) {
+    pub(crate) fn add_broker(&mut self, broker: NodeId) {
         self.channels.entry(broker).or_default();
     }
 
     /// Closes a channel and discards its undelivered requests.
-    pub fn remove_broker(&mut self, broker: NodeId, out: &mut Out) {
+    pub(crate) fn remove_broker(&mut self, broker: NodeId, out: &mut Out) {
         if self.channels.remove(&broker).is_some() {
             out.disarm(Timer::ControlRequest(broker));
             out.disarm(Timer::ControlBackoff(broker));
@@ -53,20 +53,15 @@ impl ControllerChannelManager {
     }
 
     /// Closes all channels.
-    pub fn shut_down(&mut self, out: &mut Out) {
+    pub(crate) fn shut_down(&mut self, out: &mut Out) {
         let brokers: Vec<NodeId> = self.channels.keys().copied().collect();
         for broker in brokers {
             self.remove_broker(broker, out);
         }
     }
 
-    /// The number of requests queued for this broker, including the one in flight.
-    pub fn queued(&self, broker: NodeId) -> u32 {
-        self.channels.get(&broker).map_or(0, |channel| channel.queue.len() as u32)
-    }
-
     /// Queues a request, or drops it if the broker has no channel.
-    pub fn send_request(&mut self, broker: NodeId, request: ControlMessage, out: &mut Out) {
+    pub(crate) fn send_request(&mut self, broker: NodeId, request: ControlMessage, out: &mut Out) {
         let Some(channel) = self.channels.get_mut(&broker) else { return };
         channel.queue.push_back(request);
         if channel.queue.len() == 1 {
@@ -75,7 +70,7 @@ impl ControllerChannelManager {
     }
 
     /// Completes the in-flight request if this response matches it. Returns whether it matched.
-    pub fn on_response(&mut self, from: NodeId, correlation: Correlation, out: &mut Out) -> bool {
+    pub(crate) fn on_response(&mut self, from: NodeId, correlation: Correlation, out: &mut Out) -> bool {
         let Some(channel) = self.channels.get_mut(&from) else { return false };
         if channel.in_flight != Some(correlation) {
             return false;
@@ -88,7 +83,7 @@ impl ControllerChannelManager {
     }
 
     /// Handles a broken connection or a timeout: the request is retried after a backoff.
-    pub fn on_failure(&mut self, broker: NodeId, out: &mut Out) {
+    pub(crate) fn on_failure(&mut self, broker: NodeId, out: &mut Out) {
         let Some(channel) = self.channels.get_mut(&broker) else { return };
         if channel.in_flight.take().is_some() {
             out.disarm(Timer::ControlRequest(broker));
@@ -97,7 +92,7 @@ impl ControllerChannelManager {
     }
 
     /// Retries the request once the backoff has elapsed.
-    pub fn on_backoff_over(&mut self, broker: NodeId, out: &mut Out) {
+    pub(crate) fn on_backoff_over(&mut self, broker: NodeId, out: &mut Out) {
         self.transmit(broker, out);
     }
 

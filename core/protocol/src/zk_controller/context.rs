@@ -122,7 +122,7 @@ impl ReplicaAssignment {
 
     /// This assignment without replica `id`.
     #[must_use]
-    pub fn without(&self, id: NodeId) -> ReplicaAssignment {
+    pub(crate) fn without(&self, id: NodeId) -> ReplicaAssignment {
         ReplicaAssignment {
             replicas: self.replicas.without(id),
             adding: self.adding.without(id),
@@ -148,30 +148,30 @@ impl ControlledPartition {
     }
 
     /// Whether the replica state machine tracks this replica.
-    pub fn knows(&self, replica: NodeId) -> bool {
+    pub(crate) fn knows(&self, replica: NodeId) -> bool {
         self.new.contains(replica) || self.online.contains(replica) || self.offline.contains(replica)
     }
 
     /// Moves the replica to `NewReplica`.
-    pub fn set_new(&mut self, replica: NodeId) {
+    pub(crate) fn set_new(&mut self, replica: NodeId) {
         self.forget(replica);
         self.new.push(replica);
     }
 
     /// Moves the replica to `OnlineReplica`.
-    pub fn set_online(&mut self, replica: NodeId) {
+    pub(crate) fn set_online(&mut self, replica: NodeId) {
         self.forget(replica);
         self.online.push(replica);
     }
 
     /// Moves the replica to `OfflineReplica`.
-    pub fn set_offline(&mut self, replica: NodeId) {
+    pub(crate) fn set_offline(&mut self, replica: NodeId) {
         self.forget(replica);
         self.offline.push(replica);
     }
 
     /// Moves the replica to `NonExistentReplica`.
-    pub fn forget(&mut self, replica: NodeId) {
+    pub(crate) fn forget(&mut self, replica: NodeId) {
         self.new = self.new.without(replica);
         self.online = self.online.without(replica);
         self.offline = self.offline.without(replica);
@@ -180,22 +180,22 @@ impl ControlledPartition {
 
 impl ControllerContext {
     /// Whether this broker's znode exists and the broker is not shutting down.
-    pub fn is_live(&self, broker: NodeId) -> bool {
+    pub(crate) fn is_live(&self, broker: NodeId) -> bool {
         self.live_brokers.contains_key(&broker) && !self.shutting_down.contains(&broker)
     }
 
     /// Live brokers, including those that are shutting down.
-    pub fn live_or_shutting_down(&self) -> Vec<NodeId> {
+    pub(crate) fn live_or_shutting_down(&self) -> Vec<NodeId> {
         self.live_brokers.keys().copied().collect()
     }
 
     /// The `replicas` that are live and not shutting down.
-    pub fn live_of(&self, replicas: &NodeList) -> NodeList {
+    pub(crate) fn live_of(&self, replicas: &NodeList) -> NodeList {
         replicas.iter().filter(|&id| self.is_live(id)).collect()
     }
 
     /// The partition state sent to brokers, or `None` if the partition has no znode.
-    pub fn info(&self, partition: TopicPartition) -> Option<PartitionInfo> {
+    pub(crate) fn info(&self, partition: TopicPartition) -> Option<PartitionInfo> {
         let known = self.partitions.get(&partition)?;
         let Leadership { state, version } = known.leadership?;
         let assignment = known.assignment;
@@ -209,7 +209,7 @@ impl ControllerContext {
 
     /// Caches a state that was read from or written to ZooKeeper. The states of a topic that is being deleted are not
     /// cached, so brokers never hear of them.
-    pub fn put_leadership(&mut self, partition: TopicPartition, state: PartitionState, version: u32) {
+    pub(crate) fn put_leadership(&mut self, partition: TopicPartition, state: PartitionState, version: u32) {
         if !self.is_deleting(partition.topic)
             && let Some(known) = self.partitions.get_mut(&partition)
         {
@@ -218,7 +218,7 @@ impl ControllerContext {
     }
 
     /// For each of `brokers`, the partitions that have a replica on it.
-    pub fn replicas_on(&self, brokers: &[NodeId]) -> Vec<(NodeId, Vec<TopicPartition>)> {
+    pub(crate) fn replicas_on(&self, brokers: &[NodeId]) -> Vec<(NodeId, Vec<TopicPartition>)> {
         let mut found: Vec<(NodeId, Vec<TopicPartition>)> =
             brokers.iter().map(|&broker| (broker, Vec::new())).collect();
         for (&id, partition) in &self.partitions {
@@ -233,19 +233,22 @@ impl ControllerContext {
     }
 
     /// Partitions that satisfy the predicate.
-    pub fn partitions_where(&self, holds: impl Fn(&ControlledPartition) -> bool) -> Vec<TopicPartition> {
+    pub(crate) fn partitions_where(
+        &self,
+        holds: impl Fn(&ControlledPartition) -> bool,
+    ) -> Vec<TopicPartition> {
         self.partitions.iter().filter(|(_, partition)| holds(partition)).map(|(&id, _)| id).collect()
     }
 
     /// Partitions that have a znode but no live leader.
-    pub fn with_offline_leader(&self) -> Vec<TopicPartition> {
+    pub(crate) fn with_offline_leader(&self) -> Vec<TopicPartition> {
         self.partitions_where(|partition| {
             partition.leadership.is_some() && !partition.leader().is_some_and(|leader| self.is_live(leader))
         })
     }
 
     /// Partitions that need a leader: new or offline, and not being deleted.
-    pub fn without_leader(&self) -> Vec<TopicPartition> {
+    pub(crate) fn without_leader(&self) -> Vec<TopicPartition> {
         let mut found = self.partitions_where(|partition| {
             matches!(partition.status, PartitionStatus::New | PartitionStatus::Offline)
         });
@@ -254,7 +257,7 @@ impl ControllerContext {
     }
 
     /// Partitions that this broker leads and that have more than one replica.
-    pub fn led_by(&self, broker: NodeId) -> Vec<TopicPartition> {
+    pub(crate) fn led_by(&self, broker: NodeId) -> Vec<TopicPartition> {
         self.partitions_where(|partition| {
             partition.leader() == Some(broker) && partition.assignment.replicas.len() > 1
         })

@@ -127,7 +127,7 @@ fn can_lead(id: NodeId, isr: &NodeList, live: &NodeList) -> bool {
 impl PartitionState {
     /// Returns the state with this leader and ISR and the next leader epoch.
     #[must_use]
-    pub const fn with_leader_and_isr(self, leader: Option<NodeId>, isr: NodeList) -> PartitionState {
+    pub(crate) const fn with_leader_and_isr(self, leader: Option<NodeId>, isr: NodeList) -> PartitionState {
         PartitionState { leader, isr, leader_epoch: self.leader_epoch.next(), ..self }
     }
 }

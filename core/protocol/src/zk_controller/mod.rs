@@ -42,7 +42,7 @@ mod thread;
 mod topics;
 mod znodes;
 
-pub use batch::ControllerBrokerRequestBatch;
+pub(crate) use batch::ControllerBrokerRequestBatch;
 pub use channels::ControllerChannelManager;
 pub use context::ControllerContext;
 pub use thread::ZooKeeper;
@@ -115,16 +115,6 @@ impl KafkaController {
         &self.context
     }
 
-    /// The connections to the brokers.
-    pub const fn channels(&self) -> &ControllerChannelManager {
-        &self.channels
-    }
-
-    /// The number of events queued behind the current one.
-    pub fn queued(&self) -> u32 {
-        self.thread.queue.len() as u32
-    }
-
     /// Whether no event is running or queued.
     pub fn is_idle(&self) -> bool {
         self.thread.is_idle()
@@ -157,7 +147,7 @@ impl KafkaController {
     }
 
     /// Whether a message is for the controller.
-    pub fn handles_message(message: &Message) -> bool {
+    pub(crate) fn handles_message(message: &Message) -> bool {
         match message {
             Message::Control(message) => matches!(
                 **message,
@@ -208,11 +198,6 @@ impl KafkaController {
             },
             _ => {}
         }
-    }
-
-    /// Whether a timer belongs to the controller.
-    pub const fn handles(timer: Timer) -> bool {
-        matches!(timer.part(), Subsystem::Controller)
     }
 
     /// Handles a timer accepted by [`KafkaController::handles`].

@@ -27,7 +27,7 @@ pub fn assign_replicas(
 }
 
 /// The replica lists of a new topic (`assignReplicasToBrokersRackAware`). `brokers` are in ascending order.
-pub fn assign_replicas_by_rack(
+pub(crate) fn assign_replicas_by_rack(
     brokers: &[NodeId],
     racks: &Racks,
     partitions: u16,

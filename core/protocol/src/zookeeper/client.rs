@@ -131,12 +131,12 @@ impl ZooKeeperClient {
     }
 
     /// Whether this message is for the client.
-    pub fn handles_message(message: &Message) -> bool {
+    pub(crate) fn handles_message(message: &Message) -> bool {
         matches!(message.part(), Subsystem::ZooKeeperClient)
     }
 
     /// Whether this timer belongs to the client.
-    pub const fn handles(timer: Timer) -> bool {
+    pub(crate) const fn handles(timer: Timer) -> bool {
         matches!(timer.part(), Subsystem::ZooKeeperClient)
     }
 
@@ -145,29 +145,16 @@ impl ZooKeeperClient {
         self.session
     }
 
-    /// The session timeout.
-    pub const fn timeout(&self) -> Span {
-        self.timeout
-    }
-
     /// Whether the client is connected to a member that accepted its session.
     pub const fn is_connected(&self) -> bool {
         matches!(self.connection, Connection::Connected { .. })
     }
 
     /// The member that the client is connected or connecting to.
-    pub const fn member(&self) -> Option<NodeId> {
+    pub(crate) const fn member(&self) -> Option<NodeId> {
         match self.connection {
             Connection::None | Connection::Pausing => None,
             Connection::Connecting { to, .. } | Connection::Connected { to, .. } => Some(to),
-        }
-    }
-
-    /// When the client last heard from its member.
-    pub const fn heard(&self) -> Option<Time> {
-        match self.connection {
-            Connection::Connected { heard, .. } => Some(heard),
-            Connection::None | Connection::Pausing | Connection::Connecting { .. } => None,
         }
     }
 

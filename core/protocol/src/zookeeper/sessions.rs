@@ -19,7 +19,7 @@ use serde::Serialize;
 pub const TICK: Span = Span::secs(3);
 
 /// Clamps a client's requested session timeout to `minSessionTimeout` and `maxSessionTimeout`.
-pub fn negotiated(asked: Span) -> Span {
+pub(crate) fn negotiated(asked: Span) -> Span {
     asked.max(TICK * 2).min(TICK * 20)
 }
 

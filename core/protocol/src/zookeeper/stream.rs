@@ -40,17 +40,17 @@ impl Stream {
     }
 
     /// The connection number.
-    pub const fn number(&self) -> u32 {
+    pub(crate) const fn number(&self) -> u32 {
         self.number
     }
 
     /// Responds to a message on an unknown connection by closing that connection.
-    pub fn refuse(to: NodeId, correlation: Correlation, out: &mut Out) {
+    pub(crate) fn refuse(to: NodeId, correlation: Correlation, out: &mut Out) {
         out.send(to, correlation, Message::ZooKeeper(Box::new(ZooKeeperMessage::Closed)));
     }
 
     /// Whether a message with this correlation id belongs to this connection.
-    pub const fn is_of(&self, correlation: Correlation) -> bool {
+    pub(crate) const fn is_of(&self, correlation: Correlation) -> bool {
         correlation.0 >> BITS == self.number
     }
 
@@ -62,13 +62,13 @@ impl Stream {
     }
 
     /// Notifies the peer that the connection is closed. The notification bypasses message ordering.
-    pub fn close(&self, to: NodeId, out: &mut Out) {
+    pub(crate) fn close(&self, to: NodeId, out: &mut Out) {
         let correlation = Correlation(self.number << BITS | self.sent);
         out.send(to, correlation, Message::ZooKeeper(Box::new(ZooKeeperMessage::Closed)));
     }
 
     /// Buffers a message on this connection. Duplicates are dropped.
-    pub fn arrived(&mut self, correlation: Correlation, message: ZooKeeperMessage) {
+    pub(crate) fn arrived(&mut self, correlation: Correlation, message: ZooKeeperMessage) {
         let place = correlation.0 & MASK;
         if place.wrapping_sub(self.received) & MASK <= MASK / 2 {
             self.early.entry(place).or_insert(message);
@@ -76,14 +76,14 @@ impl Stream {
     }
 
     /// Takes the next message in sequence, if it has arrived.
-    pub fn take(&mut self) -> Option<ZooKeeperMessage> {
+    pub(crate) fn take(&mut self) -> Option<ZooKeeperMessage> {
         let message = self.early.remove(&self.received)?;
         self.received = (self.received + 1) & MASK;
         Some(message)
     }
 
     /// The number of messages stuck behind a missing one.
-    pub fn stalled(&self) -> u32 {
+    pub(crate) fn stalled(&self) -> u32 {
         self.early.len() as u32
     }
 }

@@ -91,11 +91,6 @@ impl Tree {
         self.nodes.len() as u32
     }
 
-    /// Always false, because a tree always contains its roots.
-    pub fn is_empty(&self) -> bool {
-        self.nodes.is_empty()
-    }
-
     /// The children of `path`, sorted.
     pub fn children(&self, path: Path) -> impl Iterator<Item = (Path, &Znode)> + '_ {
         let range = children_of(path).map(|range| self.nodes.range(range));

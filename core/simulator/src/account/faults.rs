@@ -20,11 +20,6 @@ pub struct Fault {
 }
 
 impl Fault {
-    /// The event of its last action.
-    pub fn last_event(&self) -> StepId {
-        self.actions.last().map_or(self.at.event, |(event, _)| *event)
-    }
-
     /// The actions that are inseparable from the one in this event: the same was done to other nodes of that kind, or to
     /// the other links between two sides.
     pub fn part_with(&self, event: StepId) -> Vec<(StepId, Action)> {

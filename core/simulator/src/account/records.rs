@@ -5,19 +5,17 @@
 use super::Account;
 use super::state::{leader, log_of};
 use crate::check::Acknowledged;
-use crate::history::NoteLog;
 use crate::sim::Sim;
 use crate::sim::acked_records::AckedRecords;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
-use kraftscope_protocol::config::Acks;
 use kraftscope_protocol::id::{NodeId, NodeKind, Offset, TopicId, TopicPartition};
 use kraftscope_protocol::log::Log;
 use kraftscope_protocol::note::Note;
 use kraftscope_protocol::record::Record;
 
 /// Whether a leader has committed the record, even if the current one does not know that. It needs the checker.
-pub fn is_committed(sim: &Sim, partition: TopicPartition, offset: Offset, record: &Record) -> bool {
+pub(crate) fn is_committed(sim: &Sim, partition: TopicPartition, offset: Offset, record: &Record) -> bool {
     sim.checker()
         .and_then(|checker| checker.committed(partition))
         .is_some_and(|log| log.holds(offset, record))
@@ -62,28 +60,6 @@ pub fn lost_count(sim: &Sim) -> u64 {
         }
     }
     (kept_or_acknowledged.count() - kept.count()).saturating_sub(deleted.values().sum())
-}
-
-/// How many of the records that these notes send with `acks=0` the leaders lack, except any that they may have deleted.
-pub fn missing_records(sim: &Sim, notes: impl Iterator<Item = NoteLog>) -> u32 {
-    let mut stored = BTreeMap::new();
-    let batches = notes.filter_map(|sent| {
-        let Note::BatchSent { partition, first, count, acks: Acks::Zero, .. } = sent.note else {
-            return None;
-        };
-        let log = leader_log(sim, partition)?;
-        let producer = sent.node?;
-        if log.start() > Offset(0) && first < series(log).find(|record| record.producer == producer)?.value {
-            return None;
-        }
-        let records = stored.entry(partition).or_insert_with(|| {
-            let mut records = AckedRecords::default();
-            series(log).for_each(|record| insert(&mut records, &record));
-            records
-        });
-        (!records.holds(producer, first)).then_some(count)
-    });
-    batches.sum()
 }
 
 /// The series in the leader's log that repeat earlier records. `None` without a leader.

@@ -11,7 +11,7 @@ use kraftscope_protocol::record::Record;
 const MAX_DISTANCE: u64 = 200;
 
 /// The recent offset at which a log already has the producer's record that is at `offset`.
-pub fn original_of(log: &Log<Record>, offset: Offset) -> Option<Offset> {
+pub(crate) fn original_of(log: &Log<Record>, offset: Offset) -> Option<Offset> {
     let record = log.record(offset)?.body;
     let from = Offset(offset.0.saturating_sub(MAX_DISTANCE)).max(log.start());
     log.series(from, offset).find_map(|(base, entry)| {

@@ -19,7 +19,7 @@ pub struct Abort {
 
 impl Account<'_> {
     /// How long the partition's oldest open transaction had been open at the start.
-    pub fn transaction_age(&self, partition: TopicPartition) -> Option<Span> {
+    pub(crate) fn transaction_age(&self, partition: TopicPartition) -> Option<Span> {
         let sim = self.before();
         let replica = sim.world().slot(super::leader(sim, partition)?)?.logs().replicas.get(&partition)?;
         let first = replica.log.record(*replica.producers.transactions().open().values().min()?)?;

@@ -2,8 +2,8 @@
 
 use super::phases::{self, Phase};
 use super::state::producer;
-use super::{Timeline, notes_back_from, position_after};
-use crate::history::{History, NoteLog, Position};
+use super::{Timeline, position_after};
+use crate::history::{History, Position};
 use crate::sim::{Sim, Step};
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -33,8 +33,6 @@ pub struct Wait {
     pub end: Position,
     /// How it ended.
     pub ending: Ending,
-    /// The notes and the phases of a trial, which is not part of the run.
-    pub(super) trial: Option<(Vec<NoteLog>, Vec<Phase>)>,
 }
 
 /// The end of a wait.
@@ -61,27 +59,8 @@ impl Wait {
         matches!(self.ending, Ending::Acknowledged(_))
     }
 
-    /// Whether the write was only tried on a copy of the cluster.
-    pub const fn is_trial(&self) -> bool {
-        self.trial.is_some()
-    }
-
-    /// What happened meanwhile, in order.
-    pub fn notes(&self, history: &History) -> Vec<NoteLog> {
-        self.trial.as_ref().map(|(notes, _)| notes.clone()).unwrap_or_else(|| {
-            let meanwhile =
-                notes_back_from(history, self.end.event).take_while(|log| log.time >= self.start.time);
-            let mut notes: Vec<NoteLog> = meanwhile.copied().collect();
-            notes.reverse();
-            notes
-        })
-    }
-
     /// Where the time went. Each phase starts where the previous one ends, and together they cover the wait.
     pub fn phases(&self, history: &History) -> Vec<Phase> {
-        if let Some((_, phases)) = &self.trial {
-            return phases.clone();
-        }
         let start = position_after(history, self.start.time);
         phases::of(self, &Timeline::between(history, start, self.end), history.genesis())
     }
@@ -170,6 +149,5 @@ fn begin(sim: &Sim, producer: &Producer, partition: TopicPartition, first: u32, 
         start,
         end: start,
         ending: Ending::Open,
-        trial: None,
     }
 }

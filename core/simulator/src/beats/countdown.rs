@@ -31,9 +31,6 @@ macro_rules! timeouts {
         }
 
         impl Timeout {
-            /// All kinds.
-            pub const ALL: &[Timeout] = &[$(Timeout::$name),+];
-
             /// The name used in language file keys.
             pub const fn name(self) -> &'static str {
                 match self {

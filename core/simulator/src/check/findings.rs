@@ -32,13 +32,13 @@ impl Subject {
     }
 
     /// One replica of a partition.
-    pub const fn copy(partition: TopicPartition, node: NodeId) -> Subject {
+    pub(crate) const fn copy(partition: TopicPartition, node: NodeId) -> Subject {
         Subject { partition: Some(partition), node: Some(node), offset: None }
     }
 
     /// This subject at `offset`.
     #[must_use]
-    pub const fn at(self, offset: Offset) -> Subject {
+    pub(crate) const fn at(self, offset: Offset) -> Subject {
         Subject { offset: Some(offset), ..self }
     }
 }
@@ -245,37 +245,37 @@ impl Default for Findings {
 
 impl Findings {
     /// Creates the findings for a cluster whose partitions are Raft groups.
-    pub fn of_groups(confirmed_reads: bool) -> Findings {
+    pub(crate) fn of_groups(confirmed_reads: bool) -> Findings {
         Findings { groups: true, confirmed_reads, ..Findings::default() }
     }
 
     /// Whether partitions are Raft groups.
-    pub const fn has_groups(&self) -> bool {
+    pub(crate) const fn has_groups(&self) -> bool {
         self.groups
     }
 
     /// Whether a leader confirms its leadership, or holds a lease, before it serves a consumer.
-    pub const fn confirms_reads(&self) -> bool {
+    pub(crate) const fn confirms_reads(&self) -> bool {
         self.confirmed_reads
     }
 
     /// Reports a note that is not a violation.
-    pub fn tell(&mut self, note: Note) {
+    pub(crate) fn tell(&mut self, note: Note) {
         self.new_notes.push(note);
     }
 
     /// Attributes subsequent findings to this event.
-    pub fn begin(&mut self, event: StepId) {
+    pub(crate) fn begin(&mut self, event: StepId) {
         self.event = event;
     }
 
     /// Records that, from the current event on, connections do not preserve message order.
-    pub fn disorder(&mut self) {
+    pub(crate) fn disorder(&mut self) {
         self.disordered.get_or_insert(self.event);
     }
 
     /// Whether connections preserve message order.
-    pub const fn is_orderly(&self) -> bool {
+    pub(crate) const fn is_orderly(&self) -> bool {
         self.disordered.is_none()
     }
 
@@ -304,7 +304,7 @@ impl Findings {
     }
 
     /// Records the result of a comparison. `parts` is the first offset that differs, if any.
-    pub fn compare(&mut self, rule: InvariantId, parts: Option<Offset>, subject: Subject) {
+    pub(crate) fn compare(&mut self, rule: InvariantId, parts: Option<Offset>, subject: Subject) {
         match parts {
             None => self.check(rule, true, subject),
             Some(offset) => self.check(rule, false, subject.at(offset)),
@@ -322,14 +322,14 @@ impl Findings {
     }
 
     /// Moves the notes about the current event to `into`.
-    pub fn take(&mut self, into: &mut Vec<Note>) {
+    pub(crate) fn take(&mut self, into: &mut Vec<Note>) {
         if !self.new_notes.is_empty() {
             into.append(&mut self.new_notes);
         }
     }
 
     /// The number of violations, counting each invariant once per partition and node.
-    pub const fn broken_count(&self) -> u64 {
+    pub(crate) const fn broken_count(&self) -> u64 {
         self.reported.len() as u64
     }
 

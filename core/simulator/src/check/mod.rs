@@ -134,7 +134,7 @@ fn findings_of(genesis: &Genesis) -> Findings {
 
 impl Checker {
     /// Creates a checker for the cluster described by `genesis`.
-    pub fn new(genesis: &Genesis) -> Checker {
+    pub(crate) fn new(genesis: &Genesis) -> Checker {
         let servers = genesis.all_controller_ids().chain(genesis.zookeeper_ids());
         let nodes = usize::from(genesis.brokers) + servers.count();
         let nodes =

@@ -120,7 +120,7 @@ impl Step {
     }
 
     /// The time of a recorded action.
-    pub const fn recorded_time(&self) -> Option<Time> {
+    pub(crate) const fn recorded_time(&self) -> Option<Time> {
         match self.line {
             Line::At(place, _) => place.time(),
             _ => None,

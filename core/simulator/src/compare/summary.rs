@@ -63,7 +63,7 @@ pub fn lost(sim: &Sim, _: &Meter) -> u64 {
 
 impl Meter {
     /// The figures so far, except for lost records, which require a scan of every record.
-    pub fn summary(&self, sim: &Sim) -> Summary {
+    pub(crate) fn summary(&self, sim: &Sim) -> Summary {
         let now = sim.now();
         let fault = self.fault();
         let waiting_now = now.since(account::oldest_open_batch(sim).unwrap_or(now));
@@ -277,13 +277,13 @@ impl Summary {
     }
 
     /// Background messages and bytes per second.
-    pub fn background_per_second(&self) -> Tally {
+    pub(crate) fn background_per_second(&self) -> Tally {
         let per_second = |n: u64| n.saturating_mul(1_000_000) / self.measured.0.max(1);
         Tally { messages: per_second(self.background.messages), bytes: per_second(self.background.bytes) }
     }
 
     /// Messages (in tenths) and bytes per acknowledged record.
-    pub fn per_record(&self) -> Tally {
+    pub(crate) fn per_record(&self) -> Tally {
         let records = self.acknowledged.max(1);
         Tally { messages: self.for_records.messages * 10 / records, bytes: self.for_records.bytes / records }
     }

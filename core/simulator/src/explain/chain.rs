@@ -19,7 +19,7 @@ use serde::Serialize;
 
 /// The parts of a step that are needed to build a chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StepRef {
+pub(crate) struct StepRef {
     /// The event number.
     pub event: StepId,
     /// The time of the event.
@@ -59,14 +59,14 @@ const MAX_LINKS: u32 = 12;
 const MAX_STEPS: u32 = 100_000;
 
 /// The causal chain for the most significant note of `event`. Empty if the event is unknown.
-pub fn chain(event: StepId, lookup: impl Fn(StepId) -> Option<StepRef>) -> Vec<Link> {
+pub(crate) fn chain(event: StepId, lookup: impl Fn(StepId) -> Option<StepRef>) -> Vec<Link> {
     let Some(step) = lookup(event) else { return Vec::new() };
     let note = most_significant(&step.notes);
     walk(step, note, &lookup)
 }
 
 /// The causal chain for the note of `event` with this zero-based index.
-pub fn chain_of(event: StepId, note: u32, lookup: impl Fn(StepId) -> Option<StepRef>) -> Vec<Link> {
+pub(crate) fn chain_of(event: StepId, note: u32, lookup: impl Fn(StepId) -> Option<StepRef>) -> Vec<Link> {
     let Some(step) = lookup(event) else { return Vec::new() };
     let note = step.notes.get(note as usize).copied();
     walk(step, note, &lookup)

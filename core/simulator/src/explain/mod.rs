@@ -10,7 +10,8 @@ mod readers;
 pub mod states;
 pub mod stuck;
 
-pub use chain::{Link, StepRef, chain, chain_of};
+pub use chain::Link;
+pub(crate) use chain::{StepRef, chain, chain_of};
 pub use clue::Clue;
 pub use decisions::DecisionFinder;
 pub use stuck::{Stuck, stuck};
@@ -52,7 +53,7 @@ pub const fn source(note: &Note, mode: Mode) -> &'static str {
 }
 
 /// The step of a run with this event number, in the form needed to build a chain.
-pub fn step_of(history: &History, event: StepId) -> Option<StepRef> {
+pub(crate) fn step_of(history: &History, event: StepId) -> Option<StepRef> {
     let log = history.step_log(event)?;
     Some(StepRef {
         event,

@@ -29,7 +29,7 @@ mod snapshots;
 
 pub use crate::world::gaps::Gap;
 pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
-pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming, play_line, print, read};
+pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming, play_line, read};
 pub use position::Position;
 pub use recheck::Recheck;
 pub use recording::{is_whole, seal, write};

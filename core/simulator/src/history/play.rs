@@ -537,6 +537,6 @@ fn too_far(max: u64) -> String {
 }
 
 /// Formats the run as a scenario.
-pub fn print(history: &History) -> String {
+pub(crate) fn print(history: &History) -> String {
     write(history.genesis(), &history.names(), history.interventions(), history.moment())
 }

@@ -171,7 +171,7 @@ impl History {
     }
 
     /// Like [`History::again`], but simulates a new event past the end of the run.
-    pub fn again_or_simulate(&self, copy: &mut Sim, step: &mut Step) -> bool {
+    pub(crate) fn again_or_simulate(&self, copy: &mut Sim, step: &mut Step) -> bool {
         if copy.event() < self.end() { self.branch.advance(copy, step) } else { copy.step_into(step) }
     }
 

@@ -109,12 +109,12 @@ impl ControllerDowntime {
     }
 
     /// The periods without a controller, in order.
-    pub fn vacancies(&self) -> &[Vacancy] {
+    pub(crate) fn vacancies(&self) -> &[Vacancy] {
         &self.vacancies
     }
 
     /// The current or most recent controller.
-    pub const fn holder(&self) -> Option<NodeId> {
+    pub(crate) const fn holder(&self) -> Option<NodeId> {
         self.holder
     }
 
@@ -124,7 +124,7 @@ impl ControllerDowntime {
     }
 
     /// The time since which there has been no controller.
-    pub const fn lost_since(&self) -> Option<Time> {
+    pub(crate) const fn lost_since(&self) -> Option<Time> {
         match self.vacancies.as_slice() {
             [.., Vacancy { start, end: None, .. }] => Some(*start),
             _ => None,

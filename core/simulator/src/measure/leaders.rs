@@ -43,8 +43,6 @@ pub struct Leaders {
     faults: u32,
     /// Partitions that lost their leader since the last fault.
     affected_since_fault: u32,
-    /// The number of leaderless partitions over time.
-    timeline: Vec<(Time, u32)>,
 }
 
 impl Leaders {
@@ -134,7 +132,6 @@ impl Leaders {
         let up = lead.group.iter().filter(|id| !down.contains(id)).count() as u32;
         let commits = lead.group.is_empty() || up > lead.group.len() / 2;
         let led = commits && lead.leader.is_some_and(|leader| !down.contains(&leader));
-        let before = self.missing;
         match lead.missing {
             None if !led => {
                 lead.missing = Some(self.at);
@@ -154,17 +151,6 @@ impl Leaders {
             }
             _ => {}
         }
-        if self.missing != before {
-            match self.timeline.last_mut() {
-                Some((at, missing)) if *at == self.at => *missing = self.missing,
-                _ => self.timeline.push((self.at, self.missing)),
-            }
-        }
-    }
-
-    /// The number of leaderless partitions over time. It is zero before the first entry.
-    pub fn course(&self) -> &[(Time, u32)] {
-        &self.timeline
     }
 
     /// The number of partitions that have had a leader.
@@ -178,7 +164,7 @@ impl Leaders {
     }
 
     /// The number of partitions that have been leaderless at some point.
-    pub const fn hit(&self) -> u32 {
+    pub(crate) const fn hit(&self) -> u32 {
         self.affected
     }
 
@@ -193,7 +179,7 @@ impl Leaders {
     }
 
     /// The total leaderless time of all partitions up to `now`.
-    pub fn total(&self, now: Time) -> Span {
+    pub(crate) fn total(&self, now: Time) -> Span {
         self.total + now.since(self.at) * u64::from(self.missing)
     }
 
@@ -252,7 +238,6 @@ mod tests {
         assert_eq!((leaders.hit(), leaders.missing(), leaders.leader(ONE)), (1, 0, Some(broker(2))));
         let each: Vec<Span> = leaders.each(second(20)).map(|(_, span)| span).collect();
         assert_eq!(each, [Span::secs(7), Span::ZERO]);
-        assert_eq!(leaders.course(), [(second(2), 1), (second(9), 0)]);
     }
 
     #[test]

@@ -157,7 +157,7 @@ impl Meter {
     }
 
     /// The time at which traffic counting started.
-    pub const fn since(&self) -> Option<Time> {
+    pub(crate) const fn since(&self) -> Option<Time> {
         self.since
     }
 }

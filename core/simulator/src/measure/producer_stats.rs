@@ -91,7 +91,7 @@ impl ProducerStats {
     }
 
     /// The longest wait so far, including batches that are still outstanding.
-    pub fn longest_wait(&self, now: Time) -> Span {
+    pub(crate) fn longest_wait(&self, now: Time) -> Span {
         let oldest = self.waiting.values().min();
         self.longest_wait.max(oldest.map_or(Span::ZERO, |sent| now.since(*sent)))
     }

@@ -19,7 +19,7 @@ use kraftscope_protocol::wire::{
 use kraftscope_protocol::znode::{Data, Op};
 
 /// The size of a record's value in bytes. A key takes one byte per character.
-pub const VALUE: u64 = 100;
+pub(crate) const VALUE: u64 = 100;
 
 /// Length, API key and version, correlation id, client id, tagged fields.
 const REQUEST: u64 = 4 + 2 + 2 + 4 + 12 + 1;
@@ -52,7 +52,7 @@ pub struct Sessions {
 }
 
 /// The size of this message in bytes.
-pub fn bytes(from: NodeId, to: NodeId, message: &Message, sessions: &mut Sessions) -> u64 {
+pub(crate) fn bytes(from: NodeId, to: NodeId, message: &Message, sessions: &mut Sessions) -> u64 {
     let frame = if message.is_request() { REQUEST } else { RESPONSE };
     match message {
         Message::FetchRequest(request) => frame + fetch(from, to, request, sessions),

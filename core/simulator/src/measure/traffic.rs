@@ -89,12 +89,12 @@ impl Traffic {
     }
 
     /// The traffic for each Kafka API.
-    pub fn apis(&self) -> impl Iterator<Item = (&'static str, Tally)> + '_ {
+    pub(crate) fn apis(&self) -> impl Iterator<Item = (&'static str, Tally)> + '_ {
         self.apis.iter().map(|(&api, &tally)| (api, tally))
     }
 
     /// Traffic that flows even when no records are produced.
-    pub const fn background(&self) -> Tally {
+    pub(crate) const fn background(&self) -> Tally {
         self.background
     }
 

@@ -4,7 +4,7 @@
 //! latencies are the maximum in each second. Metrics that need detailed notes are unknown where only an outline is
 //! kept.
 
-pub mod node_state;
+mod transitions;
 
 use crate::history::History;
 use crate::history::NoteLog;
@@ -19,13 +19,13 @@ use kraftscope_protocol::record::TopicConfig;
 use kraftscope_protocol::time::Time;
 use kraftscope_protocol::transaction::TRANSACTIONS_TOPIC;
 use kraftscope_protocol::wire::ErrorCode;
-use node_state::{Transition, turn};
+use transitions::{Transition, transition};
 
 /// A time interval.
 pub type Stretch = (Time, Time);
 
 /// Adds an interval without details, merging it with the last interval if they touch.
-pub fn add_gap(gaps: &mut Vec<Stretch>, from: Time, to: Time) {
+pub(crate) fn add_gap(gaps: &mut Vec<Stretch>, from: Time, to: Time) {
     match gaps.last_mut() {
         Some(last) if last.1 >= from => last.1 = last.1.max(to),
         _ => gaps.push((from, to)),
@@ -205,9 +205,9 @@ impl Metrics {
 
     fn hear(&mut self, history: &History, log: &NoteLog) {
         let time = log.time;
-        match turn(log) {
-            Some((node, Transition::Acts(epoch))) => put(&mut self.acting, node, epoch.is_some()),
-            Some((node, Transition::Up(_))) => {
+        match transition(log) {
+            Some((node, Transition::Active(is_active))) => put(&mut self.acting, node, is_active),
+            Some((node, Transition::Reset)) => {
                 put(&mut self.acting, node, false);
                 self.positions.retain(|(consumer, ..)| *consumer != node);
             }

@@ -468,6 +468,6 @@ pub(super) fn push_topics(text: &mut String, topics: &[Text]) {
 }
 
 /// Formats a `set key value` line.
-pub fn setting_line(key: &str, value: &str) -> String {
+pub(crate) fn setting_line(key: &str, value: &str) -> String {
     format!("set {key} {value}\n")
 }

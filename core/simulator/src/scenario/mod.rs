@@ -23,7 +23,7 @@ pub mod target;
 pub use condition::{Clause, Compare, Condition, figure, leader_of, truth, value};
 pub use count::Count;
 pub use file::decode;
-pub use genesis::{print_genesis, setting_line};
+pub use genesis::print_genesis;
 pub use import_comments::IMPORT_COMMENT;
 pub use migrate::{cuts_links, genesis_of, semantics_line, to_current_format};
 

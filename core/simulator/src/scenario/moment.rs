@@ -42,7 +42,7 @@ impl ScriptPosition {
     }
 
     /// Parses `12500ms` or `12500ms+3`.
-    pub fn moment(text: &str) -> Result<ScriptPosition, String> {
+    pub(crate) fn moment(text: &str) -> Result<ScriptPosition, String> {
         let (time, nth) = text.split_once('+').unwrap_or((text, "0"));
         Ok(ScriptPosition::Moment(Moment { time: words::time(time)?, nth: words::number(nth)? }))
     }

@@ -67,7 +67,7 @@ impl AckedRecords {
     }
 
     /// The number of acknowledged records that only the disks of this site have, whether or not its brokers are running.
-    pub fn only_in_site(&self, world: &World, site: Text) -> u64 {
+    pub(crate) fn only_in_site(&self, world: &World, site: Text) -> u64 {
         let mut count = 0;
         world.each_record_only_in(site, &mut |series| count += self.count_in(series));
         count

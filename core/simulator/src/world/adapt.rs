@@ -14,7 +14,7 @@ use kraftscope_protocol::mode::MetadataPlane;
 use kraftscope_protocol::node::Command;
 
 /// The equivalent in this world of an action from a run in another mode, or `None` if it does not apply.
-pub fn adapt(action: Action, world: &World) -> Option<Action> {
+pub(crate) fn adapt(action: Action, world: &World) -> Option<Action> {
     let means_something = match action {
         Action::Deliver(_) | Action::Drop(_) | Action::Duplicate(_) | Action::Delay(..) => false,
         Action::Call(node, command) => return call(node, command, world),
@@ -95,7 +95,7 @@ pub fn together(mut actions: Vec<Action>, world: &World) -> Vec<Action> {
 }
 
 /// The node that handles admin requests: the controller or, if there is none, the first server that could become it.
-pub fn administrator(world: &World) -> Option<NodeId> {
+pub(crate) fn administrator(world: &World) -> Option<NodeId> {
     let kind = match world.genesis.mode.metadata() {
         MetadataPlane::ZooKeeper => NodeKind::Broker,
         MetadataPlane::KRaft => NodeKind::Controller,

@@ -16,7 +16,7 @@ use serde::Serialize;
 /// The speed of an accurate clock, in percent.
 pub const NORMAL_CLOCK_PERCENT: u32 = 100;
 /// The maximum clock speed, in percent.
-pub const MAX_CLOCK_PERCENT: u32 = 1000;
+pub(crate) const MAX_CLOCK_PERCENT: u32 = 1000;
 
 /// A clock that is or was inaccurate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -61,7 +61,7 @@ impl World {
     }
 
     /// The earliest virtual time at which this node's clock could have shown `time`.
-    pub fn true_time(&self, node: NodeId, time: Time) -> Time {
+    pub(crate) fn true_time(&self, node: NodeId, time: Time) -> Time {
         let Some(clock) = self.clocks.get(&node) else { return time };
         if time <= clock.shown {
             return Time(clock.since.0.saturating_sub(clock.shown.since(time).0));

@@ -92,7 +92,7 @@ impl Ensemble {
     }
 
     /// The changes that became known as committed in this step.
-    pub fn events(&self) -> &[Event] {
+    pub(crate) fn events(&self) -> &[Event] {
         &self.events
     }
 
@@ -102,7 +102,7 @@ impl Ensemble {
     }
 
     /// The epoch in `/controller_epoch`, or 0 before the first controller.
-    pub fn controller_epoch(&self) -> u32 {
+    pub(crate) fn controller_epoch(&self) -> u32 {
         controller_epoch(self.database.tree())
     }
 

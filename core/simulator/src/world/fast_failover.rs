@@ -26,7 +26,7 @@ const SETTINGS: [(&str, &str); 10] = [
 impl Genesis {
     /// The same cluster with timeouts so short that a crashed leader is replaced within a second.
     #[must_use]
-    pub fn with_fast_failover(mut self) -> Genesis {
+    pub(crate) fn with_fast_failover(mut self) -> Genesis {
         for (key, value) in SETTINGS {
             // Every value is within the setting's bounds.
             let _ = self.settings.set(key, value);

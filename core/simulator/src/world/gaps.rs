@@ -144,7 +144,7 @@ impl fmt::Display for Gap {
 
 impl Gap {
     /// Whether Kafka would not run like this, or the simulator would give a wrong result.
-    pub const fn is_refused(&self) -> bool {
+    pub(crate) const fn is_refused(&self) -> bool {
         !matches!(self, Gap::Override(_) | Gap::SlowHeartbeat | Gap::Release(_) | Gap::OldSemantics)
     }
 

@@ -39,7 +39,7 @@ pub const MAX_PARTITIONS: u32 = 1000;
 /// The maximum number of producers, and of consumers.
 pub const MAX_CLIENTS: u16 = 100;
 /// The maximum number of topics.
-pub const MAX_TOPICS: u16 = 1000;
+pub(crate) const MAX_TOPICS: u16 = 1000;
 
 /// A topic that is created as soon as all brokers are unfenced.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -318,7 +318,7 @@ impl Genesis {
     }
 
     /// The initial voters as configured on this node.
-    pub fn voters_of(&self, node: NodeId) -> VoterSet {
+    pub(crate) fn voters_of(&self, node: NodeId) -> VoterSet {
         let key = |id| ReplicaKey { id, directory: DirectoryId::first_of(id) };
         self.voter_lists.get(&node).map_or_else(|| self.voters(), |own| own.iter().map(key).collect())
     }

@@ -95,7 +95,7 @@ impl Limit {
     }
 
     /// Parses pairs such as `disk-size 10GB bandwidth none` for a node of this kind.
-    pub fn parse_pairs(kind: NodeKind, pairs: &[&str]) -> Result<Vec<(Limit, u64)>, String> {
+    pub(crate) fn parse_pairs(kind: NodeKind, pairs: &[&str]) -> Result<Vec<(Limit, u64)>, String> {
         let possible = || Limit::all().filter(|limit| limit.applies_to(kind));
         let expected = || match possible().map(Limit::name).collect::<Vec<_>>().join(", ") {
             names if names.is_empty() => String::from("only brokers and clients have limits"),
@@ -148,7 +148,7 @@ pub struct NodeConfigs {
 
 impl NodeConfigs {
     /// Whether any node has had a limit.
-    pub fn has_limits(&self) -> bool {
+    pub(crate) fn has_limits(&self) -> bool {
         !self.limits.is_empty()
     }
 
@@ -207,7 +207,7 @@ impl NodeConfigs {
     }
 
     /// The nodes that have limits or settings. A node may appear more than once.
-    pub fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.limits.keys().copied().chain(self.settings.iter().map(|own| own.0))
     }
 

@@ -24,7 +24,7 @@ use kraftscope_protocol::time::{Span, Time, Timestamp};
 use kraftscope_protocol::wire::{Fetched, Message, PartitionRaftBody, RaftMessage};
 
 /// The longest time that a message waits in queues. It is twice Kafka's default request timeout.
-pub const MAX_WAIT: Span = Span::secs(60);
+pub(crate) const MAX_WAIT: Span = Span::secs(60);
 /// A wait of this length is reported, unless there was one in the last [`REPORT_PAUSE`].
 const LONG_WAIT: Span = Span::millis(250);
 const REPORT_PAUSE: Span = Span::secs(30);
@@ -148,7 +148,7 @@ pub struct Machines {
 }
 
 /// The time that `bytes` take at `speed` bytes per second.
-pub fn time_for(bytes: u64, speed: u64) -> Span {
+pub(crate) fn time_for(bytes: u64, speed: u64) -> Span {
     Span(bytes.saturating_mul(1_000_000).div_ceil(speed.max(1)).min(u64::MAX >> 8))
 }
 

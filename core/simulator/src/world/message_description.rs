@@ -91,7 +91,7 @@ impl fmt::Display for MessageDescription<'_> {
 ///
 /// # Errors
 /// Fails if there is no such message or the line is invalid.
-pub fn with_number(
+pub(crate) fn with_number(
     line: &str,
     number: impl Fn(&MessageDescription<'_>) -> Option<PacketId>,
 ) -> Result<String, String> {

@@ -147,7 +147,7 @@ impl SlotIndex {
 
 impl World {
     /// Creates all nodes of the genesis, with no process started.
-    pub fn new(genesis: Arc<Genesis>) -> World {
+    pub(crate) fn new(genesis: Arc<Genesis>) -> World {
         let clients = genesis.producer_ids().chain(genesis.consumer_ids());
         let ids: Vec<NodeId> = genesis
             .broker_ids()

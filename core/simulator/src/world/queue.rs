@@ -125,7 +125,7 @@ impl Due {
 impl Queue {
     /// Enqueues a packet and returns its id.
     #[inline(always)]
-    pub fn send(&mut self, deliver_at: Time, packet: InFlight) -> PacketId {
+    pub(crate) fn send(&mut self, deliver_at: Time, packet: InFlight) -> PacketId {
         let id = self.next_packet;
         self.next_packet = id.next();
         self.put_back(deliver_at, id, packet);
@@ -133,7 +133,7 @@ impl Queue {
     }
 
     /// Removes a packet.
-    pub fn take(&mut self, id: PacketId) -> Option<(Time, InFlight)> {
+    pub(crate) fn take(&mut self, id: PacketId) -> Option<(Time, InFlight)> {
         let (time, packet) = self.remove(id)?;
         let parcel = core::mem::replace(&mut packet.parcel, Parcel::Disconnect);
         Some((time, InFlight { parcel, ..*packet }))
@@ -160,7 +160,7 @@ impl Queue {
 
     /// Re-enqueues a packet that was removed.
     #[inline(always)]
-    pub fn put_back(&mut self, deliver_at: Time, id: PacketId, packet: InFlight) {
+    pub(crate) fn put_back(&mut self, deliver_at: Time, id: PacketId, packet: InFlight) {
         let slot = self.reserve(deliver_at, id, packet.to);
         self.slots[slot] = packet;
     }
@@ -193,18 +193,18 @@ impl Queue {
 
     /// Arms a timer, or reschedules it if it is already armed.
     #[inline]
-    pub fn arm(&mut self, node: NodeId, armed: Armed) {
+    pub(crate) fn arm(&mut self, node: NodeId, armed: Armed) {
         self.timers.arm(node, armed);
     }
 
     /// Cancels a timer and returns it.
     #[inline]
-    pub fn disarm(&mut self, node: NodeId, timer: Timer) -> Option<Armed> {
+    pub(crate) fn disarm(&mut self, node: NodeId, timer: Timer) -> Option<Armed> {
         self.timers.disarm(node, timer)
     }
 
     /// Cancels all timers of a node.
-    pub fn disarm_all(&mut self, node: NodeId) {
+    pub(crate) fn disarm_all(&mut self, node: NodeId) {
         self.timers.disarm_all(node);
     }
 
@@ -221,7 +221,7 @@ impl Queue {
     }
 
     /// Reschedules a node's timers. `to` receives the arming time and the time to convert.
-    pub fn move_timers(&mut self, node: NodeId, to: impl Fn(Time, Time) -> Time) {
+    pub(crate) fn move_timers(&mut self, node: NodeId, to: impl Fn(Time, Time) -> Time) {
         let armed: Vec<Armed> = self.armed(node).to_vec();
         for armed in armed {
             let moved = |time| to(armed.armed_at, time);
@@ -235,7 +235,7 @@ impl Queue {
     /// The next due packet or timer, skipping nodes for which `waits` holds and timers on stopped clocks. Ties go to
     /// packets before timers, and to lower packet ids.
     #[inline]
-    pub fn earliest(
+    pub(crate) fn earliest(
         &self,
         waits: impl Fn(NodeId) -> bool,
         stands_still: impl Fn(NodeId) -> bool,

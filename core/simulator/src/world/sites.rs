@@ -21,7 +21,7 @@ use kraftscope_protocol::time::Span;
 use serde::Serialize;
 
 /// The maximum number of sites.
-pub const MAX_SITES: usize = 6;
+pub(crate) const MAX_SITES: usize = 6;
 /// The maximum length of a site's name.
 const MAX_NAME_BYTES: usize = 32;
 /// The longest one-way latency between two sites.

@@ -117,13 +117,13 @@ pub fn shift(text: &str) -> Result<i64, String> {
 }
 
 /// Formats milliseconds for [`shift`].
-pub fn show_shift(millis: i64) -> String {
+pub(crate) fn show_shift(millis: i64) -> String {
     format!("{}{}", if millis < 0 { '-' } else { '+' }, show_span(Span::millis(millis.unsigned_abs())))
 }
 
 /// Parses the offset to look up: `earliest`, `latest`, `max-timestamp`, or a time since the start of the run, such as
 /// `20s` or `-1h`.
-pub fn offset_spec(text: &str) -> Result<OffsetSpec, String> {
+pub(crate) fn offset_spec(text: &str) -> Result<OffsetSpec, String> {
     let millis = |text: &str| match text.strip_suffix("ms").and_then(|millis| millis.parse().ok()) {
         Some(millis) => Some(millis),
         None => shift(text).or_else(|_| shift(&format!("+{text}"))).ok(),
@@ -167,7 +167,7 @@ const SIZE_UNITS: [(&str, u64); 9] = [
 ];
 
 /// Parses a whole number of bytes with an optional unit, up to 1024 TiB.
-pub fn bytes(text: &str) -> Option<u64> {
+pub(crate) fn bytes(text: &str) -> Option<u64> {
     let digits = text.trim_end_matches(|c: char| c.is_ascii_alphabetic());
     let (_, unit) =
         SIZE_UNITS.into_iter().chain([("", 1)]).find(|(name, _)| *name == &text[digits.len()..])?;
@@ -175,7 +175,7 @@ pub fn bytes(text: &str) -> Option<u64> {
 }
 
 /// Formats a size for [`bytes`], in the largest unit that divides it.
-pub fn show_bytes(bytes: u64) -> String {
+pub(crate) fn show_bytes(bytes: u64) -> String {
     let unit = SIZE_UNITS.into_iter().find(|(_, unit)| bytes >= *unit && bytes.is_multiple_of(*unit));
     let (name, unit) = unit.unwrap_or(("B", 1));
     format!("{}{name}", bytes / unit)
@@ -200,7 +200,7 @@ pub fn number<N: core::str::FromStr>(text: &str) -> Result<N, String> {
 }
 
 /// Parses the id of a message in flight.
-pub fn packet(text: &str) -> Result<PacketId, String> {
+pub(crate) fn packet(text: &str) -> Result<PacketId, String> {
     number(text).map(PacketId)
 }
 

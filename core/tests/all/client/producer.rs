@@ -501,7 +501,7 @@ fn the_state_is_plain_data() {
     plain(&harness(steady()).client);
 }
 
-/// Adds a batch through the public field, as a program may, and wakes the sender.
+/// Adds a batch directly to the accumulator, and wakes the sender.
 fn push_batch(harness: &mut Harness<Producer>, created: Time) {
     let batch = Batch::new(orders(0), Record::new(text(""), NodeId::producer(1), 0), created);
     harness.client.accumulator.queues.entry(orders(0)).or_default().push_back(batch);

@@ -127,19 +127,8 @@ impl Input {
     }
 }
 
-/// Reads one file, or pasted text.
-pub fn read(name: &str, bytes: &[u8], known: &mut ClusterDescription) {
-    read_all([(name, bytes)], known);
-}
-
-/// Reads files that describe one cluster and may refer to each other, such as a compose file and its `.env`.
-pub fn read_all<'a>(files: impl IntoIterator<Item = (&'a str, &'a [u8])>, known: &mut ClusterDescription) {
-    if let Err(refusal) = read_within_limits(files, known) {
-        known.remarks.push(refusal);
-    }
-}
-
-/// Like [`read_all`], but input that is too large is an error.
+/// Reads files that describe one cluster and may refer to each other, such as a compose file and its `.env`. Input
+/// that is too large is an error.
 pub(crate) fn read_within_limits<'a>(
     files: impl IntoIterator<Item = (&'a str, &'a [u8])>,
     known: &mut ClusterDescription,

@@ -22,7 +22,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The time between two frames of a motion, in milliseconds.
-pub const FRAME_MILLIS: f64 = 20.0;
+pub(crate) const FRAME_MILLIS: f64 = 20.0;
 /// In a still figure, a box of this height is drawn at whole pixels.
 const MIN_ROUNDED_HEIGHT: f64 = 12.0;
 

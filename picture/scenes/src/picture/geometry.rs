@@ -23,7 +23,7 @@ impl Point {
     }
 
     /// The place at `t` (0 to 1) of the way to `other`.
-    pub fn towards(self, other: Point, t: f64) -> Point {
+    pub(crate) fn towards(self, other: Point, t: f64) -> Point {
         Point::new(self.x + (other.x - self.x) * t, self.y + (other.y - self.y) * t)
     }
 }
@@ -70,13 +70,6 @@ impl Rect {
     /// Whether the two share more than an edge.
     pub fn overlaps(&self, other: &Rect) -> bool {
         self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
-    }
-
-    /// The area that both share, in square pixels.
-    pub fn shared(&self, other: &Rect) -> f64 {
-        let w = self.right().min(other.right()) - self.x.max(other.x);
-        let h = self.bottom().min(other.bottom()) - self.y.max(other.y);
-        if w > 0.0 && h > 0.0 { w * h } else { 0.0 }
     }
 
     /// Larger by `by` on every side (smaller when negative).
@@ -156,17 +149,17 @@ impl Default for Curve {
 
 impl Curve {
     /// A straight line.
-    pub fn line(from: Point, to: Point) -> Curve {
+    pub(crate) fn line(from: Point, to: Point) -> Curve {
         Curve::bent(from, to, 0.0, 0.0)
     }
 
     /// A curve whose middle is pulled aside by about three quarters of (`dx`, `dy`).
-    pub fn bent(from: Point, to: Point, dx: f64, dy: f64) -> Curve {
+    pub(crate) fn bent(from: Point, to: Point, dx: f64, dy: f64) -> Curve {
         Curve::Smooth([from, from.towards(to, 0.25).by(dx, dy), from.towards(to, 0.75).by(dx, dy), to])
     }
 
     /// An S that leaves and arrives horizontally.
-    pub fn level(from: Point, to: Point) -> Curve {
+    pub(crate) fn level(from: Point, to: Point) -> Curve {
         let x = f64::midpoint(from.x, to.x);
         Curve::Smooth([from, Point::new(x, from.y), Point::new(x, to.y), to])
     }
@@ -189,7 +182,7 @@ impl Curve {
     }
 
     /// Straight legs through at most six points.
-    pub fn bends(points: &[Point]) -> Curve {
+    pub(crate) fn bends(points: &[Point]) -> Curve {
         let last = points.last().copied().unwrap_or_default();
         Curve::Bends(std::array::from_fn(|place| points.get(place).copied().unwrap_or(last)))
     }
@@ -222,7 +215,7 @@ impl Curve {
     }
 
     /// The direction in which it ends, in degrees.
-    pub fn heading(&self) -> f64 {
+    pub(crate) fn heading(&self) -> f64 {
         let (near, tip) = match self {
             Curve::Smooth(points) => (split(*points, 0.93)[3], self.end()),
             Curve::Bends(_) => self.legs().last().unwrap_or_default(),
@@ -237,7 +230,7 @@ impl Curve {
 
     /// The part from its start to `t`.
     #[must_use]
-    pub fn until(&self, t: f64) -> Curve {
+    pub(crate) fn until(&self, t: f64) -> Curve {
         match *self {
             _ if t >= 1.0 => *self,
             Curve::Smooth(points) => Curve::Smooth(split(points, self.parameter(points, t))),

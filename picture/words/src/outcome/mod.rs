@@ -100,7 +100,8 @@ impl<'a> Run<'a> {
 }
 
 /// A copy of a run at this event, without its later actions.
-pub fn fork(original: &History, event: StepId) -> History {
+#[cfg(test)]
+pub(crate) fn fork(original: &History, event: StepId) -> History {
     original.fork(event)
 }
 

@@ -26,11 +26,11 @@ pub use maximum::UnknownMaximum;
 pub use note::Note;
 pub use recipients::{Recipients, Remark};
 
+use crate::Say;
 use crate::encoding::decode;
 use crate::headings::{self, Role};
 use crate::name::fold;
-use crate::{Mark, Say};
-use roster::{Roster, Student};
+use roster::Student;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use table::Table;
@@ -256,7 +256,8 @@ impl Gradebook {
     /// Finds the [student](Gradebook::students) of each answer, unless `chosen` names one for the answer's index. Each
     /// mark gets the roster's name, and keeps its [typed](Mark::typed) name only if that differs. For groups, use
     /// [`Gradebook::recipients`].
-    pub fn identify(
+    #[cfg(test)]
+    pub(crate) fn identify(
         &self,
         marks: &mut [Mark],
         chosen: &dyn Fn(usize) -> Option<usize>,

@@ -51,15 +51,6 @@ impl Format {
         }
     }
 
-    /// The file extension.
-    pub const fn ending(self) -> &'static str {
-        match self {
-            Format::Markdown => "md",
-            Format::Gift => "gift.txt",
-            Format::Qti => "zip",
-        }
-    }
-
     /// Looks up a format by name.
     pub fn named(name: &str) -> Option<Format> {
         Format::ALL.into_iter().find(|format| format.name() == name)

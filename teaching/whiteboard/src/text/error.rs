@@ -77,7 +77,7 @@ pub enum Problem {
 
 impl ParseError {
     /// The problem and its remedy, without the place.
-    pub fn message(&self) -> String {
+    pub(crate) fn message(&self) -> String {
         let word = if let Problem::UnexpectedWord(word) = &self.problem { word.as_str() } else { "" };
         match self.advice {
             None => self.problem.to_string(),

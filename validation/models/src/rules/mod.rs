@@ -34,7 +34,7 @@ impl Rules {
 
     /// Whether `rule` is enabled.
     #[inline]
-    pub const fn keep(self, rule: Rule) -> bool {
+    pub(crate) const fn keep(self, rule: Rule) -> bool {
         self.without & 1 << rule as u8 == 0
     }
 }
@@ -142,7 +142,7 @@ pub fn apply(rules: Rules, state: &mut impl Replicas, action: Action) {
 
 /// Calls `visit` for every action that exists for the state's replicas and epochs, whether enabled or not.
 #[inline]
-pub fn every_action(state: &impl Replicas, mut visit: impl FnMut(Action)) {
+pub(crate) fn every_action(state: &impl Replicas, mut visit: impl FnMut(Action)) {
     let epochs = state.next_epoch();
     for replica in 0..state.count() {
         visit(Action::ControllerElectLeader { leader: replica });

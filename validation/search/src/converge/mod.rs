@@ -55,7 +55,7 @@ promises! {
 
 impl Goal {
     /// How long this goal may stay unreached without any progress ([`crate::deadlines`]).
-    pub fn limit(self, sim: &Sim) -> Span {
+    pub(crate) fn limit(self, sim: &Sim) -> Span {
         let settings = &sim.world().genesis.settings;
         let quorum = Span::secs(60);
         // ZooKeeper expires a session up to one tick late, and the broker only rejoins after that.

@@ -39,7 +39,7 @@ pub struct Names(Box<[u16; 256]>);
 
 impl Names {
     /// The renaming that changes nothing.
-    pub fn identity() -> Names {
+    pub(crate) fn identity() -> Names {
         let mut names = Box::new([0; 256]);
         for (id, name) in names.iter_mut().enumerate() {
             *name = id as u16;
@@ -48,7 +48,7 @@ impl Names {
     }
 
     /// Renames node `ids[i]` to `ids[order[i]]`.
-    pub fn permuted(ids: &[NodeId], order: &[usize]) -> Names {
+    pub(crate) fn permuted(ids: &[NodeId], order: &[usize]) -> Names {
         let mut names = Names::identity();
         for (id, &place) in ids.iter().zip(order) {
             names.0[usize::from(id.0)] = ids[place].0;
@@ -57,7 +57,7 @@ impl Names {
     }
 
     /// All permutations of these nodes, starting with the identity.
-    pub fn all(ids: &[NodeId]) -> Vec<Names> {
+    pub(crate) fn all(ids: &[NodeId]) -> Vec<Names> {
         let mut orders: Vec<Vec<usize>> = vec![Vec::new()];
         for place in 0..ids.len() {
             let longer = |order: &Vec<usize>| {
@@ -74,7 +74,7 @@ impl Names {
     }
 
     /// The new name of `id`.
-    pub fn of(&self, id: NodeId) -> NodeId {
+    pub(crate) fn of(&self, id: NodeId) -> NodeId {
         NodeId(self.0[usize::from(id.0)])
     }
 }
@@ -83,7 +83,7 @@ impl Names {
 ///
 /// # Panics
 /// If `value` fails to serialize. A fallback hash would merge distinct states.
-pub fn essence(value: &impl Serialize, rules: Rules, names: &Names) -> u64 {
+pub(crate) fn essence(value: &impl Serialize, rules: Rules, names: &Names) -> u64 {
     let walker = Walker { rules, names, unordered: false, shape: false, numbers: false, is_node: false };
     value.serialize(walker).expect("every state can be hashed")
 }

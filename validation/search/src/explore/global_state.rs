@@ -14,7 +14,7 @@ use super::world::{BUDGETS, Channel, MAX_NODES, NodeIndex};
 use std::fmt;
 
 /// The maximum number of messages in flight at once.
-pub const MAX_IN_FLIGHT_MESSAGES: usize = 14;
+pub(crate) const MAX_IN_FLIGHT_MESSAGES: usize = 14;
 
 /// A global state.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -70,12 +70,12 @@ impl GlobalState {
     }
 
     /// The IDs of the in-flight messages.
-    pub fn bag(&self) -> &[u32] {
+    pub(crate) fn bag(&self) -> &[u32] {
         &self.in_flight[..usize::from(self.in_flight_count)]
     }
 
     /// The number of the outstanding request from `from` to `to`, or 0 if there is none.
-    pub fn awaited(&self, from: NodeIndex, to: NodeIndex, channel: Channel) -> u8 {
+    pub(crate) fn awaited(&self, from: NodeIndex, to: NodeIndex, channel: Channel) -> u8 {
         (self.waits[usize::from(from)][usize::from(to)] >> (4 * channel) & 0xf) as u8
     }
 

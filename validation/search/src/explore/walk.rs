@@ -78,27 +78,27 @@ impl<W: World> Walk<W> {
     }
 
     /// The world.
-    pub const fn world(&self) -> &W {
+    pub(crate) const fn world(&self) -> &W {
         &self.world
     }
 
     /// A bit set of the witnesses reached so far.
-    pub fn shown(&self) -> u64 {
+    pub(crate) fn shown(&self) -> u64 {
         self.shown.get()
     }
 
     /// Whether some states were not explored because they had too many messages in flight.
-    pub fn has_overflowed(&self) -> bool {
+    pub(crate) fn has_overflowed(&self) -> bool {
         self.overflowed.get()
     }
 
     /// Whether some steps were not explored because they exceeded the world's bounds.
-    pub fn is_bounded(&self) -> bool {
+    pub(crate) fn is_bounded(&self) -> bool {
         self.tables.borrow().bounded
     }
 
     /// The message with this ID.
-    pub fn parcel(&self, message: u32) -> Parcel {
+    pub(crate) fn parcel(&self, message: u32) -> Parcel {
         let sent = &self.tables.borrow().messages[message as usize];
         let id = |place: NodeIndex| self.world.ids()[usize::from(place)];
         let current = sent.number > 0;
@@ -106,12 +106,12 @@ impl<W: World> Walk<W> {
     }
 
     /// The action with this ID.
-    pub fn act(&self, act: u32) -> W::Act {
+    pub(crate) fn act(&self, act: u32) -> W::Act {
         self.tables.borrow().acts[act as usize].clone()
     }
 
     /// A short description of a move.
-    pub fn describe(&self, made: Move) -> String {
+    pub(crate) fn describe(&self, made: Move) -> String {
         let id = |place: NodeIndex| self.world.ids()[usize::from(place)];
         let of = |message: u32, what: &str| {
             let parcel = self.parcel(message);
@@ -127,12 +127,12 @@ impl<W: World> Walk<W> {
     }
 
     /// The node at this index on a board.
-    pub fn node(&self, board: &GlobalState, place: NodeIndex) -> W::Node {
+    pub(crate) fn node(&self, board: &GlobalState, place: NodeIndex) -> W::Node {
         self.tables.borrow().locals[board.locals[usize::from(place)] as usize].node.clone()
     }
 
     /// The number of distinct states of individual nodes.
-    pub fn local_states(&self) -> u64 {
+    pub(crate) fn local_states(&self) -> u64 {
         self.tables.borrow().locals.len() as u64
     }
 
@@ -143,7 +143,7 @@ impl<W: World> Walk<W> {
     }
 
     /// The setup moves that lead from boot to the initial board of every path.
-    pub fn prelude(&self) -> Vec<(Option<Move>, GlobalState)> {
+    pub(crate) fn prelude(&self) -> Vec<(Option<Move>, GlobalState)> {
         self.initial();
         self.prelude.borrow().clone()
     }

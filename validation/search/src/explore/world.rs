@@ -22,9 +22,9 @@ pub type NodeIndex = u8;
 /// The maximum number of nodes in a world.
 pub const MAX_NODES: usize = 5;
 /// The number of budgets.
-pub const BUDGETS: usize = 8;
+pub(crate) const BUDGETS: usize = 8;
 /// The number of channels. A node has at most one outstanding request per peer and channel.
-pub const CHANNELS: usize = 3;
+pub(crate) const CHANNELS: usize = 3;
 
 /// A category of requests between two nodes.
 pub type Channel = u8;
@@ -32,15 +32,15 @@ pub type Channel = u8;
 /// The index of a budget, which limits how often something can happen.
 pub type Budget = usize;
 /// The budget for lost messages.
-pub const LOSSES: Budget = 0;
+pub(crate) const LOSSES: Budget = 0;
 /// The budget for timers that fire while messages are in flight.
-pub const EARLY_TIMERS: Budget = 1;
+pub(crate) const EARLY_TIMERS: Budget = 1;
 /// The budget for crashes that keep the page cache.
-pub const CRASHES: Budget = 2;
+pub(crate) const CRASHES: Budget = 2;
 /// The budget for crashes that lose unflushed data.
-pub const LOSSY_CRASHES: Budget = 3;
+pub(crate) const LOSSY_CRASHES: Budget = 3;
 /// The budget for records written.
-pub const RECORDS: Budget = 4;
+pub(crate) const RECORDS: Budget = 4;
 
 /// An input to a node.
 #[derive(Clone, Debug)]

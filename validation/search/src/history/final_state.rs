@@ -37,7 +37,7 @@ impl FinalLog {
     }
 
     /// The record at this offset.
-    pub fn get(&self, offset: Offset) -> Option<WrittenRecord> {
+    pub(crate) fn get(&self, offset: Offset) -> Option<WrittenRecord> {
         let place = offset.0.checked_sub(self.start.0)?;
         self.records.get(place as usize).copied()
     }

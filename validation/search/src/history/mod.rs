@@ -163,7 +163,7 @@ impl History {
 
     /// Sets whether partitions are Raft groups.
     #[must_use]
-    pub fn with_groups(self, groups: bool) -> History {
+    pub(crate) fn with_groups(self, groups: bool) -> History {
         History { groups, ..self }
     }
 
@@ -173,7 +173,7 @@ impl History {
     }
 
     /// The serial numbers of a batch.
-    pub fn values(&self, range: &Range<u32>) -> &[u32] {
+    pub(crate) fn values(&self, range: &Range<u32>) -> &[u32] {
         self.values.get(range.start as usize..range.end as usize).unwrap_or_default()
     }
 

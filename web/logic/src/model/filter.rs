@@ -109,7 +109,7 @@ impl Filter {
     }
 
     /// Changes the criteria.
-    pub fn change(&mut self, msg: FilterMsg) {
+    pub(crate) fn change(&mut self, msg: FilterMsg) {
         match msg {
             FilterMsg::Node(node) => self.node = node,
             FilterMsg::Partition(partition) => self.partition = partition,
@@ -119,13 +119,13 @@ impl Filter {
     }
 
     /// Restarts the scan from the first note.
-    pub fn restart(&mut self) {
+    pub(crate) fn restart(&mut self) {
         self.found = Rc::default();
         self.scanned = 0;
     }
 
     /// Shows or hides a lane.
-    pub fn toggle(&mut self, lane: Option<NoteLane>) {
+    pub(crate) fn toggle(&mut self, lane: Option<NoteLane>) {
         if self.shows(lane) {
             self.hidden.push(lane);
         } else {
@@ -135,14 +135,14 @@ impl Filter {
     }
 
     /// Searches the event descriptions for this text.
-    pub fn search(&mut self, text: &str) {
+    pub(crate) fn search(&mut self, text: &str) {
         self.query = text.to_owned();
         self.needle = lower(text.trim());
         self.restart();
     }
 
     /// Restarts the scan if the past has changed.
-    pub fn reset_if_cut(&mut self, session: &Session) {
+    pub(crate) fn reset_if_cut(&mut self, session: &Session) {
         if self.past != session.past() {
             self.past = session.past();
             self.restart();
@@ -150,7 +150,7 @@ impl Filter {
     }
 
     /// Scans the next slice. Returns whether there was anything left to scan.
-    pub fn look(&mut self, session: &Session, words: &Words<'_>) -> bool {
+    pub(crate) fn look(&mut self, session: &Session, words: &Words<'_>) -> bool {
         let all = self.all(session);
         if self.scanned >= all {
             return false;

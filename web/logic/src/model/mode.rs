@@ -37,7 +37,7 @@ pub fn releases(mode: Mode) -> Vec<Release> {
 }
 
 /// Converts a cluster to another mode, keeping everything that does not depend on the mode.
-pub fn genesis_in(source: &Genesis, mode: Mode) -> Genesis {
+pub(crate) fn genesis_in(source: &Genesis, mode: Mode) -> Genesis {
     let mut genesis = source.clone().in_mode(mode);
     let known = releases(mode);
     let release = genesis.settings.release;

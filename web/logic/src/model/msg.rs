@@ -168,7 +168,7 @@ pub enum Overlay {
 
 impl Overlay {
     /// Whether it is a modal dialog, and not a menu.
-    pub const fn is_modal(&self) -> bool {
+    pub(crate) const fn is_modal(&self) -> bool {
         !matches!(self, Overlay::Popup(..) | Overlay::Card(_) | Overlay::Menu(..))
     }
 }

@@ -60,7 +60,7 @@ impl Expiry {
     }
 
     /// The name used in text keys.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Expiry::Election => "election",
             Expiry::Resignation => "resignation",

@@ -115,7 +115,7 @@ impl Marks {
     }
 
     /// Drops all marks after `event`. The history must have been truncated there and only appended to since.
-    pub fn truncate(&mut self, event: StepId, notes: u64) {
+    pub(crate) fn truncate(&mut self, event: StepId, notes: u64) {
         for lane in &mut self.lanes {
             let kept = lane.partition_point(|mark| mark.event <= event);
             lane.truncate(kept);

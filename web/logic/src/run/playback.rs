@@ -80,7 +80,7 @@ impl Playback {
     }
 
     /// Whether the run neither plays nor finishes a step.
-    pub const fn is_still(&self) -> bool {
+    pub(crate) const fn is_still(&self) -> bool {
         matches!(self.state, State::Paused)
     }
 
@@ -100,7 +100,7 @@ impl Playback {
     }
 
     /// Plays until this event.
-    pub const fn play_until(&mut self, end: StepId) {
+    pub(crate) const fn play_until(&mut self, end: StepId) {
         self.limit_to(end);
         self.play();
     }
@@ -111,7 +111,7 @@ impl Playback {
     }
 
     /// Pauses a playing run, and plays a paused one.
-    pub const fn toggle(&mut self) {
+    pub(crate) const fn toggle(&mut self) {
         if self.is_playing() { self.pause() } else { self.play() }
     }
 

@@ -140,7 +140,7 @@ impl Player {
     }
 
     /// Whether a single step is on its way to the next event.
-    pub const fn is_gliding(&self) -> bool {
+    pub(crate) const fn is_gliding(&self) -> bool {
         self.gliding
     }
 
@@ -151,7 +151,7 @@ impl Player {
     }
 
     /// Updates the speed measurement after a frame.
-    pub fn measure(&mut self, wall: f64, is_playing: bool) {
+    pub(crate) fn measure(&mut self, wall: f64, is_playing: bool) {
         let Pace::Constant(factor) = self.pace else {
             self.measure = Measure::default();
             return;
@@ -174,13 +174,13 @@ impl Player {
     }
 
     /// Resets the speed-up because something notable happened.
-    pub const fn notice(&mut self) {
+    pub(crate) const fn notice(&mut self) {
         self.quiet = 0.0;
     }
 
     /// Starts a single step. Returns false if one is already in progress, which the caller should then finish
     /// immediately.
-    pub fn glide(&mut self) -> bool {
+    pub(crate) fn glide(&mut self) -> bool {
         let started = !self.gliding;
         self.gliding = true;
         started
@@ -188,7 +188,7 @@ impl Player {
 
     /// Advances by `wall` milliseconds, up to the next event. Returns the unused milliseconds if that event is due, and
     /// `None` otherwise.
-    pub fn advance(&mut self, wall: f64, ahead: &Outlook) -> Option<f64> {
+    pub(crate) fn advance(&mut self, wall: f64, ahead: &Outlook) -> Option<f64> {
         let wall = wall.clamp(0.0, MAX_FRAME_MS);
         self.at = self.at.max(ahead.now.0 as f64);
         let next = ahead.next?.0 as f64;

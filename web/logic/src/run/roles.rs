@@ -20,7 +20,7 @@ pub type Cast = [Vec<NodeId>; 2];
 
 impl Roles {
     /// The nodes that have these roles now.
-    pub fn cast(self, view: &ClusterView) -> Cast {
+    pub(crate) fn cast(self, view: &ClusterView) -> Cast {
         let Roles::Replicas(partition) = self else {
             return [Vec::from_iter(active_controller(view)), Vec::new()];
         };

@@ -56,12 +56,12 @@ pub struct Answer {
 
 impl Situation<'_> {
     /// Answers a question.
-    pub fn answer(&self, query: Query, words: &Words<'_>) -> Answer {
+    pub(crate) fn answer(&self, query: Query, words: &Words<'_>) -> Answer {
         self.answer_with(None, query, words)
     }
 
     /// The same, starting with a decision that is known to answer it.
-    pub fn answer_with(&self, known: Option<Decision>, query: Query, words: &Words<'_>) -> Answer {
+    pub(crate) fn answer_with(&self, known: Option<Decision>, query: Query, words: &Words<'_>) -> Answer {
         let mut search = Search::new(self.session);
         let partition = query.partition.or_else(|| self.partition());
         let mut reviews = search.reviews(partition);

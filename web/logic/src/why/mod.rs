@@ -20,4 +20,5 @@ mod stuck;
 pub use answer::{Answer, Situation, label};
 pub use causes::WhyLink;
 pub use learned::{is_learned, learned_at};
-pub use stuck::{awaits_unclean_election, older_write, stuck, unable_to_close};
+pub(crate) use stuck::{awaits_unclean_election, unable_to_close};
+pub use stuck::{older_write, stuck};

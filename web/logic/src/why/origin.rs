@@ -94,7 +94,7 @@ const fn znode_writer(path: Path) -> Option<&'static str> {
 }
 
 /// The decision just before the write, even if later ones answer the same [`question`].
-pub fn decision(history: &History, target: Selection) -> Option<Decision> {
+pub(crate) fn decision(history: &History, target: Selection) -> Option<Decision> {
     let query = question(history.sim(), target)?;
     let rule = query.rule?;
     let write = match target {

@@ -52,7 +52,7 @@ pub fn older_write(session: &Session, words: &Words<'_>) -> Option<String> {
 }
 
 /// The consumers that were asked to close while their application is busy. A member leaves its group in its next poll.
-pub fn unable_to_close(session: &Session) -> Vec<NodeId> {
+pub(crate) fn unable_to_close(session: &Session) -> Vec<NodeId> {
     let was_asked = |node: NodeId, since: Time| {
         let recent = session.interventions().iter().rev().take_while(|done| done.time >= since);
         recent
@@ -171,7 +171,7 @@ fn was_refused(history: &History, id: NodeId) -> bool {
 }
 
 /// Whether only the controller's periodic task stands between a partition and its next leader.
-pub fn awaits_unclean_election(sim: &Sim, partition: TopicPartition) -> bool {
+pub(crate) fn awaits_unclean_election(sim: &Sim, partition: TopicPartition) -> bool {
     let Some(controller) = sim.world().active_controller().filter(|it| it.kind() == NodeKind::Controller)
     else {
         return false;

@@ -30,7 +30,7 @@ const HOLD_MILLIS: f64 = 1400.0;
 
 /// Opens the story of this option of this card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OpenStory(pub usize, pub usize);
+pub(crate) struct OpenStory(pub usize, pub usize);
 
 impl ActivityMsg for OpenStory {
     fn apply(self, model: &mut Model) -> Vec<Effect> {
@@ -44,7 +44,7 @@ impl ActivityMsg for OpenStory {
 
 /// A story on the stage.
 #[derive(Debug)]
-pub struct StoryState {
+pub(crate) struct StoryState {
     story: AnswerStory,
     steps: Vec<BeatStep>,
     /// The beats of the steps, and then that of the loss, if there is one.

@@ -34,7 +34,7 @@ impl Draft {
     }
 
     /// Parses the output of [`Draft::text`].
-    pub fn read(text: &str) -> Draft {
+    pub(crate) fn read(text: &str) -> Draft {
         let mut lines = text.split('\n').map(str::to_owned);
         let mut next = || lines.next().unwrap_or_default();
         Draft { title: next(), task: next(), goals: lines.collect() }

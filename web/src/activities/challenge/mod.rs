@@ -33,7 +33,7 @@ const SETTLING: Span = Span::millis(1500);
 
 /// Messages for challenges.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ChallengeMsg {
+pub(crate) enum ChallengeMsg {
     /// Start the challenge with this name.
     Open(String),
     /// Start the challenge defined by this text.

@@ -25,7 +25,7 @@ const NAME_REQUIRED: &str = "task.who-first";
 
 /// Messages for tasks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum TaskMsg {
+pub(crate) enum TaskMsg {
     /// Start the task defined by this text.
     Open(String),
     /// Return to the list of the homework.
@@ -80,12 +80,12 @@ impl TaskState {
     }
 
     /// The current question and its reply.
-    pub fn question(&self) -> Option<(&Question, &Reply)> {
+    pub(crate) fn question(&self) -> Option<(&Question, &Reply)> {
         self.task.questions.get(self.step).zip(self.replies.get(self.step))
     }
 
     /// Whether any question was answered.
-    pub fn is_begun(&self) -> bool {
+    pub(crate) fn is_begun(&self) -> bool {
         self.replies.iter().any(|reply| *reply != Reply::Nothing)
     }
 
@@ -125,7 +125,7 @@ impl TaskState {
 }
 
 /// A file name for this student's answer that is valid on every system.
-pub fn file_of(who: &str) -> String {
+pub(crate) fn file_of(who: &str) -> String {
     let words = who.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
     let name: String = words.flat_map(|word| ["-", word]).flat_map(str::chars).take(60).collect();
     format!("answer{name}.txt")

@@ -17,7 +17,7 @@ pub(crate) const BOOKMARK: &str = "claim";
 
 /// Messages for claims.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ClaimMsg {
+pub(crate) enum ClaimMsg {
     /// Show the run with this name, or the first run of the claim with this number. An empty name closes the claim.
     Open(String),
 }
@@ -53,7 +53,7 @@ impl ClaimState {
     }
 
     /// The displayed run.
-    pub fn shown(&self) -> Option<&Example> {
+    pub(crate) fn shown(&self) -> Option<&Example> {
         self.claim.runs.get(self.run)
     }
 }

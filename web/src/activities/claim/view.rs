@@ -19,7 +19,7 @@ struct CardProps {
 }
 
 /// The open claim, for the sidebar.
-pub fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
+pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let props = CardProps {
         lang: model.lang,
         state: model.activity.get::<ClaimState>()?.clone(),

@@ -48,7 +48,7 @@ const LOST_MAJORITY: &str = "majority-lost";
 
 /// Messages for comparisons.
 #[derive(Clone, Debug, PartialEq)]
-pub enum CompareMsg {
+pub(crate) enum CompareMsg {
     /// Compare ZooKeeper and KRaft, or stop comparing.
     Toggle,
     /// Stop comparing.
@@ -83,7 +83,7 @@ pub enum CompareMsg {
 
 /// Shows the cluster of this bar of a lesson's card.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ShowBeside(pub usize);
+pub(crate) struct ShowBeside(pub usize);
 
 /// A comparison.
 #[derive(Debug)]

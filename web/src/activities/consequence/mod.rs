@@ -25,13 +25,13 @@ use kraftscope_words::consequence::{Consequence, Harm};
 /// The prefix of the bookmark. The address to return to follows, and then the run on the next line.
 pub(crate) const BOOKMARK: &str = "what-if";
 /// The element id of the strip with the caption.
-pub const STRIP: &str = "override-strip";
+pub(crate) const STRIP: &str = "override-strip";
 /// How long Kafka's own decision plays on, so that the other nodes learn of it.
 const AFTERMATH: Span = Span::millis(10);
 
 /// A consequence on the stage.
 #[derive(Debug)]
-pub struct ConsequenceState {
+pub(crate) struct ConsequenceState {
     /// The text of the run, which ends with the harm, or else with Kafka's own decision.
     pub run: String,
     /// The harm that the other answer does.

@@ -27,7 +27,7 @@ use std::rc::Rc;
 
 /// A demonstration on the stage.
 #[derive(Debug)]
-pub struct DemonstrationState {
+pub(crate) struct DemonstrationState {
     pub(crate) demonstration: Rc<Demonstration>,
     /// The index of the frame on the screen, whose run the model has.
     pub(crate) index: usize,

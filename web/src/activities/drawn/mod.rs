@@ -25,7 +25,7 @@ const STRIP: &str = "drawn-strip";
 
 /// Messages that lead from the whiteboard to a run, and back.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DrawnMsg {
+pub(crate) enum DrawnMsg {
     /// Have the whiteboard find this run of the drawing with this address.
     Find(String, Continuation),
     /// Show the run with this text.
@@ -38,7 +38,7 @@ pub enum DrawnMsg {
 
 /// A drawing's run on the stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DrawnState {
+pub(crate) struct DrawnState {
     /// The value of the whiteboard's link.
     pub address: String,
     /// How the run continues.
@@ -47,7 +47,7 @@ pub struct DrawnState {
 
 impl DrawnState {
     /// The message that returns to the drawing.
-    pub fn way_back(&self) -> Msg {
+    pub(crate) fn way_back(&self) -> Msg {
         PageMsg::Show(Page::Whiteboard(self.address.clone())).into()
     }
 }

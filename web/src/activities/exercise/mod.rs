@@ -26,7 +26,7 @@ pub(crate) const BOOKMARK: &str = "incident";
 
 /// Messages for incidents and labs.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ExerciseMsg {
+pub(crate) enum ExerciseMsg {
     /// Open this incident or lab.
     Open(Place),
     /// Cover the stage, because a shift starts.
@@ -84,12 +84,12 @@ impl ExerciseState {
     }
 
     /// Whether this is a lab.
-    pub const fn is_lab(&self) -> bool {
+    pub(crate) const fn is_lab(&self) -> bool {
         matches!(self.place, Place::Lab(..))
     }
 
     /// Whether this is a round of questions.
-    pub const fn is_round(&self) -> bool {
+    pub(crate) const fn is_round(&self) -> bool {
         matches!(self.place, Place::Drill(..))
     }
 

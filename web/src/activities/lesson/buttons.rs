@@ -8,7 +8,7 @@ use crate::model::{Msg, TimeMsg};
 
 /// A button of a card.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Button {
+pub(crate) struct Button {
     /// The test id.
     pub id: &'static str,
     /// The key of its label.
@@ -19,7 +19,7 @@ pub struct Button {
 
 /// The buttons after *Back*.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Buttons {
+pub(crate) struct Buttons {
     /// The secondary buttons.
     pub others: Vec<Button>,
     /// The button that keeps the keyboard focus.
@@ -35,7 +35,7 @@ fn button(id: &'static str, label: &'static str, msg: impl Into<Msg>) -> Button 
 impl LessonState {
     /// The card's buttons. `watching` is true until its script or solution has ended, and `playing` while the run moves
     /// by itself. Homework offers no solution and ends at its list.
-    pub fn buttons(&self, watching: bool, playing: bool, is_homework: bool) -> Buttons {
+    pub(crate) fn buttons(&self, watching: bool, playing: bool, is_homework: bool) -> Buttons {
         let only = |main, is_primary| Buttons { others: Vec::new(), main, is_primary };
         let skip = || button("lesson-skip", "lesson.skip", LessonMsg::Skip);
         if self.open_question().is_some() {

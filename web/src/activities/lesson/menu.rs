@@ -17,7 +17,7 @@ const MIN_BURST_RECORDS: u32 = 3;
 
 /// The items of `target`'s menu that the open lesson offers. A speaker, and a student who has opened the sandbox's
 /// tools, get all of them.
-pub fn in_lesson(mut items: Vec<Item>, target: Selection, model: &Model) -> Vec<Item> {
+pub(crate) fn in_lesson(mut items: Vec<Item>, target: Selection, model: &Model) -> Vec<Item> {
     let state = if model.is_quiet() && !model.presentation.is_on {
         model.activity.get::<LessonState>()
     } else {

@@ -32,7 +32,7 @@ pub mod view;
 #[cfg(test)]
 mod wrong_move_tests;
 
-pub use buttons::{Button, Buttons};
+pub(crate) use buttons::{Button, Buttons};
 pub use state::{Attempt, LessonState, PartProgress, Progress};
 
 use crate::activities::answer_story::{self, OpenStory};
@@ -55,7 +55,7 @@ use std::rc::Rc;
 
 /// Messages for lessons.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LessonMsg {
+pub(crate) enum LessonMsg {
     /// Open the lesson with this full or partial name. An empty name closes the lesson.
     Open(String),
     /// Open the named lesson at this 0-based card.
@@ -92,7 +92,7 @@ pub enum LessonMsg {
 const MAX_LESSON_EVENTS: u64 = 100_000;
 
 /// The name and title of every chapter, in the order of the course.
-pub fn titles(lang: Lang) -> impl Iterator<Item = (&'static str, &'static str)> {
+pub(crate) fn titles(lang: Lang) -> impl Iterator<Item = (&'static str, &'static str)> {
     course().map(move |chapter| (chapter.name, chapter.title(lang)))
 }
 

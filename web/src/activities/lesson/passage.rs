@@ -15,7 +15,7 @@ pub(crate) const BOOKMARK: &str = "passage";
 
 /// Opens a passage.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OpenPassage {
+pub(crate) struct OpenPassage {
     /// The name of its lesson or article.
     pub name: String,
     /// Its card, from 1, or 0 for the introduction.
@@ -89,7 +89,7 @@ impl ActivityMsg for OpenPassage {
 }
 
 /// Whether the passages of this lesson would answer the questions of the student's homework.
-pub fn is_withheld(model: &Model, name: &str) -> bool {
+pub(crate) fn is_withheld(model: &Model, name: &str) -> bool {
     let Some(homework) = &model.coursework.homework else { return false };
     let is_at_work = model.homework_item().is_some() || model.shows_checklist();
     homework.task.items.contains(&Item { kind: ItemKind::Lesson, name: name.to_owned() })

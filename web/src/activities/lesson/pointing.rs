@@ -12,7 +12,7 @@ fn shown_act(model: &Model) -> Option<CardAct> {
 }
 
 /// How the marks look.
-pub fn style(model: &Model) -> MarkStyle {
+pub(crate) fn style(model: &Model) -> MarkStyle {
     match model.activity.get::<LessonState>() {
         Some(state) if state.now().has_pins() => MarkStyle::Pins,
         _ if shown_act(model).is_some_and(|act| act.targets.len() == 1) => MarkStyle::Action,
@@ -21,7 +21,7 @@ pub fn style(model: &Model) -> MarkStyle {
 }
 
 /// The marks of the open card.
-pub fn guesses(model: &Model) -> Vec<Guess> {
+pub(crate) fn guesses(model: &Model) -> Vec<Guess> {
     let Some(state) = model.activity.get::<LessonState>() else { return Vec::new() };
     let names = model.session.names();
     if let Some(act) = shown_act(model) {
@@ -75,7 +75,7 @@ fn options(model: &Model, state: &LessonState) -> Vec<Guess> {
 }
 
 /// The message for a click on each mark, by its position. It is the same as for the option in the list.
-pub fn choices(model: &Model) -> Vec<Msg> {
+pub(crate) fn choices(model: &Model) -> Vec<Msg> {
     if let Some(act) = shown_act(model) {
         return (0..act.targets.len()).map(|number| LessonMsg::Click(number).into()).collect();
     }

@@ -81,7 +81,7 @@ pub enum PartProgress {
 
 impl PartProgress {
     /// Whether this part is complete.
-    pub const fn is_met(self) -> bool {
+    pub(crate) const fn is_met(self) -> bool {
         match self {
             PartProgress::Met(met) => met,
             PartProgress::Count(now, to) => now >= to,
@@ -177,7 +177,7 @@ impl LessonState {
     }
 
     /// The current card.
-    pub fn now(&self) -> &Card {
+    pub(crate) fn now(&self) -> &Card {
         &self.lesson.cards[self.index]
     }
 
@@ -187,7 +187,7 @@ impl LessonState {
     }
 
     /// The progress on the current card.
-    pub fn progress(&self) -> &Progress {
+    pub(crate) fn progress(&self) -> &Progress {
         &self.cards[self.index]
     }
 
@@ -196,18 +196,18 @@ impl LessonState {
     }
 
     /// The card's question, if it is still unanswered.
-    pub fn open_question(&self) -> Option<&Predict> {
+    pub(crate) fn open_question(&self) -> Option<&Predict> {
         let progress = self.progress();
         if progress.answer.is_none() && !progress.is_waived { self.now().predict.as_ref() } else { None }
     }
 
     /// What the student is invited to do in the picture, between the answer and the script.
-    pub fn open_act(&self) -> Option<CardAct> {
+    pub(crate) fn open_act(&self) -> Option<CardAct> {
         if self.open_question().is_some() || self.progress().ran { None } else { self.now().act.clone() }
     }
 
     /// Whether nothing remains to be done on the card.
-    pub fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         let card = self.now();
         let progress = self.progress();
         self.open_question().is_none()
@@ -216,25 +216,25 @@ impl LessonState {
     }
 
     /// Whether the student is free to act on the cluster: the card has a goal, and its script has been started.
-    pub fn is_acting(&self) -> bool {
+    pub(crate) fn is_acting(&self) -> bool {
         self.now().goal.is_some()
             && self.open_question().is_none()
             && (self.progress().ran || self.now().script.is_empty())
     }
 
     /// Whether there is a card after this one.
-    pub fn has_next(&self) -> bool {
+    pub(crate) fn has_next(&self) -> bool {
         self.index + 1 < self.cards.len()
     }
 
     /// The sentence that says why the attempt at the goal has failed.
-    pub fn mistake(&self) -> Option<&[Inline]> {
+    pub(crate) fn mistake(&self) -> Option<&[Inline]> {
         let Attempt::Failed { mistake, .. } = self.progress().attempt else { return None };
         Some(&self.now().goal.as_ref()?.mistakes.get(mistake)?.text)
     }
 
     /// The key of the remark on an attempt that has no mistake, but is getting nowhere. It comes with *Try again*.
-    pub fn setback(&self, is_playing: bool) -> Option<&'static str> {
+    pub(crate) fn setback(&self, is_playing: bool) -> Option<&'static str> {
         let progress = self.progress();
         match progress.attempt {
             _ if progress.reached => None,
@@ -245,7 +245,7 @@ impl LessonState {
     }
 
     /// What the card's task showed, once its goal is reached.
-    pub fn takeaway(&self) -> Option<Vec<Inline>> {
+    pub(crate) fn takeaway(&self) -> Option<Vec<Inline>> {
         if self.progress().reached {
             self.now().goal.as_ref().and_then(|goal| goal.takeaway.clone())
         } else {
@@ -259,12 +259,12 @@ impl LessonState {
     }
 
     /// The first earlier card whose goal has not been reached.
-    pub fn skipped_goal(&self) -> Option<usize> {
+    pub(crate) fn skipped_goal(&self) -> Option<usize> {
         self.skipped_goals().next()
     }
 
     /// Whether the lesson counts as done: the student is at its end and has reached every goal.
-    pub fn is_finished(&self) -> bool {
+    pub(crate) fn is_finished(&self) -> bool {
         !self.has_next() && self.is_done() && self.skipped_goal().is_none()
     }
 
@@ -284,7 +284,7 @@ impl LessonState {
     }
 
     /// The progress that the browser stores.
-    pub fn record(&self) -> String {
+    pub(crate) fn record(&self) -> String {
         let answers = self.cards.iter().map(|progress| progress.answer).collect();
         let skipped = self.skipped_goals().collect();
         let is_reached = |&card: &usize| self.lesson.cards[card].goal.is_some() && self.cards[card].solved;

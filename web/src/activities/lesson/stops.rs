@@ -32,7 +32,7 @@ pub enum Stop {
 
 impl Stop {
     /// The name used in the page's markup.
-    pub const fn name(self) -> &'static str {
+    pub(crate) const fn name(self) -> &'static str {
         match self {
             Stop::Opening => "said",
             Stop::Asked => "asked",

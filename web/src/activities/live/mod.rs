@@ -16,7 +16,7 @@ use std::rc::Rc;
 
 /// Messages for the live cluster.
 #[derive(Clone, Debug, PartialEq)]
-pub enum LiveMsg {
+pub(crate) enum LiveMsg {
     /// The cluster sent the start of its run, and its bootstrap servers.
     Began(String, String),
     /// The run has advanced, and its clients have this status.
@@ -53,7 +53,7 @@ pub struct Live {
 
 /// How the displayed run relates to the live cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LiveStatus {
+pub(crate) enum LiveStatus {
     /// The cluster's run has not arrived yet.
     Waiting,
     /// The page shows the present, and the cluster is running.
@@ -125,7 +125,7 @@ pub(crate) fn wait_for_cluster(model: &mut Model) {
 }
 
 /// The live cluster, even while another activity is shown above it.
-pub fn cluster(model: &Model) -> Option<&Live> {
+pub(crate) fn cluster(model: &Model) -> Option<&Live> {
     model.stack().last()?.get()
 }
 

@@ -30,7 +30,7 @@ pub struct Visit(pub Destination);
 
 /// A visit on the stage.
 #[derive(Debug)]
-pub struct VisitState {
+pub(crate) struct VisitState {
     destination: Destination,
     /// The name of the variant, if the result has several.
     variant: Option<String>,

@@ -77,7 +77,7 @@ impl Assumption {
     }
 
     /// The clause that follows "What if".
-    pub fn label(&self, words: &Words<'_>) -> String {
+    pub(crate) fn label(&self, words: &Words<'_>) -> String {
         let value = match &self.change {
             Change::Actions(all) => all
                 .first()

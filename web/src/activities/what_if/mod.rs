@@ -59,7 +59,7 @@ pub(crate) const DIVERTING: Hooks = Hooks { intercept, act, ..Hooks::USUAL };
 
 /// Messages for what-ifs.
 #[derive(Clone, Debug, PartialEq)]
-pub enum WhatIfMsg {
+pub(crate) enum WhatIfMsg {
     /// Pause, and list every what-if.
     List,
     /// Start a what-if with this assumption, or add it to the current one.
@@ -68,7 +68,7 @@ pub enum WhatIfMsg {
 
 /// The what-ifs of a moment.
 #[derive(Clone, Debug, Default)]
-pub struct Offers {
+pub(crate) struct Offers {
     /// The two or three that fit best.
     pub suggested: Vec<Assumption>,
     /// All of them.

@@ -7,7 +7,7 @@ use crate::i18n::tr;
 use crate::model::{LinkMsg, Model};
 
 /// The card's menu.
-pub fn of_card(model: &Model) -> Menu {
+pub(crate) fn of_card(model: &Model) -> Menu {
     let first = match model.place() {
         Some(Place::Claim(_)) => vec![page("link-claim", LinkMsg::Share)],
         Some(Place::Run(_) | Place::Challenge(_)) => {

@@ -15,7 +15,7 @@ use kraftscope_core::world::action::Action;
 use kraftscope_core::world::net::Link;
 
 /// The menu's items.
-pub fn faults(model: &Model) -> Vec<Item> {
+pub(crate) fn faults(model: &Model) -> Vec<Item> {
     let session = &model.session;
     let is_own = model.is_private_run();
     let mut items = if model.is_comparing() {
@@ -61,7 +61,7 @@ pub fn faults(model: &Model) -> Vec<Item> {
 }
 
 /// The partition to which a record is sent after a fault, if the run is the user's own and nothing else writes.
-pub fn demonstrated_partition(model: &Model) -> Option<TopicPartition> {
+pub(crate) fn demonstrated_partition(model: &Model) -> Option<TopicPartition> {
     let view = model.session.view();
     if !model.is_private_run() || sending::is_steady(&view) {
         return None;
@@ -177,7 +177,7 @@ fn controller(model: &Model, view: &ClusterView) -> Option<Item> {
 }
 
 /// The item for a split vote, if this cluster has an election that can have one.
-pub fn split_vote(model: &Model) -> Option<Item> {
+pub(crate) fn split_vote(model: &Model) -> Option<Item> {
     let item = match model.split_vote_scene()?.partition() {
         Some(partition) => page("split-partition-vote", ActMsg::SplitVote)
             .with("partition", model.words(|words| words.partition(partition))),

@@ -11,7 +11,7 @@ use kraftscope_scenes::packet::Packet;
 const DELAY: Span = Span::secs(5);
 
 /// The actions that would change this message's fate, as far as the activity allows them.
-pub fn of_message(packet: &Packet, model: &Model) -> Vec<Item> {
+pub(crate) fn of_message(packet: &Packet, model: &Model) -> Vec<Item> {
     let id = packet.id;
     let mut items = vec![
         harm("drop", vec![Action::Drop(id)]),

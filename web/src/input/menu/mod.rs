@@ -29,11 +29,12 @@ mod timeout;
 mod touch_tests;
 
 pub use crate::run::roles::active_controller as active;
-pub use card::of_card;
-pub use faults::{demonstrated_partition, faults, split_vote};
-pub use message::of_message;
-pub use split::network_commands;
-pub use target::{Menu, of};
+pub(crate) use card::of_card;
+pub(crate) use faults::{demonstrated_partition, faults, split_vote};
+pub(crate) use message::of_message;
+pub(crate) use split::network_commands;
+pub use target::Menu;
+pub(crate) use target::of;
 
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, has, t};
@@ -100,13 +101,13 @@ impl Item {
     }
 
     /// The item's text.
-    pub fn label(&self, lang: Lang) -> String {
+    pub(crate) fn label(&self, lang: Lang) -> String {
         let plain = Some(format!("do.{}.plain", self.name)).filter(|key| self.is_plain && has(lang, key));
         t(lang, &plain.unwrap_or_else(|| format!("do.{}", self.name)), &self.args)
     }
 
     /// The message that a click on this item sends.
-    pub fn msg(&self) -> Msg {
+    pub(crate) fn msg(&self) -> Msg {
         let asked = || self.ask.map(|ask| PageMsg::Ask(ask).into());
         self.msg.clone().or_else(asked).unwrap_or_else(|| ActMsg::Do(self.actions.clone()).into())
     }
@@ -119,7 +120,7 @@ const LONG: Span = Span::secs(40);
 const BUSY: Span = Span::secs(330);
 
 /// The actions currently available for `target`.
-pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
+pub(crate) fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<Item> {
     match target {
         Selection::Node(node) => of_node(node, view, words),
         Selection::MetadataRecord { .. } => Vec::new(),
@@ -149,7 +150,7 @@ pub fn items(target: Selection, view: &ClusterView, words: &Words<'_>) -> Vec<It
 }
 
 /// The actions for the cluster as a whole.
-pub fn of_world(view: &ClusterView) -> Vec<Item> {
+pub(crate) fn of_world(view: &ClusterView) -> Vec<Item> {
     let mut items = vec![item("heal-all", vec![Action::HealAll])];
     items.extend(Latency::ALL.map(|latency| {
         item("latency", vec![Action::Configure(Change::Latency(latency))]).with("latency", latency.name())
@@ -170,7 +171,7 @@ pub fn of_world(view: &ClusterView) -> Vec<Item> {
 }
 
 /// The health of a process.
-pub fn health(node: NodeId, view: &ClusterView) -> Health {
+pub(crate) fn health(node: NodeId, view: &ClusterView) -> Health {
     let controllers = view.controllers.iter().map(|c| (c.id, c.health));
     let brokers = view.brokers.iter().map(|b| (b.id, b.health));
     let producers = view.producers.iter().map(|p| (p.id, p.health));

@@ -17,7 +17,7 @@ const SEVERAL_RECORDS: u32 = 3;
 const STEADY_INTERVAL: Span = Span::secs(2);
 
 /// The items for the scene's first topic. A lesson has its own menus, and a transaction needs more than a send.
-pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
+pub(crate) fn items(node: NodeId, model: &Model) -> Vec<Item> {
     let view = model.session.view();
     let mut running = view.producers.iter().filter(|it| it.health == Health::Up);
     let producer = running.find(|it| it.id == node && it.outside.is_none() && it.transaction.is_none());
@@ -54,7 +54,7 @@ pub fn items(node: NodeId, model: &Model) -> Vec<Item> {
 }
 
 /// The action that sends a typed value to the scene's first topic. `None` if a run's text could not hold that value.
-pub fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option<Action> {
+pub(crate) fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option<Action> {
     // In a run's text, that sign starts a comment.
     if typed.contains('#') {
         return None;

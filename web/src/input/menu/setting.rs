@@ -23,7 +23,7 @@ pub struct Value {
 }
 
 /// The settings of the scene that the user may change now. Runs that are compared keep theirs.
-pub fn changeable(model: &Model) -> Vec<Setting> {
+pub(crate) fn changeable(model: &Model) -> Vec<Setting> {
     if model.permissions().act != Act::Freely
         || model.welcome
         || model.is_comparing()
@@ -42,7 +42,7 @@ pub fn changeable(model: &Model) -> Vec<Setting> {
 }
 
 /// The values of a setting in ascending order, including the current one.
-pub fn values(setting: Setting, model: &Model) -> Vec<Value> {
+pub(crate) fn values(setting: Setting, model: &Model) -> Vec<Value> {
     let view = model.session.view();
     let (key, arg, current) = match setting {
         Setting::Sending(_) => return Vec::new(),

@@ -9,7 +9,7 @@ use kraftscope_core::world::action::Action;
 use kraftscope_core::world::net::Link;
 
 /// The commands for the search. Unlike the menu, it offers a split while other links are cut, and always a repair.
-pub fn network_commands(model: &Model) -> Vec<Item> {
+pub(crate) fn network_commands(model: &Model) -> Vec<Item> {
     split(model, &model.session.view())
         .into_iter()
         .chain([item("heal-split", vec![Action::HealAll])])

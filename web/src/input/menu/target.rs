@@ -72,7 +72,7 @@ pub struct Menu {
 
 impl Menu {
     /// An item's text, without a prefix that only repeats the menu's subject.
-    pub fn label(&self, item: &Item, lang: Lang) -> String {
+    pub(crate) fn label(&self, item: &Item, lang: Lang) -> String {
         let label = item.label(lang);
         match label.split_once([':', '：']) {
             Some((prefix, rest)) if prefix.eq_ignore_ascii_case(&self.subject) => capital(rest.trim_start()),
@@ -82,7 +82,7 @@ impl Menu {
 }
 
 /// The menu of `target`.
-pub fn of(target: Selection, model: &Model) -> Menu {
+pub(crate) fn of(target: Selection, model: &Model) -> Menu {
     let subject = model.words(|words| name_of(target, model, words));
     let time_out = timeout::of(target, model);
     let target = match target {

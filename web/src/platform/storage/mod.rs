@@ -13,10 +13,11 @@ pub mod run;
 pub(crate) mod testing;
 mod work;
 
-pub use run::RunSlot;
-pub use work::{
-    ReadError, Work, discard, discard_unreadable, flush, import, is_blocked, json_entry, read, read_error,
-    read_stored, unsaved_names, update,
+pub(crate) use run::RunSlot;
+pub use work::{ReadError, Work, update};
+pub(crate) use work::{
+    discard, discard_unreadable, flush, import, is_blocked, json_entry, read, read_error, read_stored,
+    unsaved_names,
 };
 
 use super::dom;
@@ -41,7 +42,7 @@ fn area_of(name: &str) -> Area {
 }
 
 /// The text of any value, including changes that the browser has refused.
-pub fn load(name: &str) -> Option<String> {
+pub(crate) fn load(name: &str) -> Option<String> {
     if run::KEYS.contains(&name) {
         return run::area().get(name);
     }
@@ -50,7 +51,7 @@ pub fn load(name: &str) -> Option<String> {
 }
 
 /// The names of all values.
-pub fn names() -> BTreeSet<String> {
+pub(crate) fn names() -> BTreeSet<String> {
     [refused_names(), unsaved_names(), Area::Tab.names(), Area::Shared.names()]
         .into_iter()
         .flatten()
@@ -58,7 +59,7 @@ pub fn names() -> BTreeSet<String> {
 }
 
 /// Stores a preference or a value of this tab. If the browser refuses, the value lasts until a reload.
-pub fn save(name: &str, text: &str) {
+pub(crate) fn save(name: &str, text: &str) {
     if area_of(name).set(name, Some(text)) {
         REFUSED.with_borrow_mut(|refused| refused.remove(name));
     } else {
@@ -67,18 +68,18 @@ pub fn save(name: &str, text: &str) {
 }
 
 /// Removes a value that [`save`] has stored.
-pub fn forget(name: &str) {
+pub(crate) fn forget(name: &str) {
     REFUSED.with_borrow_mut(|refused| refused.remove(name));
     area_of(name).set(name, None);
 }
 
 /// The names of the values that [`save`] could not store.
-pub fn refused_names() -> Vec<String> {
+pub(crate) fn refused_names() -> Vec<String> {
     REFUSED.with_borrow(|refused| refused.keys().cloned().collect())
 }
 
 /// Whether the browser accepts new values.
-pub fn has_space() -> bool {
+pub(crate) fn has_space() -> bool {
     if area::is_private() {
         return false;
     }
@@ -93,6 +94,6 @@ pub fn has_space() -> bool {
 }
 
 /// Calls `changed` when another tab writes to storage.
-pub fn on_change(changed: impl Fn() + 'static) {
+pub(crate) fn on_change(changed: impl Fn() + 'static) {
     dom::listen("storage", changed);
 }

@@ -7,31 +7,31 @@ use super::HAS_SPACE;
 use super::area::Area;
 
 /// The storage key of the displayed run.
-pub const SESSION: &str = "session";
+pub(crate) const SESSION: &str = "session";
 /// The storage key of its scene.
-pub const SCENE: &str = "scene";
+pub(crate) const SCENE: &str = "scene";
 /// The storage key of the user's own run while a lesson, claim or challenge is shown.
-pub const OWN: &str = "own";
+pub(crate) const OWN: &str = "own";
 /// The storage key of the open lesson.
-pub const LESSON: &str = "lesson";
+pub(crate) const LESSON: &str = "lesson";
 /// The storage key of the homework that the student is working on.
-pub const HOMEWORK: &str = "homework";
+pub(crate) const HOMEWORK: &str = "homework";
 /// The values that are stored together.
-pub const KEYS: [&str; 5] = [SESSION, SCENE, OWN, LESSON, HOMEWORK];
+pub(crate) const KEYS: [&str; 5] = [SESSION, SCENE, OWN, LESSON, HOMEWORK];
 
 /// The value of each of the [`KEYS`].
 pub type Texts = [Option<String>; 5];
 
 /// A tab's access to the stored run.
 #[derive(Debug)]
-pub struct RunSlot {
+pub(crate) struct RunSlot {
     /// What this tab started with, or last saved.
     known: Edits,
 }
 
 /// The result of saving a run.
 #[derive(Clone, Copy, Debug)]
-pub struct SaveResult {
+pub(crate) struct SaveResult {
     /// This tab has the run after a reload.
     pub survives_reload: bool,
     /// The browser refused the copy for the next tab.
@@ -47,12 +47,12 @@ struct Edits {
 
 impl RunSlot {
     /// Call this when the page starts.
-    pub fn open() -> RunSlot {
+    pub(crate) fn open() -> RunSlot {
         RunSlot { known: Edits::of(&load(area())) }
     }
 
     /// Stores all values, or none if they do not fit.
-    pub fn save(&mut self, texts: &Texts) -> SaveResult {
+    pub(crate) fn save(&mut self, texts: &Texts) -> SaveResult {
         let survives_reload = store(Area::Tab, texts);
         let edits = Edits::of(texts);
         let mut is_refused = false;

@@ -52,12 +52,12 @@ thread_local! {
 }
 
 /// The latest work, with this tab's unsaved changes. A text that cannot be read counts as no work.
-pub fn read<W: Work>(name: &str) -> W {
+pub(crate) fn read<W: Work>(name: &str) -> W {
     parse(text(name).as_deref())
 }
 
 /// The work that a new tab would find.
-pub fn read_stored<W: Work>(name: &str) -> W {
+pub(crate) fn read_stored<W: Work>(name: &str) -> W {
     if area::is_private() { W::default() } else { parse(Area::Shared.get(name).as_deref()) }
 }
 
@@ -77,7 +77,7 @@ pub fn update<W: Work>(name: &str, change: impl Fn(&mut W) + 'static) -> W {
 }
 
 /// Replaces work that the user has chosen to discard. If that has to wait, it spares what another tab saves meanwhile.
-pub fn discard<W: Work + Clone>(name: &str, replacement: W) -> W {
+pub(crate) fn discard<W: Work + Clone>(name: &str, replacement: W) -> W {
     UNSAVED.with_borrow_mut(|all| all.remove(name));
     let discarded = read::<W>(name).write();
     update(name, move |work: &mut W| {
@@ -90,7 +90,7 @@ pub fn discard<W: Work + Clone>(name: &str, replacement: W) -> W {
 /// Merges a copy that the user has chosen to load. It replaces a stored text only if that is damaged.
 ///
 /// Nothing changes if the copy cannot be read, or if a later release wrote the stored text.
-pub fn import<W: Work>(name: &str, copy: &str) -> Result<(), ReadError> {
+pub(crate) fn import<W: Work>(name: &str, copy: &str) -> Result<(), ReadError> {
     W::read(copy)?;
     if read_error::<W>(name) == Some(ReadError::Newer) {
         return Err(ReadError::Newer);
@@ -102,27 +102,27 @@ pub fn import<W: Work>(name: &str, copy: &str) -> Result<(), ReadError> {
 }
 
 /// Tries again to store all unsaved changes.
-pub fn flush() {
+pub(crate) fn flush() {
     UNSAVED.with_borrow_mut(|all| all.retain(|name, unsaved| !unsaved.store(name)));
 }
 
 /// The names of the work that a reload would set back.
-pub fn unsaved_names() -> Vec<String> {
+pub(crate) fn unsaved_names() -> Vec<String> {
     UNSAVED.with_borrow(|all| all.keys().cloned().collect())
 }
 
 /// Why the stored text cannot be read, if it cannot.
-pub fn read_error<W: Work>(name: &str) -> Option<ReadError> {
+pub(crate) fn read_error<W: Work>(name: &str) -> Option<ReadError> {
     W::read(&Area::Shared.get(name)?).err()
 }
 
 /// Whether changes to this work are unsaved because its stored text cannot be read.
-pub fn is_blocked(name: &str) -> bool {
+pub(crate) fn is_blocked(name: &str) -> bool {
     UNSAVED.with_borrow(|all| all.get(name).is_some_and(Unsaved::is_blocked))
 }
 
 /// Removes a stored text that cannot be read, so that changes are saved again.
-pub fn discard_unreadable<W: Work>(name: &str) {
+pub(crate) fn discard_unreadable<W: Work>(name: &str) {
     if read_error::<W>(name).is_some() {
         Area::Shared.set(name, None);
         flush();
@@ -130,7 +130,7 @@ pub fn discard_unreadable<W: Work>(name: &str) {
 }
 
 /// Parses a JSON object whose `format` is at most `newest`. Any other text has nothing to rescue, and reads as `null`.
-pub fn json_entry(text: &str, newest: u64) -> Result<Value, ReadError> {
+pub(crate) fn json_entry(text: &str, newest: u64) -> Result<Value, ReadError> {
     let entry: Value = serde_json::from_str(text).unwrap_or_default();
     match entry["format"].as_u64() {
         Some(format) if format > newest => Err(ReadError::Newer),

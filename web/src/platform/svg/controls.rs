@@ -18,7 +18,7 @@ impl Controls {
     }
 
     /// Updates the buttons. Returns whether any has changed.
-    pub fn show(&mut self, controls: &[Control]) -> bool {
+    pub(crate) fn show(&mut self, controls: &[Control]) -> bool {
         if self.buttons.iter().map(|(_, control)| control).eq(controls) {
             return false;
         }
@@ -36,7 +36,7 @@ impl Controls {
     }
 
     /// The setting whose button received this event, and the button's bottom left corner in window coordinates.
-    pub fn pressed(&self, event: &Event) -> Option<(Setting, f64, f64)> {
+    pub(crate) fn pressed(&self, event: &Event) -> Option<(Setting, f64, f64)> {
         let source: Element = event.target()?.dyn_into().ok()?;
         let (_, control) = self.buttons.iter().find(|(element, _)| *element == source)?;
         let area = source.get_bounding_client_rect();

@@ -75,7 +75,7 @@ impl Drawn {
 
 impl Screen {
     /// Takes over this empty element.
-    pub fn of(node: &NodeRef) -> Option<Screen> {
+    pub(crate) fn of(node: &NodeRef) -> Option<Screen> {
         let root = node.cast::<Element>()?;
         root.set_inner_html(svg::DEFS);
         let shapes = append(&root, "g")?;
@@ -86,7 +86,7 @@ impl Screen {
     }
 
     /// Shows a picture. Its targets become buttons. Returns whether a button was added or removed.
-    pub fn show(&mut self, picture: &Picture) -> bool {
+    pub(crate) fn show(&mut self, picture: &Picture) -> bool {
         let Picture { width, height, scale, .. } = *picture;
         if self.size.replace([width, height, scale]) != Some([width, height, scale]) {
             set(&self.root, "width", &format!("{:.0}", width * scale));
@@ -160,7 +160,7 @@ impl Screen {
     }
 
     /// The target whose button received this event, and the button's centre in window coordinates.
-    pub fn pressed(&self, event: &Event) -> Option<(Hit, f64, f64)> {
+    pub(crate) fn pressed(&self, event: &Event) -> Option<(Hit, f64, f64)> {
         let source: Element = event.target()?.dyn_into().ok()?;
         let (element, target) = self.targets.iter().find(|(element, _)| *element == source)?;
         let area = element.get_bounding_client_rect();
@@ -168,13 +168,13 @@ impl Screen {
     }
 
     /// Removes every button, so that the next picture's start afresh.
-    pub fn clear_targets(&mut self) {
+    pub(crate) fn clear_targets(&mut self) {
         self.show_targets(Vec::new());
         self.controls.show(&[]);
     }
 
     /// The element's top left corner in window coordinates.
-    pub fn corner(&self) -> (f64, f64) {
+    pub(crate) fn corner(&self) -> (f64, f64) {
         let area = self.root.get_bounding_client_rect();
         (area.x(), area.y())
     }
@@ -206,7 +206,7 @@ fn describe(element: &Element, area: Rect, label: &str) {
 }
 
 /// Highlights what the pointer has moved onto. A process is highlighted in both the scene and the caption.
-pub fn light(event: &Event) {
+pub(crate) fn light(event: &Event) {
     let Some(source) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else { return };
     if source.has_attribute(LIT) {
         return;

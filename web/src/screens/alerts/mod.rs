@@ -41,7 +41,7 @@ enum Update {
 
 /// The alerts that are shown.
 #[derive(Debug, Default)]
-pub struct Alerts {
+pub(crate) struct Alerts {
     /// `None` unless the page is hosted.
     pub(super) offline: Option<OfflineCopy>,
     update: Option<Update>,
@@ -64,7 +64,7 @@ impl Alerts {
 }
 
 /// The most important alert, if there is one.
-pub fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(alerts: &Alerts, lang: Lang, link: &Link) -> Html {
     let (id, role, key, buttons) = if !alerts.problem.is_empty() {
         let close =
             button("lms-close", "small", tr(lang, "close"), link.on_click(Alert::Course(String::new())));

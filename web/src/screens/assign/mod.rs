@@ -9,7 +9,7 @@ mod view;
 
 pub(super) use draft::KEY as DRAFT;
 pub(super) use tasks::{remember, remembered};
-pub use view::view;
+pub(crate) use view::view;
 
 use super::{Client, Context};
 use crate::address::Page;

@@ -19,7 +19,7 @@ use kraftscope_tutorials::ItemKind;
 use yew::prelude::*;
 
 /// The page.
-pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
     let assign = &screens.assign;
     let lang = model.lang;
     let body = match &assign.published {

@@ -111,7 +111,7 @@ pub(super) fn set_address(screens: &mut Screens, address: &str, cx: &mut Context
 }
 
 /// The dialog.
-pub fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
     let invitation = &audience.invitation;
     let Some((name, url)) = invitation.links.get(invitation.selected) else { return Html::default() };
     let picture = match invitation.code() {

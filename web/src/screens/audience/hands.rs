@@ -81,7 +81,7 @@ pub(super) fn finish(screens: &Screens, cx: &mut Context<'_>) {
 }
 
 /// The panel.
-pub fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
     let Some((ballot, tally)) = audience.counted() else { return Html::default() };
     let option = |(option, words): (usize, &Vec<Inline>)| {
         let bars =

@@ -6,7 +6,7 @@ use crate::model::{Model, Overlay, PageMsg};
 use crate::screens::AppMsg;
 
 /// The message for a key that means something else than in the rest of a presentation.
-pub fn key_message(press: Press<'_>, model: &Model) -> Option<AppMsg> {
+pub(crate) fn key_message(press: Press<'_>, model: &Model) -> Option<AppMsg> {
     let presses_button = press.on_button && matches!(press.key, " " | "Enter");
     if !model.presentation.is_on || model.page.is_some() || press.control || press.alt || presses_button {
         return None;

@@ -9,9 +9,9 @@ mod tally;
 #[cfg(test)]
 mod tests;
 
-pub use code::view as code_view;
-pub use hands::view as hands_view;
-pub use keys::key_message;
+pub(crate) use code::view as code_view;
+pub(crate) use hands::view as hands_view;
+pub(crate) use keys::key_message;
 
 use super::drill::OpenQuestion;
 use super::{Context, Screens};

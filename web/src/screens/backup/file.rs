@@ -22,7 +22,7 @@ pub(super) enum FileError {
 }
 
 /// Whether the text starts like such a file.
-pub fn is_backup(text: &str) -> bool {
+pub(crate) fn is_backup(text: &str) -> bool {
     text.trim_start().starts_with(HEADER)
 }
 

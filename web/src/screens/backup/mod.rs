@@ -15,8 +15,8 @@ mod tests;
 mod view;
 mod work;
 
-pub use file::is_backup;
-pub use view::{reminder, view};
+pub(crate) use file::is_backup;
+pub(crate) use view::{reminder, view};
 
 use super::{Command, Context, Screens, drill, files, homework};
 use crate::model::coursework::{DONE, PROGRESS};
@@ -73,7 +73,7 @@ struct Choice {
 }
 
 /// Whether work can be saved and loaded. A course system and a live cluster keep their own state.
-pub fn is_available(model: &Model) -> bool {
+pub(crate) fn is_available(model: &Model) -> bool {
     !model.is_live() && dom::root_value("data-lms").is_none()
 }
 
@@ -89,7 +89,7 @@ fn unsaved_work() -> Vec<String> {
 
 impl Backup {
     /// Whether to warn that something could not be stored. One warning lasts until storing works again, or until a reload.
-    pub fn take_warning(&mut self) -> bool {
+    pub(crate) fn take_warning(&mut self) -> bool {
         !std::mem::replace(&mut self.has_warned, true)
     }
 

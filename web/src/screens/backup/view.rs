@@ -12,7 +12,7 @@ use kraftscope_grading::Task;
 use yew::prelude::*;
 
 /// Says whether the browser keeps the user's work, and offers the dialog.
-pub fn reminder(model: &Model, link: &Link) -> Html {
+pub(crate) fn reminder(model: &Model, link: &Link) -> Html {
     if !is_available(model) {
         return Html::default();
     }
@@ -36,7 +36,7 @@ fn storage_status(lang: Lang) -> Html {
 }
 
 /// The dialog.
-pub fn view(backup: &Backup, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(backup: &Backup, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let status = |words| actions(message("status", "", "backup-status", words), lang, link);
     let error = |key| actions(message("alert", "error", "backup-error", tr(lang, key)), lang, link);

@@ -2,7 +2,7 @@
 
 mod view;
 
-pub use view::view;
+pub(crate) use view::view;
 
 use super::{Client, Context};
 use crate::model::mode::releases;
@@ -95,7 +95,7 @@ impl Default for BugSearch {
 
 impl BugSearch {
     /// Whether a worker is running the search.
-    pub const fn is_running(&self) -> bool {
+    pub(crate) const fn is_running(&self) -> bool {
         matches!(
             self.status,
             SearchStatus::Starting | SearchStatus::Searching(_) | SearchStatus::Shrinking(_)

@@ -24,7 +24,7 @@ struct BugSearchProps {
 }
 
 /// The tab.
-pub fn view(search: &BugSearch, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(search: &BugSearch, lang: Lang, link: &Link) -> Html {
     memo(search_panel, BugSearchProps { lang, search: search.clone(), send: link.clone() })
 }
 

@@ -180,7 +180,7 @@ impl Clients {
 }
 
 /// The tab, with the newest request first.
-pub fn view(clients: &Clients, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(clients: &Clients, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let line = |class, exchange: &Exchange, response: String, took| {
         let client =

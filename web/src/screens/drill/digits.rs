@@ -16,7 +16,7 @@ pub(super) fn digit(choice: Choice) -> u8 {
 }
 
 /// The selection after a key press. The same key again clears it, unless that completes a number such as 11.
-pub fn select(situation: &Situation, selected: Option<Choice>, pressed: u8) -> Option<Choice> {
+pub(crate) fn select(situation: &Situation, selected: Option<Choice>, pressed: u8) -> Option<Choice> {
     let choice = situation.choices().into_iter().find(|choice| digit(*choice) == pressed)?;
     let has_digit_twice = pressed > 0 && choice == Choice::Offset(11 * u64::from(pressed));
     (selected != Some(choice) || has_digit_twice).then_some(choice)

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 /// The properties of [`Exercise`].
 #[derive(Debug, PartialEq, Properties)]
-pub struct ExerciseProps {
+pub(crate) struct ExerciseProps {
     pub lang: Lang,
     pub question: Rc<Question>,
     pub chosen: Option<Choice>,
@@ -35,7 +35,7 @@ pub struct ExerciseProps {
 
 /// A question that is answered in its figure.
 #[function_component]
-pub fn Exercise(props: &ExerciseProps) -> Html {
+pub(crate) fn Exercise(props: &ExerciseProps) -> Html {
     let ExerciseProps { lang, question, chosen, is_revealed, .. } = props;
     let response = use_node_ref();
     use_effect_with((*is_revealed, response.clone()), |(is_revealed, response)| {

@@ -19,7 +19,7 @@ const MIN_COLUMNS: u64 = 7;
 
 /// The properties of [`Figure`].
 #[derive(Debug, PartialEq, Properties)]
-pub struct FigureProps {
+pub(crate) struct FigureProps {
     pub lang: Lang,
     pub situation: Situation,
     pub level: u8,
@@ -38,7 +38,7 @@ pub struct FigureProps {
 
 /// What the deciding node sees, and the answers that it can give.
 #[function_component]
-pub fn Figure(props: &FigureProps) -> Html {
+pub(crate) fn Figure(props: &FigureProps) -> Html {
     let words = Words { lang: props.lang, mode: Mode::KRaft, topics: &Names::default() };
     let mut contents = wording::figure(&words, &props.situation, props.level);
     let key = props.key_shown.then(|| props.situation.solution());

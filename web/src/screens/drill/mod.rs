@@ -17,10 +17,10 @@ mod story;
 mod tests;
 mod view;
 
-pub use overview::{mastery, overview, start_link};
-pub use progress::STORAGE_KEY;
+pub(crate) use overview::{mastery, overview, start_link};
+pub(crate) use progress::STORAGE_KEY;
 pub use round::Reply;
-pub use view::view;
+pub(crate) use view::view;
 
 use super::Context;
 use crate::activities::exercise::ExerciseState;
@@ -66,7 +66,7 @@ pub struct Assignment {
 
 /// An answer in an [`Assignment`].
 #[derive(Clone, Debug)]
-pub struct FirstAnswer {
+pub(crate) struct FirstAnswer {
     /// The question's index in the series.
     pub index: u32,
     /// The question.

@@ -12,7 +12,7 @@ use yew::prelude::*;
 const DOTS: u8 = 5;
 
 /// The link that starts or continues a revision.
-pub fn start_link(drills: &Drills, lang: Lang, link: &Link) -> Html {
+pub(crate) fn start_link(drills: &Drills, lang: Lang, link: &Link) -> Html {
     let progress = &drills.store.progress;
     let is_any_due = Rule::ALL.into_iter().any(|rule| progress.skill(rule).due > 0);
     let (title, detail) = match progress.unfinished(RoundKind::Revision) {
@@ -29,14 +29,14 @@ pub fn start_link(drills: &Drills, lang: Lang, link: &Link) -> Html {
 }
 
 /// How many rules the student has mastered, in words.
-pub fn mastery(drills: &Drills, lang: Lang) -> String {
+pub(crate) fn mastery(drills: &Drills, lang: Lang) -> String {
     let mastered =
         Rule::ALL.into_iter().filter(|rule| drills.store.progress.skill(*rule).points == MAX_POINTS);
     share(lang, "round.mastered", mastered.count(), Rule::ALL.len())
 }
 
 /// All drills and stories.
-pub fn overview(drills: &Drills, lang: Lang, link: &Link) -> Html {
+pub(crate) fn overview(drills: &Drills, lang: Lang, link: &Link) -> Html {
     let progress = &drills.store.progress;
     let rule_card = |rule: Rule| {
         let level_link = |level: u8| {

@@ -12,7 +12,7 @@ use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use std::fmt;
 
 /// The storage key.
-pub const STORAGE_KEY: &str = "drills";
+pub(crate) const STORAGE_KEY: &str = "drills";
 const FORMAT: u32 = 2;
 /// Older rounds are dropped.
 const MAX_ROUNDS: usize = 24;

@@ -29,7 +29,7 @@ pub(super) struct RoundView<'a> {
 }
 
 /// The screen. `stage` is the scene with its playback controls, for a lesson's question or a story.
-pub fn view(screens: &Screens, stage: Html, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(screens: &Screens, stage: Html, model: &Model, link: &Link) -> Html {
     let Some(active_round) = &screens.drill.active_round else { return Html::default() };
     let view = RoundView { screens, active_round, model, lang: model.lang, link };
     let (state, body) = match &active_round.content {

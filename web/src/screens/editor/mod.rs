@@ -18,7 +18,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// The storage key of the text, which survives a reload.
-pub const DRAFT: &str = "editing";
+pub(crate) const DRAFT: &str = "editing";
 const FIELD: &str = "editor-text";
 
 /// Messages for the editor.
@@ -73,7 +73,7 @@ pub(super) fn source(cx: &mut Context<'_>) -> Option<Rc<str>> {
 
 impl Editor {
     /// Whether the editor is shown.
-    pub const fn is_open(&self) -> bool {
+    pub(crate) const fn is_open(&self) -> bool {
         self.text.is_some()
     }
 
@@ -176,7 +176,7 @@ impl Editor {
 }
 
 /// The panel, if it is open.
-pub fn view(editor: &Editor, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(editor: &Editor, lang: Lang, link: &Link) -> Html {
     let Some(text) = &editor.text else { return Html::default() };
     let own = link.clone();
     let onkeydown = move |event: KeyboardEvent| {

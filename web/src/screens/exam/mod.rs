@@ -9,7 +9,7 @@ mod sheets;
 mod tests;
 mod view;
 
-pub use view::view;
+pub(crate) use view::view;
 
 use super::{Command, Context};
 use crate::address::Page;

@@ -11,7 +11,7 @@ use kraftscope_tutorials::drill::{LEVELS, Rule};
 use yew::prelude::*;
 
 /// The page.
-pub fn view(exam: &Exam, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(exam: &Exam, lang: Lang, link: &Link) -> Html {
     let mut parts = vec![form(exam, lang, link)];
     if let Some(paper) = exam.paper.as_ref().filter(|paper| paper.is_complete()) {
         parts.push(print_controls(exam, paper, lang, link));

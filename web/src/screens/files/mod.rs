@@ -159,7 +159,7 @@ impl Files {
 }
 
 /// The hint that is shown while files are dragged over the page.
-pub fn view(files: &Files, lang: Lang) -> Html {
+pub(crate) fn view(files: &Files, lang: Lang) -> Html {
     html! { if files.drag_events > 0 { <div class="drop-here" role="status" data-testid="drop-here">{ text("p", "", tr(lang, "files.drop")) }</div> } }
 }
 

@@ -12,7 +12,7 @@ mod tests;
 mod view;
 
 pub(super) use decisions::Decisions;
-pub use view::{back_button, view};
+pub(crate) use view::{back_button, view};
 
 use super::files::refuse;
 use super::{Client, Command, Context, assign};

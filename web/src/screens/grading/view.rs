@@ -10,7 +10,7 @@ use crate::widgets::{self, button, message, parent, row, text, toggle};
 use yew::prelude::*;
 
 /// The page.
-pub fn view(grading: &Grading, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(grading: &Grading, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let buttons = vec![
         button("answers-check", "primary", tr(lang, "answers.check"), link.on_click(GradingMsg::Check)),
@@ -100,6 +100,6 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
 }
 
 /// The way back from a student's run.
-pub fn back_button(grading: &Grading, lang: Lang, link: &Link) -> Html {
+pub(crate) fn back_button(grading: &Grading, lang: Lang, link: &Link) -> Html {
     html! { if grading.is_looking { { link.to(Place::Page(Page::Grading), "answers-back", "button primary", false, tr(lang, "answers.back").into()) } } }
 }

@@ -22,7 +22,7 @@ pub(super) use challenge::restart as restart_challenge;
 pub use form::{Form, FormMsg};
 pub(super) use form::{hand_in_form, read_form, to_replies, write_form};
 pub use state::Progress;
-pub use view::{banner, list_button, view};
+pub(crate) use view::{banner, list_button, view};
 
 use super::incident::Logbook;
 use super::lab::Notebook;
@@ -95,7 +95,7 @@ pub struct CourseReport {
 
 impl CourseReport {
     /// The report as `static/later/scorm/lms.js` reads it.
-    pub fn json(self) -> String {
+    pub(crate) fn json(self) -> String {
         let Progress { points, max, done, total } = self.progress;
         let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];
         let flags = [
@@ -156,7 +156,7 @@ fn item_id(item: &Item) -> String {
 
 impl Homework {
     /// Whether the course system may have newer work than this tab, which can therefore no longer save.
-    pub fn is_outdated(&self) -> bool {
+    pub(crate) fn is_outdated(&self) -> bool {
         self.banner.as_ref().is_some_and(|(key, _)| key == "outdated" || key == "stale")
     }
 

@@ -17,7 +17,7 @@ fn wrap(msg: FormMsg) -> AppMsg {
 }
 
 /// The list.
-pub fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(homework: &Homework, model: &Model, link: &Link) -> Html {
     let (Some(task), lang) = (&homework.task, model.lang) else { return Html::default() };
     if let Some(waiting) = practice::waiting_for_catalog(model, link) {
         return waiting;
@@ -218,7 +218,7 @@ fn footer(homework: &Homework, lang: Lang, link: &Link) -> Html {
 }
 
 /// The button that leads from an item, or from any other page, to the list. It shows the progress.
-pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
+pub(crate) fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
     if model.shows_checklist() || (model.homework_item().is_none() && homework.course.is_none()) {
         return Html::default();
     }
@@ -231,7 +231,7 @@ pub fn list_button(homework: &Homework, model: &Model, link: &Link) -> Html {
 }
 
 /// Explains why a course system lacks the work, or has another grade than the page shows. It cannot be dismissed.
-pub fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
+pub(crate) fn banner(homework: &Homework, lang: Lang, link: &Link) -> Html {
     let Some((key, score)) = &homework.banner else { return Html::default() };
     let may_have_unsent_work =
         homework.course.is_some() && !matches!(key.as_str(), "finished" | "other-grade");

@@ -88,7 +88,7 @@ impl Import {
 }
 
 /// The dialog.
-pub fn view(import: &Import, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(import: &Import, lang: Lang, link: &Link) -> Html {
     let error = message("alert", "error", "own-wrong", import.error.clone());
     let body = match &import.remarks {
         Some(remarks) => result(import, remarks, error, lang, link),

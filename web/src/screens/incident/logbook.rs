@@ -14,7 +14,7 @@ const RESULTS: [&str; 4] = ["solved", "replayed", "costly", "time-up"];
 
 /// The current attempt.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Progress {
+pub(crate) struct Progress {
     /// The incident's seed.
     pub seed: u32,
     /// The commands entered.
@@ -35,7 +35,7 @@ impl Progress {
 
 /// How a finished attempt went.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Summary {
+pub(crate) struct Summary {
     /// The result's name in text keys.
     pub result: &'static str,
     /// The seconds from the alert to the end.
@@ -83,7 +83,7 @@ impl Summary {
 
 /// Everything that is stored about one incident.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Logbook {
+pub(crate) struct Logbook {
     /// The current attempt.
     pub progress: Option<Progress>,
     /// The best result.
@@ -146,12 +146,12 @@ impl Work for Logbook {
 
 impl Logbook {
     /// The logbook stored under an incident's name or a task's key.
-    pub fn load(key: &str) -> Logbook {
+    pub(crate) fn load(key: &str) -> Logbook {
         storage::read(&format!("oncall.{key}"))
     }
 
     /// Discards everything that is stored under this key.
-    pub fn erase(key: &str) {
+    pub(crate) fn erase(key: &str) {
         storage::discard(&format!("oncall.{key}"), Logbook::default());
     }
 

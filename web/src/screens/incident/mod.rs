@@ -12,9 +12,9 @@ mod terminal;
 mod tests;
 mod units;
 
-pub use logbook::Logbook;
-pub use shift::view;
-pub use units::duration;
+pub(crate) use logbook::Logbook;
+pub(crate) use shift::view;
+pub(crate) use units::duration;
 
 use super::homework::{FormMsg, attempt_key, to_replies};
 use super::{Client, Command, Context};

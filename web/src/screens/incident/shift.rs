@@ -18,7 +18,7 @@ use yew::prelude::*;
 const URGENT_SECONDS: u64 = 180;
 
 /// The shift, or its debrief once it is over.
-pub fn view(incident: &Incident, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(incident: &Incident, model: &Model, link: &Link) -> Html {
     let lang = incident.opened.1;
     let is_homework = model.homework_item().is_some();
     let (label, list) = if is_homework {

@@ -14,7 +14,7 @@ pub(super) fn minutes(seconds: u64) -> String {
 }
 
 /// `1 min 30 s`.
-pub fn duration(lang: Lang, seconds: u64) -> String {
+pub(crate) fn duration(lang: Lang, seconds: u64) -> String {
     match (seconds / 60, seconds % 60) {
         (0, seconds) => count(lang, "oncall.seconds", seconds),
         (minutes, 0) => count(lang, "oncall.minutes", minutes),

@@ -8,8 +8,8 @@ mod notebook;
 mod tests;
 mod view;
 
-pub use notebook::Notebook;
-pub use view::view;
+pub(crate) use notebook::Notebook;
+pub(crate) use view::view;
 
 use super::{Client, Command, Context};
 use crate::activities::exercise::{ExerciseMsg, ExerciseState, Moment};

@@ -10,7 +10,7 @@ const MAX_ATTEMPTS: usize = 50;
 
 /// A student's work on one lab.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Notebook {
+pub(crate) struct Notebook {
     /// The editor's text.
     pub rule: Option<String>,
     /// Each rule and whether it passed, oldest first. `None` means that it was replaced unchecked.
@@ -60,7 +60,7 @@ impl Work for Notebook {
 
 impl Notebook {
     /// The stored notebook of the named lab.
-    pub fn load(lab: &str) -> Notebook {
+    pub(crate) fn load(lab: &str) -> Notebook {
         storage::read(&format!("lab.{lab}"))
     }
 
@@ -70,7 +70,7 @@ impl Notebook {
     }
 
     /// Discards the work on the named lab.
-    pub fn erase(lab: &str) {
+    pub(crate) fn erase(lab: &str) {
         storage::discard(&format!("lab.{lab}"), Notebook::default());
     }
 

@@ -23,7 +23,7 @@ const TABS: [(LabTab, &str); 5] = [
 ];
 
 /// The panel.
-pub fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
     let lang = lab.lang;
     let brief = match &lab.brief {
         None => return widgets::busy(tr(lang, "labs.loading")),

@@ -11,7 +11,7 @@ use kraftscope_tutorials::{Claim, Example, read_claims};
 use yew::prelude::*;
 
 /// The page with the list of claims.
-pub fn claims(model: &Model, link: &Link) -> Html {
+pub(crate) fn claims(model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let file = coursework::claims_file(model.lang);
     let back = link.to(

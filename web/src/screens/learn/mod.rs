@@ -4,8 +4,8 @@ mod claims;
 pub(super) mod sketch;
 mod view;
 
-pub use claims::claims;
-pub use view::view;
+pub(crate) use claims::claims;
+pub(crate) use view::view;
 
 use super::{Command, Context};
 use crate::address::Page;

@@ -13,7 +13,7 @@ use kraftscope_tutorials::{Article, Chapter, Item, ItemKind, TRACKS, Track, Trac
 use yew::prelude::*;
 
 /// The page, showing the named track or the results of its search box.
-pub fn view(screens: &Screens, name: Option<&str>, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(screens: &Screens, name: Option<&str>, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let title = parent(
         "div",

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 impl Overrides {
     /// A Why card's buttons, such as "Override: say yes".
-    pub fn on_card(&self, model: &Model, send: &Link) -> Option<Html> {
+    pub(crate) fn on_card(&self, model: &Model, send: &Link) -> Option<Html> {
         let attempts = self.on_offer(model);
         let offer = |attempt: &Attempt| {
             let label = model.words(|words| overrides::question(words, attempt.rule_override));
@@ -34,7 +34,7 @@ impl Overrides {
     }
 
     /// A drill's button, if the choice is wrong.
-    pub fn offer(&self, lang: Lang, question: &Question, choice: Choice, send: &Link) -> Option<Html> {
+    pub(crate) fn offer(&self, lang: Lang, question: &Question, choice: Choice, send: &Link) -> Option<Html> {
         let attempt = Attempt::of_choice(question, choice)?;
         Some(html! {
             <div class="override-offer">

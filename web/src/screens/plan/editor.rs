@@ -16,7 +16,7 @@ use kraftscope_tutorials::plan::Plan;
 use yew::prelude::*;
 
 /// The editor's page.
-pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
     let plans = &screens.plan;
     let lang = model.lang;
     let (title, body) = match &plans.open {

@@ -13,7 +13,7 @@ use yew::prelude::*;
 const REPLACED_PLAN: &str = "replication";
 
 /// A tile for each plan.
-pub fn list(plans: &Plans, lang: Lang, link: &Link) -> Html {
+pub(crate) fn list(plans: &Plans, lang: Lang, link: &Link) -> Html {
     match &plans.all {
         Some(Ok(all)) => parent("div", "tiles", tiles(all, lang, link)),
         Some(Err(why)) => failure(why, lang),

@@ -24,15 +24,15 @@ mod step;
 mod tests;
 
 pub(super) use editor::address_warning;
-pub use editor::view;
-pub use list::list;
+pub(crate) use editor::view;
+pub(crate) use list::list;
 pub(super) use memory::{edited_plans, import};
 pub(super) use outline::plain;
-pub use own_question::AskedQuestion;
+pub(crate) use own_question::AskedQuestion;
 pub use picker::{PickerMsg, Source};
-pub use rehearsing::{rehearsal_bar, rehearsal_button};
+pub(crate) use rehearsing::{rehearsal_bar, rehearsal_button};
 pub(super) use shelf::kept_title;
-pub use slides::{has_headlines, notes, slide, step_title, takeaway};
+pub(crate) use slides::{has_headlines, notes, slide, step_title, takeaway};
 
 use super::{AppMsg, Client, Command, Context, assign};
 use crate::activities::demonstration::{DemonstrationState, Rehearsal};
@@ -193,7 +193,7 @@ impl Plans {
     }
 
     /// Lets F5 continue an interrupted class or presentation, because a remote's start button alternates it with Escape.
-    pub fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
+    pub(crate) fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
         if press.key != "F5" || press.control || press.alt {
             return None;
         }

@@ -26,7 +26,7 @@ pub(crate) struct OwnQuestion {
 
 /// Such a question while the room sees it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AskedQuestion {
+pub(crate) struct AskedQuestion {
     pub(crate) own: OwnQuestion,
     /// The index of its step, and of its picture.
     pub(crate) place: (usize, Option<usize>),

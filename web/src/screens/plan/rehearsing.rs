@@ -9,7 +9,7 @@ use crate::widgets::{button, count, tagged, text};
 use yew::prelude::*;
 
 /// The bar above the sandbox.
-pub fn rehearsal_bar(plans: &Plans, model: &Model, link: &Link) -> Html {
+pub(crate) fn rehearsal_bar(plans: &Plans, model: &Model, link: &Link) -> Html {
     if !plans.is_rehearsing || model.is_guided() {
         return Html::default();
     }
@@ -31,7 +31,7 @@ pub fn rehearsal_bar(plans: &Plans, model: &Model, link: &Link) -> Html {
 }
 
 /// The button that ends the rehearsal.
-pub fn rehearsal_button(plans: &Plans, model: &Model, link: &Link) -> Html {
+pub(crate) fn rehearsal_button(plans: &Plans, model: &Model, link: &Link) -> Html {
     if !plans.is_rehearsing {
         return Html::default();
     }

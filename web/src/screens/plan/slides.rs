@@ -28,7 +28,7 @@ fn line(tag: &'static str, line: &[Inline]) -> Html {
 }
 
 /// What the audience sees instead of the stage.
-pub fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
+pub(crate) fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
     let plans = &screens.plan;
     let (Some((class, index, part)), lang) = (current(plans, model), model.lang) else {
         return Html::default();
@@ -106,19 +106,19 @@ fn staged_step<'a>(plans: &'a Plans, model: &Model) -> Option<&'a PlanStep> {
 }
 
 /// The title of that step.
-pub fn step_title(plans: &Plans, model: &Model) -> Option<String> {
+pub(crate) fn step_title(plans: &Plans, model: &Model) -> Option<String> {
     Some(staged_step(plans, model)?.title.clone())
 }
 
 /// Whether the audience gets headlines instead of paragraphs. A lecturer's own lesson keeps its text, and so
 /// does a lesson that was written for the room.
-pub fn has_headlines(plans: &Plans, model: &Model) -> bool {
+pub(crate) fn has_headlines(plans: &Plans, model: &Model) -> bool {
     staged_step(plans, model)
         .is_some_and(|step| matches!(&step.kind, StepKind::Lesson(name, _) if Chapter::named(name).is_some()))
 }
 
 /// What the presented challenge shows, once its solution has ended.
-pub fn takeaway(plans: &Plans, model: &Model) -> Vec<Inline> {
+pub(crate) fn takeaway(plans: &Plans, model: &Model) -> Vec<Inline> {
     let Some(attempt) = model
         .activity
         .get::<ChallengeState>()
@@ -211,7 +211,7 @@ fn clock(class: &Class, index: usize, lang: Lang) -> Html {
 }
 
 /// The speaker's notes for the current cue.
-pub fn notes(plans: &Plans, model: &Model) -> Html {
+pub(crate) fn notes(plans: &Plans, model: &Model) -> Html {
     let (Some((class, index, part)), lang) = (current(plans, model), model.lang) else {
         return Html::default();
     };

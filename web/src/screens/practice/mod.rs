@@ -54,7 +54,7 @@ pub(super) fn waiting_for_catalog(model: &Model, link: &Link) -> Option<Html> {
 }
 
 /// The page, with one of its four lists.
-pub fn view(shown: &Page, drills: &Drills, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(shown: &Page, drills: &Drills, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let groups = model.challenges();
     let challenges = groups.iter().flat_map(|group| &group.challenges);

@@ -16,7 +16,7 @@ mod results;
 mod tests;
 mod view;
 
-pub use view::{dialog, on_page};
+pub(crate) use view::{dialog, on_page};
 
 use super::{Client, Command, Context};
 use crate::address::Page;

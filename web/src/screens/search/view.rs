@@ -25,7 +25,7 @@ struct BoxProps {
 }
 
 /// The dialog.
-pub fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
+pub(crate) fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
     html! {
         <div class="veil" onclick={link.on_click(PageMsg::Close)}>
             <section class="search-dialogue search-box" role="dialog" aria-modal="true" aria-label={tr(lang, "nav.search")} data-testid="search-dialogue"
@@ -38,7 +38,7 @@ pub fn dialog(search: &Search, lang: Lang, link: &Link) -> Html {
 }
 
 /// The box on a page, with its results below it.
-pub fn on_page(search: &Search, lang: Lang, link: &Link) -> Html {
+pub(crate) fn on_page(search: &Search, lang: Lang, link: &Link) -> Html {
     html! { <div class="search-box" role="search">{ contents(search, false, lang, link) }</div> }
 }
 

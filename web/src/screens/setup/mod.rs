@@ -84,7 +84,7 @@ struct Props {
 }
 
 /// The panel's contents.
-pub fn view(setup: &Setup, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(setup: &Setup, model: &Model, link: &Link) -> Html {
     let (Some(draft), sim) = (setup.0.clone(), model.session.history().sim()) else { return Html::default() };
     let rates = sim.rates().iter().map(|(rate, parts)| (*rate, *parts)).collect();
     let conditions = NetworkConditions { latency: sim.net().latency, rates };

@@ -15,7 +15,7 @@ fn words(lang: Lang, key: &str, what: &str) -> Html {
 }
 
 /// The page.
-pub fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let to = |page, id, key, what| link.to(Place::Page(page), id, "tile", false, words(lang, key, what));
     // These work on what the page covers.

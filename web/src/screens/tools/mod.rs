@@ -91,7 +91,7 @@ pub(super) fn panel(controls: Vec<Html>, label: String, content: Html) -> Html {
 }
 
 /// The tab.
-pub fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
+pub(crate) fn view(tools: &Tools, lang: Lang, link: &Link) -> Html {
     let label = |command: &str| if command.is_empty() { tr(lang, "tools.done") } else { command.to_owned() };
     let options = TOOLS.iter().map(|(_, name, command)| ((*name).to_owned(), label(command))).collect();
     let named =

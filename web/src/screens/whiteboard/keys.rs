@@ -11,7 +11,7 @@ use kraftscope_whiteboard::Cell;
 
 impl Whiteboard {
     /// The message for a key that means more here than on other pages.
-    pub fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
+    pub(crate) fn key_message(&self, press: Press<'_>, model: &Model) -> Option<AppMsg> {
         if !model.shows_whiteboard() || press.alt {
             return None;
         }

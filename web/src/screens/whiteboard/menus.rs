@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 /// An entry of a menu.
 #[derive(Debug)]
-pub struct Entry {
+pub(crate) struct Entry {
     /// Its test id.
     pub id: String,
     /// Its label.
@@ -44,7 +44,7 @@ pub(super) fn opener(menu: BoardMenu, class: &'static str, content: Html, link: 
 }
 
 /// The key of a menu's name, and its entries.
-pub fn menu(menu: BoardMenu, board: &Whiteboard, lang: Lang) -> (&'static str, Vec<Entry>) {
+pub(crate) fn menu(menu: BoardMenu, board: &Whiteboard, lang: Lang) -> (&'static str, Vec<Entry>) {
     let drawing = &board.contents.drawing;
     let choice =
         |label: String, is_chosen, edit| entry("value", label, Some(is_chosen), BoardMsg::Edit(edit));

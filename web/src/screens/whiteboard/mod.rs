@@ -22,10 +22,10 @@ mod tour;
 mod undo;
 mod view;
 
-pub use menus::menu;
-pub use paper::key as answer_key;
-pub use share::view as share_view;
-pub use view::view;
+pub(crate) use menus::menu;
+pub(crate) use paper::key as answer_key;
+pub(crate) use share::view as share_view;
+pub(crate) use view::view;
 
 use super::{Command, Context};
 use crate::activities::drawn::{DrawnMsg, DrawnState};

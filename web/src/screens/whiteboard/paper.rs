@@ -47,7 +47,7 @@ pub(super) fn view(board: &Whiteboard, model: &Model) -> Html {
 }
 
 /// The verdict, the history and every answer, for the speaker's notes.
-pub fn key(board: &Whiteboard, model: &Model) -> Html {
+pub(crate) fn key(board: &Whiteboard, model: &Model) -> Html {
     key_to(&board.questions(), board, model)
 }
 

@@ -12,7 +12,7 @@ use kraftscope_whiteboard::Verdict;
 use yew::prelude::*;
 
 /// The dialog. `url` is `None` if a link to this page would not work for anyone else.
-pub fn view(board: &Whiteboard, url: Option<&str>, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(board: &Whiteboard, url: Option<&str>, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let mut parts =
         vec![note(tr(lang, if url.is_some() { "board.share.what" } else { "board.share.nowhere" }))];

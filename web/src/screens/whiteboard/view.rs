@@ -16,7 +16,7 @@ use kraftscope_whiteboard::{Cell, Change, Drawing, Epoch, Kind, MAX_EPOCH, Step,
 use yew::prelude::*;
 
 /// The page.
-pub fn view(board: &Whiteboard, model: &Model, link: &Link) -> Html {
+pub(crate) fn view(board: &Whiteboard, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let step = board.tour.step.filter(|&step| step < board.steps().len());
     let (picture, words) = match step {

@@ -20,7 +20,7 @@ type Card = fn(&Model, &Dispatcher) -> Option<Html>;
 const CARDS: &[Card] = &[message::card, belief::card, why::card];
 
 /// The stage with the open cards.
-pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {
+pub(crate) fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {
     let cards: Vec<Html> = CARDS.iter().filter_map(|card| card(model, send)).collect();
     html! {
         <div class="stage-row">
@@ -33,7 +33,13 @@ pub fn beside(stage: Html, model: &Model, send: &Dispatcher) -> Html {
 }
 
 /// A card's box, with its title and its close button. `id` is its element id and its test id.
-pub fn frame(id: &'static str, lang: Lang, title: &str, close: Callback<MouseEvent>, body: Html) -> Html {
+pub(crate) fn frame(
+    id: &'static str,
+    lang: Lang,
+    title: &str,
+    close: Callback<MouseEvent>,
+    body: Html,
+) -> Html {
     html! {
         <section key={id} {id} class="explainer" data-testid={id} aria-label={title.to_owned()} tabindex="-1">
             <header>

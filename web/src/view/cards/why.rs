@@ -16,7 +16,7 @@ use kraftscope_words::Sign;
 use yew::prelude::*;
 
 /// The button beside a caption.
-pub fn button(lang: Lang, is_open: bool, send: &Dispatcher) -> Html {
+pub(crate) fn button(lang: Lang, is_open: bool, send: &Dispatcher) -> Html {
     html! {
         <button class="button why-button" id={BUTTON} data-testid={BUTTON} aria-expanded={is_open.to_string()} onclick={send.on_click(WhyMsg::Toggle)}>
             { tr(lang, "do.why") }

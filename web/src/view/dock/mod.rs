@@ -16,7 +16,7 @@ mod timeline;
 mod tools;
 mod track;
 
-pub use state::{DockView, of};
+pub(crate) use state::{DockView, of};
 
 use super::props::Dispatcher;
 use crate::i18n::{Lang, t, tr};
@@ -38,7 +38,7 @@ const PRESETS: [i32; 4] = [HEIGHT, 2 * HEIGHT, 3 * HEIGHT, BOUNDS.0];
 /// Props of [`Dock`].
 #[derive(Clone, Debug, PartialEq, Properties)]
 #[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct DockProps {
+pub(crate) struct DockProps {
     pub lang: Lang,
     pub state: DockView,
     pub send: Dispatcher,
@@ -46,7 +46,7 @@ pub struct DockProps {
 
 /// The tabs and the active tab's panel.
 #[component]
-pub fn Dock(props: &DockProps) -> Html {
+pub(crate) fn Dock(props: &DockProps) -> Html {
     let DockProps { lang, state, send } = props;
     let lang = *lang;
     let height = use_state(kept_height);

@@ -18,7 +18,7 @@ use yew::Html;
 
 /// What the dock shows.
 #[derive(Clone, Debug, PartialEq)]
-pub struct DockView {
+pub(crate) struct DockView {
     /// The active tab.
     pub tab: Tab,
     /// The mode of the cluster.
@@ -35,7 +35,7 @@ pub struct DockView {
 
 /// What one tab shows.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Panel {
+pub(crate) enum Panel {
     /// A figure over time.
     Timeline(TimelineView),
     /// The event list.
@@ -48,7 +48,7 @@ pub enum Panel {
 
 /// The static parts of a figure over time.
 #[derive(Clone, Debug, PartialEq)]
-pub struct TimelineView {
+pub(crate) struct TimelineView {
     /// The tab, which determines the figure.
     pub tab: Tab,
     /// Whether minor details are shown too.
@@ -69,7 +69,7 @@ pub struct TimelineView {
 
 /// What the event list shows.
 #[derive(Clone, Debug, PartialEq)]
-pub struct EventsView {
+pub(crate) struct EventsView {
     /// The event at the cursor.
     pub event: StepId,
     /// The rows that match the filter.
@@ -93,7 +93,7 @@ pub struct EventsView {
 }
 
 /// Builds the dock's view state from the model. `screen` is the tab's content if it has its own screen.
-pub fn of(model: &Model, screen: Html) -> DockView {
+pub(crate) fn of(model: &Model, screen: Html) -> DockView {
     let panel = match model.panels.tab {
         Tab::Timeline | Tab::Metrics => Panel::Timeline(timeline(model)),
         Tab::Events => Panel::Events(events(model)),

@@ -34,7 +34,7 @@ use yew::prelude::*;
 
 /// What the inspector shows.
 #[derive(Clone, Debug, PartialEq)]
-pub struct InspectorProps {
+pub(crate) struct InspectorProps {
     /// The cluster after the last event.
     pub view: Same<ClusterView>,
     /// The selection. If `None`, the inspector explains how to select something.
@@ -77,7 +77,7 @@ impl InspectorContext<'_> {
 }
 
 /// Renders the inspector for the selection.
-pub fn inspector(props: &InspectorProps) -> Html {
+pub(crate) fn inspector(props: &InspectorProps) -> Html {
     let words = Words { lang: props.lang, mode: props.view.mode, topics: &props.names };
     let ctx = InspectorContext { words, view: &props.view, stored: &props.stored };
     let Some(selected) = props.selected else { return nothing(&ctx) };

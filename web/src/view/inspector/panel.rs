@@ -18,7 +18,7 @@ use yew::prelude::*;
 /// Props of [`panel`].
 #[derive(Clone, Debug, PartialEq)]
 #[allow(missing_docs, reason = "the names are self-explanatory")]
-pub struct PanelProps {
+pub(crate) struct PanelProps {
     pub lang: Lang,
     pub view: Same<ClusterView>,
     pub paused: bool,
@@ -33,7 +33,7 @@ pub struct PanelProps {
 }
 
 /// The panel.
-pub fn panel(props: &PanelProps) -> Html {
+pub(crate) fn panel(props: &PanelProps) -> Html {
     let PanelProps { lang, view, paused, selected, stored, settings, names, stuck, branches, send } =
         props.clone();
     let on = {

@@ -13,7 +13,7 @@ const LOG_ENTRIES: usize = 8;
 
 /// What the inspector shows of the metadata log, ZooKeeper's log or its tree.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct StoredMetadata {
+pub(crate) struct StoredMetadata {
     /// The offsets and types of the selected server's latest log entries, newest first.
     pub(super) entries: Vec<(Offset, &'static str)>,
     /// The fields of the selected record or znode.
@@ -34,7 +34,7 @@ struct LogEntry {
 
 impl StoredMetadata {
     /// Reads what belongs to the selection.
-    pub fn of(sim: &Sim, view: &ClusterView, selected: Option<Selection>) -> StoredMetadata {
+    pub(crate) fn of(sim: &Sim, view: &ClusterView, selected: Option<Selection>) -> StoredMetadata {
         let (node, offset) = match selected {
             Some(Selection::Znode(path)) => {
                 let znode = records::znode(sim, path);

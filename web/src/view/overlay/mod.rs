@@ -8,7 +8,7 @@ mod popup;
 mod share;
 mod until;
 
-pub use popup::popup_button;
+pub(crate) use popup::popup_button;
 
 use super::props::Dispatcher;
 use crate::activities::challenge::view::authoring::Make;
@@ -20,7 +20,7 @@ use crate::widgets::memo::memo;
 use yew::prelude::*;
 
 /// The open overlay.
-pub fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
+pub(crate) fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html {
     let (Some(overlay), lang, send) = (model.overlay.clone(), model.lang, send.clone()) else {
         return Html::default();
     };

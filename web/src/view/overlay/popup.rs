@@ -25,7 +25,7 @@ use kraftscope_scenes::controls::Setting;
 use yew::prelude::*;
 
 /// A button that opens a menu below itself.
-pub fn popup_button(
+pub(crate) fn popup_button(
     popup: Popup,
     id: &'static str,
     look: &'static str,

@@ -10,8 +10,8 @@ mod projector;
 mod props;
 pub mod viewport;
 
-pub use props::SceneProps;
-pub use viewport::Fit;
+pub(crate) use props::SceneProps;
+pub(crate) use viewport::Fit;
 
 use crate::i18n::tr;
 use crate::platform::{dom, focus};
@@ -50,7 +50,7 @@ fn guess_finder(
 /// The scene; it fills its parent. The Cluster scene has too many things for a tab stop each, so it has one stop, and the
 /// arrow keys move within it.
 #[component]
-pub fn Scene(props: &SceneProps) -> Html {
+pub(crate) fn Scene(props: &SceneProps) -> Html {
     let frame = use_node_ref();
     let picture = use_node_ref();
     let is_cluster = props.subject == Subject::Cluster;

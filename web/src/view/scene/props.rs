@@ -21,7 +21,7 @@ use yew::prelude::*;
 
 /// Props of [`Scene`](super::Scene).
 #[derive(Clone, Debug, PartialEq, Properties)]
-pub struct SceneProps {
+pub(crate) struct SceneProps {
     /// The scene.
     pub subject: Subject,
     /// The elements that a lesson hides.

@@ -56,7 +56,7 @@ const PRESETS: [Preset; 12] = [
 
 /// How a scene uses its stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Fit {
+pub(crate) enum Fit {
     /// It is laid out for the stage's own size.
     #[default]
     Exact,

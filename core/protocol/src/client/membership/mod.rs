@@ -139,7 +139,7 @@ impl Membership {
     }
 
     /// Whether the consumer is closing.
-    pub const fn is_leaving(&self) -> bool {
+    pub(crate) const fn is_leaving(&self) -> bool {
         self.leaving
     }
 

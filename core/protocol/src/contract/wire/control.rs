@@ -104,7 +104,7 @@ pub enum ControlMessage {
 
 impl ControlMessage {
     /// Kafka's API name.
-    pub const fn api(&self) -> &'static str {
+    pub(crate) const fn api(&self) -> &'static str {
         let api = match self {
             ControlMessage::LeaderAndIsrRequest(_) | ControlMessage::LeaderAndIsrResponse(..) => {
                 Api::LeaderAndIsr

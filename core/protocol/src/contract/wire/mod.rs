@@ -214,7 +214,7 @@ pub struct FetchedPartition {
 
 impl FetchedPartition {
     /// The size of the records, without those that the cleaner removed.
-    pub fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         let Fetched::Records(entries) = &self.data else { return 0 };
         let present = entries.iter().filter(|entry| !entry.body.marks.has(RecordAttributes::REMOVED));
         present.map(|entry| entry.body.bytes()).sum()

@@ -103,14 +103,14 @@ pub enum PartitionRaftBody {
 
 impl<R> RaftMessage<R> {
     /// Whether it is a request.
-    pub const fn is_request(&self) -> bool {
+    pub(crate) const fn is_request(&self) -> bool {
         matches!(self, RaftMessage::RequestVote { .. } | RaftMessage::Append(_))
     }
 }
 
 impl PartitionRaftMessage {
     /// A display name for the message.
-    pub const fn api(&self) -> &'static str {
+    pub(crate) const fn api(&self) -> &'static str {
         let api = match &self.body {
             PartitionRaftBody::Raft(RaftMessage::RequestVote { .. } | RaftMessage::Vote { .. }) => {
                 Api::RequestVote
@@ -122,7 +122,7 @@ impl PartitionRaftMessage {
     }
 
     /// Whether it is a request.
-    pub const fn is_request(&self) -> bool {
+    pub(crate) const fn is_request(&self) -> bool {
         match &self.body {
             PartitionRaftBody::Raft(message) => message.is_request(),
             PartitionRaftBody::AskRecord(_) => true,

@@ -144,7 +144,7 @@ pub struct Txn {
 
 impl ZooKeeperMessage {
     /// A display name for the message.
-    pub const fn api(&self) -> &'static str {
+    pub(crate) const fn api(&self) -> &'static str {
         let api = match self {
             ZooKeeperMessage::ConnectRequest { .. } | ZooKeeperMessage::ConnectResponse { .. } => {
                 Api::ZkConnect
@@ -168,7 +168,7 @@ impl ZooKeeperMessage {
     }
 
     /// Whether it is a request.
-    pub const fn is_request(&self) -> bool {
+    pub(crate) const fn is_request(&self) -> bool {
         if let ZooKeeperMessage::Peer(message) = self {
             return message.is_request();
         }

@@ -149,7 +149,7 @@ impl ClassicGroup {
     }
 
     /// The member with this instance id.
-    pub fn static_member(&self, instance: Text) -> Option<Text> {
+    pub(crate) fn static_member(&self, instance: Text) -> Option<Text> {
         let mut members = self.members.iter();
         members.find(|(_, member)| member.instance == Some(instance)).map(|(&id, _)| id)
     }
@@ -218,7 +218,7 @@ impl ClassicGroup {
 
 impl Member {
     /// Whether the member is waiting for a JoinGroup response.
-    pub const fn awaits_join(&self) -> bool {
+    pub(crate) const fn awaits_join(&self) -> bool {
         matches!(self.awaiting, Some(Awaiting::Join(_)))
     }
 
@@ -237,7 +237,7 @@ impl Member {
     }
 
     /// The subscription that the member sent for this protocol.
-    pub fn subscription(&self, strategy: Strategy) -> Option<&Subscription> {
+    pub(crate) fn subscription(&self, strategy: Strategy) -> Option<&Subscription> {
         self.protocols.iter().find(|(one, _)| *one == strategy).map(|(_, subscription)| subscription)
     }
 

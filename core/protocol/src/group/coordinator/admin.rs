@@ -18,7 +18,14 @@ use alloc::vec::Vec;
 
 impl GroupCoordinator {
     /// Handles `DeleteGroups`.
-    pub fn on_delete(&mut self, now: Time, host: &mut Host<'_>, call: CallId, group: Text, out: &mut Out) {
+    pub(crate) fn on_delete(
+        &mut self,
+        now: Time,
+        host: &mut Host<'_>,
+        call: CallId,
+        group: Text,
+        out: &mut Out,
+    ) {
         let done = self.delete(now, host, group, out);
         out.reply(call, done.map_or_else(CommandResult::Refused, |()| CommandResult::Done));
     }
@@ -40,7 +47,7 @@ impl GroupCoordinator {
     }
 
     /// Handles an `OffsetCommit` from a non-member.
-    pub fn on_reset(
+    pub(crate) fn on_reset(
         &mut self,
         now: Time,
         host: &mut Host<'_>,
@@ -88,7 +95,7 @@ impl GroupCoordinator {
 
     /// Removes the committed offsets of deleted topics. A coordinator that is still loading its partition keeps them
     /// until they expire.
-    pub fn forget_deleted(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
+    pub(crate) fn forget_deleted(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
         let image = host.image;
         let mut touched = Vec::new();
         for (&id, shard) in self.shards.iter_mut().filter(|(_, shard)| shard.loading.is_none()) {

@@ -107,7 +107,7 @@ impl Group {
     }
 
     /// The group's earliest deadline.
-    pub fn next_deadline(&self) -> Option<Time> {
+    pub(crate) fn next_deadline(&self) -> Option<Time> {
         let members = match &self.members {
             Members::Nobody => None,
             Members::Classic(group) => group.next_deadline(),

@@ -122,14 +122,20 @@ impl GroupCoordinator {
     /// Configures the coordinator for ZooKeeper mode, where a broker may learn of some partitions before others. It
     /// relies on `offsets.topic.num.partitions`, as `GroupMetadataManager` does from startup.
     #[must_use]
-    pub fn on_zookeeper(mut self) -> GroupCoordinator {
+    pub(crate) fn on_zookeeper(mut self) -> GroupCoordinator {
         self.partitions = Some(self.settings.offsets_topic_num_partitions.min(MAX_OFFSETS_PARTITIONS) as u16);
         self
     }
 
     /// Loads or unloads `__consumer_offsets` partitions after the replicas have applied new metadata (`onElection`,
     /// `onResignation`).
-    pub fn on_metadata(&mut self, now: Time, host: &Host<'_>, changed: &[TopicPartition], out: &mut Out) {
+    pub(crate) fn on_metadata(
+        &mut self,
+        now: Time,
+        host: &Host<'_>,
+        changed: &[TopicPartition],
+        out: &mut Out,
+    ) {
         for &id in changed {
             let topic = host.image.topics.get(&id.topic);
             let is_other = topic.is_none_or(|topic| topic.name.as_str() != OFFSETS_TOPIC);
@@ -163,12 +169,12 @@ impl GroupCoordinator {
     }
 
     /// Whether this message is for the group coordinator.
-    pub const fn handles_message(message: &Message) -> bool {
+    pub(crate) const fn handles_message(message: &Message) -> bool {
         matches!(message.part(), Subsystem::Groups)
     }
 
     /// Handles the timer: expires sessions, join phases and deferred responses, and finishes loading logs.
-    pub fn on_timer(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
+    pub(crate) fn on_timer(&mut self, now: Time, host: &mut Host<'_>, out: &mut Out) {
         self.alarms.fired(Timer::GroupCoordinator);
         let ids: Vec<TopicPartition> = self.shards.keys().copied().collect();
         for id in ids {
@@ -330,7 +336,7 @@ impl GroupCoordinator {
     }
 
     /// Called after every broker input. Sends the responses whose writes have committed and resets the timer.
-    pub fn on_progress(&mut self, now: Time, replicas: &ReplicaManager, out: &mut Out) {
+    pub(crate) fn on_progress(&mut self, now: Time, replicas: &ReplicaManager, out: &mut Out) {
         if self.shards.is_empty() {
             return self.alarms.set(Timer::GroupCoordinator, None, now, out);
         }

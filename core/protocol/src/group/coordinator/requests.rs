@@ -21,7 +21,7 @@ use core::mem;
 
 impl GroupCoordinator {
     /// Handles a request. Responses are ignored.
-    pub fn on_message(&mut self, now: Time, host: &mut Host<'_>, envelope: Envelope, out: &mut Out) {
+    pub(crate) fn on_message(&mut self, now: Time, host: &mut Host<'_>, envelope: Envelope, out: &mut Out) {
         let Message::Group(message) = envelope.message else { return };
         let message = *message;
         let asker = Requester { node: envelope.from, correlation: envelope.correlation };

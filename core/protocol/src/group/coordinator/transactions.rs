@@ -80,7 +80,7 @@ impl GroupCoordinator {
     }
 
     /// Called after a transaction coordinator has had markers written to these partitions.
-    pub fn on_transaction_ended(
+    pub(crate) fn on_transaction_ended(
         &mut self,
         now: Time,
         replicas: &ReplicaManager,

@@ -84,22 +84,22 @@ impl ZooKeeperPlane {
     }
 
     /// The broker's lifecycle state.
-    pub const fn state(&self) -> BrokerState {
+    pub(crate) const fn state(&self) -> BrokerState {
         self.state
     }
 
     /// The epoch of the broker's current registration, or of its registration in the previous session.
-    pub const fn broker_epoch(&self) -> Option<BrokerEpoch> {
+    pub(crate) const fn broker_epoch(&self) -> Option<BrokerEpoch> {
         self.broker_epoch
     }
 
     /// The controller that sent the last UpdateMetadata.
-    pub const fn known_controller(&self) -> Option<NodeId> {
+    pub(crate) const fn known_controller(&self) -> Option<NodeId> {
         self.known_controller
     }
 
     /// Whether the broker accepts connections. `SocketServer.enableRequestProcessing` runs last, after registration.
-    pub const fn accepts_connections(&self) -> bool {
+    pub(crate) const fn accepts_connections(&self) -> bool {
         matches!(self.state, BrokerState::Running | BrokerState::PendingControlledShutdown)
     }
 

@@ -104,11 +104,6 @@ impl RaftReplicas {
         &self.answered
     }
 
-    /// What a leader does before it answers a consumer.
-    pub const fn read_mode(&self) -> ReadMode {
-        self.read_mode
-    }
-
     /// Limits the entries in one AppendEntries, for present and future groups.
     pub(super) fn set_max_entries(&mut self, max: u32) {
         self.options.max_entries = max;

@@ -20,7 +20,7 @@ pub struct ThrottledRate(pub(super) u32);
 
 impl ThrottledRate {
     /// No limit, represented by the maximum value.
-    pub const NONE: ThrottledRate = ThrottledRate(i32::MAX as u32);
+    pub(crate) const NONE: ThrottledRate = ThrottledRate(i32::MAX as u32);
 
     /// The limit, if there is one.
     pub fn limit(self) -> Option<u32> {
@@ -49,7 +49,7 @@ impl EnableIdempotence {
     }
 
     /// Whether it was set explicitly.
-    pub const fn is_explicit(self) -> bool {
+    pub(crate) const fn is_explicit(self) -> bool {
         matches!(self, EnableIdempotence::Explicit(_))
     }
 }
@@ -140,7 +140,7 @@ pub enum CleanupPolicy {
 
 impl CleanupPolicy {
     /// The policy with this index.
-    pub const fn of(place: u64) -> CleanupPolicy {
+    pub(crate) const fn of(place: u64) -> CleanupPolicy {
         match place {
             0 => CleanupPolicy::Delete,
             1 => CleanupPolicy::Compact,
@@ -171,7 +171,7 @@ pub enum TimestampType {
 
 impl TimestampType {
     /// The type with this index.
-    pub const fn of(place: u64) -> TimestampType {
+    pub(crate) const fn of(place: u64) -> TimestampType {
         if place == 0 { TimestampType::CreateTime } else { TimestampType::LogAppendTime }
     }
 }

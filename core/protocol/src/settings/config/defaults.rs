@@ -36,7 +36,7 @@ pub struct ExplicitDefaults([bool; KEYS.len()]);
 
 impl ExplicitDefaults {
     /// None of them.
-    pub const NONE: ExplicitDefaults = ExplicitDefaults([false; KEYS.len()]);
+    pub(crate) const NONE: ExplicitDefaults = ExplicitDefaults([false; KEYS.len()]);
 
     pub(super) fn contains(self, key: &str) -> bool {
         KEYS.iter().zip(self.0).any(|(known, is_set)| is_set && *known == key)
@@ -98,14 +98,14 @@ impl Settings {
 
     /// The `acks` of a producer that does not set its own. A transactional id or `enable.idempotence=true` changes the
     /// default to `all`.
-    pub fn default_acks(&self, transactional: bool) -> Acks {
+    pub(crate) fn default_acks(&self, transactional: bool) -> Acks {
         let needs_all = transactional || self.enable_idempotence == EnableIdempotence::Explicit(true);
         if needs_all && !self.is_set(ACKS) { Acks::All } else { self.acks }
     }
 
     /// Where a consumer starts in a partition that has no committed offset. Without a group, its application seeks to
     /// the beginning unless `auto.offset.reset` is set, because it could otherwise miss the first records of a run.
-    pub fn first_offset_reset(&self, has_group: bool) -> OffsetReset {
+    pub(crate) fn first_offset_reset(&self, has_group: bool) -> OffsetReset {
         let seeks = if self.semantics.is_old() {
             !has_group || self.auto_offset_reset == OffsetReset::None
         } else {
@@ -115,7 +115,7 @@ impl Settings {
     }
 
     /// The settings of a producer with a transactional id, which retries without limit by default in every release.
-    pub fn of_transactional_producer(self: Arc<Settings>) -> Arc<Settings> {
+    pub(crate) fn of_transactional_producer(self: Arc<Settings>) -> Arc<Settings> {
         match self.retries {
             0 if !self.is_set("retries") => Arc::new(Settings { retries: i32::MAX as u32, ..*self }),
             _ => self,
@@ -123,7 +123,7 @@ impl Settings {
     }
 
     /// The settings of a consumer. Before 2.0 its default `request.timeout.ms` was 305 s.
-    pub fn of_consumer(self: Arc<Settings>) -> Arc<Settings> {
+    pub(crate) fn of_consumer(self: Arc<Settings>) -> Arc<Settings> {
         if self.release.is_before(Release::V2_0) && !self.is_set(REQUEST_TIMEOUT) {
             Arc::new(Settings { request_timeout: OLD_CONSUMER_REQUEST_TIMEOUT, ..*self })
         } else {

@@ -49,7 +49,7 @@ const MIN_WORK_DURATION: Span = Span::millis(1);
 
 impl Settings {
     /// The student's rule, if it replaces Kafka's at this point.
-    pub fn rule_for(&self, point: Point) -> Option<rule::Rule> {
+    pub(crate) fn rule_for(&self, point: Point) -> Option<rule::Rule> {
         self.rule.as_ref().filter(|rule| rule.replaces(point)).copied()
     }
 
@@ -67,12 +67,12 @@ impl Settings {
     }
 
     /// How long a KRaft controller takes to process an event that changes this many partitions; zero for small counts.
-    pub fn controller_work(&self, partitions: u64) -> Span {
+    pub(crate) fn controller_work(&self, partitions: u64) -> Span {
         work(self.controller_partition, partitions)
     }
 
     /// How long a broker takes to apply changes to this many partitions; zero for small counts.
-    pub fn broker_work(&self, partitions: u64) -> Span {
+    pub(crate) fn broker_work(&self, partitions: u64) -> Span {
         work(self.broker_partition, partitions)
     }
 

@@ -205,7 +205,7 @@ impl Settings {
     }
 
     /// The rack whose partition leaders this producer prefers. Always `None` before 4.4.
-    pub fn preferred_rack(&self, producer: u16) -> Option<Rack> {
+    pub(crate) fn preferred_rack(&self, producer: u16) -> Option<Rack> {
         let aware = self.partitioner_rack_aware && !self.release.is_before(Release::V4_4);
         aware.then(|| self.rack_of_client(producer)).flatten()
     }

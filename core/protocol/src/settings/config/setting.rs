@@ -140,7 +140,7 @@ impl Setting {
     ///
     /// # Errors
     /// [`ConfigError::TooSmall`] and [`ConfigError::TooLarge`].
-    pub fn check(&self, value: Value) -> Result<(), ConfigError> {
+    pub(crate) fn check(&self, value: Value) -> Result<(), ConfigError> {
         let Value::Number(number) = value else { return Ok(()) };
         if number < self.min {
             return Err(ConfigError::TooSmall { key: self.key, value: i128::from(number), min: self.min });

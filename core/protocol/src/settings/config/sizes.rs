@@ -54,7 +54,7 @@ impl Settings {
     }
 
     /// How many records of the metadata log a size limit allows.
-    pub const fn metadata_records(&self, bytes: u32) -> u32 {
+    pub(crate) const fn metadata_records(&self, bytes: u32) -> u32 {
         if self.has_record_sizes() { bytes.div_ceil(METADATA_RECORD_BYTES) } else { bytes }
     }
 }

@@ -165,7 +165,7 @@ impl NodeVec {
     }
 
     /// The node at this index.
-    pub fn get(&self, place: u32) -> Option<NodeId> {
+    pub(crate) fn get(&self, place: u32) -> Option<NodeId> {
         match place.checked_sub(self.few.len()) {
             None => self.few.as_slice().get(place as usize).copied(),
             Some(place) => self.more.get(place as usize).copied(),
@@ -178,7 +178,7 @@ impl NodeVec {
     }
 
     /// Whether the list is empty.
-    pub const fn is_empty(&self) -> bool {
+    pub(crate) const fn is_empty(&self) -> bool {
         self.few.is_empty()
     }
 

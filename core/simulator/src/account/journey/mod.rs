@@ -124,11 +124,6 @@ impl Journey {
         self.moments.iter().filter(|moment| matches!(moment.note, Note::RecordsReplicated { .. }))
     }
 
-    /// The truncations, power failures and disk replacements that removed a copy.
-    pub fn removals(&self) -> impl Iterator<Item = &Moment> {
-        self.moments.iter().filter(|moment| trace::is_removal(&moment.note))
-    }
-
     /// Whether something of this kind happened.
     fn has(&self, kind: impl Fn(&Note) -> bool) -> bool {
         self.moments.iter().any(|moment| kind(&moment.note))

@@ -119,7 +119,7 @@ impl Interval {
     }
 
     /// Whether no controller could act although one was needed.
-    pub fn lacks_controller(&self) -> bool {
+    pub(crate) fn lacks_controller(&self) -> bool {
         self.remedy.is_some_and(Remedy::lacks_controller)
     }
 }

@@ -55,7 +55,7 @@ impl TimelineTracker {
     }
 
     /// Adds one event. `sim` is the cluster after it.
-    pub fn observe(&mut self, sim: &Sim, step: &Step) {
+    pub(crate) fn observe(&mut self, sim: &Sim, step: &Step) {
         let lost_since = self.downtime.lost_since();
         self.downtime.observe(Reach { world: sim.world(), net: sim.net() }, step);
         self.has_news |= self.downtime.lost_since() != lost_since;

@@ -11,7 +11,7 @@ mod znode_fields;
 pub use super::ensemble::znode;
 pub use field::{Field, json_object};
 pub use formats::{has_znode, record_type_in};
-pub use record_fields::{record_fields, record_fields_after, record_type};
+pub use record_fields::{record_fields_after, record_type};
 pub use znode_fields::{znode_fields, znode_value};
 
 use crate::sim::Sim;

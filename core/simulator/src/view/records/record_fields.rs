@@ -55,7 +55,7 @@ pub const fn record_type(record: &MetadataRecord) -> &'static str {
 type Predecessors<'a, 'r> = &'a mut dyn Iterator<Item = &'r MetadataRecord>;
 
 /// The fields that a record would have if it were appended now. For a stored record, use [`MetadataLog::fields`].
-pub fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<Field> {
+pub(crate) fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<Field> {
     let log = default_log_node(sim).and_then(|node| MetadataLog::of(sim, node));
     record_fields_after(
         sim,

@@ -7,7 +7,8 @@ mod request;
 mod text;
 
 pub use command::{parse_acks, show_acks};
-pub use text::{parse, rate, show};
+pub(crate) use text::rate;
+pub use text::{parse, show};
 
 use crate::world::limits::Limit;
 use crate::world::net::{Latency, Link};

@@ -216,7 +216,7 @@ fn change(verb: &str, rest: &[&str]) -> Result<Change, String> {
 }
 
 /// Parses the name of a rate.
-pub fn rate(name: &str) -> Result<Rate, String> {
+pub(crate) fn rate(name: &str) -> Result<Rate, String> {
     Rate::ALL.into_iter().find(|rate| rate.name() == name).ok_or_else(|| {
         let known: Vec<&str> = Rate::ALL.iter().map(|rate| rate.name()).collect();
         format!("'{name}' is not a fault rate; expected one of {}", known.join(", "))

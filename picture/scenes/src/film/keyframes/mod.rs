@@ -11,7 +11,6 @@ mod track;
 
 pub use channel::Channel;
 pub use footage::Footage;
-pub use template::HOLE;
 pub use track::Track;
 
 use crate::clip::Items;
@@ -21,7 +20,7 @@ use serde::Serialize;
 use track::Recorder;
 
 /// The time between two drawn frames, in milliseconds. It divides the length of every beat.
-pub const SAMPLE_MILLIS: f64 = 50.0;
+pub(crate) const SAMPLE_MILLIS: f64 = 50.0;
 
 /// The keyframes of one beat. Times are counted in samples from its start.
 #[derive(Clone, Debug, PartialEq, Serialize)]

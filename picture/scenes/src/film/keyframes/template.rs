@@ -1,7 +1,7 @@
 //! Finds the numbers in an item's markup that can be interpolated.
 
 /// The place of a number in a track's markup. No markup contains it, because its text is escaped.
-pub const HOLE: &str = "<>";
+pub(crate) const HOLE: &str = "<>";
 
 /// Splits markup into a fixed part, a number, a fixed part and so on. Digits in text and in class names are fixed.
 pub(super) fn split(markup: &str) -> Vec<&str> {

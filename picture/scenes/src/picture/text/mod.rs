@@ -6,7 +6,7 @@
 mod widths;
 
 /// The width of regular text of this size.
-pub fn width_of(text: &str, size: f64) -> f64 {
+pub(crate) fn width_of(text: &str, size: f64) -> f64 {
     measure(text, size, false)
 }
 
@@ -20,12 +20,12 @@ fn measure(text: &str, size: f64, is_bold: bool) -> f64 {
 }
 
 /// Regular `text`, shortened with an ellipsis to fit into `max_width`.
-pub fn fit(text: &str, max_width: f64, size: f64) -> String {
+pub(crate) fn fit(text: &str, max_width: f64, size: f64) -> String {
     shorten(text, max_width, size, false)
 }
 
 /// The same for bold text.
-pub fn fit_bold(text: &str, max_width: f64, size: f64) -> String {
+pub(crate) fn fit_bold(text: &str, max_width: f64, size: f64) -> String {
     shorten(text, max_width, size, true)
 }
 
@@ -44,7 +44,7 @@ fn shorten(text: &str, max_width: f64, size: f64, is_bold: bool) -> String {
 
 /// A number that is too wide for `max_width` keeps its last digits, which distinguish it from its neighbours. It may have a
 /// one-letter prefix. Other text is unchanged.
-pub fn fit_number(text: &str, max_width: f64, size: f64) -> String {
+pub(crate) fn fit_number(text: &str, max_width: f64, size: f64) -> String {
     let is_number =
         text.is_ascii() && text.len() > 3 && text.bytes().skip(1).all(|byte| byte.is_ascii_digit());
     if !is_number || width_of(text, size) <= max_width {
@@ -55,7 +55,7 @@ pub fn fit_number(text: &str, max_width: f64, size: f64) -> String {
 }
 
 /// A partition's name in bold type: its number stays when its topic's name has to be shortened.
-pub fn fit_partition(name: &str, max_width: f64, size: f64) -> String {
+pub(crate) fn fit_partition(name: &str, max_width: f64, size: f64) -> String {
     match name.rfind('-').map(|at| name.split_at(at)) {
         Some((topic, number)) if bold_width_of(name, size) > max_width => {
             format!("{}{number}", fit_bold(topic, max_width - bold_width_of(number, size), size))

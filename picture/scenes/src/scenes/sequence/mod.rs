@@ -71,7 +71,8 @@ mod wording;
 
 pub use drawing::{Diagram, Options, Spot};
 pub use episodes::{Cause, Episode, Horizon, episodes, episodes_until, next_start};
-pub use model::{Arrow, Cell, Column, Heading, Lifeline, Line, Mark, Row, Sequence, Transfer};
+pub(crate) use model::Lifeline;
+pub use model::{Arrow, Cell, Column, Heading, Line, Mark, Row, Sequence, Transfer};
 pub use subject::{subject_at_cursor, subject_for, subjects_for};
 pub use text::{Entry, mermaid};
 pub use values::{Quantity, Role, Value, Values, Variable};

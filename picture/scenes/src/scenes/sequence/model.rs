@@ -50,7 +50,7 @@ pub struct Column {
 
 /// The state of a column's nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Lifeline {
+pub(crate) enum Lifeline {
     /// It believes that it leads the subject.
     Leading,
     /// It is running.
@@ -192,7 +192,7 @@ impl Sequence {
 
 impl Column {
     /// The state of its most active node.
-    pub fn lifeline(&self, values: &Values) -> Lifeline {
+    pub(crate) fn lifeline(&self, values: &Values) -> Lifeline {
         self.nodes.iter().map(|node| Lifeline::of(*node, values)).min().unwrap_or(Lifeline::Up)
     }
 }
@@ -213,7 +213,7 @@ impl Lifeline {
 
 impl Heading {
     /// Both titles, for a table with one line of headings.
-    pub fn full_title(&self) -> String {
+    pub(crate) fn full_title(&self) -> String {
         format!("{}: {}", self.group, self.title)
     }
 }
@@ -257,17 +257,17 @@ pub(super) fn counted(text: &str, count: usize) -> String {
 
 impl Arrow {
     /// Whether its messages are requests.
-    pub fn is_request(&self) -> bool {
+    pub(crate) fn is_request(&self) -> bool {
         self.messages[0].packet.is_request()
     }
 
     /// Each pair of a sender and a receiver, once.
-    pub fn routes(&self) -> Vec<[NodeId; 2]> {
+    pub(crate) fn routes(&self) -> Vec<[NodeId; 2]> {
         kraftscope_words::caption::distinct(self.messages.iter().map(Transfer::route))
     }
 
     /// The number of messages on its busiest route.
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.routes().into_iter().map(|route| self.count_on(route)).max().unwrap_or(0)
     }
 

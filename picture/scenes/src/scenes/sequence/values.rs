@@ -101,7 +101,7 @@ impl Variable {
     }
 
     /// The authoritative value.
-    pub const fn official(quantity: Quantity) -> Variable {
+    pub(crate) const fn official(quantity: Quantity) -> Variable {
         Variable { node: None, quantity }
     }
 

@@ -70,12 +70,12 @@ impl Member {
     }
 
     /// The node ID.
-    pub const fn id(&self) -> NodeId {
+    pub(crate) const fn id(&self) -> NodeId {
         self.id
     }
 
     /// The process, if it is running.
-    pub const fn process(&self) -> Option<&Process> {
+    pub(crate) const fn process(&self) -> Option<&Process> {
         match &self.state {
             State::Up(process) => Some(process),
             State::Down { .. } => None,
@@ -83,12 +83,12 @@ impl Member {
     }
 
     /// The broker, if this member is a running broker.
-    pub fn broker(&self) -> Option<&Broker> {
+    pub(crate) fn broker(&self) -> Option<&Broker> {
         self.process().and_then(Process::broker)
     }
 
     /// The controller, if this member is a running controller.
-    pub fn controller(&self) -> Option<&Controller> {
+    pub(crate) fn controller(&self) -> Option<&Controller> {
         match self.process() {
             Some(Process::Controller(controller)) => Some(controller),
             _ => None,
@@ -96,7 +96,7 @@ impl Member {
     }
 
     /// Whether the machine has power, and so refuses connections instead of ignoring them.
-    pub const fn is_powered(&self) -> bool {
+    pub(crate) const fn is_powered(&self) -> bool {
         !matches!(self.state, State::Down { powered: false, .. })
     }
 
@@ -109,7 +109,10 @@ impl Member {
     }
 
     /// The member's replica of the partition, whether or not the process is running.
-    pub fn copy(&self, partition: TopicPartition) -> Option<&kraftscope_core::replication::ReplicaLog> {
+    pub(crate) fn copy(
+        &self,
+        partition: TopicPartition,
+    ) -> Option<&kraftscope_core::replication::ReplicaLog> {
         let disk = match &self.state {
             State::Up(process) => &process.broker()?.replicas.disk,
             State::Down { disk, .. } => &disk.replicas,

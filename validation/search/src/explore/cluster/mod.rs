@@ -54,7 +54,8 @@ const LAGS: Budget = 7;
 
 /// Switches for bugs that exist in every release and violate invariants within a few steps. They are off unless
 /// requested, because a search would otherwise find nothing else.
-pub const KNOWN_BUGS: [&str; 2] = ["repeated_metadata_ends_proposal", "leader_across_epochs_keeps_log_ends"];
+pub(crate) const KNOWN_BUGS: [&str; 2] =
+    ["repeated_metadata_ends_proposal", "leader_across_epochs_keeps_log_ends"];
 
 bounds! {
     /// The size of the world, which has at most [`MAX_NODES`](super::world::MAX_NODES) nodes.
@@ -174,12 +175,12 @@ impl ClusterWorld {
     }
 
     /// The bounds of this world.
-    pub const fn bounds(&self) -> &Bounds {
+    pub(crate) const fn bounds(&self) -> &Bounds {
         &self.bounds
     }
 
     /// The settings in effect.
-    pub fn settings(&self) -> &Settings {
+    pub(crate) fn settings(&self) -> &Settings {
         &self.common.settings
     }
 

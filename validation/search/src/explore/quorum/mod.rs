@@ -103,12 +103,12 @@ impl QuorumWorld {
     }
 
     /// The bounds of this world.
-    pub const fn bounds(&self) -> &Bounds {
+    pub(crate) const fn bounds(&self) -> &Bounds {
         &self.bounds
     }
 
     /// The settings in effect.
-    pub fn settings(&self) -> &Settings {
+    pub(crate) fn settings(&self) -> &Settings {
         &self.settings
     }
 

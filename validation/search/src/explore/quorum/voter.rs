@@ -72,17 +72,17 @@ impl Voter {
     }
 
     /// The node ID and directory ID.
-    pub const fn key(&self) -> ReplicaKey {
+    pub(crate) const fn key(&self) -> ReplicaKey {
         self.key
     }
 
     /// The node ID.
-    pub const fn id(&self) -> NodeId {
+    pub(crate) const fn id(&self) -> NodeId {
         self.key.id
     }
 
     /// The process, if it is running.
-    pub fn quorum(&self) -> Option<&Quorum> {
+    pub(crate) fn quorum(&self) -> Option<&Quorum> {
         match &self.state {
             State::Up(quorum) => Some(quorum),
             State::Down { .. } => None,
@@ -90,12 +90,12 @@ impl Voter {
     }
 
     /// Whether the machine has power, and so refuses connections instead of ignoring them.
-    pub fn is_powered(&self) -> bool {
+    pub(crate) fn is_powered(&self) -> bool {
         !matches!(self.state, State::Down { powered: false, .. })
     }
 
     /// The disk, whether or not the process is running.
-    pub fn disk(&self) -> &QuorumDisk {
+    pub(crate) fn disk(&self) -> &QuorumDisk {
         match &self.state {
             State::Up(quorum) => &quorum.disk,
             State::Down { disk, .. } => disk,

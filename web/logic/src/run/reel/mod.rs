@@ -26,7 +26,7 @@ const MAX_TRAIL_BEATS: usize = 200;
 /// A frame never counts as longer than this many milliseconds, so a suspended tab does not skip a beat.
 const MAX_FRAME_MS: f64 = 100.0;
 /// The number of slices in a frame's event budget. The clock is checked after each slice.
-pub const SLICES: u64 = 16;
+pub(crate) const SLICES: u64 = 16;
 
 /// A beat on the screen.
 #[derive(Clone, Debug, PartialEq)]
@@ -140,12 +140,12 @@ impl Reel {
     }
 
     /// The beat on the screen and those that have led to it, the latest first.
-    pub fn played(&self) -> impl Iterator<Item = &Rc<Beat>> {
+    pub(crate) fn played(&self) -> impl Iterator<Item = &Rc<Beat>> {
         self.shot.iter().map(|shot| &shot.beat).chain(self.trail.iter().rev())
     }
 
     /// The deadline of the wait that has just started, if one was found.
-    pub const fn deadline(&self) -> Option<Deadline> {
+    pub(crate) const fn deadline(&self) -> Option<Deadline> {
         self.deadline
     }
 
@@ -173,7 +173,12 @@ impl Reel {
 
     /// Advances the current beat's animation by `wall` milliseconds and returns the time to show. The animation slows
     /// down if `go_on` allows too little time for its events.
-    pub fn advance(&mut self, session: &mut Session, wall: f64, go_on: impl Fn() -> bool) -> Option<Time> {
+    pub(crate) fn advance(
+        &mut self,
+        session: &mut Session,
+        wall: f64,
+        go_on: impl Fn() -> bool,
+    ) -> Option<Time> {
         let shot = self.shot.as_mut().filter(|shot| shot.progress < 1.0)?;
         let timing = self.timing.unwrap_or_else(|| Timing::of(&shot.beat));
         let lead = wall.min(timing.lead - self.led).max(0.0);
@@ -191,7 +196,7 @@ impl Reel {
     }
 
     /// A frame's effective duration at this speed, in milliseconds.
-    pub fn scaled(wall: f64, speed: f64) -> f64 {
+    pub(crate) fn scaled(wall: f64, speed: f64) -> f64 {
         wall.clamp(0.0, MAX_FRAME_MS) * speed
     }
 
@@ -204,18 +209,18 @@ impl Reel {
     }
 
     /// Holds the last frame this many milliseconds longer.
-    pub fn prolong(&mut self, wall: f64) {
+    pub(crate) fn prolong(&mut self, wall: f64) {
         self.held -= wall;
     }
 
     /// Skips to the last frame of the current beat and returns the time to show.
-    pub fn finish(&mut self, session: &mut Session) -> Option<Time> {
+    pub(crate) fn finish(&mut self, session: &mut Session) -> Option<Time> {
         self.advance(session, f64::MAX, || true)
     }
 
     /// Searches for the beat after the cursor for as long as `go_on` allows, and starts it. `time` is the displayed
     /// time.
-    pub fn next(
+    pub(crate) fn next(
         &mut self,
         session: &Session,
         time: Time,
@@ -273,7 +278,7 @@ impl Reel {
     }
 
     /// Shows the intervention that was just made as a beat. `before` is the cluster without it.
-    pub fn show_action(&mut self, session: &Session, playback: &mut Playback, before: Sim) {
+    pub(crate) fn show_action(&mut self, session: &Session, playback: &mut Playback, before: Sim) {
         let history = session.history();
         let subject = self.subject;
         let ends = Some((session.snapshot_of(&before, subject), session.snapshot(subject)));
@@ -289,7 +294,7 @@ impl Reel {
     }
 
     /// Continues the beat of a send that [`Reel::show_action`] has started until its records arrive or are held up.
-    pub fn show_delivery(&mut self, session: &Session, before: Sim, finder: Finder) {
+    pub(crate) fn show_delivery(&mut self, session: &Session, before: Sim, finder: Finder) {
         let Some(shot) = self.shot.as_mut().filter(|shot| shot.beat.kind == Kind::Send) else { return };
         let mut search = finder.search(before, session.now(), Stretch::default());
         if let Progress::Found(beat, Some(after)) = search.advance(session.history(), u64::MAX)
@@ -323,7 +328,7 @@ impl Reel {
     }
 
     /// Shows a beat that starts at the cursor.
-    pub fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
+    pub(crate) fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
         self.recall = None;
         match self.shot.take() {
             Some(last) if last.beat.to == beat.from => self.trail.push(last.beat),
@@ -348,7 +353,7 @@ impl Reel {
 
     /// Shows the last frame of the beat that ends at or before `until`, and returns the time to show. Beats before
     /// `floor` are ignored. If there is no such beat, the cursor moves to `floor`.
-    pub fn show_before(
+    pub(crate) fn show_before(
         &mut self,
         session: &mut Session,
         playback: &mut Playback,
@@ -406,7 +411,7 @@ impl Reel {
     }
 
     /// Shows the last frame of a beat that has led to the cursor, which stays where it is.
-    pub fn show_past(&mut self, playback: &mut Playback, shot: Shot) {
+    pub(crate) fn show_past(&mut self, playback: &mut Playback, shot: Shot) {
         self.clear(playback);
         self.shot = Some(shot);
     }

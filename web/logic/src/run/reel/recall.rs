@@ -49,7 +49,7 @@ pub enum Latest {
 
 impl Latest {
     /// The beat, if one has been found.
-    pub fn beat(&self) -> Option<&Beat> {
+    pub(crate) fn beat(&self) -> Option<&Beat> {
         if let Latest::Found(beat) = self { beat.as_deref() } else { None }
     }
 }
@@ -72,12 +72,12 @@ struct Attempt {
 
 impl Recall {
     /// Prepares a search between `floor` and `cursor`. `stretch` is what playback uses.
-    pub const fn new(finder: Finder, stretch: Stretch, floor: Position, cursor: Position) -> Recall {
+    pub(crate) const fn new(finder: Finder, stretch: Stretch, floor: Position, cursor: Position) -> Recall {
         Recall { finder, stretch, floor, cursor, round: 0, attempt: None, is_done: false }
     }
 
     /// Simulates at most `events` events. Returns whether the search is over.
-    pub fn advance(&mut self, history: &History, events: u64) -> bool {
+    pub(crate) fn advance(&mut self, history: &History, events: u64) -> bool {
         if self.is_done {
             return true;
         }
@@ -96,7 +96,7 @@ impl Recall {
     }
 
     /// Whether the search has found a whole beat that ends at the cursor.
-    pub fn is_exact(&self) -> bool {
+    pub(crate) fn is_exact(&self) -> bool {
         let last =
             self.attempt.as_ref().filter(|attempt| !attempt.is_cut).and_then(|attempt| attempt.last.as_ref());
         last.is_some_and(|(beat, _)| beat.to.event == self.cursor.event)
@@ -104,7 +104,7 @@ impl Recall {
 
     /// The last frame of the beat that was found. It can end shortly before the cursor, and a wait can end after the
     /// cursor's time. `None` if there is no beat, or if the cursor has moved.
-    pub fn into_shot(self, session: &Session) -> Option<Shot> {
+    pub(crate) fn into_shot(self, session: &Session) -> Option<Shot> {
         if session.event() != self.cursor.event {
             return None;
         }

@@ -18,7 +18,7 @@ impl Session {
 
     /// The end of the preparation: a drawn state, or the moment before a client joins late. Every client starts with
     /// the cluster, so such a client is stopped until the `baseline`.
-    pub fn prepared_start(&self) -> Option<Position> {
+    pub(crate) fn prepared_start(&self) -> Option<Position> {
         if let [stop, rest @ ..] = self.interventions()
             && matches!(stop.action, Action::Crash(node, _) if node.is_client())
             && let Some(end) = rest.iter().find(|done| !is_send(done.action))
@@ -48,7 +48,7 @@ impl Session {
     }
 
     /// Moves a cursor that is within the preparation to its end. Returns whether it was.
-    pub fn skip_preparation(&mut self) -> bool {
+    pub(crate) fn skip_preparation(&mut self) -> bool {
         let first = self.first_event();
         let is_within = self.event() < first;
         if is_within {

@@ -101,7 +101,7 @@ impl Session {
     }
 
     /// Whether the display is far behind the present, as when a page joins late and has to replay everything first.
-    pub fn is_far_behind(&self) -> bool {
+    pub(crate) fn is_far_behind(&self) -> bool {
         self.feed
             .as_ref()
             .is_some_and(|feed| feed.follows && feed.update.time > self.now().0 + MAX_LAG_MICROS)

@@ -16,7 +16,7 @@ pub(super) struct Known {
 
 impl Session {
     /// Finds the records of the actions up to the cursor and of the next one, whose record may be written before it.
-    pub fn find_key_records(&mut self) {
+    pub(crate) fn find_key_records(&mut self) {
         if self.is_large() || self.is_fed() {
             return;
         }
@@ -47,7 +47,7 @@ impl Session {
     }
 
     /// What a scene needs of another state of this run.
-    pub fn snapshot_of(&self, sim: &Sim, subject: Subject) -> Snapshot {
+    pub(crate) fn snapshot_of(&self, sim: &Sim, subject: Subject) -> Snapshot {
         self.with_key_record(sim, Snapshot::of(sim, subject))
     }
 

@@ -16,7 +16,8 @@ mod story;
 mod view;
 
 pub use feed::{Feed, FeedUpdate};
-pub use opening::{COMMIT_SPAN, has_actions};
+pub(crate) use opening::COMMIT_SPAN;
+pub use opening::has_actions;
 pub use plan::Plan;
 
 use super::conditions;
@@ -42,11 +43,11 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// The maximum number of events that one button press may compute.
-pub const MAX_STEP_EVENTS: u64 = 20_000;
+pub(crate) const MAX_STEP_EVENTS: u64 = 20_000;
 
 /// The result of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ActOutcome {
+pub(crate) struct ActOutcome {
     /// The branch that preserves the old future, if the action was in the past.
     pub kept: Option<u32>,
 }
@@ -96,7 +97,11 @@ impl Session {
     }
 
     /// Replays about `events` more events. Returns whether the end of the text was reached.
-    pub fn continue_reading(&mut self, reading: &mut ScriptRunner, events: u64) -> Result<bool, String> {
+    pub(crate) fn continue_reading(
+        &mut self,
+        reading: &mut ScriptRunner,
+        events: u64,
+    ) -> Result<bool, String> {
         // A line that the user types is exact, even in a lesson that needs the old timing.
         let timing = self.history.set_script_timing(history::ScriptTiming::Exact);
         let result = reading.go_on(&mut self.history, events);
@@ -148,7 +153,7 @@ impl Session {
     }
 
     /// The lines of the run's text that could not be replayed.
-    pub fn unplayed(&self) -> &[ScenarioError] {
+    pub(crate) fn unplayed(&self) -> &[ScenarioError] {
         self.history.unplayed()
     }
 
@@ -178,7 +183,7 @@ impl Session {
     }
 
     /// The event up to which the last change left the past intact.
-    pub const fn same_until(&self) -> StepId {
+    pub(crate) const fn same_until(&self) -> StepId {
         self.same_until
     }
 
@@ -214,7 +219,7 @@ impl Session {
 
     /// The upcoming events, for the clock. Messages in flight are included only with `air`. They come from the last
     /// view, which is accurate enough within one frame.
-    pub fn outlook(&self, air: bool) -> Outlook {
+    pub(crate) fn outlook(&self, air: bool) -> Outlook {
         let mut outlook = Outlook { now: self.now(), next: self.next_due(), flight: None, routine: None };
         if air {
             for flight in self.view.borrow().flights.iter().filter(|flight| !flight.blocked) {
@@ -250,7 +255,7 @@ impl Session {
     }
 
     /// Updates the timeline's marks but not the view, while the notes of recent events are still in memory.
-    pub fn extend_marks(&mut self) {
+    pub(crate) fn extend_marks(&mut self) {
         self.marks.extend(&self.history);
     }
 
@@ -277,12 +282,12 @@ impl Session {
     }
 
     /// Steps to the next message delivery.
-    pub fn step_message(&mut self) -> bool {
+    pub(crate) fn step_message(&mut self) -> bool {
         self.step_until(|session| session.log().is_some_and(|log| log.delivered.is_some()))
     }
 
     /// Steps to the next notable note.
-    pub fn step_notable(&mut self) -> bool {
+    pub(crate) fn step_notable(&mut self) -> bool {
         self.step_until(|session| session.history.notes_of(session.event()).any(explain::is_notable))
     }
 
@@ -294,7 +299,7 @@ impl Session {
     }
 
     /// Seeks to the latest event before the cursor that has a notable note, or to the start if there is none.
-    pub fn back_notable(&mut self) {
+    pub(crate) fn back_notable(&mut self) {
         let before = self.history.first_note(self.event());
         let event = self
             .history
@@ -349,7 +354,7 @@ impl Session {
 
     /// Performs actions at the cursor, at time `at`. Returns an error message if the first action is rejected; later
     /// rejections are ignored.
-    pub fn act(&mut self, at: Time, actions: &[Action]) -> Result<ActOutcome, String> {
+    pub(crate) fn act(&mut self, at: Time, actions: &[Action]) -> Result<ActOutcome, String> {
         let mut done = ActOutcome { kept: None };
         let mut count = 0;
         let before = self.event();
@@ -379,7 +384,7 @@ impl Session {
     }
 
     /// Makes the last two user actions one, so that they are undone together.
-    pub fn join_last_actions(&mut self) {
+    pub(crate) fn join_last_actions(&mut self) {
         if let [.., first, (end, count)] = &mut self.user_actions[..] {
             *first = (*end, first.1 + *count);
             self.user_actions.pop();
@@ -454,14 +459,14 @@ impl Session {
     }
 
     /// Removes an intervention. Returns how many later ones became impossible.
-    pub fn remove(&mut self, number: u32) -> u32 {
+    pub(crate) fn remove(&mut self, number: u32) -> u32 {
         let impossible = self.history.remove(number);
         self.rebuild();
         impossible
     }
 
     /// Moves one intervention to another time. Returns how many became impossible.
-    pub fn move_to(&mut self, number: u32, time: Time) -> u32 {
+    pub(crate) fn move_to(&mut self, number: u32, time: Time) -> u32 {
         let impossible = self.history.move_to(number, time);
         self.rebuild();
         impossible
@@ -480,7 +485,7 @@ impl Session {
     }
 
     /// Switches to another branch and seeks to its end.
-    pub fn switch(&mut self, number: u32) -> bool {
+    pub(crate) fn switch(&mut self, number: u32) -> bool {
         let switched = self.history.switch(number);
         self.rebuild();
         switched
@@ -492,7 +497,10 @@ impl Session {
     }
 
     /// The notes with numbers in this range.
-    pub fn notes(&self, range: std::ops::Range<u64>) -> impl DoubleEndedIterator<Item = &NoteLog> + '_ {
+    pub(crate) fn notes(
+        &self,
+        range: std::ops::Range<u64>,
+    ) -> impl DoubleEndedIterator<Item = &NoteLog> + '_ {
         self.history.notes(range)
     }
 }

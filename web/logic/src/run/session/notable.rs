@@ -40,7 +40,7 @@ impl Session {
     }
 
     /// Whether the event changed a leader, an ISR or the set of faults.
-    pub fn is_news(&self) -> bool {
+    pub(crate) fn is_news(&self) -> bool {
         self.history.notes_of(self.event()).any(|note| {
             explain::is_notable(note)
                 && explain::lane(note).is_some_and(|lane| {

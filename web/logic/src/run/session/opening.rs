@@ -17,7 +17,7 @@ const WARM_UP: Span = Span::secs(14);
 /// The time between two records that a new run takes over from the previous one.
 const RESEND_INTERVAL: Span = Span::millis(100);
 /// A group has committed what it has read after this time.
-pub const COMMIT_SPAN: Span = Span::secs(6);
+pub(crate) const COMMIT_SPAN: Span = Span::secs(6);
 
 /// Whether the text of a run has an action of the user.
 pub fn has_actions(text: &str) -> bool {
@@ -32,7 +32,7 @@ pub(super) fn is_opening_write(done: &Intervention) -> bool {
 
 impl Session {
     /// Creates a run that is advanced until the cluster is up and has records, or is about to get its first.
-    pub fn opening(genesis: Genesis) -> Result<Session, String> {
+    pub(crate) fn opening(genesis: Genesis) -> Result<Session, String> {
         let mut session = Session::new(genesis)?;
         session.until("ready", MAX_STEP_EVENTS)?;
         if session.genesis().producers.iter().any(|producer| producer.interval != Span::ZERO) {
@@ -50,7 +50,7 @@ impl Session {
     }
 
     /// Creates a run whose last consumer has yet to start, and whose producers have performed these sends.
-    pub fn before_last_consumer(genesis: Genesis, sends: &[Action]) -> Result<Session, String> {
+    pub(crate) fn before_last_consumer(genesis: Genesis, sends: &[Action]) -> Result<Session, String> {
         let newcomer = genesis.consumer_ids().last().unwrap_or_default();
         let mut session = Session::new(genesis)?;
         session.play(&[

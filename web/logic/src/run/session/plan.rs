@@ -54,7 +54,7 @@ pub(super) struct FaultByRole {
 
 impl Session {
     /// Records that the latest user action has chosen its nodes by these roles, which `cast` had before it.
-    pub fn mark_by_role(&mut self, roles: Roles, cast: Cast) {
+    pub(crate) fn mark_by_role(&mut self, roles: Roles, cast: Cast) {
         let first = self.user_actions.last().and_then(|(end, _)| self.first_of_user_action(*end));
         let first = first.map(|done| (done.event, done.action));
         self.by_role.extend(first.map(|first| FaultByRole { first, roles, cast }));
@@ -66,17 +66,17 @@ impl Session {
     }
 
     /// Whether any fault was chosen by role.
-    pub fn has_faults_by_role(&self) -> bool {
+    pub(crate) fn has_faults_by_role(&self) -> bool {
         self.interventions().iter().any(|done| self.fault_by_role(done).is_some())
     }
 
     /// The roles by which a menu has chosen the nodes of this intervention, if it has.
-    pub fn chosen_roles(&self, done: &Intervention) -> Option<Roles> {
+    pub(crate) fn chosen_roles(&self, done: &Intervention) -> Option<Roles> {
         Some(self.fault_by_role(self.first_of_user_action(done.event)?)?.roles)
     }
 
     /// When the latest user action with a fault began, up to the cursor.
-    pub fn latest_fault_time(&self) -> Option<Time> {
+    pub(crate) fn latest_fault_time(&self) -> Option<Time> {
         let mut past = self.shown_interventions().iter().filter(|done| done.event <= self.event());
         let fault = past.rfind(|done| done.action.is_fault())?;
         Some(self.first_of_user_action(fault.event).unwrap_or(fault).time)
@@ -97,7 +97,7 @@ impl Session {
     }
 
     /// Captures this run's actions and cursor time, to apply them to another run.
-    pub fn plan(&self, other: &Genesis) -> Plan {
+    pub(crate) fn plan(&self, other: &Genesis) -> Plan {
         let adapts = other.mode != self.genesis().mode;
         let planned = |done: &Intervention| {
             let first = self.first_of_user_action(done.event).unwrap_or(done);
@@ -118,7 +118,7 @@ impl Session {
 
     /// Applies a plan for about `events` events, and returns whether it is complete. Actions from another mode are
     /// mapped to their equivalents.
-    pub fn follow_plan(&mut self, plan: &mut Plan, events: u64) -> bool {
+    pub(crate) fn follow_plan(&mut self, plan: &mut Plan, events: u64) -> bool {
         while let Some(time) = plan.left.front().map(|planned| planned.time) {
             if !self.history.seek_time(time, events) {
                 return false;
@@ -137,7 +137,7 @@ impl Session {
     }
 
     /// Makes the actions of a complete plan the user's, grouped as they were.
-    pub fn adopt_plan(&mut self, plan: &Plan) {
+    pub(crate) fn adopt_plan(&mut self, plan: &Plan) {
         self.user_actions.clone_from(&plan.user_actions);
     }
 

@@ -13,7 +13,7 @@ pub(super) struct MarkedRecheck {
 
 impl Session {
     /// Simulates new events without the checker, until [`Session::continue_checks`] has caught up.
-    pub fn defer_checks(&mut self) {
+    pub(crate) fn defer_checks(&mut self) {
         self.history.defer_checks();
     }
 
@@ -30,7 +30,7 @@ impl Session {
     }
 
     /// Checks at most `events` more events. Returns whether any are left.
-    pub fn continue_checks(&mut self, events: u64) -> bool {
+    pub(crate) fn continue_checks(&mut self, events: u64) -> bool {
         let begun = self.recheck.take().filter(|it| it.recheck.follows(&self.history));
         let Some(mut current) = begun.or_else(|| self.begin_checks()) else { return false };
         let is_done = current.recheck.go_on(&self.history, events);

@@ -148,7 +148,7 @@ impl Beside {
     }
 
     /// Brings it to the time of the card's own run.
-    pub fn follow(
+    pub(crate) fn follow(
         mut self,
         own: &Session,
         player: &Player,

@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 /// A goal as the panel shows it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct GoalStatus {
+pub(crate) struct GoalStatus {
     /// The goal as text.
     pub words: String,
     /// Whether the goal is met.
@@ -29,7 +29,7 @@ pub struct GoalStatus {
 
 /// A challenge as the panel shows it.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ChallengeView {
+pub(crate) struct ChallengeView {
     /// The user's progress.
     pub attempt: ChallengeState,
     /// The goals.
@@ -169,7 +169,7 @@ pub(crate) fn challenge_view(model: &Model) -> Option<ChallengeView> {
 }
 
 /// The open challenge, for the sidebar.
-pub fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
+pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let props = CardProps {
         lang: model.lang,
         challenge: challenge_view(model)?,

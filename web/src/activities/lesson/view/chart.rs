@@ -22,7 +22,7 @@ use yew::prelude::*;
 const DESIGN_ROWS: [&str; 5] = ["notices", "chooses", "copies", "flush", "state"];
 
 /// The stage of the open card, if it shows a chart.
-pub fn stage(model: &Model) -> Option<Html> {
+pub(crate) fn stage(model: &Model) -> Option<Html> {
     let state = model.activity.get::<LessonState>()?;
     let kind = state.lesson.chart(state.index)?;
     let is_shown = !model.shows_sequence() && !model.panels.has_tools;

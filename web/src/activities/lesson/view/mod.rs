@@ -61,7 +61,7 @@ pub struct LessonProps {
 }
 
 /// The open card, if there is one.
-pub fn card(model: &Model, send: &Dispatcher) -> Html {
+pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
     let Some(lesson_state) = model.activity.get::<LessonState>().cloned() else { return Html::default() };
     let controls = model.is_quiet().then(|| Controls {
         playing: model.playback.is_playing(),

@@ -17,7 +17,7 @@ use kraftscope_tutorials::Chapter;
 
 /// Messages for plans.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum PlanMsg {
+pub(crate) enum PlanMsg {
     /// Present the plan with this address as these cues, starting at this index.
     Start(String, Vec<Cue>, usize),
 }

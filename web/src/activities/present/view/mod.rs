@@ -24,7 +24,7 @@ use yew::prelude::*;
 
 /// The whole page in Present mode: the stage, and the caption or the challenge's text. The speaker notes are in a
 /// separate window.
-pub fn lecture(
+pub(crate) fn lecture(
     model: &Model,
     mut narration: Narration,
     challenge: Option<ChallengeView>,
@@ -98,7 +98,7 @@ pub fn lecture(
 }
 
 /// The presentation's buttons, black screen and speaker notes, for a slide or an incident, which have no strip.
-pub fn remote(model: &Model, send: &Dispatcher) -> Html {
+pub(crate) fn remote(model: &Model, send: &Dispatcher) -> Html {
     let notice = if model.shows_slide() { model.page_notice() } else { None };
     html! {
         <aside class="strip-remote" aria-label={tr(model.lang, "present.strip")}>
