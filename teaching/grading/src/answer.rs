@@ -1,7 +1,7 @@
 //! A student's submission: the task that it answers, the student, the replies to the questions, and the actions taken.
 //!
 //! ```text
-//! answer 1
+//! answer 7
 //! task 5f2c91ab Failover
 //! who Anna Schmidt
 //! chose 1 2
@@ -23,7 +23,7 @@
 //! An answer to a list of items looks like this:
 //!
 //! ```text
-//! answer 5
+//! answer 7
 //! task 5f2c91ab Replication
 //! who Anna Schmidt
 //! chose 1 1
@@ -143,12 +143,6 @@ impl Answer {
         let title = task.title.clone();
         let script = Vec::new();
         Answer { task: task.id(), title, who: one_line(who), replies, script, work }
-    }
-
-    /// The seed and the commands, if this is a well-formed answer to an incident.
-    #[cfg(test)]
-    pub(crate) fn shift(&self) -> Option<(u64, Vec<String>)> {
-        read_shift(&self.script)
     }
 
     /// Whether this text starts like an answer.

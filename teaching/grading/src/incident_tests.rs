@@ -43,7 +43,10 @@ fn an_answer_keeps_commands_of_several_lines() {
     let commands = ["cat > a.json <<EOF\n  {}\n\nend of it\nEOF".to_owned(), "wait 1m".to_owned()];
     let text = Answer::of_shift(&task(), "Anna", Vec::new(), 7, &commands).text();
     assert!(text.starts_with("answer 7\n"), "{text}");
-    assert_eq!(Answer::read(&text).expect("an answer").shift(), Some((7, commands.to_vec())));
+    assert_eq!(
+        crate::work::read_shift(&Answer::read(&text).expect("an answer").script),
+        Some((7, commands.to_vec()))
+    );
 }
 
 #[test]

@@ -3,7 +3,7 @@
 //! A task is a single text, so that it fits in a file, a link or a QR code:
 //!
 //! ```text
-//! task 1
+//! task 5
 //! title Failover
 //! say Make another broker lead, and hand in by Friday.
 //! enter name
@@ -12,8 +12,7 @@
 //! - [ ] The other brokers
 //! ? What does the producer notice?
 //! challenge 02-another-leader
-//! level 1
-//! timing exact
+//! level 2
 //! goal leader orders-0 = broker-3
 //! …
 //! ```

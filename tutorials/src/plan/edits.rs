@@ -1,7 +1,7 @@
 //! A lecturer's changes to a built-in plan, in the text form that a link contains.
 //!
 //! ```text
-//! plan 1
+//! plan 6
 //! from replication
 //! topic grades
 //! step failover 15

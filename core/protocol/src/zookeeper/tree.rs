@@ -87,7 +87,7 @@ impl Tree {
     }
 
     /// The number of znodes.
-    pub fn len(&self) -> u32 {
+    pub fn znode_count(&self) -> u32 {
         self.nodes.len() as u32
     }
 

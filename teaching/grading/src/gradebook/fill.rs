@@ -22,7 +22,7 @@ pub struct FillOptions {
 
 impl Gradebook {
     /// Writes each student's best grade, unless one of their answers awaits a score. `students` is the result of
-    /// [`Gradebook::identify`].
+    /// [`Gradebook::recipients`].
     pub(crate) fn fill(
         &self,
         marks: &[Mark],

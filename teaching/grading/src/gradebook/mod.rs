@@ -252,24 +252,4 @@ impl Gradebook {
     fn values(&self, column: usize) -> impl Iterator<Item = &str> {
         self.students.iter().map(move |student| self.table.cell(student.row, column))
     }
-
-    /// Finds the [student](Gradebook::students) of each answer, unless `chosen` names one for the answer's index. Each
-    /// mark gets the roster's name, and keeps its [typed](Mark::typed) name only if that differs. For groups, use
-    /// [`Gradebook::recipients`].
-    #[cfg(test)]
-    pub(crate) fn identify(
-        &self,
-        marks: &mut [Mark],
-        chosen: &dyn Fn(usize) -> Option<usize>,
-    ) -> Vec<Option<usize>> {
-        let roster = Roster::new(&self.students);
-        let labels = self.students();
-        let identify = |(index, mark): (usize, &mut Mark)| {
-            let found = chosen(index).filter(|student| *student < self.students.len());
-            let found = found.or_else(|| roster.find(mark))?;
-            self.students[found].claim(mark, &labels[found]);
-            Some(found)
-        };
-        marks.iter_mut().enumerate().map(identify).collect()
-    }
 }

@@ -13,7 +13,7 @@ pub struct Recipients<'a> {
     /// A copy of each answer's mark for each of its students, or one copy if it has none.
     marks: Vec<Mark>,
     /// The student of each copy.
-    students: Vec<Option<usize>>,
+    pub(super) students: Vec<Option<usize>>,
     /// The index of each copy's answer, in ascending order.
     answers: Vec<usize>,
     /// For each answer, the name of its group if it has one.
@@ -32,8 +32,9 @@ pub struct Remark {
 }
 
 impl Gradebook {
-    /// Like [`Gradebook::identify`], but a group's answer goes to all of its members, and `chosen` can name several
-    /// students. The mark of such an answer keeps the group's name.
+    /// Finds the [students](Gradebook::students) of each answer, unless `chosen` names them for the answer's index. One
+    /// student's mark gets the roster's name, and keeps its [typed](Mark::typed) name only if that differs. A group's
+    /// answer goes to all of its members, and its mark keeps the group's name.
     pub fn recipients(&self, marks: &mut [Mark], chosen: &dyn Fn(usize) -> Vec<usize>) -> Recipients<'_> {
         let roster = Roster::new(&self.students);
         let labels = self.students();

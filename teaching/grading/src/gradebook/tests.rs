@@ -1,7 +1,7 @@
 //! The sheets have the layouts of real exports, with invented students.
 
 use super::*;
-use crate::{GradedReply, Submission, Verdict};
+use crate::{GradedReply, Mark, Submission, Verdict};
 
 const WORKSHEET: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\",\
     \"Grade can be changed\",\"Online text\",\"Feedback comments\"\n\
@@ -42,7 +42,7 @@ fn out_of(out_of: f64) -> FillOptions {
 fn fill(sheet: &[u8], title: &str, mut marks: Vec<Mark>) -> Filled {
     let book = Gradebook::read(sheet).expect("a gradebook");
     let column = book.column_by_title(title).expect("a column");
-    let students = book.identify(&mut marks, &|_| None);
+    let students = book.recipients(&mut marks, &|_| Vec::new()).students;
     book.fill(&marks, &students, &Target::Column(column.index), out_of(column.max.unwrap_or(4.0)))
 }
 
@@ -122,7 +122,7 @@ fn a_new_column_is_added_to_every_row_and_is_no_formula() {
     let book = Gradebook::read(CANVAS.as_bytes()).expect("a gradebook");
     let mut marks =
         vec![mark("a.txt", "Benny", 2), Mark { verdict: Verdict::Cut, ..mark("b.txt", "anna", 0) }];
-    let students = book.identify(&mut marks, &|answer| (answer == 0).then_some(1));
+    let students = book.recipients(&mut marks, &|answer| Vec::from_iter((answer == 0).then_some(1))).students;
     let filled = book.fill(&marks, &students, &Target::New("=A1, \"x\"".into()), out_of(4.0));
     let ends = ["\"'=A1, \"\"x\"\"\"", "", "4", "", "2"];
     let expected: String = CANVAS.lines().zip(ends).map(|(line, end)| format!("{line},{end}\r\n")).collect();
@@ -213,7 +213,7 @@ fn the_number_of_a_moodle_folder_counts_only_if_the_name_fits() {
     let grade = |sheet: &str, folder: &str, typed: &str| {
         let book = Gradebook::read(sheet.as_bytes()).expect("a gradebook");
         let mut marks = [mark(&format!("{folder}_assignsubmission_file/a.txt"), typed, 4)];
-        let students = book.identify(&mut marks, &|_| None);
+        let students = book.recipients(&mut marks, &|_| Vec::new()).students;
         (students[0], book.fill(&marks, &students, &Target::Column(4), out_of(10.0)).notes)
     };
     assert_eq!(grade(WORKSHEET, "Team A_8", "Anna Schmidt"), (Some(0), vec![Note::Group(0)]));
@@ -276,7 +276,7 @@ fn other_files_are_rejected_and_no_truncation_panics() {
     for sheet in [WORKSHEET, CANVAS, BLACKBOARD] {
         for book in (0..sheet.len()).filter_map(|end| Gradebook::read(&sheet.as_bytes()[..end]).ok()) {
             let mut marks = vec![mark("a", "Anna Schmidt", 1)];
-            let students = book.identify(&mut marks, &|_| Some(book.students.len() - 1));
+            let students = book.recipients(&mut marks, &|_| vec![book.students.len() - 1]).students;
             for target in [Target::Column(4), Target::New("New".into())] {
                 let options = FillOptions { out_of: 4.0, may_lower: true };
                 assert_eq!(book.fill(&marks, &students, &target, options).graded, 1);

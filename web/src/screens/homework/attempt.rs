@@ -68,10 +68,8 @@ impl Attempt {
             if stored.restarts == restarts {
                 change(&mut stored.state);
             }
-            if stored.state != before {
-                if stored.ids.is_empty() {
-                    stored.ids.push(id);
-                }
+            if stored.state != before && stored.ids.is_empty() {
+                stored.ids.push(id);
             }
         })
     }

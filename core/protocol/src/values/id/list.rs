@@ -178,7 +178,7 @@ impl NodeVec {
     }
 
     /// Whether the list is empty.
-    pub(crate) const fn is_empty(&self) -> bool {
+    pub const fn is_empty(&self) -> bool {
         self.few.is_empty()
     }
 

@@ -8,7 +8,6 @@
 
 use super::field::{Field, array, field, ids, json_object, leader_id, nullable, string};
 use super::formats::field_in;
-use super::{MetadataLog, default_log_node};
 use crate::sim::Sim;
 use crate::world::limits::Limit;
 use crate::world::words::Names;
@@ -53,17 +52,6 @@ pub const fn record_type(record: &MetadataRecord) -> &'static str {
 
 /// The records that precede a record, newest first.
 type Predecessors<'a, 'r> = &'a mut dyn Iterator<Item = &'r MetadataRecord>;
-
-/// The fields that a record would have if it were appended now. For a stored record, use [`MetadataLog::fields`].
-pub(crate) fn record_fields(sim: &Sim, names: &Names, record: &MetadataRecord) -> Vec<Field> {
-    let log = default_log_node(sim).and_then(|node| MetadataLog::of(sim, node));
-    record_fields_after(
-        sim,
-        names,
-        record,
-        &mut log.into_iter().flat_map(|log| log.before(log.disk.log.end())),
-    )
-}
 
 /// A record's fields, in the order of its release's schema. What the simulated record does not store follows from the
 /// `earlier` records, which come newest first.

@@ -355,7 +355,8 @@ impl Panel<'_> {
             _ => None,
         };
         if let Some(next) = next.or_else(|| hidden().next()) {
-            let count = tree.len() as usize - shown.iter().filter(|path| tree.get(**path).is_some()).count();
+            let count =
+                tree.znode_count() as usize - shown.iter().filter(|path| tree.get(**path).is_some()).count();
             let text = stage.count("meta.more-znodes", count);
             let area = line
                 .cut_right(width_of(&stage.count("meta.more-znodes", count.max(10)), size) + space::NORMAL);

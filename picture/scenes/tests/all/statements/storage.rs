@@ -55,7 +55,7 @@ pub(super) fn retention(key: &str, sentence: &Sentence, moment: &Moment) -> Opti
         }
         "delete.size" | "delete.size.why" => {
             let rest: u64 = after.log(at()).segments.iter().map(|it| it.bytes).sum();
-            is_deleted(sentence, moment) && rest >= u64::from(after.config().retention_records)
+            is_deleted(sentence, moment) && rest >= after.config().retention_records
         }
         "keep.future" => {
             -age_micros(after.log(at()).segments.first()?.newest?) >= sentence.span("ahead").0 as i64
