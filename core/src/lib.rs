@@ -72,7 +72,7 @@ pub use kraftscope_simulator::{
 
 /// The scenario text format, and the functions that run and check scenarios.
 pub mod scenario {
-    pub use kraftscope_cases::{Checked, Report, check, command, parts, show_note};
+    pub use kraftscope_cases::{Checked, Report, check, command, harness, parts, show_note};
     pub use kraftscope_simulator::scenario::*;
 }
 

@@ -24,6 +24,7 @@ extern crate std;
 
 mod check;
 pub mod command;
+pub mod harness;
 mod normalise;
 pub mod parts;
 mod plain;

@@ -2,7 +2,7 @@
 //!
 //! Broker 3 has broker epoch 1003 until it registers again. The first command that is not a seed starts the controller.
 
-use super::controller_harness::ControllerHarness;
+use super::controller_transcript::Transcript;
 use super::partition_change::{RECOVERY, registration, show_registration};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, broker, list, number, one_of, or_none, small, span, truth};
@@ -100,7 +100,7 @@ struct ControllerPart {
     settings: Settings,
     seeds: Vec<MetadataRecord>,
     names: Names,
-    active: Option<ControllerHarness>,
+    active: Option<Transcript>,
 }
 
 /// Maximum number of seed records in one case.
@@ -127,7 +127,7 @@ impl Part for ControllerPart {
             }
             _ => {
                 let seeds = &self.seeds;
-                let active = self.active.get_or_insert_with(|| ControllerHarness::new(self.settings, seeds));
+                let active = self.active.get_or_insert_with(|| Transcript::new(self.settings, seeds));
                 return run(active, &mut self.names, command);
             }
         }
@@ -186,7 +186,7 @@ const fn first_epoch(broker: NodeId) -> BrokerEpoch {
     BrokerEpoch(1000 + broker.0 as u64)
 }
 
-fn run(active: &mut ControllerHarness, names: &mut Names, command: &Command<'_>) -> Result<String, String> {
+fn run(active: &mut Transcript, names: &mut Names, command: &Command<'_>) -> Result<String, String> {
     match command.verb {
         "show" => return show(active, names, command),
         "brokers" => return Ok(show_brokers(active)),
@@ -256,11 +256,7 @@ fn config(command: &Command<'_>, names: &Names) -> Result<(TopicId, TopicConfig,
     }
 }
 
-fn create_topic(
-    active: &mut ControllerHarness,
-    names: &mut Names,
-    command: &Command<'_>,
-) -> Result<(), String> {
+fn create_topic(active: &mut Transcript, names: &mut Names, command: &Command<'_>) -> Result<(), String> {
     let name = command.read(0, words::short)?;
     let create = node::Command::CreateTopic {
         name,
@@ -273,13 +269,13 @@ fn create_topic(
         names.0.push(name);
     }
     active.call(names, create);
-    if is_new && active.controller.image().topic_named(name.as_str()).is_none() {
+    if is_new && active.harness.controller.image().topic_named(name.as_str()).is_none() {
         names.0.pop();
     }
     Ok(())
 }
 
-fn register(active: &mut ControllerHarness, names: &Names, command: &Command<'_>) -> Result<(), String> {
+fn register(active: &mut Transcript, names: &Names, command: &Command<'_>) -> Result<(), String> {
     let broker = command.read(0, broker)?;
     let request = BrokerRegistrationRequest {
         broker,
@@ -292,12 +288,12 @@ fn register(active: &mut ControllerHarness, names: &Names, command: &Command<'_>
     Ok(())
 }
 
-fn epoch_of(active: &ControllerHarness, broker: NodeId) -> BrokerEpoch {
-    let known = active.controller.image().brokers.get(&broker);
+fn epoch_of(active: &Transcript, broker: NodeId) -> BrokerEpoch {
+    let known = active.harness.controller.image().brokers.get(&broker);
     known.map_or(first_epoch(broker), |registration| registration.broker_epoch)
 }
 
-fn heartbeat(active: &mut ControllerHarness, names: &Names, command: &Command<'_>) -> Result<(), String> {
+fn heartbeat(active: &mut Transcript, names: &Names, command: &Command<'_>) -> Result<(), String> {
     let broker = command.read(0, broker)?;
     let request = BrokerHeartbeatRequest {
         broker,
@@ -311,14 +307,10 @@ fn heartbeat(active: &mut ControllerHarness, names: &Names, command: &Command<'_
     Ok(())
 }
 
-fn alter_partition(
-    active: &mut ControllerHarness,
-    names: &Names,
-    command: &Command<'_>,
-) -> Result<(), String> {
+fn alter_partition(active: &mut Transcript, names: &Names, command: &Command<'_>) -> Result<(), String> {
     let partition = command.read(0, |text| any_partition(names, text))?;
     let broker = command.need("from", broker)?;
-    let now = active.controller.image().partitions.get(&partition).copied();
+    let now = active.harness.controller.image().partitions.get(&partition).copied();
     let isr = command.need("isr", list(crate::command::broker))?;
     let epochs = command.maybe("member-epochs", list(or_none(number)))?;
     let member = |(place, id): (usize, &NodeId)| match &epochs {
@@ -345,11 +337,11 @@ fn alter_partition(
     Ok(())
 }
 
-fn show(active: &ControllerHarness, names: &Names, command: &Command<'_>) -> Result<String, String> {
+fn show(active: &Transcript, names: &Names, command: &Command<'_>) -> Result<String, String> {
     let wanted: Result<Vec<TopicPartition>, String> =
         command.positional().iter().map(|text| names.partition(text)).collect();
     let wanted = wanted?;
-    let shown = active.controller.image().partitions.iter();
+    let shown = active.harness.controller.image().partitions.iter();
     let shown = shown.filter(|(id, _)| wanted.is_empty() || wanted.contains(id)).map(|(id, registration)| {
         let fields = show_registration(registration);
         format!("{} {}", names.show(*id), fields.trim_start_matches("partition "))
@@ -357,8 +349,8 @@ fn show(active: &ControllerHarness, names: &Names, command: &Command<'_>) -> Res
     Ok(shown.collect::<Vec<_>>().join("\n"))
 }
 
-fn show_brokers(active: &ControllerHarness) -> String {
-    let shown = active.controller.image().brokers.iter().map(|(id, registration)| {
+fn show_brokers(active: &Transcript) -> String {
+    let shown = active.harness.controller.image().brokers.iter().map(|(id, registration)| {
         let fenced = if registration.fenced { "fenced" } else { "unfenced" };
         let stopping = if registration.in_controlled_shutdown { " in-controlled-shutdown" } else { "" };
         format!("{} broker-epoch={} {fenced}{stopping}", id.number(), registration.broker_epoch)

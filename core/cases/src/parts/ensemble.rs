@@ -3,7 +3,7 @@
 //!
 //! A request is executed only when it is answered, so a case can interleave other actions with requests.
 
-use super::clock::Clock;
+use crate::harness::Clock;
 use crate::plain;
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;

@@ -1,6 +1,6 @@
 //! `component: leader-state`: the metadata quorum leader's view of the other replicas.
 
-use super::raft::{self, Harness, HarnessOptions};
+use super::quorum_transcript::{self, Options, Transcript};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, number, small, span};
 use alloc::boxed::Box;
@@ -62,7 +62,7 @@ pub(super) const COMPONENT: Component = Component {
 #[derive(Debug)]
 struct LeaderStatePart {
     settings: Settings,
-    harness: Option<Harness>,
+    harness: Option<Transcript>,
 }
 
 impl Part for LeaderStatePart {
@@ -79,14 +79,14 @@ impl Part for LeaderStatePart {
         let said = match command.verb {
             "local-end" => local_end(harness, command.read(0, number)?)?,
             "fetch" => {
-                let replica = command.read(0, raft::replica)?;
+                let replica = command.read(0, quorum_transcript::replica)?;
                 let offset = Offset(command.need("offset", number)?);
                 let mut request = harness.fetch_of(replica, offset);
                 request.max_wait = Span::ZERO;
                 harness.request(replica, Message::MetadataFetchRequest(request));
                 hw(harness)
             }
-            "add-voter" => add_voter(harness, command.read(0, raft::replica)?)?,
+            "add-voter" => add_voter(harness, command.read(0, quorum_transcript::replica)?)?,
             "advance" => {
                 harness.advance(command.read(0, span)?)?;
                 String::new()
@@ -100,40 +100,40 @@ impl Part for LeaderStatePart {
     }
 }
 
-fn leader(settings: Settings, command: &Command<'_>) -> Result<Harness, String> {
-    let me = command.need("id", raft::replica)?;
-    let voters = command.need("voters", raft::replicas)?;
+fn leader(settings: Settings, command: &Command<'_>) -> Result<Transcript, String> {
+    let me = command.need("id", quorum_transcript::replica)?;
+    let voters = command.need("voters", quorum_transcript::replicas)?;
     if !voters.contains(&me) {
         return Err(format!("replica {me} is not a voter, so it cannot be elected"));
     }
-    let start = command.need("epoch-start", at_most(raft::MAX_APPEND_RECORDS))?;
+    let start = command.need("epoch-start", at_most(quorum_transcript::MAX_APPEND_RECORDS))?;
     let epoch = command.or("epoch", 5, small)?;
     let before = epoch
         .checked_sub(2)
         .ok_or("epoch must be at least 2, so that the log can contain an earlier epoch")?;
     // A single voter elects itself at startup, in the epoch after the stored one.
     let election = ElectionState { leader_epoch: LeaderEpoch(before + 1), leader: None, voted: None };
-    let mut harness = Harness::boot(
+    let mut harness = Transcript::boot(
         me,
         &voters,
         settings,
-        raft::disk(election, &[(before + 1, start)]),
-        HarnessOptions::default(),
+        crate::harness::disk(election, &[(before + 1, start)]),
+        Options::default(),
     );
     harness.win()?;
     Ok(harness)
 }
 
-fn hw(harness: &Harness) -> String {
-    format!("hw={}", raft::or_unknown(harness.quorum.high_watermark()))
+fn hw(harness: &Transcript) -> String {
+    format!("hw={}", quorum_transcript::or_unknown(harness.quorum().high_watermark()))
 }
 
-fn local_end(harness: &mut Harness, end: u64) -> Result<String, String> {
-    let now = harness.quorum.log().end().0;
+fn local_end(harness: &mut Transcript, end: u64) -> Result<String, String> {
+    let now = harness.quorum().log().end().0;
     let Some(more) = end.checked_sub(now) else {
         return Ok(format!("illegal state: the leader's log ends at {now} already"));
     };
-    let more = at_most(raft::MAX_APPEND_RECORDS)(&format!("{more}"))? as usize;
+    let more = at_most(quorum_transcript::MAX_APPEND_RECORDS)(&format!("{more}"))? as usize;
     let records = alloc::vec![MetadataRecord::NoOp; more];
     if more > 0 {
         harness.input(|quorum, now, out| {
@@ -143,13 +143,13 @@ fn local_end(harness: &mut Harness, end: u64) -> Result<String, String> {
     Ok(hw(harness))
 }
 
-fn add_voter(harness: &mut Harness, replica: u16) -> Result<String, String> {
+fn add_voter(harness: &mut Transcript, replica: u16) -> Result<String, String> {
     harness.take_output();
-    let voter = Voter { key: raft::key(replica), ..Voter::default() };
+    let voter = Voter { key: crate::harness::key(replica), ..Voter::default() };
     let request = AddRaftVoterRequest { voter, ack_when_committed: true };
     harness.request(replica, Message::AddRaftVoterRequest(request));
     let versions = ApiVersionsResponse { error: ErrorCode::None, kraft_version: (0, 1) };
-    if harness.quorum.connections().awaits(voter.key.id) {
+    if harness.quorum().connections().awaits(voter.key.id) {
         harness.answer(replica, None, Message::ApiVersionsResponse(versions))?;
     }
     let told = harness.take_output();
@@ -157,19 +157,19 @@ fn add_voter(harness: &mut Harness, replica: u16) -> Result<String, String> {
     Ok(refused.map_or_else(|| hw(harness), String::from))
 }
 
-fn check_quorum(harness: &Harness) -> String {
-    let Some(state) = harness.quorum.role().as_leader() else { return String::from("expired") };
+fn check_quorum(harness: &Transcript) -> String {
+    let Some(state) = harness.quorum().role().as_leader() else { return String::from("expired") };
     match harness.remaining(Timer::CheckQuorum) {
         Some(left) => format!("{} fetched={}", show_span(left), state.fetched_voters()),
         None => String::from("never"),
     }
 }
 
-fn successors(harness: &mut Harness) -> Result<String, String> {
+fn successors(harness: &mut Transcript) -> Result<String, String> {
     harness.input(|quorum, now, out| {
         quorum.resign(now, out);
     });
-    match harness.quorum.role() {
+    match harness.quorum().role() {
         kraftscope_protocol::kraft::Role::Resigned { preferred_successors, .. } => {
             Ok(format!("{preferred_successors}"))
         }
@@ -177,12 +177,12 @@ fn successors(harness: &mut Harness) -> Result<String, String> {
     }
 }
 
-fn show(harness: &Harness) -> Result<String, String> {
-    let state = harness.quorum.role().as_leader().ok_or("the replica is no longer the leader")?;
+fn show(harness: &Transcript) -> Result<String, String> {
+    let state = harness.quorum().role().as_leader().ok_or("the replica is no longer the leader")?;
     let ends: Vec<String> = state
         .replicas()
         .iter()
-        .map(|replica| format!("{}@{}", replica.key.id.number(), raft::or_unknown(replica.end)))
+        .map(|replica| format!("{}@{}", replica.key.id.number(), quorum_transcript::or_unknown(replica.end)))
         .collect();
     Ok(format!("epoch-start={} {} ends=[{}]", state.epoch_start, hw(harness), ends.join(", ")))
 }

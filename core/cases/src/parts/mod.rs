@@ -4,10 +4,9 @@
 //! [`check`](super::check), so a binary that never checks case files does not link them.
 
 mod assignor;
-mod clock;
 pub(super) mod cluster;
 mod controller;
-mod controller_harness;
+mod controller_transcript;
 mod data_messages;
 mod ensemble;
 mod epoch_cache;
@@ -17,11 +16,11 @@ mod leader_state;
 mod murmur2;
 mod partition;
 mod partition_change;
-mod partition_harness;
+mod partition_transcript;
 mod partitioner;
 mod producer_state;
 mod quorum_node;
-mod raft;
+mod quorum_transcript;
 mod setup;
 mod show_disks;
 mod show_groups;

@@ -3,9 +3,9 @@
 //! Each command prints the messages the broker sent and, if it changed, the partition's new state.
 
 use super::partition_change::registration;
-use super::partition_harness::{CONSUMER, CONTROLLER, PRODUCER, PartitionHarness, TP, epoch_of};
+use super::partition_transcript::{CONSUMER, CONTROLLER, PRODUCER, TP, Transcript, epoch_of};
 use super::quorum_node::error_code;
-use super::raft::{MAX_APPEND_RECORDS, runs};
+use super::quorum_transcript::{MAX_APPEND_RECORDS, runs};
 use super::{Component, Part, data_messages, epoch_cache, setup};
 use crate::command::{Command, Verb, at_most, broker, brokers, number, or_none, small, span};
 use alloc::boxed::Box;
@@ -153,7 +153,7 @@ pub(super) const FOLLOWER: Component = Component {
 #[derive(Debug)]
 struct PartitionPart {
     settings: Settings,
-    hosted: Option<PartitionHarness>,
+    hosted: Option<Transcript>,
 }
 
 impl Part for PartitionPart {
@@ -176,7 +176,7 @@ impl Part for PartitionPart {
     }
 }
 
-fn start(settings: Settings, command: &Command<'_>) -> Result<PartitionHarness, String> {
+fn start(settings: Settings, command: &Command<'_>) -> Result<Transcript, String> {
     let me = command.need("id", broker)?;
     let mut registration = registration(command)?;
     registration.leader_epoch = LeaderEpoch(command.or("leader-epoch", 0, small)?);
@@ -188,10 +188,10 @@ fn start(settings: Settings, command: &Command<'_>) -> Result<PartitionHarness, 
         return Err(format!("broker {} is not a replica of this partition", me.number()));
     }
     let log = command.maybe("log", runs)?.unwrap_or_default();
-    Ok(PartitionHarness::start(me, settings, registration, &log, command.or("hw", 0, number)?))
+    Ok(Transcript::start(me, settings, registration, &log, command.or("hw", 0, number)?))
 }
 
-fn look(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Option<String>, String> {
+fn look(hosted: &Transcript, command: &Command<'_>) -> Result<Option<String>, String> {
     Ok(Some(match command.verb {
         "timers" => hosted.show_timers(),
         "show" => hosted.show(),
@@ -210,13 +210,13 @@ fn look(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Option<Strin
             let follower =
                 known.ok_or_else(|| format!("{} is not a follower of this partition", id.number()))?;
             let leo = follower.leo.map_or(String::from("unknown"), |leo| format!("{leo}"));
-            format!("end={leo} last-caught-up={}", PartitionHarness::show_time(follower.last_caught_up))
+            format!("end={leo} last-caught-up={}", Transcript::show_time(follower.last_caught_up))
         }
         _ => return Ok(None),
     }))
 }
 
-fn act(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn act(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     match command.verb {
         "metadata" => hosted.change(PartitionChange {
             leader: command.maybe("leader", or_none(broker))?,
@@ -229,7 +229,7 @@ fn act(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), Strin
             let value = command.read(0, small)?;
             let topic = Some(TP.topic);
             let key = TopicConfig::MinInsyncReplicas;
-            hosted.image.apply(&MetadataRecord::Config { topic, key, value: value.into() });
+            hosted.harness.image.apply(&MetadataRecord::Config { topic, key, value: value.into() });
         }
         "produce" => produce(hosted, command)?,
         "fetch" => fetch(hosted, command)?,
@@ -262,7 +262,7 @@ fn timer(text: &str) -> Result<Timer, String> {
     words::timer(text)
 }
 
-fn change_broker(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn change_broker(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let broker = command.read(0, broker)?;
     let what = command.at(1).unwrap_or_default();
     let (fenced, in_controlled_shutdown) = match what {
@@ -274,11 +274,11 @@ fn change_broker(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result
     let broker_epoch = epoch_of(broker);
     let change =
         MetadataRecord::BrokerRegistrationChange { broker, broker_epoch, fenced, in_controlled_shutdown };
-    hosted.image.apply(&change);
+    hosted.harness.image.apply(&change);
     Ok(())
 }
 
-fn produce(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn produce(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let count = command.read(0, at_most(MAX_APPEND_RECORDS))?;
     let acks = command.or("acks", Acks::One, parse_acks)?;
     let records = hosted.values(&[(0, count)]).into_iter().map(|entry| entry.body).collect();
@@ -294,7 +294,7 @@ fn produce(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), S
 }
 
 /// Builds the fetch of a replica whose log matches the local log up to the fetch offset.
-fn asked(hosted: &PartitionHarness, command: &Command<'_>) -> Result<FetchPartition, String> {
+fn asked(hosted: &Transcript, command: &Command<'_>) -> Result<FetchPartition, String> {
     let offset = command.need("offset", number)?;
     let before = offset.checked_sub(1).and_then(|last| hosted.log()?.log.get(Offset(last)));
     let last = command.maybe("last-epoch", or_none(small))?;
@@ -310,9 +310,9 @@ fn asked(hosted: &PartitionHarness, command: &Command<'_>) -> Result<FetchPartit
     })
 }
 
-fn fetch(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn fetch(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let from = command.read(0, broker)?;
-    let usual = hosted.image.brokers.get(&from).map(|registration| registration.broker_epoch);
+    let usual = hosted.harness.image.brokers.get(&from).map(|registration| registration.broker_epoch);
     let epoch = command.maybe("broker-epoch", or_none(number))?;
     let epoch = epoch.map_or(usual, |epoch| epoch.map(BrokerEpoch));
     let asked = asked(hosted, command)?;
@@ -320,7 +320,7 @@ fn fetch(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), Str
 }
 
 fn fetch_as(
-    hosted: &mut PartitionHarness,
+    hosted: &mut Transcript,
     from: NodeId,
     fetcher: Fetcher,
     asked: FetchPartition,
@@ -340,7 +340,7 @@ fn fetch_as(
     Ok(())
 }
 
-fn offset_for_leader_epoch(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn offset_for_leader_epoch(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let from = command.read(0, broker)?;
     let known = hosted.registration().map(|registration| registration.leader_epoch);
     let current = command.maybe("current-epoch", or_none(small))?;
@@ -355,7 +355,7 @@ fn offset_for_leader_epoch(hosted: &mut PartitionHarness, command: &Command<'_>)
     Ok(())
 }
 
-fn answer(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), String> {
+fn answer(hosted: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let request = command.maybe("request", number)?;
     let (from, message) = match command.verb {
         "answer-alter-partition" => (CONTROLLER, altered(hosted, command)?),
@@ -396,7 +396,7 @@ fn answer(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<(), St
     hosted.answer(from, request, message)
 }
 
-fn altered(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Message, String> {
+fn altered(hosted: &Transcript, command: &Command<'_>) -> Result<Message, String> {
     let partition = hosted.partition().ok_or("the broker does not host the partition")?;
     let isr = match command.maybe("isr", brokers)? {
         Some(isr) => isr,
@@ -421,7 +421,7 @@ fn altered(hosted: &PartitionHarness, command: &Command<'_>) -> Result<Message, 
     Ok(Message::AlterPartitionResponse(AlterPartitionResponse { error, partitions: vec![answer] }))
 }
 
-fn fetched(hosted: &mut PartitionHarness, command: &Command<'_>) -> Result<Message, String> {
+fn fetched(hosted: &mut Transcript, command: &Command<'_>) -> Result<Message, String> {
     let diverging = command.maybe("diverging", epoch_cache::epoch_at)?;
     let records = hosted.values(&command.maybe("records", runs)?.unwrap_or_default());
     let fetched = FetchedPartition {

@@ -1,6 +1,6 @@
 //! `component: partitioner`: how a producer's accumulator chooses the partition for a record.
 
-use super::raft::MAX_APPEND_RECORDS;
+use super::quorum_transcript::MAX_APPEND_RECORDS;
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, broker, list, number, or_none, small};
 use alloc::boxed::Box;

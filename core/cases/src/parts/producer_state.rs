@@ -1,6 +1,6 @@
 //! `component: producer-state`: one replica's state for idempotent producers.
 
-use super::raft::MAX_APPEND_RECORDS;
+use super::quorum_transcript::MAX_APPEND_RECORDS;
 use super::{Component, Part};
 use crate::command::{Command, Verb, at_most, number, small, span};
 use alloc::boxed::Box;

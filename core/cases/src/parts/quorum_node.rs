@@ -2,7 +2,7 @@
 //!
 //! Each command prints the messages the replica sent and, if it changed, its new state.
 
-use super::raft::{self, Harness, HarnessOptions};
+use super::quorum_transcript::{self, Options, Transcript};
 use super::{Component, Part, setup};
 use crate::command::{Command, Verb, at_most, number, or_none, small, span, truth};
 use alloc::boxed::Box;
@@ -133,7 +133,7 @@ pub(super) const COMPONENT: Component = Component {
         },
         Verb { usage: "show", about: "Prints role, epoch, leader, vote, log end, high watermark." },
     ],
-    new: || Box::new(QuorumNode { settings: settings(), options: HarnessOptions::default(), harness: None }),
+    new: || Box::new(QuorumNode { settings: settings(), options: Options::default(), harness: None }),
 };
 
 /// Kafka's defaults, except that records are appended immediately and the voter set is static (kraft.version 0), as in
@@ -147,8 +147,8 @@ pub(super) fn settings() -> Settings {
 #[derive(Debug)]
 struct QuorumNode {
     settings: Settings,
-    options: HarnessOptions,
-    harness: Option<Harness>,
+    options: Options,
+    harness: Option<Transcript>,
 }
 
 impl Part for QuorumNode {
@@ -183,39 +183,39 @@ impl QuorumNode {
             _ => return Ok(false),
         }
         if let Some(harness) = &mut self.harness {
-            harness.options = self.options.clone();
+            harness.set_options(self.options.clone());
         }
         Ok(true)
     }
 }
 
-fn start(settings: Settings, options: HarnessOptions, command: &Command<'_>) -> Result<Harness, String> {
-    let replica = |key| command.or(key, None, or_none(raft::replica));
+fn start(settings: Settings, options: Options, command: &Command<'_>) -> Result<Transcript, String> {
+    let replica = |key| command.or(key, None, or_none(quorum_transcript::replica));
     let election = ElectionState {
         leader_epoch: LeaderEpoch(command.or("epoch", 0, small)?),
         leader: replica("leader")?.map(NodeId::controller),
-        voted: replica("voted")?.map(raft::key),
+        voted: replica("voted")?.map(crate::harness::key),
     };
-    let me = command.or("id", 1, raft::replica)?;
-    let voters = command.or("voters", alloc::vec![1, 2, 3], raft::replicas)?;
-    let log = command.maybe("log", raft::runs)?.unwrap_or_default();
-    Ok(Harness::boot(me, &voters, settings, raft::disk(election, &log), options))
+    let me = command.or("id", 1, quorum_transcript::replica)?;
+    let voters = command.or("voters", alloc::vec![1, 2, 3], quorum_transcript::replicas)?;
+    let log = command.maybe("log", quorum_transcript::runs)?.unwrap_or_default();
+    Ok(Transcript::boot(me, &voters, settings, crate::harness::disk(election, &log), options))
 }
 
-fn look(harness: &Harness, command: &Command<'_>) -> Option<String> {
+fn look(harness: &Transcript, command: &Command<'_>) -> Option<String> {
     match command.verb {
         "timers" => Some(harness.show_timers()),
         "show" => Some(harness.show()),
         "voters" => {
-            let offset = harness.quorum.voters_offset();
+            let offset = harness.quorum().voters_offset();
             let place = offset.map_or(String::from("configured"), |offset| format!("offset={offset}"));
-            Some(format!("{} {place}", raft::show_voters(&harness.quorum)))
+            Some(format!("{} {place}", quorum_transcript::show_voters(harness.quorum())))
         }
         "log" => {
-            let log = harness.quorum.log();
+            let log = harness.quorum().log();
             Some(format!(
                 "{} start={} flushed={}",
-                raft::show_log(&harness.quorum),
+                quorum_transcript::show_log(harness.quorum()),
                 log.start(),
                 log.flushed()
             ))
@@ -224,12 +224,12 @@ fn look(harness: &Harness, command: &Command<'_>) -> Option<String> {
     }
 }
 
-fn act(harness: &mut Harness, command: &Command<'_>, settings: Settings) -> Result<(), String> {
+fn act(harness: &mut Transcript, command: &Command<'_>, settings: Settings) -> Result<(), String> {
     match command.verb {
         "restart" => {
-            let disk = harness.quorum.disk.clone();
-            *harness = Harness::boot(
-                harness.quorum.me().id.number(),
+            let disk = harness.quorum().disk.clone();
+            *harness = Transcript::boot(
+                harness.quorum().me().id.number(),
                 &harness.initial_voters,
                 settings,
                 disk,
@@ -239,14 +239,14 @@ fn act(harness: &mut Harness, command: &Command<'_>, settings: Settings) -> Resu
         "become-leader" => harness.win()?,
         "advance" => harness.advance(command.read(0, span)?)?,
         "fire" => harness.fire(command.read(0, timer)?)?,
-        "append" => append(harness, command.read(0, at_most(raft::MAX_APPEND_RECORDS))?),
+        "append" => append(harness, command.read(0, at_most(quorum_transcript::MAX_APPEND_RECORDS))?),
         "snapshot" => snapshot(harness, command)?,
         "resign" => harness.input(|quorum, now, out| {
             quorum.resign(now, out);
         }),
         "shut-down" => harness.input(|quorum, now, out| quorum.shut_down(now, out)),
         "disconnect" => {
-            let node = NodeId::controller(command.read(0, raft::replica)?);
+            let node = NodeId::controller(command.read(0, quorum_transcript::replica)?);
             harness.input(|quorum, now, out| quorum.on_disconnected(now, node, out));
         }
         _ => return deliver_from_peer(harness, command),
@@ -254,9 +254,9 @@ fn act(harness: &mut Harness, command: &Command<'_>, settings: Settings) -> Resu
     Ok(())
 }
 
-fn snapshot(harness: &mut Harness, command: &Command<'_>) -> Result<(), String> {
+fn snapshot(harness: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
     let end = Offset(command.read(0, number)?);
-    let records = command.or("records", 0, at_most(raft::MAX_APPEND_RECORDS))? as usize;
+    let records = command.or("records", 0, at_most(quorum_transcript::MAX_APPEND_RECORDS))? as usize;
     let mut made = None;
     harness.input(|quorum, _, out| {
         made = quorum.create_snapshot(end, alloc::vec![MetadataRecord::NoOp; records], out);
@@ -264,7 +264,8 @@ fn snapshot(harness: &mut Harness, command: &Command<'_>) -> Result<(), String> 
             quorum.delete_before_latest_snapshot(out);
         }
     });
-    let said = made.map_or(String::from("refused"), |id| format!("snapshot={}", raft::show_snapshot(id)));
+    let said = made
+        .map_or(String::from("refused"), |id| format!("snapshot={}", quorum_transcript::show_snapshot(id)));
     harness.emit(&said);
     Ok(())
 }
@@ -274,10 +275,10 @@ fn snapshot_id(text: &str) -> Result<SnapshotId, String> {
     super::epoch_cache::epoch_at(text).map(|(epoch, end)| SnapshotId { epoch, end })
 }
 
-fn fetch_snapshot(harness: &Harness, command: &Command<'_>, from: u16) -> Result<Message, String> {
-    let epoch = command.maybe("epoch", small)?.map_or(harness.quorum.epoch(), LeaderEpoch);
+fn fetch_snapshot(harness: &Transcript, command: &Command<'_>, from: u16) -> Result<Message, String> {
+    let epoch = command.maybe("epoch", small)?.map_or(harness.quorum().epoch(), LeaderEpoch);
     Ok(Message::FetchSnapshotRequest(FetchSnapshotRequest {
-        replica: raft::key(from),
+        replica: crate::harness::key(from),
         current_leader_epoch: epoch,
         snapshot: command.need("snapshot", snapshot_id)?,
         position: command.need("position", words::number)?,
@@ -285,7 +286,7 @@ fn fetch_snapshot(harness: &Harness, command: &Command<'_>, from: u16) -> Result
     }))
 }
 
-fn append(harness: &mut Harness, count: u64) {
+fn append(harness: &mut Transcript, count: u64) {
     let records = alloc::vec![MetadataRecord::NoOp; count as usize];
     let mut base = None;
     harness.input(|quorum, now, out| base = quorum.append(now, &records, out));
@@ -298,21 +299,21 @@ fn timer(text: &str) -> Result<kraftscope_protocol::node::Timer, String> {
 }
 
 /// Delivers a request or response from another replica.
-fn deliver_from_peer(harness: &mut Harness, command: &Command<'_>) -> Result<(), String> {
-    let from = command.read(0, raft::replica)?;
+fn deliver_from_peer(harness: &mut Transcript, command: &Command<'_>) -> Result<(), String> {
+    let from = command.read(0, quorum_transcript::replica)?;
     let message = match command.verb {
         "vote" => vote(harness, command, from)?,
         "fetch" => fetch(harness, command, from)?,
         "fetch-snapshot" => fetch_snapshot(harness, command, from)?,
         "add-voter" => Message::AddRaftVoterRequest(AddRaftVoterRequest {
             voter: Voter {
-                key: other_key(command, command.need("voter", raft::replica)?)?,
+                key: other_key(command, command.need("voter", quorum_transcript::replica)?)?,
                 ..Voter::default()
             },
             ack_when_committed: !command.has("early"),
         }),
         "remove-voter" => {
-            let voter = other_key(command, command.need("voter", raft::replica)?)?;
+            let voter = other_key(command, command.need("voter", quorum_transcript::replica)?)?;
             Message::RemoveRaftVoterRequest(RemoveRaftVoterRequest { voter })
         }
         "begin-quorum-epoch" => Message::BeginQuorumEpochRequest(BeginQuorumEpochRequest {
@@ -324,7 +325,7 @@ fn deliver_from_peer(harness: &mut Harness, command: &Command<'_>) -> Result<(),
             leader: NodeId::controller(from),
             leader_epoch: LeaderEpoch(command.need("epoch", small)?),
             preferred_candidates: command
-                .need("candidates", raft::replicas)?
+                .need("candidates", quorum_transcript::replicas)?
                 .into_iter()
                 .map(NodeId::controller)
                 .collect(),
@@ -340,21 +341,21 @@ fn deliver_from_peer(harness: &mut Harness, command: &Command<'_>) -> Result<(),
 
 /// A replica's key, with a different directory if the command specifies one.
 fn other_key(command: &Command<'_>, id: u16) -> Result<ReplicaKey, String> {
-    let first = raft::key(id);
+    let first = crate::harness::key(id);
     Ok(ReplicaKey {
         directory: command.maybe("directory", small)?.map_or(first.directory, DirectoryId),
         ..first
     })
 }
 
-fn voter(harness: &Harness, command: &Command<'_>) -> Result<ReplicaKey, String> {
-    Ok(command.maybe("voter", raft::replica)?.map_or(harness.quorum.me(), raft::key))
+fn voter(harness: &Transcript, command: &Command<'_>) -> Result<ReplicaKey, String> {
+    Ok(command.maybe("voter", quorum_transcript::replica)?.map_or(harness.quorum().me(), crate::harness::key))
 }
 
-fn vote(harness: &Harness, command: &Command<'_>, from: u16) -> Result<Message, String> {
+fn vote(harness: &Transcript, command: &Command<'_>, from: u16) -> Result<Message, String> {
     Ok(Message::VoteRequest(VoteRequest {
         replica_epoch: LeaderEpoch(command.need("epoch", small)?),
-        replica: raft::key(from),
+        replica: crate::harness::key(from),
         voter: voter(harness, command)?,
         last_offset_epoch: command.need("last-epoch", or_none(small))?.map(LeaderEpoch),
         last_offset: Offset(command.need("last-offset", number)?),
@@ -367,7 +368,7 @@ fn or_unknown(text: &str) -> Result<Option<Offset>, String> {
     if text == "unknown" { Ok(None) } else { Ok(Some(Offset(number(text)?))) }
 }
 
-fn fetch(harness: &Harness, command: &Command<'_>, from: u16) -> Result<Message, String> {
+fn fetch(harness: &Transcript, command: &Command<'_>, from: u16) -> Result<Message, String> {
     let usual = harness.fetch_of(from, Offset(command.need("offset", number)?));
     let last = command.maybe("last-epoch", or_none(small))?;
     Ok(Message::MetadataFetchRequest(MetadataFetchRequest {
@@ -397,7 +398,8 @@ fn put_voter_sets<'a>(
     for text in command.values("voters") {
         let wrong = || format!("voters={text}: expected INDEX:LIST, like 2:1,2,3");
         let (index, list) = text.split_once(':').ok_or_else(wrong)?;
-        let voters: VoterSet = raft::replicas(list)?.into_iter().map(raft::key).collect();
+        let voters: VoterSet =
+            quorum_transcript::replicas(list)?.into_iter().map(crate::harness::key).collect();
         if voters.is_empty() {
             return Err(wrong());
         }
@@ -411,19 +413,19 @@ fn put_voter_sets<'a>(
     Ok(())
 }
 
-fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
+fn answer(harness: &Transcript, command: &Command<'_>) -> Result<Message, String> {
     let error = command.or("error", ErrorCode::None, error_code)?;
-    let epoch = command.maybe("epoch", small)?.map_or(harness.quorum.epoch(), LeaderEpoch);
-    let leader = command.maybe("leader", or_none(raft::replica))?;
+    let epoch = command.maybe("epoch", small)?.map_or(harness.quorum().epoch(), LeaderEpoch);
+    let leader = command.maybe("leader", or_none(quorum_transcript::replica))?;
     let named = |usual| leader.map_or(usual, |leader| leader.map(NodeId::controller));
-    let plain = QuorumResponse { error, leader: named(harness.quorum.leader()), epoch };
+    let plain = QuorumResponse { error, leader: named(harness.quorum().leader()), epoch };
     Ok(match command.verb {
         "answer-vote" => {
             let vote_granted = command.need("granted", truth)?;
             Message::VoteResponse(VoteResponse { error, leader: named(None), epoch, vote_granted })
         }
         "answer-fetch-snapshot" => {
-            let count = command.or("records", 0, at_most(raft::MAX_APPEND_RECORDS))? as usize;
+            let count = command.or("records", 0, at_most(quorum_transcript::MAX_APPEND_RECORDS))? as usize;
             let position: i64 = command.need("position", words::number)?;
             let mut records = alloc::vec![MetadataRecord::NoOp; count];
             put_voter_sets(command, position.unsigned_abs(), records.iter_mut())?;
@@ -445,7 +447,9 @@ fn answer(harness: &Harness, command: &Command<'_>) -> Result<Message, String> {
         "answer-end-quorum-epoch" => Message::EndQuorumEpochResponse(plain),
         _ => {
             let diverging = command.maybe("diverging", super::epoch_cache::epoch_at)?;
-            let mut records = raft::entries(&command.maybe("records", raft::runs)?.unwrap_or_default());
+            let mut records = crate::harness::entries(
+                &command.maybe("records", quorum_transcript::runs)?.unwrap_or_default(),
+            );
             put_voter_sets(command, 0, records.iter_mut().map(|entry| &mut entry.body))?;
             Message::MetadataFetchResponse(MetadataFetchResponse {
                 error,

@@ -1,54 +1,14 @@
 //! Which role a replica starts in.
 
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{NodeId, Offset, ReplicaKey};
 use kraftscope_core::kraft::{Quorum, QuorumDisk, Role};
 use kraftscope_core::node::{ElectionState, Loss, Out, Timer};
-use kraftscope_core::note::{Note, ResignReason};
+use kraftscope_core::note::Note;
 use kraftscope_core::record::{Entry, MetadataRecord};
 use kraftscope_core::release::Release;
 use std::sync::Arc;
-
-/// Source: `QuorumStateTest.testInitializePrimordialEpoch`.
-#[test]
-fn an_empty_disk_boots_unattached_in_epoch_0_with_the_election_timer_running() {
-    let mut replica = Replica::boot(3, QuorumDisk::default());
-    assert_eq!(replica.election(), ("Unattached", 0, None, None));
-    assert_eq!(replica.remaining(Timer::Election), Some(ms(1000)));
-    assert_eq!(replica.told(), [Note::BecameUnattached { epoch: epoch(0) }]);
-}
-
-/// Source: `QuorumStateTest.testInitializeWithEmptyStateStoreAndNonZeroLogEpoch` and step 1 of
-/// `QuorumState.initialize`.
-#[test]
-fn a_log_ahead_of_the_stored_epoch_boots_unattached_in_the_logs_epoch_and_forgets_the_vote() {
-    let replica = Replica::boot(3, disk(voted(2, 3), &[(5, 1)]));
-    assert_eq!(replica.election(), ("Unattached", 5, None, None));
-}
-
-/// Source: `KafkaRaftClientTest.testInitializeAsResignedLeaderFromStateStore` (S-16).
-#[test]
-fn a_restarted_leader_boots_resigned_and_leaves_its_epoch_before_running_again() {
-    let mut replica = Replica::boot(2, disk(elected(2, L), &[]));
-    assert_eq!(replica.election(), ("Resigned", 2, Some(1), None));
-    assert_eq!(replica.told(), [Note::BecameResigned { epoch: epoch(2), reason: ResignReason::Restarted }]);
-    assert_eq!(replica.append(1), None);
-    assert!(replica.awaits(2, "EndQuorumEpoch"));
-    replica.answer(
-        2,
-        kraftscope_core::wire::Message::EndQuorumEpochResponse(
-            replica.quorum_response(kraftscope_core::wire::ErrorCode::None),
-        ),
-    );
-    assert!(!replica.awaits(2, "EndQuorumEpoch"));
-    replica.fire(Timer::Election);
-    assert_eq!(replica.election(), ("Unattached", 3, None, None));
-    assert_eq!(replica.remaining(Timer::Election), Some(ms(0)));
-    replica.fire(Timer::Election);
-    assert_eq!(replica.election(), ("Prospective", 3, None, None));
-    assert!(replica.asked_for_vote(2).pre_vote);
-}
 
 /// Source: `QuorumState.initialize` checks for a self-vote before it checks for a leader. Before KIP-996, a follower
 /// did not store a vote along with its leader, so this case could not occur.

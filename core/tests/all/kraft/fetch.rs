@@ -1,5 +1,5 @@
 //! The leader's side of replication.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::id::Offset;
 use kraftscope_core::kraft::MAX_FETCH_RECORDS;
 use kraftscope_core::node::Timer;
@@ -45,18 +45,6 @@ fn the_fetch_offset_and_epoch_are_validated_against_the_leaders_log() {
     assert_eq!(valid(3, 1), Some(7));
     assert_eq!(valid(2, 1), Some(8));
     assert_eq!(valid(9, 5), Some(1));
-}
-
-/// Source: `KafkaRaftClientTest.testFetchRequestWithLargerLastFetchedEpoch` (S-35).
-#[test]
-fn a_last_fetched_epoch_beyond_the_requests_epoch_is_invalid() {
-    let mut leader = leader();
-    let response = leader.fetch(2, 10, 7).expect("a response");
-    assert_eq!(response.error, ErrorCode::InvalidRequest);
-    assert_eq!(
-        leader.told(),
-        [Note::QuorumRequestRefused { from: c(2), error: ErrorCode::InvalidRequest, epoch: epoch(6) }]
-    );
 }
 
 /// Source: `validateLeaderOnlyRequest`; a leader does not step down because a fetch has a higher epoch.

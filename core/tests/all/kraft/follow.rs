@@ -1,5 +1,5 @@
 //! The follower's side of replication, and leader discovery.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{DirectoryId, NodeId, Offset, ReplicaKey};
 use kraftscope_core::kraft::connection::NO_PROGRESS_BACKOFF;
@@ -19,7 +19,7 @@ fn a_follower_truncates_to_the_diverging_offset_and_fetches_from_there() {
     assert_eq!((request.fetch_offset, request.last_fetched_epoch), (Offset(3), Some(epoch(3))));
     follower.told();
     follower.answer(3, follower.diverging(3, 2, Some(1)));
-    assert_eq!((follower.leo(), follower.q.log().flushed()), (2, Offset(2)));
+    assert_eq!((follower.leo(), follower.quorum.log().flushed()), (2, Offset(2)));
     assert_eq!(
         follower.told(),
         [Note::MetadataLogTruncated { from: Offset(3), to: Offset(2), epoch: epoch(5) }]
@@ -50,9 +50,9 @@ fn the_truncation_offset_comes_from_the_followers_own_epoch_cache() {
 fn truncation_also_truncates_the_epoch_cache() {
     let mut follower = Replica::follower(3, 9, 3, &[(1, 3), (3, 3)]);
     follower.answer(3, follower.diverging(1, 3, None));
-    assert_eq!(follower.q.disk.epochs.entries().len(), 1);
+    assert_eq!(follower.quorum.disk.epochs.entries().len(), 1);
     follower.answer(3, follower.fetched(&[(9, 1)], None));
-    assert_eq!(follower.q.disk.epochs.latest().map(|l| (l.epoch, l.start)), Some((epoch(9), Offset(3))));
+    assert_eq!(follower.quorum.disk.epochs.latest().map(|l| (l.epoch, l.start)), Some((epoch(9), Offset(3))));
 }
 
 /// Source: `handleFetchResponse`, `updateFollowerHighWatermark`.
@@ -60,7 +60,7 @@ fn truncation_also_truncates_the_epoch_cache() {
 fn fetched_records_are_flushed_and_the_high_watermark_is_capped_at_the_log_end() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetched(&[(5, 2)], Some(9)));
-    assert_eq!((follower.leo(), follower.hw(), follower.q.log().flushed()), (2, Some(2), Offset(2)));
+    assert_eq!((follower.leo(), follower.hw(), follower.quorum.log().flushed()), (2, Some(2), Offset(2)));
     assert_eq!(follower.asked_to_fetch(3).high_watermark, Some(Offset(2)));
     follower.answer(3, follower.fetched(&[], None));
     assert_eq!(follower.hw(), Some(2), "an unknown high watermark changes nothing");
@@ -80,8 +80,8 @@ fn a_decreasing_high_watermark_halts_the_follower() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.answer(3, follower.fetched(&[(5, 2)], Some(2)));
     follower.answer(3, follower.fetched(&[], Some(1)));
-    assert_eq!(follower.q.halted(), Some(HaltReason::HwWentBack));
-    assert!(follower.exited);
+    assert_eq!(follower.quorum.halted(), Some(HaltReason::HwWentBack));
+    assert!(follower.has_exited);
     assert_eq!(follower.hw(), Some(2));
 }
 
@@ -101,7 +101,7 @@ fn a_follower_halts_rather_than_truncate_committed_records() {
             hw: Offset(3)
         }]
     );
-    assert!(follower.exited);
+    assert!(follower.has_exited);
     assert_eq!(follower.leo(), 4);
     assert_eq!(follower.fetch(2, 0, 0), None, "a halted replica does not respond");
 }
@@ -119,7 +119,7 @@ fn a_former_leader_does_not_truncate_records_that_it_committed() {
     leader.begin_quorum_epoch(3, 6);
     assert_eq!((leader.role(), leader.hw()), ("Follower", None));
     leader.answer(3, leader.diverging(5, 2, None));
-    assert_eq!(leader.q.halted(), Some(HaltReason::TruncationBelowHw));
+    assert_eq!(leader.quorum.halted(), Some(HaltReason::TruncationBelowHw));
 }
 
 /// Source: `RequestManager`, `ConnectionState.onResponseError`: 20 ms after a failure.
@@ -226,7 +226,7 @@ fn an_observer_has_no_election_timers_in_any_role() {
     let mut observer = Replica::boot_as(9, 3, disk(elected(5, 3), &[]), settings(Release::V4_2));
     assert_eq!(observer.election(), ("Follower", 5, Some(3), None));
     observer.end_quorum_epoch(3, 5, &[1, 2]);
-    assert_eq!(observer.timers.keys().copied().collect::<Vec<_>>(), [Timer::QuorumRequest(c(3))]);
+    assert_eq!(observer.clock.armed.keys().copied().collect::<Vec<_>>(), [Timer::QuorumRequest(c(3))]);
     observer.begin_quorum_epoch(2, 6);
     assert_eq!(observer.election(), ("Follower", 6, Some(2), None));
     let request = kraftscope_core::wire::VoteRequest { voter: key(9), ..vote_request(1, 7, 0, 0, true) };
@@ -252,7 +252,7 @@ fn a_role_change_drops_pending_requests() {
 #[test]
 fn a_former_leader_that_wrote_nothing_reports_its_epoch_until_it_gets_a_diverging_epoch() {
     let mut follower = Replica::follower(3, 9, 3, &[(1, 3)]);
-    follower.q.disk.epochs.assign(epoch(5), Offset(3));
+    follower.quorum.disk.epochs.assign(epoch(5), Offset(3));
     follower.answer(3, follower.fetched(&[], None));
     let request = follower.asked_to_fetch(3);
     assert_eq!((request.fetch_offset, request.last_fetched_epoch), (Offset(3), Some(epoch(5))));
@@ -260,7 +260,8 @@ fn a_former_leader_that_wrote_nothing_reports_its_epoch_until_it_gets_a_divergin
     let request = follower.asked_to_fetch(3);
     assert_eq!((request.fetch_offset, request.last_fetched_epoch), (Offset(3), Some(epoch(1))));
     follower.answer(3, follower.fetched(&[(1, 1)], None));
-    let lines: Vec<_> = follower.q.disk.epochs.entries().iter().map(|l| (l.epoch.0, l.start.0)).collect();
+    let lines: Vec<_> =
+        follower.quorum.disk.epochs.entries().iter().map(|l| (l.epoch.0, l.start.0)).collect();
     assert_eq!(lines, [(1, 0)]);
 }
 
@@ -270,5 +271,5 @@ fn a_restart_forgets_epochs_in_which_nothing_was_written() {
     let mut disk = disk(elected(9, 1), &[(1, 3)]);
     disk.epochs.assign(epoch(5), Offset(3));
     let replica = Replica::boot(3, disk);
-    assert_eq!(replica.q.disk.last_epoch(), Some(epoch(1)));
+    assert_eq!(replica.quorum.disk.last_epoch(), Some(epoch(1)));
 }

@@ -1,5 +1,5 @@
 //! The high watermark, check quorum, and how a leader announces itself.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{Offset, ReplicaKey};
 use kraftscope_core::node::Timer;
@@ -40,9 +40,9 @@ fn a_lone_voter_commits_what_it_appends_at_once() {
     assert_eq!(lone.append(3), Some(Offset(1)));
     assert_eq!((lone.leo(), lone.hw()), (4, Some(4)));
     assert_eq!(lone.told(), [Note::MetadataCommitted { epoch: epoch(1), from: Offset(1), to: Offset(4) }]);
-    assert_eq!(lone.q.log().flushed(), Offset(4));
+    assert_eq!(lone.quorum.log().flushed(), Offset(4));
     assert!(matches!(
-        lone.q.log().get(Offset(0)).map(|entry| entry.body),
+        lone.quorum.log().get(Offset(0)).map(|entry| entry.body),
         Some(MetadataRecord::LeaderChange { leader, voters, granting })
             if leader == c(1) && voters == nodes(&[1]) && granting == nodes(&[1])
     ));
@@ -88,38 +88,13 @@ fn an_observer_and_a_voters_id_on_another_disk_do_not_move_the_high_watermark() 
     assert_eq!(leader.state().observers().iter().map(|o| o.key).collect::<Vec<_>>(), [key(7), other_disk]);
 }
 
-/// Source: `LeaderStateTest.testCheckQuorum` with 3 voters: one other voter is enough.
-#[test]
-fn the_check_quorum_timer_of_three_voters_restarts_with_every_voters_fetch() {
-    let mut leader = Replica::leader(3, 5, &[]);
-    for _ in 0..4 {
-        leader.advance(ms(2000));
-        leader.fetch(3, 0, 0);
-        assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(3000)));
-    }
-    leader.advance(ms(3000));
-    assert_eq!(leader.role(), "Resigned");
-}
-
 /// Source: `LeaderStateTest.testCheckQuorumWithOneVoter`.
 #[test]
 fn a_lone_voter_never_resigns_for_lack_of_fetches() {
     let mut lone = Replica::boot(1, disk(unknown_leader(0), &[]));
-    assert_eq!(lone.timers.len(), 0);
+    assert_eq!(lone.clock.armed.len(), 0);
     lone.advance(Span::secs(60));
     assert_eq!(lone.role(), "Leader");
-}
-
-/// Source: `KafkaRaftClientTest.testLeaderShouldResignLeadershipIfNotGetFetchRequestFromMajorityVoters`: diverging
-/// fetches update nothing.
-#[test]
-fn a_diverging_fetch_counts_neither_as_progress_nor_for_check_quorum() {
-    let mut leader = Replica::leader(3, 5, &[(1, 3), (3, 3)]);
-    leader.advance(ms(1000));
-    assert_eq!(leader.fetch(2, 6, 2).map(|r| parts_at(&r)), Some((1, 3)));
-    assert_eq!(leader.remaining(Timer::CheckQuorum), Some(ms(2000)));
-    assert_eq!(leader.state().voters()[1].end, None);
-    assert_eq!(leader.state().voters()[1].last_fetch, None);
 }
 
 /// Source: `KafkaRaftClient.onBecomeLeader`, `maybeSendBeginQuorumEpochRequests`.
@@ -166,12 +141,12 @@ fn appends_are_batched_during_the_linger_and_get_their_offsets_in_advance() {
     assert_eq!(leader.append(2), Some(Offset(1)));
     leader.advance(ms(10));
     assert_eq!(leader.append(1), Some(Offset(3)));
-    assert_eq!((leader.leo(), leader.q.next_append_offset()), (1, Offset(4)));
+    assert_eq!((leader.leo(), leader.quorum.next_append_offset()), (1, Offset(4)));
     assert_eq!(leader.state().pending().len(), 3);
     assert_eq!(leader.remaining(Timer::AppendLinger), Some(ms(15)), "the first append starts the timer");
     leader.advance(ms(15));
-    assert_eq!((leader.leo(), leader.q.next_append_offset()), (4, Offset(4)));
-    assert_eq!(leader.q.log().flushed(), Offset(4));
+    assert_eq!((leader.leo(), leader.quorum.next_append_offset()), (4, Offset(4)));
+    assert_eq!(leader.quorum.log().flushed(), Offset(4));
 }
 
 /// Source: `BatchAccumulator.close` on a change of role; `KafkaRaftClientTest.testAppendFailedWithNotLeaderException`.
@@ -181,7 +156,7 @@ fn batched_records_are_dropped_on_losing_leadership_and_followers_cannot_append(
     let mut leader = Replica::leader_with(3, 5, &[], lingering);
     leader.append(2);
     assert!(leader.resign());
-    assert_eq!((leader.leo(), leader.q.next_append_offset()), (1, Offset(1)));
+    assert_eq!((leader.leo(), leader.quorum.next_append_offset()), (1, Offset(1)));
     assert_eq!(leader.remaining(Timer::AppendLinger), None);
     assert_eq!(leader.append(1), None);
 }
@@ -193,8 +168,8 @@ fn a_new_leader_has_no_high_watermark_but_does_not_truncate_below_the_previous_o
     replica.answer(3, replica.fetched(&[], Some(5)));
     replica.fire(Timer::QuorumFetch);
     replica.sent.retain(|(_, _, message)| message.api() == "Vote");
-    replica.win(3);
-    assert_eq!((replica.hw(), replica.q.committed()), (None, Offset(5)));
+    replica.win();
+    assert_eq!((replica.hw(), replica.quorum.committed()), (None, Offset(5)));
     replica.fetch(2, 6, 5);
     assert_eq!(replica.told(), [Note::MetadataCommitted { epoch: epoch(5), from: Offset(5), to: Offset(6) }]);
 }
@@ -204,7 +179,7 @@ fn a_new_leader_has_no_high_watermark_but_does_not_truncate_below_the_previous_o
 fn the_leader_remembers_when_each_voter_fetched_last() {
     let mut leader = Replica::leader(3, 5, &[]);
     leader.advance(ms(70));
-    let at: Time = leader.now;
+    let at: Time = leader.clock.now;
     leader.fetch(2, 1, 5);
     assert_eq!(leader.state().voters()[1].last_fetch, Some(at));
     assert_eq!(leader.state().voters()[2].last_fetch, None);

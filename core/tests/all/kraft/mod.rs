@@ -2,13 +2,13 @@
 
 mod boot;
 mod cluster;
-mod driver;
 mod fetch;
 mod follow;
 mod leader;
 mod reconfig;
 mod reconfig_join;
 mod reconfig_leader;
+mod replica;
 mod resign;
 mod snapshot;
 mod snapshot_fetch;

@@ -1,5 +1,5 @@
 //! Adding and removing voters on the leader: Kafka's validation, responses and timing.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::id::{Address, CallId, Correlation, DirectoryId, NodeId, Offset, ReplicaKey};
 use kraftscope_core::node::{CommandResult, Timer};
 use kraftscope_core::note::{Note, ResignReason};
@@ -68,7 +68,7 @@ impl Replica {
 }
 
 fn bodies(leader: &Replica) -> Vec<MetadataRecord> {
-    leader.q.log().iter(Offset(0), leader.q.log().end()).map(|(_, entry)| entry.body).collect()
+    leader.quorum.log().iter(Offset(0), leader.quorum.log().end()).map(|(_, entry)| entry.body).collect()
 }
 
 /// Source: `KafkaRaftClientReconfigTest.testLeaderWritesBootstrapRecords`.
@@ -79,18 +79,18 @@ fn the_first_leader_writes_kraft_version_and_voters_after_its_leader_change() {
         MetadataRecord::LeaderChange { leader: c(1), voters: nodes(&[1, 2]), granting: nodes(&[1, 2]) };
     let version = MetadataRecord::KRaftVersion { level: 1 };
     assert_eq!(bodies(&leader), [change, version, MetadataRecord::Voters { voters: keys(2) }]);
-    assert_eq!((leader.q.voters(), leader.q.voters_offset()), (&keys(2), Some(Offset(2))));
+    assert_eq!((leader.quorum.voters(), leader.quorum.voters_offset()), (&keys(2), Some(Offset(2))));
 }
 
 /// Source: `LeaderState.appendStartOfEpochControlRecords`.
 #[test]
 fn a_later_leader_writes_only_its_leader_change() {
     let first = leader(2);
-    let mut disk = first.q.disk.clone();
+    let mut disk = first.quorum.disk.clone();
     disk.election = unknown_leader(7);
     let mut second = Replica::boot_as(1, 2, disk, dynamic(Release::V4_2));
-    second.win(2);
-    assert_eq!((second.leo(), second.q.voters_offset()), (4, Some(Offset(2))));
+    second.win();
+    assert_eq!((second.leo(), second.quorum.voters_offset()), (4, Some(Offset(2))));
 }
 
 /// Source: `KafkaRaftClientReconfigTest.testLeaderDoesNotBootstrapRecordsWithKraftVersion0`; switch
@@ -98,7 +98,7 @@ fn a_later_leader_writes_only_its_leader_change() {
 #[test]
 fn with_kraft_version_0_voters_are_not_in_the_log_and_cannot_change() {
     let mut leader = Replica::leader(2, 5, &[]);
-    assert_eq!((leader.leo(), leader.q.voters_offset()), (1, None));
+    assert_eq!((leader.leo(), leader.quorum.voters_offset()), (1, None));
     leader.fetch(2, 1, 5);
     leader.fetch(3, 1, 5);
     assert_eq!(leader.request(c(ADMIN), add(key(3), true)), added(ErrorCode::UnsupportedVersion));
@@ -110,7 +110,7 @@ fn with_kraft_version_0_voters_are_not_in_the_log_and_cannot_change() {
 fn an_added_voter_counts_from_the_append_and_the_response_waits_for_the_commit() {
     let mut leader = committed(2, &[3]);
     let asked = leader.add_with_versions(3);
-    assert_eq!(leader.q.voters(), &keys(3));
+    assert_eq!(leader.quorum.voters(), &keys(3));
     assert_eq!((leader.leo(), leader.hw(), leader.answered(asked)), (4, Some(3), None));
     let told = leader.told();
     assert!(told.contains(&Note::VotersChanged {
@@ -189,7 +189,7 @@ fn a_change_that_timed_out_blocks_the_next_until_it_is_committed() {
     let asked = leader.add_with_versions(4);
     leader.advance(ms(2000));
     assert_eq!(leader.answered(asked), added(ErrorCode::RequestTimedOut));
-    assert!(leader.q.voters().contains(key(4)), "the appended record is kept");
+    assert!(leader.quorum.voters().contains(key(4)), "the appended record is kept");
     assert_eq!(leader.request(c(ADMIN), remove(key(2))), removed(ErrorCode::RequestTimedOut));
     for n in [2, 3] {
         leader.fetch(n, 4, 5);
@@ -218,7 +218,7 @@ fn a_new_voter_must_respond_support_kraft_version_1_and_be_caught_up() {
 #[test]
 fn an_observer_that_has_not_fetched_for_an_hour_is_not_caught_up() {
     let mut leader = committed(1, &[2]);
-    leader.now += ms(3_600_000);
+    leader.clock.now += ms(3_600_000);
     let asked = leader.add_with_versions(2);
     assert_eq!(leader.answered(asked), added(ErrorCode::RequestTimedOut));
 }
@@ -245,7 +245,7 @@ fn a_leader_that_resigns_fails_the_change() {
     let asked = leader.ask(c(ADMIN), remove(key(3)));
     leader.resign();
     assert_eq!(leader.answered(asked), removed(ErrorCode::NotLeaderOrFollower));
-    assert!(!leader.q.voters().contains(key(3)));
+    assert!(!leader.quorum.voters().contains(key(3)));
 }
 
 /// Source: `KafkaRaftClientReconfigTest.testRemoveVoter`.
@@ -253,7 +253,7 @@ fn a_leader_that_resigns_fails_the_change() {
 fn a_removed_voter_stops_counting_at_the_append() {
     let mut leader = committed(3, &[]);
     let asked = leader.ask(c(ADMIN), remove(key(3)));
-    assert_eq!((leader.q.voters(), leader.hw()), (&keys(2), Some(3)));
+    assert_eq!((leader.quorum.voters(), leader.hw()), (&keys(2), Some(3)));
     assert_eq!(leader.state().observers().iter().map(|o| o.key).collect::<Vec<_>>(), [key(3)]);
     leader.fetch(3, 4, 5);
     assert_eq!((leader.hw(), leader.answered(asked)), (Some(3), None));
@@ -266,7 +266,7 @@ fn a_removed_voter_stops_counting_at_the_append() {
 fn a_removed_leader_leads_without_counting_itself_until_the_commit_and_then_resigns() {
     let mut leader = committed(3, &[]);
     let asked = leader.ask(c(ADMIN), remove(key(1)));
-    assert!(leader.q.is_leader() && leader.q.is_observer());
+    assert!(leader.quorum.is_leader() && leader.quorum.is_observer());
     leader.fetch(2, 4, 5);
     assert_eq!((leader.hw(), leader.answered(asked)), (Some(3), None), "1 of the 2 voters");
     leader.fetch(3, 4, 5);
@@ -274,7 +274,10 @@ fn a_removed_leader_leads_without_counting_itself_until_the_commit_and_then_resi
     assert!(leader.told().contains(&Note::BecameResigned { epoch: epoch(5), reason: ResignReason::Removed }));
     assert!(leader.awaits(2, "EndQuorumEpoch") && leader.awaits(3, "EndQuorumEpoch"));
     leader.fire(Timer::Election);
-    assert_eq!((leader.role(), leader.q.is_observer(), leader.q.epoch()), ("Unattached", true, epoch(6)));
+    assert_eq!(
+        (leader.role(), leader.quorum.is_observer(), leader.quorum.epoch()),
+        ("Unattached", true, epoch(6))
+    );
     assert_eq!(leader.remaining(Timer::Election), None, "an observer never stands for election");
 }
 
@@ -317,7 +320,7 @@ fn a_voters_new_address_is_appended_and_acknowledged_immediately() {
     assert_eq!(error(leader.request(c(2), update(5, other_disk(2)))), ErrorCode::VoterNotFound);
     assert_eq!(error(leader.request(c(2), update(5, key(2)))), ErrorCode::None);
     assert_eq!((leader.leo(), leader.hw()), (4, Some(3)));
-    assert_eq!(leader.q.voters().voter(c(2)).map(|voter| voter.address), Some(Address(1)));
+    assert_eq!(leader.quorum.voters().voter(c(2)).map(|voter| voter.address), Some(Address(1)));
     assert_eq!(error(leader.request(c(2), update(5, key(2)))), ErrorCode::RequestTimedOut, "not committed");
 }
 
@@ -325,13 +328,13 @@ fn a_voters_new_address_is_appended_and_acknowledged_immediately() {
 #[test]
 fn a_leader_with_a_new_address_records_it_at_the_start_of_its_epoch() {
     let before = leader(2);
-    let mut disk = before.q.disk.clone();
+    let mut disk = before.quorum.disk.clone();
     disk.election = unknown_leader(7);
     let mut moved = Replica::boot_as(1, 2, disk, dynamic(Release::V4_2));
-    moved.q = moved.q.clone().at(Address(4));
-    moved.win(2);
+    moved.quorum = moved.quorum.clone().at(Address(4));
+    moved.win();
     assert_eq!(moved.leo(), 6);
-    assert_eq!(moved.q.voters().voter(c(1)).map(|voter| voter.address), Some(Address(4)));
+    assert_eq!(moved.quorum.voters().voter(c(1)).map(|voter| voter.address), Some(Address(4)));
 }
 
 /// A user command gets the same response as a request.
@@ -343,12 +346,12 @@ fn a_command_adds_a_voter_with_its_directory_and_removes_it_by_id() {
         request.replica = replica;
         leader.fetch_with(3, request);
     }
-    leader.call(|q, _, out| q.add_voter(CallId(1), other_disk(3), out));
+    leader.input(|q, _, out| q.add_voter(CallId(1), other_disk(3), out));
     leader.answer(3, versions(ErrorCode::None, 1));
-    assert_eq!(leader.q.voters().voter(c(3)).map(|voter| voter.key), Some(other_disk(3)));
+    assert_eq!(leader.quorum.voters().voter(c(3)).map(|voter| voter.key), Some(other_disk(3)));
     leader.fetch(2, 4, 5);
-    leader.call(|q, now, out| q.remove_voter(now, CallId(2), c(4), out));
+    leader.input(|q, now, out| q.remove_voter(now, CallId(2), c(4), out));
     assert_eq!(leader.replies, [CommandResult::Done, CommandResult::Refused(ErrorCode::VoterNotFound)]);
     let set: VoterSet = [key(1), key(2), other_disk(3)].into_iter().collect();
-    assert_eq!(leader.q.voters(), &set);
+    assert_eq!(leader.quorum.voters(), &set);
 }

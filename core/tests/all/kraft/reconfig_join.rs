@@ -1,6 +1,6 @@
 //! Voter sets on followers: reading them from the log, reverting them on truncation, and auto-joining.
-use super::driver::*;
 use super::reconfig::{add, remove};
+use super::replica::*;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{Address, DirectoryId, Offset, ReplicaKey};
 use kraftscope_core::kraft::{Quorum, QuorumDisk};
@@ -24,11 +24,11 @@ fn follower(among: &[u16], settings: Settings) -> Replica {
     let mut replica = Replica::boot_as(1, 3, disk(elected(5, 2), &[]), settings);
     let election = elected(5, 2);
     let quorum = Quorum::new(key(1), set(among), settings.into(), disk(election, &[]));
-    replica.timers.clear();
+    replica.clock.armed.clear();
     replica.sent.clear();
     replica.notes.clear();
-    replica.q = quorum;
-    replica.call(|q, now, out| q.boot(now, out));
+    replica.quorum = quorum;
+    replica.input(|q, now, out| q.boot(now, out));
     replica
 }
 
@@ -40,14 +40,14 @@ fn joining() -> Settings {
 #[test]
 fn a_follower_applies_a_voter_set_before_it_is_committed() {
     let mut observer = follower(&[2, 3], dynamic(Release::V4_2));
-    assert!(observer.q.is_observer() && observer.remaining(Timer::QuorumFetch).is_none());
+    assert!(observer.quorum.is_observer() && observer.remaining(Timer::QuorumFetch).is_none());
     observer.told();
     observer.answer(2, observer.fetched_entries(&[voters(5, &[1, 2, 3])], Some(0)));
-    assert_eq!((observer.q.is_observer(), observer.hw()), (false, Some(0)));
+    assert_eq!((observer.quorum.is_observer(), observer.hw()), (false, Some(0)));
     assert_eq!(observer.told(), [Note::BecameVoter { epoch: epoch(5) }]);
     assert_eq!(observer.remaining(Timer::QuorumFetch), Some(ms(2000)));
     observer.answer(2, observer.fetched_entries(&[voters(5, &[2, 3])], Some(0)));
-    assert_eq!((observer.q.is_observer(), observer.remaining(Timer::QuorumFetch)), (true, None));
+    assert_eq!((observer.quorum.is_observer(), observer.remaining(Timer::QuorumFetch)), (true, None));
 }
 
 /// Source: `KRaftControlRecordStateMachineTest.testTruncateEntriesWithVoterSet` (invariant K12).
@@ -55,12 +55,12 @@ fn a_follower_applies_a_voter_set_before_it_is_committed() {
 fn truncation_restores_the_previous_voter_set() {
     let mut replica = follower(&[1, 2, 3], dynamic(Release::V4_2));
     replica.answer(2, replica.fetched_entries(&[voters(4, &[1, 2, 3]), voters(4, &[2, 3])], None));
-    assert!(replica.q.is_observer());
+    assert!(replica.quorum.is_observer());
     replica.answer(2, replica.diverging(4, 1, None));
-    assert_eq!((replica.q.voters_offset(), replica.q.is_observer()), (Some(Offset(0)), false));
+    assert_eq!((replica.quorum.voters_offset(), replica.quorum.is_observer()), (Some(Offset(0)), false));
     assert_eq!(replica.remaining(Timer::QuorumFetch), Some(ms(2000)));
     replica.answer(2, replica.diverging(3, 0, None));
-    assert_eq!((replica.q.voters_offset(), replica.q.voters()), (None, &set(&[1, 2, 3])));
+    assert_eq!((replica.quorum.voters_offset(), replica.quorum.voters()), (None, &set(&[1, 2, 3])));
 }
 
 /// Source: `KRaftControlRecordStateMachine.updateState` at start.
@@ -69,7 +69,7 @@ fn after_a_restart_the_voter_set_is_read_from_the_log() {
     let mut replica = follower(&[1, 2, 3], dynamic(Release::V4_2));
     replica.answer(2, replica.fetched_entries(&[voters(5, &[1, 2])], None));
     let settings = dynamic(Release::V4_2).into();
-    let restarted = Quorum::new(key(1), set(&[1, 2, 3]), settings, replica.q.disk.clone());
+    let restarted = Quorum::new(key(1), set(&[1, 2, 3]), settings, replica.quorum.disk.clone());
     assert_eq!((restarted.voters(), restarted.voters_offset()), (&set(&[1, 2]), Some(Offset(0))));
 }
 
@@ -78,8 +78,8 @@ fn after_a_restart_the_voter_set_is_read_from_the_log() {
 fn a_voters_id_on_an_empty_disk_is_only_an_observer() {
     let me = ReplicaKey { directory: DirectoryId(999), ..key(1) };
     let mut replica = Replica::boot_as(1, 3, QuorumDisk::default(), dynamic(Release::V4_2));
-    replica.q = Quorum::new(me, keys(3), dynamic(Release::V4_2).into(), QuorumDisk::default());
-    assert!(replica.q.is_observer());
+    replica.quorum = Quorum::new(me, keys(3), dynamic(Release::V4_2).into(), QuorumDisk::default());
+    assert!(replica.quorum.is_observer());
     let answer = replica.vote(vote_request(2, 6, 5, 9, false));
     assert_eq!((answer.error, answer.vote_granted), (ErrorCode::InvalidVoterKey, false));
 }
@@ -138,7 +138,7 @@ fn an_observer_first_removes_a_voter_with_the_same_id_on_another_disk() {
 #[test]
 fn without_the_setting_or_with_kraft_version_0_an_observer_only_observes() {
     let version_0 =
-        Settings { controller_quorum_auto_join_enable: true, ..super::driver::settings(Release::V4_2) };
+        Settings { controller_quorum_auto_join_enable: true, ..super::replica::settings(Release::V4_2) };
     for settings in [dynamic(Release::V4_2), version_0] {
         let observer = follower(&[2, 3], settings);
         assert_eq!(observer.remaining(Timer::UpdateVoterSet), None);
@@ -152,11 +152,11 @@ fn a_voter_reports_its_new_address_to_the_leader() {
     let same = follower(&[1, 2, 3], dynamic(Release::V4_2));
     assert_eq!(same.remaining(Timer::UpdateVoterSet), None);
     let mut moved = follower(&[1, 2, 3], dynamic(Release::V4_2));
-    moved.timers.clear();
+    moved.clock.armed.clear();
     moved.sent.clear();
-    let disk = moved.q.disk.clone();
-    moved.q = Quorum::new(key(1), keys(3), dynamic(Release::V4_2).into(), disk).at(Address(2));
-    moved.call(|q, now, out| q.boot(now, out));
+    let disk = moved.quorum.disk.clone();
+    moved.quorum = Quorum::new(key(1), keys(3), dynamic(Release::V4_2).into(), disk).at(Address(2));
+    moved.input(|q, now, out| q.boot(now, out));
     moved.fire(Timer::UpdateVoterSet);
     moved.answer(2, moved.fetched_entries(&[], None));
     assert!(moved.awaits(2, "UpdateRaftVoter"));

@@ -1,6 +1,6 @@
 //! High watermark and check quorum while voters change.
-use super::driver::*;
 use super::reconfig::{add, committed, remove, versions};
+use super::replica::*;
 use kraftscope_core::node::Timer;
 use kraftscope_core::release::Release;
 use kraftscope_core::wire::ErrorCode;
@@ -76,7 +76,7 @@ fn before_kafka_16530_a_removed_leader_counted_itself() {
     leader.fetch(3, 3, 5);
     leader.ask(c(30), remove(key(1)));
     leader.fetch(2, 4, 5);
-    assert_eq!((leader.q.committed().0, leader.role()), (4, "Resigned"), "3 has not fetched it");
+    assert_eq!((leader.quorum.committed().0, leader.role()), (4, "Resigned"), "3 has not fetched it");
 }
 
 /// Source: `LeaderStateTest.testCheckQuorumAfterVoterSetChanges`.
@@ -135,6 +135,6 @@ fn a_lone_leader_starts_check_quorum_when_a_second_voter_is_added() {
 fn removing_the_second_of_two_voters_commits_immediately() {
     let mut leader = committed(2, &[]);
     leader.ask(c(30), remove(key(2)));
-    assert_eq!((leader.hw(), leader.q.voters()), (Some(4), &keys(1)));
+    assert_eq!((leader.hw(), leader.quorum.voters()), (Some(4), &keys(1)));
     assert_eq!(leader.remaining(Timer::CheckQuorum), None);
 }

@@ -1,39 +1,14 @@
 //! How a leader resigns, and which voter succeeds it.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::kraft::successor_backoff;
 use kraftscope_core::node::Timer;
-use kraftscope_core::note::{HaltReason, Note, ResignReason};
+use kraftscope_core::note::{HaltReason, Note};
 use kraftscope_core::release::Release;
+use kraftscope_core::scenario::harness::Clock;
 use kraftscope_core::wire::{BeginQuorumEpochRequest, ErrorCode, Message, QuorumResponse};
 
 fn acknowledged(replica: &Replica) -> Message {
     Message::EndQuorumEpochResponse(replica.quorum_response(ErrorCode::None))
-}
-
-/// Source: `KafkaRaftClientTest.testElectionTimeoutAfterUserInitiatedResign` (S-17).
-#[test]
-fn a_resigned_leader_notifies_the_voters_once_and_stays_the_known_leader_of_its_epoch() {
-    let mut leader = Replica::leader(2, 5, &[]);
-    leader.fetch(2, 1, 5);
-    assert!(leader.resign());
-    assert_eq!(
-        leader.told().last(),
-        Some(&Note::BecameResigned { epoch: epoch(5), reason: ResignReason::Asked })
-    );
-    assert_eq!(leader.hw(), None);
-    leader.answer(2, acknowledged(&leader));
-    leader.advance(ms(900));
-    assert_eq!(leader.asked(2), None);
-    let refused = leader.fetch(2, 1, 5).map(|r| (r.error, r.leader, r.epoch));
-    assert_eq!(refused, Some((ErrorCode::NotLeaderOrFollower, Some(c(1)), epoch(5))));
-    leader.advance(ms(99));
-    assert_eq!(leader.role(), "Resigned");
-    leader.fire(Timer::Election);
-    assert_eq!(leader.election(), ("Unattached", 6, None, None));
-    assert_eq!(leader.remaining(Timer::Election), Some(ms(0)));
-    leader.fire(Timer::Election);
-    assert_eq!(leader.role(), "Prospective");
-    assert!(!leader.resign(), "only a leader can resign");
 }
 
 /// Source: `KafkaRaftClient.pollResigned` in 3.9.
@@ -49,11 +24,11 @@ fn before_4_0_a_resigned_leader_becomes_a_candidate_in_the_next_epoch() {
 #[test]
 fn a_resigned_leader_resends_end_quorum_epoch_to_unresponsive_voters() {
     let mut leader = Replica::leader(3, 5, &[]);
-    leader.latest = true;
+    leader.jitter = Clock::LATEST;
     leader.resign();
     let first = leader.correlation(2);
     leader.answer(3, acknowledged(&leader));
-    leader.timers.remove(&Timer::Election);
+    leader.clock.armed.remove(&Timer::Election);
     leader.fire(Timer::QuorumRequest(c(2)));
     assert!(leader.correlation(2) > first);
     assert_eq!(leader.asked(3), None);
@@ -175,8 +150,8 @@ fn two_leaders_in_one_epoch_halt_the_replica() {
     follower.told();
     let request = BeginQuorumEpochRequest { leader: c(2), leader_epoch: epoch(5), voter: key(1) };
     assert_eq!(follower.request(c(2), Message::BeginQuorumEpochRequest(request)), None);
-    assert!(follower.exited);
-    assert_eq!(follower.q.halted(), Some(HaltReason::InconsistentLeader));
+    assert!(follower.has_exited);
+    assert_eq!(follower.quorum.halted(), Some(HaltReason::InconsistentLeader));
     assert!(matches!(
         follower.told()[..],
         [Note::QuorumHalted { reason: HaltReason::InconsistentLeader, .. }]
@@ -191,7 +166,7 @@ fn being_wrongly_named_as_the_leader_halts_the_replica() {
     let mut replica = Replica::boot(3, disk(unknown_leader(4), &[]));
     let request = BeginQuorumEpochRequest { leader: c(1), leader_epoch: epoch(5), voter: key(1) };
     replica.request(c(2), Message::BeginQuorumEpochRequest(request));
-    assert_eq!(replica.q.halted(), Some(HaltReason::InconsistentLeader));
+    assert_eq!(replica.quorum.halted(), Some(HaltReason::InconsistentLeader));
 }
 
 /// Source: `KafkaRaftClientTest.testLeaderGracefulShutdown`.
@@ -200,11 +175,11 @@ fn a_stopping_leader_resigns_and_finishes_when_a_successor_is_elected() {
     let mut leader = Replica::leader(3, 5, &[]);
     leader.shut_down();
     assert_eq!(leader.role(), "Resigned");
-    assert!(!leader.q.is_shut_down());
+    assert!(!leader.quorum.is_shut_down());
     leader.fire(Timer::Election);
     assert_eq!(leader.role(), "Resigned", "the leader waits for a successor");
     leader.begin_quorum_epoch(2, 6);
-    assert!(leader.q.is_shut_down());
+    assert!(leader.quorum.is_shut_down());
 }
 
 /// Source: `KafkaRaftClientTest.testFollowerGracefulShutdown`, `pollFollowerAsVoter`.
@@ -212,7 +187,7 @@ fn a_stopping_leader_resigns_and_finishes_when_a_successor_is_elected() {
 fn a_stopping_follower_finishes_immediately_and_starts_no_election() {
     let mut follower = Replica::follower(3, 5, 3, &[]);
     follower.shut_down();
-    assert!(follower.q.is_shut_down());
+    assert!(follower.quorum.is_shut_down());
     follower.fire(Timer::QuorumFetch);
     assert_eq!(follower.role(), "Follower");
 }

@@ -1,6 +1,6 @@
 //! Snapshots and the log: which snapshots can be created, what is deleted when the log start advances, and how fetches
 //! are answered.
-use super::driver::{Replica, count, disk, elected, epoch, offer, settings, snapshot_id};
+use super::replica::{Replica, count, disk, elected, epoch, offer, settings, snapshot_id};
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::Offset;
 use kraftscope_core::kraft::{Quorum, QuorumDisk, Snapshots, Validity};
@@ -29,7 +29,7 @@ fn ids(snapshots: &Snapshots) -> Vec<(u64, u32)> {
 fn disk_from(end: u64, runs: &[(u32, u64)]) -> QuorumDisk {
     let mut leader = committed_leader(runs);
     leader.snapshot(end, true).expect("the snapshot covers only committed records");
-    leader.q.disk
+    leader.quorum.disk.clone()
 }
 
 /// Source: `KafkaMetadataLogTest.testCreateSnapshot`, `SnapshotWriterReaderTest`: header, data, footer.
@@ -38,8 +38,8 @@ fn a_snapshot_id_is_its_end_offset_and_the_epoch_of_its_last_record() {
     let mut leader = committed_leader(&[(2, 3), (4, 3)]);
     assert_eq!(leader.snapshot_of(4, 2, false), Some((4, 4)));
     assert_eq!(leader.snapshot(3, false), Some((3, 2)));
-    assert_eq!(ids(leader.q.snapshots()), [(3, 2), (4, 4)]);
-    let frozen = leader.q.snapshots().latest().expect("a snapshot exists");
+    assert_eq!(ids(leader.quorum.snapshots()), [(3, 2), (4, 4)]);
+    let frozen = leader.quorum.snapshots().latest().expect("a snapshot exists");
     let header = MetadataRecord::SnapshotHeader;
     let footer = MetadataRecord::SnapshotFooter;
     assert_eq!(frozen.records, [header, MetadataRecord::NoOp, MetadataRecord::NoOp, footer]);
@@ -67,10 +67,10 @@ fn cleaning_moves_the_log_start_to_the_snapshot_and_deletes_older_snapshots() {
     let mut leader = committed_leader(&[(2, 3), (4, 3)]);
     leader.snapshot(3, false);
     assert_eq!(leader.snapshot(5, true), Some((5, 4)));
-    assert_eq!(ids(leader.q.snapshots()), [(5, 4)]);
-    let log = leader.q.log();
+    assert_eq!(ids(leader.quorum.snapshots()), [(5, 4)]);
+    let log = leader.quorum.log();
     assert_eq!((log.start(), log.end(), log.get(Offset(4))), (Offset(5), Offset(7), None));
-    let lines: Vec<_> = leader.q.disk.epochs.entries().iter().map(|l| (l.epoch.0, l.start.0)).collect();
+    let lines: Vec<_> = leader.quorum.disk.epochs.entries().iter().map(|l| (l.epoch.0, l.start.0)).collect();
     assert_eq!(lines, [(4, 5), (5, 6)]);
     assert_eq!(leader.told().last(), Some(&Note::MetadataLogCleaned { from: Offset(0), to: Offset(5) }));
     assert_eq!(leader.hw(), Some(7));
@@ -88,7 +88,7 @@ fn the_retention_limit_is_soft_and_the_latest_snapshot_stays() {
         let end = leader.leo();
         leader.snapshot(end, false);
         leader.clean();
-        starts.push((leader.q.log().start().0, ids(leader.q.snapshots()).len()));
+        starts.push((leader.quorum.log().start().0, ids(leader.quorum.snapshots()).len()));
     }
     // The total is 8, 15, 9 and 16 records before each cleaning.
     assert_eq!(starts, [(0, 1), (11, 1), (11, 2), (16, 2)]);
@@ -101,10 +101,10 @@ fn a_log_that_ends_before_its_snapshot_is_reset_to_it_at_startup() {
     let later = disk_from(5, &[(2, 3), (4, 3)]);
     let disk = QuorumDisk { snapshots: later.snapshots, ..disk(elected(5, 2), &[(2, 3)]) };
     let replica = Replica::boot(3, disk);
-    let log = replica.q.log();
+    let log = replica.quorum.log();
     assert_eq!((log.start(), log.end()), (Offset(5), Offset(5)));
-    assert_eq!(replica.q.committed(), Offset(5));
-    assert!(replica.q.disk.epochs.is_empty());
+    assert_eq!(replica.quorum.committed(), Offset(5));
+    assert!(replica.quorum.disk.epochs.is_empty());
     let fetch = replica.asked_to_fetch(2);
     assert_eq!((fetch.fetch_offset, fetch.last_fetched_epoch), (Offset(5), Some(epoch(4))));
 }
@@ -116,11 +116,11 @@ fn a_log_that_reaches_its_snapshot_is_unchanged() {
     for (end, clean) in [(5, false), (5, true), (7, true)] {
         let mut leader = committed_leader(&[(2, 3), (4, 3)]);
         leader.snapshot(end, clean);
-        let before = leader.q.disk.clone();
-        let replica = Replica::boot(3, leader.q.disk);
+        let before = leader.quorum.disk.clone();
+        let replica = Replica::boot(3, leader.quorum.disk.clone());
         let lines = if end == 7 { &[] } else { before.epochs.entries() };
-        assert_eq!((&replica.q.disk.log, replica.q.disk.epochs.entries()), (&before.log, lines));
-        assert_eq!(replica.q.disk.last_epoch(), before.last_epoch());
+        assert_eq!((&replica.quorum.disk.log, replica.quorum.disk.epochs.entries()), (&before.log, lines));
+        assert_eq!(replica.quorum.disk.last_epoch(), before.last_epoch());
     }
 }
 
@@ -130,8 +130,8 @@ fn a_log_that_reaches_its_snapshot_is_unchanged() {
 fn a_power_loss_leaves_the_snapshot_and_a_log_that_starts_at_its_end() {
     let mut lost = committed_leader(&[(2, 3), (4, 3)]);
     lost.snapshot(5, false);
-    let mut disk = QuorumDisk { log: Default::default(), ..lost.q.disk.clone() };
-    lost.q.disk.log.iter(Offset(0), Offset(7)).for_each(|(_, entry)| {
+    let mut disk = QuorumDisk { log: Default::default(), ..lost.quorum.disk.clone() };
+    lost.quorum.disk.log.iter(Offset(0), Offset(7)).for_each(|(_, entry)| {
         disk.log.append(*entry);
     });
     assert_eq!(disk.crash(Loss::Unflushed), 2);
@@ -169,7 +169,7 @@ fn an_epoch_below_the_log_ends_at_the_oldest_snapshot() {
     full.snapshots = disk_from(5, &[(1, 6)]).snapshots;
     let mut replica = Replica::boot(3, full);
     replica.answer(2, replica.fetched(&[(3, 2)], None));
-    let end = replica.q.disk.end_offset_for_epoch(epoch(2));
+    let end = replica.quorum.disk.end_offset_for_epoch(epoch(2));
     assert_eq!((end.epoch, end.end), (epoch(1), Offset(5)));
 }
 
@@ -181,7 +181,7 @@ fn an_empty_replica_gets_the_snapshot_even_if_the_log_is_complete() {
     leader.snapshot(5, false);
     let answer = leader.fetch(2, 0, 0).expect("not parked");
     assert_eq!(offer(&answer), Some((5, 4)));
-    assert_eq!(leader.q.log().start(), Offset(0));
+    assert_eq!(leader.quorum.log().start(), Offset(0));
 }
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchRequestAtLogStartOffsetWithValidEpoch`, `…WithInvalidEpoch`.
@@ -212,15 +212,15 @@ fn a_replica_with_only_a_snapshot_votes_with_the_snapshots_epoch() {
     replica.fire(kraftscope_core::node::Timer::QuorumFetch);
     let vote = replica.asked_for_vote(2);
     assert_eq!((vote.last_offset, vote.last_offset_epoch), (Offset(7), Some(epoch(5))));
-    assert!(!replica.vote(super::driver::vote_request(3, 7, 4, 9, true)).vote_granted);
-    assert!(replica.vote(super::driver::vote_request(3, 7, 5, 7, true)).vote_granted);
+    assert!(!replica.vote(super::replica::vote_request(3, 7, 4, 9, true)).vote_granted);
+    assert!(replica.vote(super::replica::vote_request(3, 7, 5, 7, true)).vote_granted);
 }
 
 /// Source: `UnifiedLog`: when a log is opened, its high watermark is its start offset.
 #[test]
 fn a_starting_replica_treats_its_log_start_as_committed() {
-    let me = super::driver::key(1);
-    let voters = super::driver::keys(3);
+    let me = super::replica::key(1);
+    let voters = super::replica::keys(3);
     let quorum = Quorum::new(me, voters, Arc::new(settings(Release::V4_2)), disk_from(5, &[(2, 3), (4, 3)]));
     assert_eq!((quorum.committed(), quorum.high_watermark()), (Offset(5), None));
 }

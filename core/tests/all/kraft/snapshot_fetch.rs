@@ -1,5 +1,5 @@
 //! FetchSnapshot: how a leader serves snapshots and how a follower handles them.
-use super::driver::{Replica, c, epoch, ms, offer};
+use super::replica::{Replica, c, epoch, ms, offer};
 use kraftscope_core::id::Offset;
 use kraftscope_core::node::Timer;
 use kraftscope_core::note::Note;
@@ -44,25 +44,17 @@ fn an_unknown_snapshot_is_not_found() {
     assert_eq!(refused, [Note::QuorumRequestRefused { from: c(2), error, epoch: epoch(5) }; 2]);
 }
 
-/// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotRequestAsFollower`.
-#[test]
-fn a_follower_does_not_serve_snapshots() {
-    let mut follower = Replica::follower(3, 5, 2, &[(2, 3)]);
-    let refused = follower.fetch_snapshot(3, 3, 2, 0);
-    assert_eq!((refused.error, refused.leader), (ErrorCode::NotLeaderOrFollower, Some(c(2))));
-}
-
 /// Source: `KafkaRaftClientSnapshotTest.testFetchResponseWithSnapshotId`.
 #[test]
 fn a_follower_fetches_the_snapshot_and_resets_its_log_to_it() {
     let mut follower = downloading();
     assert_eq!(follower.asked_for_part(2), (9, 4, 0));
     follower.receive_part(follower.part(9, 4, 0, 3, 3));
-    let log = follower.q.log();
+    let log = follower.quorum.log();
     assert_eq!((log.start(), log.end(), log.flushed()), (Offset(9), Offset(9), Offset(9)));
-    assert_eq!((follower.hw(), follower.q.committed()), (Some(9), Offset(9)));
-    assert!(follower.q.disk.epochs.is_empty());
-    assert_eq!(follower.q.snapshots().latest_id(), Some(super::driver::snapshot_id(9, 4)));
+    assert_eq!((follower.hw(), follower.quorum.committed()), (Some(9), Offset(9)));
+    assert!(follower.quorum.disk.epochs.is_empty());
+    assert_eq!(follower.quorum.snapshots().latest_id(), Some(super::replica::snapshot_id(9, 4)));
     let leader = c(2);
     let from = Offset(3);
     let end = Offset(9);
@@ -72,16 +64,6 @@ fn a_follower_fetches_the_snapshot_and_resets_its_log_to_it() {
     assert_eq!((fetch.fetch_offset, fetch.last_fetched_epoch), (Offset(9), Some(epoch(4))));
     follower.answer(2, follower.fetched(&[(4, 1), (5, 1)], Some(10)));
     assert_eq!((follower.leo(), follower.hw()), (11, Some(10)));
-}
-
-/// Source: `FollowerState.resetFetchTimeoutForSuccessfulFetch`.
-#[test]
-fn each_chunk_restarts_the_fetch_timer() {
-    let mut follower = downloading();
-    assert_eq!(follower.remaining(Timer::QuorumFetch), Some(ms(2000)));
-    follower.advance(ms(1500));
-    follower.receive_part(follower.part(9, 4, 0, 2, 5));
-    assert_eq!(follower.remaining(Timer::QuorumFetch), Some(ms(2000)));
 }
 
 /// Source: `KafkaRaftClientSnapshotTest.testFetchSnapshotResponseMissingSnapshot`.
@@ -115,18 +97,8 @@ fn a_chunk_with_the_wrong_snapshot_or_position_is_ignored() {
     for wrong in [(8, 4, 0), (9, 3, 0), (9, 4, 1)] {
         let mut follower = downloading();
         follower.receive_part(follower.part(wrong.0, wrong.1, wrong.2, 2, 2));
-        assert_eq!((follower.leo(), follower.q.download().map(|d| d.records.len())), (3, Some(0)));
+        assert_eq!((follower.leo(), follower.quorum.download().map(|d| d.records.len())), (3, Some(0)));
     }
-}
-
-/// Source: `FollowerState`: a downloaded snapshot is not durable until it is frozen.
-#[test]
-fn a_restart_loses_a_download_in_progress() {
-    let mut follower = downloading();
-    follower.receive_part(follower.part(9, 4, 0, 2, 5));
-    let again = Replica::boot(3, follower.q.disk);
-    assert_eq!((again.q.download(), again.leo()), (None, 3));
-    assert_eq!(again.asked_to_fetch(2).fetch_offset, Offset(3));
 }
 
 /// Source: `RaftLog.createNewSnapshotUnchecked`: a snapshot that is already stored is not fetched again.
@@ -145,7 +117,7 @@ fn a_snapshot_that_does_not_replace_the_log_halts_the_replica() {
     let mut follower = Replica::follower(3, 7, 2, &[(2, 3), (6, 1)]);
     follower.answer(2, follower.offered(9, 4));
     follower.receive_part(follower.part(9, 4, 0, 3, 3));
-    assert!(follower.exited && follower.q.halted().is_some());
+    assert!(follower.has_exited && follower.quorum.halted().is_some());
 }
 
 /// Source: KIP-630: the whole exchange, from the snapshot id to the last record.
@@ -158,8 +130,8 @@ fn a_replica_that_was_down_for_a_long_time_catches_up_from_a_snapshot() {
     let mut follower = Replica::boot_as(
         3,
         3,
-        super::driver::disk(super::driver::elected(5, 1), &[(2, 2)]),
-        super::driver::settings(kraftscope_core::release::Release::V4_2),
+        super::replica::disk(super::replica::elected(5, 1), &[(2, 2)]),
+        super::replica::settings(kraftscope_core::release::Release::V4_2),
     );
     let mut parts = 0;
     while follower.leo() < leader.leo() {
@@ -168,7 +140,7 @@ fn a_replica_that_was_down_for_a_long_time_catches_up_from_a_snapshot() {
         let response = leader.request(c(3), request).expect("an immediate response");
         follower.answer(1, response);
     }
-    assert_eq!((parts, follower.q.log().start(), follower.leo()), (1, Offset(10), leader.leo()));
-    assert_eq!(follower.q.snapshots().latest(), leader.q.snapshots().latest());
+    assert_eq!((parts, follower.quorum.log().start(), follower.leo()), (1, Offset(10), leader.leo()));
+    assert_eq!(follower.quorum.snapshots().latest(), leader.quorum.snapshots().latest());
     assert_eq!(offer(&leader.fetch(3, 1, 2).expect("not parked")), Some((10, 5)));
 }

@@ -1,11 +1,12 @@
 //! The rules for granting votes, and the outcomes of elections.
-use super::driver::*;
+use super::replica::*;
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{LeaderEpoch, NodeId, Offset, ReplicaKey};
 use kraftscope_core::kraft::QuorumDisk;
 use kraftscope_core::node::{ElectionState, Timer};
 use kraftscope_core::note::{Note, VoteRefusal};
 use kraftscope_core::release::Release;
+use kraftscope_core::scenario::harness::Clock;
 use kraftscope_core::wire::{ErrorCode, Fetched, Message, MetadataFetchResponse, VoteRequest, VoteResponse};
 
 const STANDARD: bool = false;
@@ -136,9 +137,9 @@ fn a_granted_vote_is_persisted_and_resets_the_election_timer() {
     assert_eq!(replica.remaining(Timer::Election), Some(ms(600)));
     replica.vote(fresh(2, PRE));
     assert_eq!(replica.remaining(Timer::Election), Some(ms(600)), "a pre-vote changes nothing");
-    assert_eq!(replica.q.disk.election, unknown_leader(5));
+    assert_eq!(replica.quorum.disk.election, unknown_leader(5));
     replica.vote(fresh(2, STANDARD));
-    assert_eq!(replica.q.disk.election, voted(5, 2));
+    assert_eq!(replica.quorum.disk.election, voted(5, 2));
     assert_eq!(replica.remaining(Timer::Election), Some(ms(1000)));
 }
 
@@ -148,10 +149,10 @@ fn a_prospective_voter_that_votes_restarts_its_pre_vote_round() {
     let mut replica = Replica::boot(5, disk(unknown_leader(5), &[(3, 1)]));
     replica.fire(Timer::Election);
     replica.answer(2, replica.vote_response(true));
-    assert_eq!(replica.q.role().ballots().map(|b| b.granted), Some(nodes(&[1, 2])));
+    assert_eq!(replica.quorum.role().ballots().map(|b| b.granted), Some(nodes(&[1, 2])));
     replica.vote(fresh(3, STANDARD));
     assert_eq!(replica.election(), ("Prospective", 5, None, Some(3)));
-    assert_eq!(replica.q.role().ballots().map(|b| b.granted), Some(nodes(&[1])));
+    assert_eq!(replica.quorum.role().ballots().map(|b| b.granted), Some(nodes(&[1])));
     assert!(replica.asked_for_vote(2).pre_vote, "a repeated request");
 }
 
@@ -330,7 +331,7 @@ fn a_timed_out_candidate_backs_off_in_3_9_and_sends_pre_votes_in_4_0() {
     let timed_out = |release| {
         let mut replica = Replica::boot_as(1, 2, disk(voted(1, 1), &[]), settings(release));
         replica.fire(Timer::Election);
-        (replica.role(), replica.timers.contains_key(&Timer::CandidateBackoff))
+        (replica.role(), replica.clock.armed.contains_key(&Timer::CandidateBackoff))
     };
     assert_eq!(timed_out(Release::V3_9), ("Candidate", true));
     assert_eq!(timed_out(Release::V4_0), ("Prospective", false));
@@ -340,13 +341,13 @@ fn a_timed_out_candidate_backs_off_in_3_9_and_sends_pre_votes_in_4_0() {
 #[test]
 fn a_late_vote_elects_a_candidate_that_is_backing_off() {
     let mut replica = Replica::boot_as(1, 3, disk(voted(1, 1), &[]), settings(Release::V3_9));
-    replica.latest = true;
-    replica.timers.retain(|timer, _| *timer == Timer::Election);
+    replica.jitter = Clock::LATEST;
+    replica.clock.armed.retain(|timer, _| *timer == Timer::Election);
     replica.fire(Timer::Election);
     assert_eq!(replica.role(), "Candidate");
     replica.answer(3, replica.vote_response(true));
     assert_eq!(replica.election(), ("Leader", 1, Some(1), None));
-    assert!(!replica.timers.contains_key(&Timer::CandidateBackoff));
+    assert!(!replica.clock.armed.contains_key(&Timer::CandidateBackoff));
 }
 
 /// Source: `handleVoteResponse`: "if our vote is rejected" is reported only once.
@@ -364,12 +365,12 @@ fn an_election_is_lost_only_once() {
 #[test]
 fn the_election_timeout_is_drawn_from_base_to_just_below_twice_base() {
     let mut replica = Replica::boot(3, QuorumDisk::default());
-    replica.latest = true;
+    replica.jitter = Clock::LATEST;
     replica.vote(vote_request(2, 1, 0, 0, STANDARD));
     assert_eq!(replica.remaining(Timer::Election), Some(ms(1999)));
     let zero = Settings { controller_quorum_election_timeout: ms(0), ..settings(Release::V4_2) };
     let mut replica = Replica::boot_as(1, 3, QuorumDisk::default(), zero);
-    replica.latest = true;
+    replica.jitter = Clock::LATEST;
     replica.vote(vote_request(2, 1, 0, 0, STANDARD));
     assert_eq!(replica.remaining(Timer::Election), Some(ms(0)));
 }
@@ -413,7 +414,7 @@ fn a_leader_steps_down_for_a_higher_epoch_and_discards_its_leader_state() {
     assert!(response.vote_granted);
     assert_eq!(leader.election(), ("Unattached", 6, None, Some(3)));
     let leader_timers = [Timer::CheckQuorum, Timer::BeginQuorumEpoch];
-    assert!(!leader.timers.keys().any(|timer| leader_timers.contains(timer)));
+    assert!(!leader.clock.armed.keys().any(|timer| leader_timers.contains(timer)));
     // `transitionToUnattached` leaves the parked fetch to time out.
     leader.sent.clear();
     leader.fire(Timer::ParkedFetch(c(2)));

@@ -1,7 +1,8 @@
 //! `QuorumController`: when a controller is active, when it may respond, and what happens when it loses leadership.
 
-use super::support::{
-    Harness, b, beat, broker, epoch, ms, new_topic, p, partition, proposal, refused, registration, topic,
+use super::controller::{
+    TestController, b, beat, broker, epoch, ms, new_topic, p, partition, proposal, refused, registration,
+    topic,
 };
 use expect_test::expect;
 use kraftscope_core::config::Settings;
@@ -19,7 +20,7 @@ fn three_brokers() -> Vec<kraftscope_core::record::MetadataRecord> {
 /// QuorumController.CompleteActivationEvent; KafkaRaftClient notifies a new leader only after `epochStartOffset`.
 #[test]
 fn a_leader_is_active_once_everything_up_to_its_epoch_start_is_replayed() {
-    let mut harness = Harness::standby(Settings::default(), &three_brokers());
+    let mut harness = TestController::standby(Settings::default(), &three_brokers());
     assert!(!harness.controller.is_active());
     harness.progress();
     assert!(harness.controller.is_active());
@@ -30,7 +31,7 @@ fn a_leader_is_active_once_everything_up_to_its_epoch_start_is_replayed() {
 /// PeriodicTaskControlManager.activate, with Kafka's default periods.
 #[test]
 fn activation_starts_the_periodic_tasks() {
-    let mut harness = Harness::standby(Settings::default(), &[]);
+    let mut harness = TestController::standby(Settings::default(), &[]);
     harness.progress();
     assert_eq!(
         harness.armed(),
@@ -51,7 +52,7 @@ fn disabled_tasks_are_not_started() {
         metadata_max_idle_interval: Span::ZERO,
         ..Settings::default()
     };
-    let mut harness = Harness::standby(settings, &[]);
+    let mut harness = TestController::standby(settings, &[]);
     harness.progress();
     assert_eq!(
         harness.armed(),
@@ -62,7 +63,7 @@ fn disabled_tasks_are_not_started() {
 /// ClusterControlManager.activate (KAFKA-19130: fenced brokers get no session).
 #[test]
 fn sessions_of_unfenced_brokers_restart_at_activation() {
-    let mut harness = Harness::standby(Settings::default(), &three_brokers());
+    let mut harness = TestController::standby(Settings::default(), &three_brokers());
     harness.wait(Span::secs(100)).progress();
     let last_contact = Time::ZERO + Span::secs(100);
     assert_eq!(
@@ -77,7 +78,7 @@ fn sessions_of_unfenced_brokers_restart_at_activation() {
 /// ControllerWriteEvent, DeferredEventQueue: the future completes when the high watermark passes the record.
 #[test]
 fn a_response_waits_until_its_records_are_committed() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.deliver(b(4), registration(4, 40));
     assert_eq!(harness.messages(), []);
     assert!(harness.controller.image().brokers.contains_key(&b(4)));
@@ -91,7 +92,7 @@ fn a_response_waits_until_its_records_are_committed() {
 /// data", so it follows the highest pending offset.
 #[test]
 fn a_read_only_response_waits_behind_an_earlier_write() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.deliver(b(1), Message::BrokerHeartbeatRequest(beat(1)));
     assert_eq!(harness.messages().len(), 1);
     harness.deliver(b(4), registration(4, 40));
@@ -104,7 +105,7 @@ fn a_read_only_response_waits_behind_an_earlier_write() {
 /// QuorumController.handleEventException: errors are returned immediately.
 #[test]
 fn an_error_is_answered_at_once() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.deliver(b(4), registration(4, 40));
     let stale = BrokerHeartbeatRequest { broker_epoch: epoch(9), ..beat(1) };
     harness.deliver(b(1), Message::BrokerHeartbeatRequest(stale));
@@ -130,9 +131,9 @@ fn an_error_is_answered_at_once() {
 /// wrong-controller error.
 #[test]
 fn a_controller_that_loses_the_quorum_forgets_what_was_not_committed() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.deliver(b(4), registration(4, 40));
-    harness.out.effects.clear();
+    harness.effects.clear();
     harness.resign();
     assert!(!harness.controller.is_active());
     assert_eq!(harness.controller.image(), harness.controller.stable().image());
@@ -156,27 +157,21 @@ fn a_controller_that_loses_the_quorum_forgets_what_was_not_committed() {
 /// QuorumController.renounce cancels the periodic tasks.
 #[test]
 fn a_controller_that_loses_the_quorum_stops_its_tasks() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.resign();
-    let disarmed = |timer| harness.out.effects.contains(&Effect::Disarm(timer));
+    let disarmed = |timer| harness.effects.contains(&Effect::Disarm(timer));
     assert!(disarmed(Timer::FenceStaleBrokers) && disarmed(Timer::LeaderBalance));
     assert!(disarmed(Timer::UncleanElection) && disarmed(Timer::NoOp));
-    harness.out.effects.clear();
+    harness.effects.clear();
     harness.fire(Timer::NoOp);
-    assert_eq!(harness.out.effects, []);
+    assert_eq!(harness.effects, []);
 }
 
 /// A user command must get an outcome, like any other request.
 #[test]
 fn an_uncommitted_command_fails_with_not_controller() {
-    let mut harness = Harness::new(&three_brokers());
-    harness.controller.on_command(
-        harness.now,
-        &mut harness.quorum,
-        kraftscope_core::id::CallId(7),
-        new_topic("u", 1, 1),
-        &mut harness.out,
-    );
+    let mut harness = TestController::new(&three_brokers());
+    harness.submit(new_topic("u", 1, 1));
     harness.resign();
     assert_eq!(harness.outcomes(), [refused(ErrorCode::NotController)]);
 }
@@ -184,7 +179,7 @@ fn an_uncommitted_command_fails_with_not_controller() {
 /// ControllerExceptions.newWrongControllerException.
 #[test]
 fn an_inactive_controller_rejects_everything_with_not_controller() {
-    let mut harness = Harness::new(&three_brokers());
+    let mut harness = TestController::new(&three_brokers());
     harness.resign();
     assert_eq!(harness.heartbeat(beat(1)).error, ErrorCode::NotController);
     assert_eq!(harness.notes(), [Note::HeartbeatRefused { broker: b(1), error: ErrorCode::NotController }]);
@@ -204,7 +199,7 @@ fn an_inactive_controller_rejects_everything_with_not_controller() {
 /// `metadata.max.idle.interval.ms`: one NoOpRecord every 500 ms.
 #[test]
 fn an_active_controller_writes_a_no_op_every_interval() {
-    let mut harness = Harness::new(&[]);
+    let mut harness = TestController::new(&[]);
     harness.fire(Timer::NoOp);
     assert_eq!(harness.written(), "no-op\n");
     assert_eq!(harness.armed(), [(Timer::NoOp, ms(500))]);
@@ -213,8 +208,10 @@ fn an_active_controller_writes_a_no_op_every_interval() {
 /// Records appended to the log without the controller (as in a benchmark of the bare quorum) do not affect it.
 #[test]
 fn appends_by_other_writers_do_not_affect_the_controller() {
-    let mut harness = Harness::new(&three_brokers());
-    harness.quorum.append(harness.now, &[kraftscope_core::record::MetadataRecord::NoOp; 3], &mut harness.out);
+    let mut harness = TestController::new(&three_brokers());
+    harness.input(|_, now, quorum, out| {
+        quorum.append(now, &[kraftscope_core::record::MetadataRecord::NoOp; 3], out);
+    });
     assert_eq!(harness.register(4, 40).broker_epoch.0, 10);
     assert_eq!(harness.call(kraftscope_core::node::Command::Append(2)), CommandResult::Done);
     assert_eq!(harness.register(5, 50).broker_epoch.0, 13);

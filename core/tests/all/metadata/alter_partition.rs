@@ -1,6 +1,8 @@
 //! A leader requests an ISR change: `ReplicationControlManager.alterPartition`.
 
-use super::support::{Harness, b, beat, beat_to_shut_down, broker, list, p, partition, proposal, topic};
+use super::controller::{
+    TestController, b, beat, beat_to_shut_down, broker, list, p, partition, proposal, topic,
+};
 use expect_test::expect;
 use kraftscope_core::id::{BrokerEpoch, LeaderEpoch, PartitionEpoch};
 use kraftscope_core::node::Command;
@@ -9,15 +11,15 @@ use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionRegi
 use kraftscope_core::wire::{AlterPartitionRequest, ErrorCode, IsrAnswer};
 
 /// Brokers 0 to 3; partition 0 on [0, 1, 2], led by 0.
-fn harness() -> Harness {
+fn harness() -> TestController {
     let brokers = [0, 1, 2, 3].map(|n| broker(n, false));
     let mut seed = brokers.to_vec();
     seed.extend([topic("foo"), partition(0, &[0, 1, 2], &[0, 1, 2])]);
-    Harness::new(&seed)
+    TestController::new(&seed)
 }
 
 /// The error code returned for the first partition of the request.
-fn error_of(harness: &mut Harness, request: AlterPartitionRequest) -> ErrorCode {
+fn error_of(harness: &mut TestController, request: AlterPartitionRequest) -> ErrorCode {
     let response = harness.alter(request);
     if response.error.is_none() { response.partitions[0].error } else { response.error }
 }
@@ -95,7 +97,7 @@ fn an_isr_must_consist_of_replicas_and_include_the_leader() {
 }
 
 /// A partition at leader epoch 1 and partition epoch 1, led by 1.
-fn moved() -> Harness {
+fn moved() -> TestController {
     let mut harness = harness();
     harness.call(Command::FenceBroker(b(0)));
     harness.heartbeat(beat(0));
@@ -148,7 +150,7 @@ fn the_checks_run_in_kafkas_order() {
 fn a_member_that_is_shutting_down_or_has_a_stale_broker_epoch_is_ineligible() {
     let mut seed = [1, 2, 3].map(|n| broker(n, false)).to_vec();
     seed.extend([topic("foo"), partition(0, &[1, 2, 3], &[1]), partition(1, &[2, 1], &[2])]);
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     let mut other_life = proposal(1, &[1]);
     other_life.partitions[0].new_isr.push((b(3), Some(BrokerEpoch(1))));
     assert_eq!(error_of(&mut harness, other_life), ErrorCode::IneligibleReplica);
@@ -163,11 +165,11 @@ fn a_member_that_is_shutting_down_or_has_a_stale_broker_epoch_is_ineligible() {
 #[test]
 fn a_member_that_is_not_registered_is_not_eligible() {
     let seed = [broker(1, false), topic("foo"), partition(0, &[1, 2], &[1])];
-    assert_eq!(error_of(&mut Harness::new(&seed), proposal(1, &[1, 2])), ErrorCode::IneligibleReplica);
+    assert_eq!(error_of(&mut TestController::new(&seed), proposal(1, &[1, 2])), ErrorCode::IneligibleReplica);
 }
 
 /// A partition led by broker 1 after an unclean election.
-fn recovering() -> Harness {
+fn recovering() -> TestController {
     let mut registration = PartitionRegistration::new(list(&[1, 2]), list(&[1]));
     registration.recovery = LeaderRecoveryState::Recovering;
     let seed = [
@@ -176,7 +178,7 @@ fn recovering() -> Harness {
         topic("foo"),
         MetadataRecord::Partition { partition: p(0), registration },
     ];
-    Harness::new(&seed)
+    TestController::new(&seed)
 }
 
 /// KIP-704; ReplicationControlManager.validateAlterPartitionData.
@@ -198,7 +200,7 @@ fn a_recovering_leader_is_alone_in_the_isr_until_it_reports_recovery() {
 fn a_rejected_partition_does_not_affect_the_others() {
     let mut seed = [1, 2].map(|n| broker(n, false)).to_vec();
     seed.extend([topic("foo"), partition(0, &[1, 2], &[1, 2]), partition(1, &[1, 2], &[1, 2])]);
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     let mut request = proposal(1, &[1]);
     let mut second = request.partitions[0].clone();
     second.partition = p(1);

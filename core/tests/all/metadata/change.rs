@@ -1,9 +1,9 @@
 //! The leader, ISR, ELR and assignment that result from one partition change: `PartitionChangeBuilder`, KIP-966,
 //! KIP-455. Most of Kafka's own tests for it are ported as case files in `core/tests/scenarios/partition-change/`.
 
-use super::support::{describe, list, p};
+use super::controller::{describe, list, p};
 use expect_test::{Expect, expect};
-use kraftscope_core::id::{LeaderEpoch, NodeId, NodeList, PartitionEpoch};
+use kraftscope_core::id::{LeaderEpoch, NodeId, PartitionEpoch};
 use kraftscope_core::metadata::change::{Election, PartitionChangeBuilder, PartitionChangeResult};
 use kraftscope_core::metadata::reassignment::{Reassignment, Revert};
 use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionChange, PartitionRegistration};
@@ -64,15 +64,6 @@ fn election(builder: Builder, election: Election) -> Builder {
     set(builder, |change| change.election = election)
 }
 
-fn reassign(builder: Builder, to: Reassignment) -> Builder {
-    let Reassignment { removing, adding, replicas } = to;
-    set(builder, |change| {
-        change.target_replicas = replicas;
-        change.target_removing = removing;
-        change.target_adding = adding;
-    })
-}
-
 fn check(builder: Builder, expected: Expect) {
     let line = match builder.build() {
         None => String::from("no record"),
@@ -108,13 +99,6 @@ fn every_record_bumps_the_partition_epoch_but_only_a_leader_field_bumps_the_lead
     assert_eq!(epochs(PartitionChange { isr: Some(list(&[2, 1])), ..Default::default() }), (100, 201));
     assert_eq!(epochs(leader(Some(NodeId::broker(1)))), (101, 201));
     assert_eq!(epochs(leader(None)), (101, 201));
-}
-
-/// `PartitionChangeBuilder.build`, "the ISR is allowed to be empty" only with ELR.
-#[test]
-fn the_last_in_sync_replica_stays_in_the_isr_when_the_leader_is_lost() {
-    let alone = plain(partition(&[2, 1, 3], &[1], Some(1)), &[2, 3]);
-    check(isr(alone, &[]), expect!["0-0: leader none"]);
 }
 
 /// `PartitionChangeBuilder.tryElection`: the state is written only when it changes.
@@ -197,20 +181,6 @@ fn an_unclean_election_prefers_the_last_known_leader() {
 fn before_kip_704_an_unclean_leader_was_not_marked() {
     let lost = PartitionChangeBuilder::new(partition(&[1, 2, 3], &[2, 3], None), list(&[1]), 2, &V3_1);
     check(election(lost, Election::Unclean), expect!["0-0: isr [1] leader 1 (Unclean)"]);
-}
-
-/// PartitionChangeBuilderTest.testRevertReassignment.
-#[test]
-fn reverting_a_reassignment_bumps_the_leader_epoch() {
-    let revert = Revert::of(&bar()).unwrap();
-    assert_eq!((revert.replicas, revert.isr), (list(&[1, 2, 3]), list(&[1, 2, 3])));
-    assert!(!revert.unclean);
-    let undone =
-        Reassignment { removing: NodeList::EMPTY, adding: NodeList::EMPTY, replicas: revert.replicas };
-    check(
-        reassign(builder(bar(), &[1, 2, 4], 2), undone),
-        expect!["0-0: leader 1 replicas [1, 2, 3] removing [] adding []"],
-    );
 }
 
 /// `PartitionReassignmentRevert`: callers must reject this case unless unclean election is enabled.

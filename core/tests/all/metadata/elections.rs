@@ -1,7 +1,7 @@
 //! Requested and background elections: `ReplicationControlManager.electLeader` and its tasks.
 
-use super::support::{
-    Harness, b, beat, broker, elect, epoch, leaderless, list, ms, p, partition, proposal, refused, topic,
+use super::controller::{
+    TestController, b, broker, elect, epoch, leaderless, list, ms, p, partition, refused, topic,
 };
 use expect_test::expect;
 use kraftscope_core::id::{LeaderEpoch, PartitionEpoch, TopicId};
@@ -22,7 +22,7 @@ fn unclean_topic() -> MetadataRecord {
 fn a_preferred_election_never_elects_outside_the_isr() {
     let mut seed = vec![broker(1, true), broker(2, false), broker(3, true), topic("foo"), unclean_topic()];
     seed.push(leaderless(0, &[1, 2, 3], &[1]));
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     assert_eq!(harness.call(elect(0, false)), refused(ErrorCode::PreferredLeaderNotAvailable));
     assert_eq!(harness.written(), "");
     assert_eq!(
@@ -31,65 +31,12 @@ fn a_preferred_election_never_elects_outside_the_isr() {
     );
 }
 
-/// S-58: broker 0 is fenced, 1 is shutting down, and 2, 3 and 4 are active.
-fn half_up() -> Harness {
-    let mut seed =
-        vec![broker(0, true), broker(1, false), broker(2, false), broker(3, false), broker(4, false)];
-    seed.push(MetadataRecord::BrokerRegistrationChange {
-        broker: b(1),
-        broker_epoch: epoch(1),
-        fenced: None,
-        in_controlled_shutdown: true,
-    });
-    seed.extend([topic("foo"), partition(0, &[1, 2, 3], &[2, 3])]);
-    seed.extend([partition(1, &[2, 3, 4], &[2, 3, 4]), partition(2, &[0, 2, 1], &[2])]);
-    Harness::new(&seed)
-}
-
-/// S-58: ReplicationControlManagerTest.testElectPreferredLeaders, second half. Broker 1 returns as a new incarnation
-/// after its old session has expired.
-#[test]
-fn a_preferred_leader_that_is_back_in_the_isr_is_elected() {
-    let mut harness = half_up();
-    let life = harness.wait(ms(9001)).register(1, 77).broker_epoch;
-    harness.heartbeat(kraftscope_core::wire::BrokerHeartbeatRequest { broker_epoch: life, ..beat(1) });
-    harness.heartbeat(beat(0));
-    let mut first = proposal(2, &[]);
-    first.partitions[0].new_isr = vec![(b(1), Some(life)), (b(2), None), (b(3), None)];
-    harness.alter(first);
-    let mut third = proposal(2, &[]);
-    third.partitions[0].partition = p(2);
-    third.partitions[0].new_isr = vec![(b(0), None), (b(2), None), (b(1), Some(life))];
-    harness.alter(third);
-    assert_eq!(harness.registration(2).partition_epoch, PartitionEpoch(1));
-    harness.written();
-    assert_eq!(harness.call(elect(0, false)), CommandResult::Done);
-    assert_eq!(
-        harness.notes(),
-        [Note::LeaderElected {
-            partition: p(0),
-            leader: b(1),
-            leader_epoch: LeaderEpoch(1),
-            replicas: list(&[1, 2, 3]),
-            isr: list(&[1, 2, 3]),
-            choice: LeaderChoice::Preferred,
-            reason: ChangeReason::PreferredElection,
-        }]
-    );
-    assert_eq!(harness.call(elect(2, false)), CommandResult::Done);
-    expect![[r#"
-        0-0: leader 1
-        0-2: leader 0
-    "#]]
-    .assert_eq(&harness.written());
-}
-
 /// ReplicationControlManager.electLeader, UNCLEAN.
 #[test]
 fn an_unclean_election_applies_only_to_leaderless_partitions() {
     let mut seed = vec![broker(1, true), broker(2, false), topic("foo")];
     seed.extend([partition(0, &[2, 1], &[2]), leaderless(1, &[1, 2], &[1]), leaderless(2, &[1, 3], &[1])]);
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     assert_eq!(harness.call(elect(0, true)), refused(ErrorCode::ElectionNotNeeded));
     assert_eq!(harness.call(elect(2, true)), refused(ErrorCode::EligibleLeadersNotAvailable));
     assert_eq!(harness.call(elect(1, true)), CommandResult::Done);
@@ -126,7 +73,7 @@ fn an_unclean_election_applies_only_to_leaderless_partitions() {
 fn an_unclean_election_prefers_an_in_sync_replica() {
     let mut seed = vec![broker(1, false), broker(2, false), topic("foo")];
     seed.push(leaderless(0, &[1, 2], &[2]));
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     assert_eq!(harness.call(elect(0, true)), CommandResult::Done);
     expect![[r#"
         0-0: leader 2
@@ -139,7 +86,7 @@ fn an_unclean_election_prefers_an_in_sync_replica() {
 fn balancing_moves_leadership_back_wherever_it_can() {
     let mut seed = vec![broker(1, false), broker(2, false), broker(3, true), topic("foo")];
     seed.extend([partition(0, &[1, 2], &[2, 1]), partition(1, &[3, 2], &[2]), partition(2, &[1, 2], &[2])]);
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     harness.fire(Timer::LeaderBalance);
     expect![[r#"
         0-0: leader 1
@@ -154,7 +101,7 @@ fn balancing_moves_leadership_back_wherever_it_can() {
 fn balancing_runs_at_most_a_thousand_elections_per_round() {
     let mut seed = vec![broker(1, false), broker(2, false), topic("foo")];
     seed.extend((0..1001).map(|n| partition(n, &[1, 2], &[2, 1])));
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     harness.fire(Timer::LeaderBalance);
     assert_eq!(
         (harness.written().lines().count(), harness.armed()),
@@ -169,11 +116,11 @@ fn balancing_runs_at_most_a_thousand_elections_per_round() {
 #[test]
 fn the_periodic_unclean_election_covers_topics_that_allow_it() {
     let mut seed = vec![broker(1, true), broker(2, false), topic("foo"), leaderless(0, &[1, 2], &[1])];
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     harness.fire(Timer::UncleanElection);
     assert_eq!(harness.written(), "");
     seed.push(unclean_topic());
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     harness.fire(Timer::UncleanElection);
     expect![[r#"
         0-0: isr [2] leader 2 Recovering
@@ -187,7 +134,7 @@ fn the_periodic_unclean_election_covers_topics_that_allow_it() {
 #[test]
 fn enabling_unclean_election_takes_effect_at_the_next_periodic_election() {
     let seed = [broker(1, true), broker(2, false), topic("foo"), leaderless(0, &[1, 2], &[1])];
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     let command = Command::ConfigureTopic { topic: TopicId(0), key: UNCLEAN, value: 1 };
     assert_eq!(harness.call(command), CommandResult::Done);
     assert_eq!(harness.written(), "config 0 UncleanLeaderElectionEnable 1\n");

@@ -1,7 +1,7 @@
 //! The effects of fencing, unfencing and controlled shutdown: `ReplicationControlManager.handleBroker*`.
 
-use super::support::{
-    Harness, b, beat, beat_to_shut_down, broker, leaderless, list, ms, p, partition, refused, topic,
+use super::controller::{
+    TestController, b, beat, beat_to_shut_down, broker, leaderless, list, ms, p, partition, refused, topic,
     without_elr,
 };
 use expect_test::expect;
@@ -31,7 +31,7 @@ fn answer(is_fenced: bool, should_shut_down: bool) -> BrokerHeartbeatResponse {
 /// ReplicationControlManager.handleBrokerFenced: the broker's record comes last.
 #[test]
 fn a_broker_loses_isr_membership_and_leadership_before_its_fencing_record() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.call(Command::FenceBroker(b(1)));
     expect![[r#"
         0-0: isr [2, 3] leader 2
@@ -68,7 +68,7 @@ fn a_broker_loses_isr_membership_and_leadership_before_its_fencing_record() {
 fn fencing_the_last_in_sync_replica_leaves_the_partition_without_a_leader() {
     let mut seed = brokers(&[1, 2], &[]);
     seed.push(partition(0, &[1, 2], &[1]));
-    let mut harness = Harness::with(without_elr(), &seed);
+    let mut harness = TestController::with(without_elr(), &seed);
     harness.call(Command::FenceBroker(b(1)));
     expect![[r#"
         0-0: leader none
@@ -96,7 +96,7 @@ fn fencing_the_last_in_sync_replica_elects_another_if_unclean_election_is_enable
     seed.push(partition(0, &[1, 2], &[1]));
     let key = TopicConfig::UncleanLeaderElectionEnable;
     seed.push(MetadataRecord::Config { topic: Some(TopicId(0)), key, value: 1 });
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     harness.call(Command::FenceBroker(b(1)));
     expect![[r#"
         0-0: isr [2] leader 2 Recovering
@@ -112,7 +112,7 @@ fn unfencing_restores_no_isr_and_elects_only_for_leaderless_partitions() {
     seed.push(partition(0, &[1, 2, 3], &[2, 3]));
     seed.push(leaderless(1, &[1, 2], &[1]));
     seed.push(leaderless(2, &[3, 4], &[4]));
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     assert_eq!(harness.heartbeat(beat(1)), answer(false, false));
     expect![[r#"
         broker 1 unfenced
@@ -135,7 +135,7 @@ fn unfencing_restores_no_isr_and_elects_only_for_leaderless_partitions() {
 /// BrokerHeartbeatManager: a heartbeat with an offset below the registration's does not unfence the broker.
 #[test]
 fn a_broker_behind_its_registration_is_not_caught_up_and_stays_fenced() {
-    let mut harness = Harness::new(&brokers(&[], &[1]));
+    let mut harness = TestController::new(&brokers(&[], &[1]));
     let behind = BrokerHeartbeatRequest { current_metadata_offset: Some(Offset(0)), ..beat(1) };
     let response = harness.heartbeat(behind);
     assert_eq!((response.is_caught_up, response.is_fenced), (false, true));
@@ -145,7 +145,7 @@ fn a_broker_behind_its_registration_is_not_caught_up_and_stays_fenced() {
 /// ReplicationControlManager.processBrokerHeartbeat, UNFENCED to FENCED.
 #[test]
 fn an_unfenced_broker_that_wants_to_be_fenced_is_fenced() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     let wish = BrokerHeartbeatRequest { want_fence: true, ..beat(3) };
     assert_eq!(harness.heartbeat(wish), answer(true, false));
     expect![[r#"
@@ -160,7 +160,7 @@ fn an_unfenced_broker_that_wants_to_be_fenced_is_fenced() {
 fn a_controlled_shutdown_is_recorded_before_the_partitions_move() {
     let mut seed = brokers(&[0, 1, 2], &[]);
     seed.push(partition(0, &[0, 1, 2], &[0, 1, 2]));
-    let mut harness = Harness::new(&seed);
+    let mut harness = TestController::new(&seed);
     assert_eq!(harness.heartbeat(beat_to_shut_down(0)), answer(false, false));
     expect![[r#"
         broker 0 in controlled shutdown
@@ -178,7 +178,7 @@ fn reached(n: u16, offset: u64) -> BrokerHeartbeatRequest {
 /// 8) of the batch that began the shutdown.
 #[test]
 fn a_stopping_broker_may_stop_when_all_others_have_applied_its_records() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.heartbeat(reached(2, 5));
     harness.heartbeat(reached(3, 5));
     assert_eq!(harness.heartbeat(beat_to_shut_down(1)), answer(false, false));
@@ -205,7 +205,7 @@ fn a_stopping_broker_may_stop_when_all_others_have_applied_its_records() {
 /// ReplicationControlManager.processBrokerHeartbeat: UNFENCED without leaderships goes to SHUTDOWN_NOW.
 #[test]
 fn a_broker_that_leads_no_partition_may_stop_immediately() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     assert_eq!(harness.heartbeat(beat_to_shut_down(3)), answer(true, true));
     expect![[r#"
         0-0: isr [1, 2]
@@ -217,7 +217,7 @@ fn a_broker_that_leads_no_partition_may_stop_immediately() {
 /// ReplicationControlManager.generateLeaderAndIsrUpdates: a broker in controlled shutdown is not active.
 #[test]
 fn a_stopping_broker_is_not_elected_leader() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.heartbeat(beat_to_shut_down(1));
     harness.call(Command::FenceBroker(b(2)));
     harness.call(Command::FenceBroker(b(3)));
@@ -228,7 +228,7 @@ fn a_stopping_broker_is_not_elected_leader() {
 /// BrokerHeartbeatManager.touch: "if a broker is fenced, it leaves controlled shutdown".
 #[test]
 fn a_broker_fenced_while_it_shuts_down_may_stop_at_its_next_heartbeat() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.heartbeat(beat_to_shut_down(1));
     harness.call(Command::FenceBroker(b(1)));
     assert_eq!(harness.heartbeat(beat_to_shut_down(1)), answer(true, true));
@@ -238,7 +238,7 @@ fn a_broker_fenced_while_it_shuts_down_may_stop_at_its_next_heartbeat() {
 /// ReplicationControlManager.maybeFenceOneStaleBroker; PeriodicTask's immediate period of 10 ms.
 #[test]
 fn each_run_fences_one_stale_broker_and_the_next_run_follows_after_10_ms() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.wait(ms(9000)).fire(Timer::FenceStaleBrokers);
     assert_eq!(
         (harness.written(), harness.armed()),
@@ -266,7 +266,7 @@ fn each_run_fences_one_stale_broker_and_the_next_run_follows_after_10_ms() {
 /// BrokerHeartbeatTracker.updateContactTime.
 #[test]
 fn a_broker_that_heartbeats_in_time_is_not_fenced() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.wait(ms(8000)).heartbeat(beat(1));
     harness.heartbeat(beat(2));
     harness.heartbeat(beat(3));
@@ -278,7 +278,7 @@ fn a_broker_that_heartbeats_in_time_is_not_fenced() {
 /// QuorumController.processBrokerHeartbeat: the session of an earlier incarnation expires with no effect.
 #[test]
 fn an_expired_session_of_an_earlier_incarnation_does_not_fence_the_broker() {
-    let mut harness = Harness::new(&brokers(&[], &[1]));
+    let mut harness = TestController::new(&brokers(&[], &[1]));
     let old = BrokerHeartbeatRequest { broker_epoch: kraftscope_core::id::BrokerEpoch(3), ..beat(1) };
     assert_eq!(harness.heartbeat(old).error, ErrorCode::StaleBrokerEpoch);
     assert_eq!(harness.controller.sessions(), []);
@@ -293,7 +293,7 @@ fn an_expired_session_of_an_earlier_incarnation_does_not_fence_the_broker() {
 /// heartbeat, with the same epoch.
 #[test]
 fn a_running_broker_that_was_fenced_comes_back_with_its_next_heartbeat() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     harness.call(Command::FenceBroker(b(3)));
     harness.written();
     assert_eq!(harness.heartbeat(beat(3)), answer(false, false));
@@ -306,7 +306,7 @@ fn a_running_broker_that_was_fenced_comes_back_with_its_next_heartbeat() {
 /// A user tries to fence a broker that is unknown or already fenced.
 #[test]
 fn fencing_needs_a_registered_broker_and_happens_once() {
-    let mut harness = Harness::new(&trio());
+    let mut harness = TestController::new(&trio());
     assert_eq!(
         harness.call(Command::FenceBroker(NodeId::broker(9))),
         refused(ErrorCode::BrokerIdNotRegistered)

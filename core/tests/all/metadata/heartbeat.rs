@@ -1,6 +1,6 @@
 //! Heartbeat state transitions and sessions: `BrokerHeartbeatManager`, `BrokerHeartbeatTracker`.
 
-use super::support::{b, beat, epoch, ms};
+use super::controller::{b, beat, epoch, ms};
 use kraftscope_core::id::{BrokerEpoch, NodeId, Offset};
 use kraftscope_core::metadata::heartbeat::BrokerControlState::{
     self, ControlledShutdown, Fenced, ShutdownNow, Unfenced,

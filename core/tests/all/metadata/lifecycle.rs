@@ -1,6 +1,6 @@
 //! The lifecycle from the broker's point of view: `BrokerLifecycleManager`, `NodeToControllerChannelManager`.
 
-use super::support::{armed, b, ms};
+use super::controller::{armed, b, ms};
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{BrokerEpoch, Correlation, Incarnation, NodeId, Offset};
 use kraftscope_core::metadata::lifecycle::{BrokerState, Lifecycle};
@@ -159,7 +159,7 @@ impl Broker {
 
     /// The delay until the next heartbeat or registration, as of the last time the timer was armed.
     fn next_in(&self) -> Option<Span> {
-        armed(&self.out).iter().rfind(|(timer, _)| *timer == Timer::Heartbeat).map(|(_, span)| *span)
+        armed(&self.out.effects).iter().rfind(|(timer, _)| *timer == Timer::Heartbeat).map(|(_, span)| *span)
     }
 }
 
@@ -170,7 +170,7 @@ fn a_broker_registers_as_soon_as_it_knows_a_controller() {
     broker.lifecycle.boot(broker.now, &mut broker.out);
     assert_eq!(broker.lifecycle.state(), BrokerState::Starting);
     assert_eq!(broker.sent(), None);
-    assert!(armed(&broker.out).contains(&(Timer::RegistrationTimeout, ms(60_000))));
+    assert!(armed(&broker.out.effects).contains(&(Timer::RegistrationTimeout, ms(60_000))));
     broker.learn(Some(C1));
     let request = BrokerRegistrationRequest {
         broker: b(1),
@@ -361,7 +361,7 @@ fn a_broker_stops_after_five_minutes_without_the_controllers_permission() {
     let mut broker = Broker::running();
     broker.out.effects.clear();
     broker.lifecycle.begin_shutdown(&mut broker.out);
-    assert!(armed(&broker.out).contains(&(Timer::ControlledShutdown, Span::secs(300))));
+    assert!(armed(&broker.out.effects).contains(&(Timer::ControlledShutdown, Span::secs(300))));
     broker.fire(Timer::ControlledShutdown);
     assert_eq!((broker.lifecycle.state(), broker.exit()), (BrokerState::ShuttingDown, Some(true)));
     assert_eq!(broker.notes(), [Note::ControlledShutdownTimedOut { timeout: Span::secs(300) }]);
@@ -411,7 +411,7 @@ fn after_not_controller_a_request_goes_to_the_next_controller() {
     let request = broker.heartbeat();
     broker.refuse_heartbeat(ErrorCode::NotController);
     assert_eq!((broker.sent(), broker.lifecycle.controller()), (None, None));
-    assert_eq!(armed(&broker.out), [(Timer::HeartbeatRequest, ms(50))]);
+    assert_eq!(armed(&broker.out.effects), [(Timer::HeartbeatRequest, ms(50))]);
     broker.learn(Some(C2));
     assert_eq!((broker.sent_to(), broker.heartbeat()), (Some(C2), request));
 }
@@ -422,7 +422,7 @@ fn a_request_is_retried_on_the_same_controller_only_after_the_backoff() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
     broker.disconnect(C1);
-    assert_eq!(armed(&broker.out), [(Timer::HeartbeatRequest, ms(50))]);
+    assert_eq!(armed(&broker.out.effects), [(Timer::HeartbeatRequest, ms(50))]);
     broker.learn(Some(C1));
     assert_eq!(broker.sent(), None);
     broker.now += ms(50);
@@ -440,7 +440,10 @@ fn a_request_without_a_controller_times_out_after_the_heartbeat_interval() {
     broker.controller = None;
     broker.now += ms(50);
     broker.fire(Timer::HeartbeatRequest);
-    assert_eq!((broker.sent(), armed(&broker.out)), (None, vec![(Timer::HeartbeatRequest, ms(1950))]));
+    assert_eq!(
+        (broker.sent(), armed(&broker.out.effects)),
+        (None, vec![(Timer::HeartbeatRequest, ms(1950))])
+    );
     broker.now += ms(1950);
     broker.fire(Timer::HeartbeatRequest);
     assert_eq!(broker.next_in(), Some(ms(2000)));
@@ -451,7 +454,7 @@ fn a_request_without_a_controller_times_out_after_the_heartbeat_interval() {
 fn an_unanswered_request_times_out_after_the_heartbeat_interval() {
     let mut broker = Broker::running();
     broker.fire(Timer::Heartbeat);
-    assert_eq!(armed(&broker.out), [(Timer::HeartbeatRequest, ms(2000))]);
+    assert_eq!(armed(&broker.out.effects), [(Timer::HeartbeatRequest, ms(2000))]);
     broker.now += ms(2000);
     broker.fire(Timer::HeartbeatRequest);
     assert_eq!((broker.sent(), broker.next_in()), (None, Some(ms(2000))));

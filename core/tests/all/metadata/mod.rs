@@ -3,6 +3,7 @@
 mod activation;
 mod alter_partition;
 mod change;
+mod controller;
 mod elections;
 mod fencing;
 mod heartbeat;
@@ -10,6 +11,5 @@ mod lifecycle;
 mod placement;
 mod producer_ids;
 mod registration;
-mod support;
 mod timing;
 mod topics;

@@ -1,6 +1,6 @@
 //! Replica placement: `StripedReplicaPlacer`.
 
-use super::support::b;
+use super::controller::b;
 use expect_test::{Expect, expect};
 use kraftscope_core::config::Racks;
 use kraftscope_core::id::NodeId;

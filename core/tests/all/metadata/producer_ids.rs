@@ -1,6 +1,6 @@
 //! Producer ids: how the controller allocates blocks and how a broker hands out ids from them.
 
-use super::support::{Harness, ME, b, broker, epoch};
+use super::controller::{ME, TestController, b, broker, epoch};
 use kraftscope_core::id::{Correlation, NodeId};
 use kraftscope_core::metadata::producer_id_manager::{Controller, ProducerIdManager};
 use kraftscope_core::node::{Effect, Out, Timer};
@@ -12,7 +12,10 @@ use kraftscope_core::wire::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, Envelope, ErrorCode, Message,
 };
 
-fn allocate(harness: &mut Harness, request: AllocateProducerIdsRequest) -> AllocateProducerIdsResponse {
+fn allocate(
+    harness: &mut TestController,
+    request: AllocateProducerIdsRequest,
+) -> AllocateProducerIdsResponse {
     harness.deliver(request.broker, Message::AllocateProducerIdsRequest(request));
     harness.commit();
     match harness.messages().pop() {
@@ -32,7 +35,7 @@ const fn block(start: u32) -> AllocateProducerIdsResponse {
 /// Source: ProducerIdControlManagerTest.testInitialResult, testMonotonic.
 #[test]
 fn blocks_of_a_thousand_ids_are_consecutive() {
-    let mut harness = Harness::new(&[broker(1, false), broker(2, true)]);
+    let mut harness = TestController::new(&[broker(1, false), broker(2, true)]);
     assert_eq!(allocate(&mut harness, request(1)), block(0));
     assert_eq!(allocate(&mut harness, request(2)), block(1000));
     assert_eq!(allocate(&mut harness, request(1)), block(2000));
@@ -42,7 +45,7 @@ fn blocks_of_a_thousand_ids_are_consecutive() {
 /// Source: ProducerIdControlManagerTest.testUnknownBrokerOrEpoch.
 #[test]
 fn a_stale_broker_epoch_gets_no_block() {
-    let mut harness = Harness::new(&[broker(1, false)]);
+    let mut harness = TestController::new(&[broker(1, false)]);
     let stale = AllocateProducerIdsRequest { broker_epoch: epoch(9), ..request(1) };
     assert_eq!(allocate(&mut harness, stale).error, ErrorCode::StaleBrokerEpoch);
     assert_eq!(allocate(&mut harness, request(2)).error, ErrorCode::StaleBrokerEpoch);
@@ -55,7 +58,7 @@ fn no_block_is_allocated_when_the_ids_are_exhausted() {
     let broker_epoch = epoch(1);
     let next_producer_id = ProducerId(u32::MAX - 1000);
     let last = MetadataRecord::ProducerIds { broker: b(1), broker_epoch, next_producer_id };
-    let mut harness = Harness::new(&[broker(1, false), last]);
+    let mut harness = TestController::new(&[broker(1, false), last]);
     assert_eq!(allocate(&mut harness, request(1)).error, ErrorCode::UnknownServerError);
 }
 

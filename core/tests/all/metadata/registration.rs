@@ -1,7 +1,7 @@
 //! Broker registration: `ClusterControlManager.registerBroker`.
 
-use super::support::{
-    Harness, b, beat, beat_to_shut_down, broker, epoch, list, ms, p, partition, registration, topic,
+use super::controller::{
+    TestController, b, beat, beat_to_shut_down, broker, epoch, list, ms, p, partition, registration, topic,
 };
 use expect_test::expect;
 use kraftscope_core::id::{BrokerEpoch, Offset};
@@ -13,7 +13,7 @@ use kraftscope_core::wire::{BrokerHeartbeatRequest, ErrorCode};
 /// ClusterControlManager.registerBroker: the epoch is the next write offset; RegisterBrokerRecord.Fenced = true.
 #[test]
 fn a_new_broker_starts_fenced_with_the_offset_of_its_records_as_epoch() {
-    let mut harness = Harness::new(&[]);
+    let mut harness = TestController::new(&[]);
     let response = harness.register(1, 10);
     assert_eq!((response.error, response.broker_epoch), (ErrorCode::None, BrokerEpoch(2)));
     expect![[r#"
@@ -26,7 +26,7 @@ fn a_new_broker_starts_fenced_with_the_offset_of_its_records_as_epoch() {
 /// OffsetControlManager.nextWriteOffset includes records that are scheduled but not yet written.
 #[test]
 fn registrations_in_one_batch_get_different_epochs() {
-    let mut harness = Harness::new(&[]);
+    let mut harness = TestController::new(&[]);
     harness.deliver(b(1), registration(1, 10));
     assert_eq!(harness.register(2, 20).broker_epoch, BrokerEpoch(3));
     expect![[r#"
@@ -37,8 +37,8 @@ fn registrations_in_one_batch_get_different_epochs() {
 }
 
 /// Two in-sync brokers whose sessions started at activation.
-fn pair() -> Harness {
-    Harness::new(&[broker(1, false), broker(2, false), topic("foo"), partition(0, &[1, 2], &[1, 2])])
+fn pair() -> TestController {
+    TestController::new(&[broker(1, false), broker(2, false), topic("foo"), partition(0, &[1, 2], &[1, 2])])
 }
 
 /// ClusterControlManagerTest.testRegistrationWithDuplicateIncarnation: DUPLICATE_BROKER_REGISTRATION while the old
@@ -137,11 +137,11 @@ fn heartbeats_of_a_broker_that_never_registered_are_stale() {
 /// ClusterControlManager.registerBroker: a registration is not a heartbeat and does not start a session.
 #[test]
 fn a_session_begins_with_the_first_heartbeat() {
-    let mut harness = Harness::new(&[]);
+    let mut harness = TestController::new(&[]);
     let broker_epoch = harness.register(1, 10).broker_epoch;
     assert_eq!(harness.controller.sessions(), []);
     harness.wait(ms(5)).heartbeat(BrokerHeartbeatRequest { broker_epoch, ..beat(1) });
-    let last_contact = harness.now;
+    let last_contact = harness.clock.now;
     assert_eq!(harness.controller.sessions(), [Session { broker: b(1), broker_epoch, last_contact }]);
 }
 

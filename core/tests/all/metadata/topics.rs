@@ -1,6 +1,6 @@
 //! New topics and their settings: `ReplicationControlManager.createTopics`.
 
-use super::support::{Harness, b, broker, epoch, new_topic, refused, text, topic};
+use super::controller::{TestController, b, broker, epoch, new_topic, refused, text, topic};
 use expect_test::expect;
 use kraftscope_core::id::{NodeId, TopicId};
 use kraftscope_core::node::{Command, CommandResult};
@@ -8,8 +8,8 @@ use kraftscope_core::note::Note;
 use kraftscope_core::record::{MetadataRecord, TopicConfig};
 use kraftscope_core::wire::ErrorCode;
 
-fn three() -> Harness {
-    Harness::new(&[broker(1, false), broker(2, false), broker(3, false)])
+fn three() -> TestController {
+    TestController::new(&[broker(1, false), broker(2, false), broker(3, false)])
 }
 
 fn manual(partitions: u16, replication_factor: u16, first: u16) -> Command {
@@ -73,7 +73,7 @@ fn a_manual_assignment_must_list_distinct_registered_brokers() {
 /// ReplicationControlManager.createTopic: "All brokers specified in the manual partition assignment are fenced".
 #[test]
 fn a_manual_assignment_needs_an_active_replica_in_each_partition() {
-    let mut harness = Harness::new(&[broker(1, false), broker(2, true)]);
+    let mut harness = TestController::new(&[broker(1, false), broker(2, true)]);
     assert_eq!(harness.call(manual(2, 1, 1)), refused(ErrorCode::InvalidReplicaAssignment));
     assert_eq!(harness.call(manual(2, 2, 1)), CommandResult::Done);
     expect![[r#"
@@ -100,7 +100,7 @@ fn an_invalid_topic_is_rejected() {
 /// StripedReplicaPlacer: "All brokers are currently fenced".
 #[test]
 fn no_topic_is_created_while_every_broker_is_fenced() {
-    let mut harness = Harness::new(&[broker(1, true), broker(2, true)]);
+    let mut harness = TestController::new(&[broker(1, true), broker(2, true)]);
     assert_eq!(harness.call(new_topic("t", 1, 1)), refused(ErrorCode::InvalidReplicationFactor));
 }
 
@@ -114,7 +114,7 @@ fn no_topic_is_placed_on_a_stopping_broker() {
         fenced: None,
         in_controlled_shutdown: true,
     };
-    let mut harness = Harness::new(&[broker(1, false), shuts_down]);
+    let mut harness = TestController::new(&[broker(1, false), shuts_down]);
     assert_eq!(harness.call(new_topic("t", 1, 1)), refused(ErrorCode::InvalidReplicationFactor));
 }
 
@@ -122,14 +122,14 @@ fn no_topic_is_placed_on_a_stopping_broker() {
 #[test]
 fn the_last_topic_id_is_not_reused() {
     let last = MetadataRecord::Topic { topic: TopicId(u16::MAX), name: text("last") };
-    let mut harness = Harness::new(&[broker(1, false), last]);
+    let mut harness = TestController::new(&[broker(1, false), last]);
     assert_eq!(harness.call(new_topic("t", 1, 1)), refused(ErrorCode::InvalidRequest));
 }
 
 /// ConfigurationControlManager: unknown resources and values out of bounds.
 #[test]
 fn a_setting_needs_a_topic_and_a_value_within_bounds() {
-    let mut harness = Harness::new(&[broker(1, false), topic("foo")]);
+    let mut harness = TestController::new(&[broker(1, false), topic("foo")]);
     let set = |topic, key, value| Command::ConfigureTopic { topic: TopicId(topic), key, value };
     let min_isr = TopicConfig::MinInsyncReplicas;
     let unclean = TopicConfig::UncleanLeaderElectionEnable;
@@ -145,7 +145,7 @@ fn a_setting_needs_a_topic_and_a_value_within_bounds() {
 /// so setting the same min.insync.replicas does not clear the ELR (`createClearElrRecordsAsNeeded`).
 #[test]
 fn an_unchanged_topic_setting_is_not_written_again() {
-    let mut harness = Harness::new(&[broker(1, false), topic("foo")]);
+    let mut harness = TestController::new(&[broker(1, false), topic("foo")]);
     let set = |key, value| Command::ConfigureTopic { topic: TopicId(0), key, value };
     let min_isr = TopicConfig::MinInsyncReplicas;
     let unclean = TopicConfig::UncleanLeaderElectionEnable;

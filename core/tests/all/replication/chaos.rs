@@ -5,7 +5,7 @@
 //! Kafka itself, which are closed here (`features.repeated_metadata_ends_proposal`,
 //! `features.leader_across_epochs_keeps_log_ends`); `metadata.rs` has a test for each.
 
-use super::harness::*;
+use super::network::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{BrokerEpoch, LeaderEpoch, NodeId, NodeList, Offset};
 use kraftscope_core::node::Loss;
@@ -26,7 +26,7 @@ enum Chaos {
 }
 
 struct Run {
-    harness: Harness,
+    network: Network,
     rng: Rng,
     chaos: Chaos,
     /// Whether the network drops one in ten controller responses.
@@ -40,8 +40,8 @@ impl Run {
         let mut settings = Settings { min_insync_replicas: 1 + rng.below(2), ..Settings::default() };
         settings.features.repeated_metadata_ends_proposal = false;
         settings.features.leader_across_epochs_keeps_log_ends = false;
-        let harness = Harness::with(settings, &[1, 2, 3], &[1, 2, 3], &[1, 2, 3]);
-        Run { harness, rng, chaos, lossy: true, committed: Vec::new() }
+        let network = Network::with(settings, &[1, 2, 3], &[1, 2, 3], &[1, 2, 3]);
+        Run { network, rng, chaos, lossy: true, committed: Vec::new() }
     }
 
     fn any_broker(&mut self) -> NodeId {
@@ -52,20 +52,20 @@ impl Run {
         match self.rng.below(100) {
             0..50 => self.deliver_one(),
             50..52 => {
-                let index = self.rng.below(self.harness.in_flight_count() as u32) as usize;
-                self.harness.pick_up(index);
+                let index = self.rng.below(self.network.in_flight_count() as u32) as usize;
+                self.network.pick_up(index);
             }
             52..70 => self.produce(),
             70..76 => self.answer_proposals(),
             76..84 => {
                 let broker = self.any_broker();
-                if self.harness.brokers.contains_key(&broker) {
-                    self.harness.publish_to(broker);
+                if self.network.brokers.contains_key(&broker) {
+                    self.network.publish_to(broker);
                 }
             }
             84..93 => {
                 let span = Span::millis(1 << self.rng.below(15));
-                self.harness.wait(span);
+                self.network.wait(span);
             }
             93..96 => self.crash(),
             96..99 => self.restart(),
@@ -75,29 +75,29 @@ impl Run {
     }
 
     fn deliver_one(&mut self) {
-        let index = self.rng.below(self.harness.in_flight_count() as u32) as usize;
-        let Some(envelope) = self.harness.pick_up(index) else { return };
+        let index = self.rng.below(self.network.in_flight_count() as u32) as usize;
+        let Some(envelope) = self.network.pick_up(index) else { return };
         let again = self.rng.below(20) == 0;
         let copy = envelope.clone();
-        self.harness.deliver(envelope);
+        self.network.deliver(envelope);
         if again {
-            self.harness.deliver(copy);
+            self.network.deliver(copy);
         }
     }
 
     fn produce(&mut self) {
         let broker = self.any_broker();
-        if self.harness.brokers.contains_key(&broker) {
+        if self.network.brokers.contains_key(&broker) {
             let acks = [Acks::Zero, Acks::One, Acks::All][self.rng.below(3) as usize];
             let count = 1 + self.rng.below(3);
-            self.harness.produce(broker, acks, count);
+            self.network.produce(broker, acks, count);
         }
-        self.harness.acks();
+        self.network.acks();
     }
 
     /// The controller's side of section 2.7.
     fn answer_proposals(&mut self) {
-        for envelope in std::mem::take(&mut self.harness.outside) {
+        for envelope in std::mem::take(&mut self.network.outside) {
             let Message::AlterPartitionRequest(request) = envelope.message else { continue };
             let partitions = vec![self.decide(&request, &request.partitions[0])];
             if self.rng.below(10) > 0 || !self.lossy {
@@ -105,16 +105,16 @@ impl Run {
                 let message = Message::AlterPartitionResponse(response);
                 let to = envelope.from;
                 let correlation = envelope.correlation;
-                self.harness.deliver(Envelope { from: CONTROLLER, to, correlation, message });
+                self.network.deliver(Envelope { from: CONTROLLER, to, correlation, message });
             }
         }
     }
 
     fn decide(&mut self, request: &AlterPartitionRequest, proposal: &IsrProposal) -> IsrAnswer {
-        let now = self.harness.image.partitions[&TP];
-        let epoch_of = |id: NodeId| self.harness.image.brokers[&id].broker_epoch;
+        let now = self.network.image.partitions[&TP];
+        let epoch_of = |id: NodeId| self.network.image.brokers[&id].broker_epoch;
         let is_eligible = |&(id, epoch): &(NodeId, Option<BrokerEpoch>)| {
-            let broker = self.harness.image.brokers[&id];
+            let broker = self.network.image.brokers[&id];
             !broker.fenced && epoch.is_none_or(|epoch| epoch == broker.broker_epoch)
         };
         let error = if request.broker_epoch != epoch_of(request.broker) {
@@ -127,59 +127,59 @@ impl Run {
             ErrorCode::IneligibleReplica
         } else {
             let isr: NodeList = proposal.new_isr.iter().map(|&(id, _)| id).collect();
-            self.harness.decide(PartitionChange { isr: Some(isr), ..PartitionChange::default() });
+            self.network.decide(PartitionChange { isr: Some(isr), ..PartitionChange::default() });
             ErrorCode::None
         };
-        let isr: Vec<u16> = self.harness.image.partitions[&TP].isr.iter().map(|id| id.0).collect();
-        self.harness.isr_answer(error, &isr, self.harness.image.partitions[&TP].partition_epoch.0)
+        let isr: Vec<u16> = self.network.image.partitions[&TP].isr.iter().map(|id| id.0).collect();
+        self.network.isr_answer(error, &isr, self.network.image.partitions[&TP].partition_epoch.0)
     }
 
     /// A broker crashes and is fenced: it loses leadership, and leaves the ISR unless it is the last member.
     fn crash(&mut self) {
         let broker = self.any_broker();
-        if !self.harness.brokers.contains_key(&broker) {
+        if !self.network.brokers.contains_key(&broker) {
             return;
         }
         let loss = match self.chaos {
             Chaos::Clean => Loss::Nothing,
             Chaos::Unclean => Loss::AtMost(self.rng.below(4)),
         };
-        self.harness.crash(broker, loss);
-        self.harness.image.brokers.get_mut(&broker).unwrap().fenced = true;
-        let now = self.harness.image.partitions[&TP];
+        self.network.crash(broker, loss);
+        self.network.image.brokers.get_mut(&broker).unwrap().fenced = true;
+        let now = self.network.image.partitions[&TP];
         let rest = now.isr.without(broker);
         let isr = (!rest.is_empty() && rest != now.isr).then_some(rest);
         let leader = (now.leader == Some(broker)).then_some(rest.first());
-        self.harness.decide(PartitionChange { isr, leader, ..PartitionChange::default() });
+        self.network.decide(PartitionChange { isr, leader, ..PartitionChange::default() });
     }
 
     fn restart(&mut self) {
-        let down = self.harness.down();
+        let down = self.network.down();
         if down.is_empty() {
             return;
         }
         let broker = down[self.rng.below(down.len() as u32) as usize];
-        self.harness.image.brokers.get_mut(&broker).unwrap().fenced = false;
-        let now = self.harness.image.partitions[&TP];
+        self.network.image.brokers.get_mut(&broker).unwrap().fenced = false;
+        let now = self.network.image.partitions[&TP];
         if now.leader.is_none() && now.isr.contains(broker) {
             let leader = Some(Some(broker));
-            self.harness.decide(PartitionChange { leader, ..PartitionChange::default() });
+            self.network.decide(PartitionChange { leader, ..PartitionChange::default() });
         }
-        self.harness.restart(broker);
+        self.network.restart(broker);
     }
 
     /// Runs a preferred election or, in unclean runs, elects any broker.
     fn elect_anybody(&mut self) {
         let broker = self.any_broker();
-        let now = self.harness.image.partitions[&TP];
-        let alive = !self.harness.image.brokers[&broker].fenced;
+        let now = self.network.image.partitions[&TP];
+        let alive = !self.network.image.brokers[&broker].fenced;
         if alive && now.isr.contains(broker) {
             let leader = Some(Some(broker));
-            self.harness.decide(PartitionChange { leader, ..PartitionChange::default() });
+            self.network.decide(PartitionChange { leader, ..PartitionChange::default() });
         } else if alive && self.chaos == Chaos::Unclean {
             let leader = Some(Some(broker));
             let isr = Some(NodeList::of(&[broker]));
-            self.harness.decide(PartitionChange { leader, isr, ..PartitionChange::default() });
+            self.network.decide(PartitionChange { leader, isr, ..PartitionChange::default() });
         }
     }
 
@@ -188,7 +188,7 @@ impl Run {
             self.check_log(broker);
         }
         if self.chaos == Chaos::Clean {
-            for broker in self.harness.brokers.keys().copied().collect::<Vec<_>>() {
+            for broker in self.network.brokers.keys().copied().collect::<Vec<_>>() {
                 self.check_committed(broker);
             }
         }
@@ -196,8 +196,8 @@ impl Run {
 
     /// L1 to L3.
     fn check_log(&self, broker: NodeId) {
-        let epochs = self.harness.log(broker);
-        let lines = self.harness.cache(broker);
+        let epochs = self.network.log(broker);
+        let lines = self.network.cache(broker);
         assert!(epochs.windows(2).all(|pair| pair[0].0 <= pair[1].0), "{broker}: {epochs:?}");
         let mut expected: Vec<(u32, u64)> = Vec::new();
         for (offset, (epoch, _)) in (0..).zip(&epochs) {
@@ -208,19 +208,19 @@ impl Run {
         let written: Vec<_> = lines.iter().copied().filter(|line| line.1 < epochs.len() as u64).collect();
         assert_eq!(written, expected, "{broker}");
         assert!(lines.len() <= expected.len() + 1, "{broker}: {lines:?}");
-        if let Some(manager) = self.harness.brokers.get(&broker) {
-            assert!(manager.partitions()[&TP].hw <= self.harness.disk(broker).leo());
+        if let Some(manager) = self.network.brokers.get(&broker).map(|it| &it.manager) {
+            assert!(manager.partitions()[&TP].hw <= self.network.disk(broker).leo());
         }
     }
 
     /// Checks that each leader's committed records extend those committed earlier, and that a new leader has all of
     /// them.
     fn check_committed(&mut self, broker: NodeId) {
-        let state = self.harness.partition(broker);
+        let state = self.network.partition(broker);
         let hw = state.hw.0 as usize;
         let leads = state.is_leader();
-        let newest = state.leader_epoch == self.harness.image.partitions[&TP].leader_epoch;
-        let log = self.harness.log(broker);
+        let newest = state.leader_epoch == self.network.image.partitions[&TP].leader_epoch;
+        let log = self.network.log(broker);
         if !leads {
             return;
         }
@@ -238,24 +238,24 @@ impl Run {
     /// Ends all faults: every broker restarts, the ISR is complete again and the logs match.
     fn heal(&mut self) {
         self.lossy = false;
-        while !self.harness.down().is_empty() {
+        while !self.network.down().is_empty() {
             self.restart();
         }
         for _ in 0..40 {
-            self.harness.publish();
-            self.harness.advance(Span::millis(3_000));
+            self.network.publish();
+            self.network.advance(Span::millis(3_000));
             self.answer_proposals();
             self.check();
         }
-        self.harness.advance(Span::millis(3_000));
-        let leader = self.harness.image.partitions[&TP].leader.expect("all replicas are back");
-        assert_eq!(self.harness.image.partitions[&TP].isr.len(), 3);
+        self.network.advance(Span::millis(3_000));
+        let leader = self.network.image.partitions[&TP].leader.expect("all replicas are back");
+        assert_eq!(self.network.image.partitions[&TP].isr.len(), 3);
         for broker in [B1, B2, B3] {
-            assert_eq!(self.harness.log(broker), self.harness.log(leader));
-            assert_eq!(Offset(self.harness.hw(broker)), self.harness.disk(leader).leo());
+            assert_eq!(self.network.log(broker), self.network.log(leader));
+            assert_eq!(Offset(self.network.hw(broker)), self.network.disk(leader).leo());
         }
-        assert!(self.harness.leader(leader).epoch_start <= self.harness.disk(leader).leo());
-        assert!(self.harness.partition(leader).leader_epoch >= LeaderEpoch(0));
+        assert!(self.network.leader(leader).epoch_start <= self.network.disk(leader).leo());
+        assert!(self.network.partition(leader).leader_epoch >= LeaderEpoch(0));
     }
 }
 

@@ -1,6 +1,6 @@
 //! How a broker in ZooKeeper mode handles LeaderAndIsr and StopReplica, and how its leaders write ISR changes.
 
-use super::harness::{B1, B2, B3, TP};
+use super::network::{B1, B2, B3, TP};
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{Incarnation, LeaderEpoch, NodeId, NodeList, PartitionEpoch};
 use kraftscope_core::metadata::image::{BrokerRegistration, Image};
@@ -17,14 +17,14 @@ use kraftscope_core::znode::{PartitionState, ReplicaAssignment};
 use std::sync::Arc;
 
 /// Broker 1 in ZooKeeper mode, which knows that brokers 1 and 2 are alive.
-struct Harness {
+struct Network {
     replicas: ReplicaManager,
     image: Image,
     out: Out,
 }
 
-impl Harness {
-    fn new(release: Release) -> Harness {
+impl Network {
+    fn new(release: Release) -> Network {
         let settings = Arc::new(Settings::of(release));
         let replicas = ReplicaManager::new(B1, settings, ReplicaDisk::default());
         let mut image = Image::default();
@@ -38,7 +38,7 @@ impl Harness {
             };
             image.brokers.insert(id, registration);
         }
-        Harness { replicas: replicas.on_plane(MetadataPlane::ZooKeeper), image, out: Out::default() }
+        Network { replicas: replicas.on_plane(MetadataPlane::ZooKeeper), image, out: Out::default() }
     }
 
     fn leader_and_isr(&mut self, controller_epoch: u32, leader: NodeId, epoch: u32) -> ControlMessage {
@@ -95,54 +95,54 @@ fn stopped(error: ErrorCode) -> ControlMessage {
 /// Source: `ReplicaManager.becomeLeaderOrFollower`, KAFKA-1188.
 #[test]
 fn requests_from_an_older_controller_epoch_are_rejected() {
-    let mut harness = Harness::new(Release::V3_9);
-    assert_eq!(harness.leader_and_isr(2, B1, 0), told(ErrorCode::None));
+    let mut network = Network::new(Release::V3_9);
+    assert_eq!(network.leader_and_isr(2, B1, 0), told(ErrorCode::None));
     let refused = ControlMessage::LeaderAndIsrResponse(ErrorCode::StaleControllerEpoch, Vec::new());
-    assert_eq!(harness.leader_and_isr(1, B2, 1), refused);
-    assert!(harness.replicas.partition(TP).unwrap().is_leader());
-    assert_eq!(harness.replicas.controller_epoch(), 2);
+    assert_eq!(network.leader_and_isr(1, B2, 1), refused);
+    assert!(network.replicas.partition(TP).unwrap().is_leader());
+    assert_eq!(network.replicas.controller_epoch(), 2);
 }
 
 /// Source: `ReplicaManager.becomeLeaderOrFollower`.
 #[test]
 fn a_partition_accepts_only_a_newer_leader_epoch() {
-    let mut harness = Harness::new(Release::V3_9);
-    assert_eq!(harness.leader_and_isr(1, B1, 5), told(ErrorCode::None));
-    assert_eq!(harness.leader_and_isr(1, B2, 5), told(ErrorCode::StaleControllerEpoch));
-    assert_eq!(harness.leader_and_isr(1, B2, 4), told(ErrorCode::StaleControllerEpoch));
-    assert!(harness.replicas.partition(TP).unwrap().is_leader());
-    assert_eq!(harness.leader_and_isr(1, B2, 6), told(ErrorCode::None));
-    assert!(!harness.replicas.partition(TP).unwrap().is_leader());
+    let mut network = Network::new(Release::V3_9);
+    assert_eq!(network.leader_and_isr(1, B1, 5), told(ErrorCode::None));
+    assert_eq!(network.leader_and_isr(1, B2, 5), told(ErrorCode::StaleControllerEpoch));
+    assert_eq!(network.leader_and_isr(1, B2, 4), told(ErrorCode::StaleControllerEpoch));
+    assert!(network.replicas.partition(TP).unwrap().is_leader());
+    assert_eq!(network.leader_and_isr(1, B2, 6), told(ErrorCode::None));
+    assert!(!network.replicas.partition(TP).unwrap().is_leader());
 }
 
 /// Source: `ReplicaManager.makeFollowers`: only the log is created, to preserve its high watermark (KAFKA-1647).
 #[test]
 fn a_replica_does_not_follow_a_leader_that_is_not_known_to_be_alive() {
-    let mut harness = Harness::new(Release::V3_9);
-    assert_eq!(harness.leader_and_isr(1, B3, 0), told(ErrorCode::None));
-    assert!(harness.replicas.partition(TP).is_none());
-    assert!(harness.replicas.disk.replicas.contains_key(&TP));
+    let mut network = Network::new(Release::V3_9);
+    assert_eq!(network.leader_and_isr(1, B3, 0), told(ErrorCode::None));
+    assert!(network.replicas.partition(TP).is_none());
+    assert!(network.replicas.disk.replicas.contains_key(&TP));
 }
 
 /// Source: `ReplicaManager.stopReplicas`, KIP-570.
 #[test]
 fn stop_replica_with_a_stale_epoch_is_ignored() {
-    let mut harness = Harness::new(Release::V3_9);
-    harness.leader_and_isr(1, B2, 5);
-    assert_eq!(harness.stop_replica(Some(4), true), stopped(ErrorCode::FencedLeaderEpoch));
-    assert!(harness.replicas.disk.replicas.contains_key(&TP));
-    assert_eq!(harness.stop_replica(None, false), stopped(ErrorCode::None));
-    assert!(harness.replicas.fetchers().is_empty() && harness.replicas.partition(TP).is_some());
-    assert_eq!(harness.stop_replica(Some(5), true), stopped(ErrorCode::None));
-    assert!(!harness.replicas.disk.replicas.contains_key(&TP));
+    let mut network = Network::new(Release::V3_9);
+    network.leader_and_isr(1, B2, 5);
+    assert_eq!(network.stop_replica(Some(4), true), stopped(ErrorCode::FencedLeaderEpoch));
+    assert!(network.replicas.disk.replicas.contains_key(&TP));
+    assert_eq!(network.stop_replica(None, false), stopped(ErrorCode::None));
+    assert!(network.replicas.fetchers().is_empty() && network.replicas.partition(TP).is_some());
+    assert_eq!(network.stop_replica(Some(5), true), stopped(ErrorCode::None));
+    assert!(!network.replicas.disk.replicas.contains_key(&TP));
 }
 
 /// Source: `Partition.shrinkIsr`, `maybeUpdateIsrAndVersion` (2.3): "Cached zkVersion not equal, skip".
 #[test]
 fn a_leader_keeps_its_isr_and_retries_after_a_znode_version_conflict() {
-    let mut harness = Harness::new(Release::V2_3);
-    harness.leader_and_isr(7, B1, 3);
-    let writes = harness.writes_at(11);
+    let mut network = Network::new(Release::V2_3);
+    network.leader_and_isr(7, B1, 3);
+    let writes = network.writes_at(11);
     let state = PartitionState {
         leader: Some(B1),
         leader_epoch: LeaderEpoch(3),
@@ -151,24 +151,24 @@ fn a_leader_keeps_its_isr_and_retries_after_a_znode_version_conflict() {
         recovery: LeaderRecoveryState::Recovered,
     };
     assert_eq!(writes, [IsrWrite { partition: TP, state, version: PartitionEpoch(3) }]);
-    assert!(harness.writes_at(12).is_empty());
+    assert!(network.writes_at(12).is_empty());
     let now = Time(12_000_000);
     let refused = Err(ErrorCode::InvalidUpdateVersion);
-    assert!(!harness.replicas.on_isr_written(now, &harness.image, &writes[0], refused, &mut harness.out));
-    assert_eq!(harness.isr(), NodeList::brokers(&[1, 2]));
-    let again = harness.writes_at(16);
+    assert!(!network.replicas.on_isr_written(now, &network.image, &writes[0], refused, &mut network.out));
+    assert_eq!(network.isr(), NodeList::brokers(&[1, 2]));
+    let again = network.writes_at(16);
     assert_eq!(again, writes);
     let version = Ok(PartitionEpoch(4));
-    assert!(harness.replicas.on_isr_written(now, &harness.image, &again[0], version, &mut harness.out));
-    assert_eq!(harness.isr(), NodeList::brokers(&[1]));
-    assert_eq!(harness.replicas.partition(TP).unwrap().partition_epoch, PartitionEpoch(4));
+    assert!(network.replicas.on_isr_written(now, &network.image, &again[0], version, &mut network.out));
+    assert_eq!(network.isr(), NodeList::brokers(&[1]));
+    assert_eq!(network.replicas.partition(TP).unwrap().partition_epoch, PartitionEpoch(4));
 }
 
 /// Source: `DefaultAlterPartitionManager`, KIP-497: since 2.7, ISR changes go through the controller.
 #[test]
 fn a_leader_that_uses_alter_partition_does_not_write_to_zookeeper() {
-    let mut harness = Harness::new(Release::V2_8);
-    harness.leader_and_isr(7, B1, 3);
-    assert!(harness.writes_at(31).is_empty());
-    assert!(harness.replicas.partition(TP).unwrap().as_leader().unwrap().isr.is_in_flight());
+    let mut network = Network::new(Release::V2_8);
+    network.leader_and_isr(7, B1, 3);
+    assert!(network.writes_at(31).is_empty());
+    assert!(network.replicas.partition(TP).unwrap().as_leader().unwrap().isr.is_in_flight());
 }

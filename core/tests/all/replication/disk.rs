@@ -1,6 +1,6 @@
 //! What survives on disk after a clean shutdown, a power loss or a failed append.
 
-use super::harness::*;
+use super::network::*;
 use kraftscope_core::config::{Acks, Settings};
 use kraftscope_core::id::{CallId, Offset};
 use kraftscope_core::node::{CommandResult, Loss, Timer};
@@ -9,90 +9,90 @@ use kraftscope_core::time::Span;
 use kraftscope_core::wire::ErrorCode;
 
 /// One broker with two records, followed by a failed append and one more append.
-fn failing(fences: bool) -> Harness {
+fn failing(fences: bool) -> Network {
     let mut settings = Settings::default();
     settings.features.io_error_fences_log = fences;
-    let mut harness = Harness::with(settings, &[1], &[1], &[1]);
-    harness.produce(B1, Acks::All, 2);
-    harness.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
-    assert_eq!(std::mem::take(&mut harness.replies), [CommandResult::Done]);
-    harness.acks();
-    harness.produce(B1, Acks::All, 1);
-    harness.produce(B1, Acks::All, 1);
-    harness
+    let mut network = Network::with(settings, &[1], &[1], &[1]);
+    network.produce(B1, Acks::All, 2);
+    network.drive(B1, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
+    assert_eq!(std::mem::take(&mut network.replies), [CommandResult::Done]);
+    network.acks();
+    network.produce(B1, Acks::All, 1);
+    network.produce(B1, Acks::All, 1);
+    network
 }
 
 /// Source: KAFKA-10778: the log is fenced at the first error.
 #[test]
 fn after_a_failed_append_nothing_is_appended() {
-    let mut harness = failing(true);
+    let mut network = failing(true);
     let failed = (ErrorCode::KafkaStorageError, None);
-    assert_eq!(harness.acks(), [failed, failed]);
-    harness.assert_note(B1, Note::AppendFailed { partition: TP, offset: Offset(2) });
-    assert_eq!(harness.timer(B1, Timer::LogDirFailure), Some(Span::millis(500)));
-    harness.advance(Span::millis(500));
-    assert_eq!(harness.exited, [B1]);
-    harness.restart(B1);
-    assert_eq!(harness.leo(B1), 2);
+    assert_eq!(network.acks(), [failed, failed]);
+    network.assert_note(B1, Note::AppendFailed { partition: TP, offset: Offset(2) });
+    assert_eq!(network.timer(B1, Timer::LogDirFailure), Some(Span::millis(500)));
+    network.advance(Span::millis(500));
+    assert_eq!(network.exited, [B1]);
+    network.restart(B1);
+    assert_eq!(network.leo(B1), 2);
 }
 
 /// Source: ReplicaFetcherThread.processPartitionData, KafkaStorageException: the partition is marked failed.
 #[test]
 fn a_follower_whose_disk_fails_stops_fetching() {
-    let mut harness = Harness::new(&[1, 2], &[1, 2]);
-    harness.settle();
-    harness.drive(B2, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
-    harness.produce(B1, Acks::One, 1);
-    harness.settle();
-    assert_eq!(harness.leo(B2), 0);
+    let mut network = Network::new(&[1, 2], &[1, 2]);
+    network.settle();
+    network.drive(B2, |manager, _, _, _, out| manager.fail_append(CallId(1), TP, out));
+    network.produce(B1, Acks::One, 1);
+    network.settle();
+    assert_eq!(network.leo(B2), 0);
     let error = ErrorCode::KafkaStorageError;
-    harness.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
-    harness.advance(Span::millis(500));
-    assert_eq!(harness.exited, [B2]);
+    network.assert_note(B2, Note::ReplicaFetchFailed { partition: TP, leader: B1, error });
+    network.advance(Span::millis(500));
+    assert_eq!(network.exited, [B2]);
 }
 
 /// Source: LogLoader: the cache ends where the log ends.
 #[test]
 fn an_epoch_entry_without_records_does_not_survive_a_restart() {
-    let mut harness = Harness::new(&[1], &[1]);
-    harness.produce(B1, Acks::One, 2);
-    harness.elect(Some(B1), &[1]);
-    assert_eq!(harness.cache(B1), [(0, 0), (1, 2)]);
-    harness.crash(B1, Loss::Nothing);
-    harness.elect(None, &[1]);
-    harness.restart(B1);
-    assert_eq!(harness.cache(B1), [(0, 0)]);
+    let mut network = Network::new(&[1], &[1]);
+    network.produce(B1, Acks::One, 2);
+    network.elect(Some(B1), &[1]);
+    assert_eq!(network.cache(B1), [(0, 0), (1, 2)]);
+    network.crash(B1, Loss::Nothing);
+    network.elect(None, &[1]);
+    network.restart(B1);
+    assert_eq!(network.cache(B1), [(0, 0)]);
 }
 
 /// Source: Kafka does not flush on append, so acknowledged records are lost if the whole ISR loses power at once.
 #[test]
 fn an_isr_that_loses_power_together_loses_acknowledged_records() {
-    let mut harness = Harness::new(&[1, 2], &[1, 2]);
-    harness.produce(B1, Acks::All, 2);
-    harness.produce(B1, Acks::All, 2);
-    harness.settle();
-    assert_eq!(harness.acks().len(), 2);
+    let mut network = Network::new(&[1, 2], &[1, 2]);
+    network.produce(B1, Acks::All, 2);
+    network.produce(B1, Acks::All, 2);
+    network.settle();
+    assert_eq!(network.acks().len(), 2);
     // A log always ends with a complete batch.
-    assert_eq!(harness.crash(B1, Loss::Unflushed) + harness.crash(B2, Loss::AtMost(1)), 6);
-    assert_eq!((harness.leo(B1), harness.leo(B2)), (0, 2));
+    assert_eq!(network.crash(B1, Loss::Unflushed) + network.crash(B2, Loss::AtMost(1)), 6);
+    assert_eq!((network.leo(B1), network.leo(B2)), (0, 2));
 }
 
 /// Source: KafkaServer shutdown: logs are closed and the checkpoint is written.
 #[test]
 fn a_clean_stop_keeps_every_record_and_the_high_watermark() {
-    let mut harness = Harness::new(&[1], &[1]);
-    harness.produce(B1, Acks::All, 4);
-    harness.stop(B1);
-    assert_eq!((harness.leo(B1), harness.disk(B1).checkpointed_hw), (4, Offset(4)));
+    let mut network = Network::new(&[1], &[1]);
+    network.produce(B1, Acks::All, 4);
+    network.stop(B1);
+    assert_eq!((network.leo(B1), network.disk(B1).checkpointed_hw), (4, Offset(4)));
 }
 
 /// Source: Linux's `vm.dirty_expire_centisecs`.
 #[test]
 fn records_that_were_written_back_survive_a_power_loss() {
-    let mut harness = Harness::new(&[1], &[1]);
-    harness.produce(B1, Acks::All, 4);
-    harness.advance(Span::secs(35));
-    harness.produce(B1, Acks::All, 4);
-    assert_eq!(harness.crash(B1, Loss::Unflushed), 4);
-    assert_eq!(harness.leo(B1), 4);
+    let mut network = Network::new(&[1], &[1]);
+    network.produce(B1, Acks::All, 4);
+    network.advance(Span::secs(35));
+    network.produce(B1, Acks::All, 4);
+    assert_eq!(network.crash(B1, Loss::Unflushed), 4);
+    assert_eq!(network.leo(B1), 4);
 }

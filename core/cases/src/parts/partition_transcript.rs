@@ -1,11 +1,10 @@
-//! A test harness for one partition on one broker. It owns the clock and timers, and prints every message the broker
-//! sends.
+//! Prints every message that a broker with one partition sends, and each change of the partition's state.
 //!
 //! The case file acts as the other brokers, the controller and the clients. The partition is `t-0`. Brokers 0 to 9 are
 //! registered and unfenced; broker 3 has broker epoch 1003. Timers expire at the end of their range.
 
-use super::clock::Clock;
 use super::data_messages;
+use crate::harness::BrokerHarness;
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -42,12 +41,10 @@ struct SentRequest {
 }
 
 #[derive(Debug)]
-pub(super) struct PartitionHarness {
-    pub(super) manager: ReplicaManager,
-    pub(super) image: Image,
+pub(super) struct Transcript {
+    pub(super) harness: BrokerHarness,
     me: NodeId,
     settings: Settings,
-    pub(super) clock: Clock,
     asked: Vec<SentRequest>,
     next: u32,
     /// Whether the last request that was delivered has been answered.
@@ -98,7 +95,7 @@ fn image_of(registration: PartitionRegistration) -> Image {
     image
 }
 
-impl PartitionHarness {
+impl Transcript {
     /// Starts broker `me` with this log fully flushed to disk, and replays this registration.
     pub(super) fn start(
         me: NodeId,
@@ -106,7 +103,7 @@ impl PartitionHarness {
         registration: PartitionRegistration,
         log: &[(u32, u64)],
         hw: u64,
-    ) -> PartitionHarness {
+    ) -> Transcript {
         let mut replica = ReplicaLog::default();
         let mut value = 0;
         for entry in entries(log, &mut value) {
@@ -115,12 +112,13 @@ impl PartitionHarness {
         replica.log.flush();
         replica.checkpointed_hw = Offset(hw);
         let disk = ReplicaDisk { replicas: BTreeMap::from([(TP, replica)]), ..ReplicaDisk::default() };
-        let mut hosted = PartitionHarness {
-            manager: ReplicaManager::new(me, Arc::new(settings), disk),
-            image: image_of(registration),
+        let mut hosted = Transcript {
+            harness: BrokerHarness {
+                image: image_of(registration),
+                ..BrokerHarness::new(me, settings, disk, START)
+            },
             me,
             settings,
-            clock: Clock::new(START),
             asked: Vec::new(),
             next: 1000,
             is_answered: false,
@@ -142,11 +140,11 @@ impl PartitionHarness {
     /// Restarts the broker from its disk. `clean` selects a clean shutdown.
     pub(super) fn restart(&mut self, clean: bool) {
         if clean {
-            self.manager.shut_down_cleanly();
+            self.harness.manager.shut_down_cleanly();
         }
-        let disk = self.manager.disk.clone();
-        self.clock.disarm_all();
-        self.manager = ReplicaManager::new(self.me, Arc::new(self.settings), disk);
+        let disk = self.harness.manager.disk.clone();
+        self.harness.clock.armed.clear();
+        self.harness.manager = ReplicaManager::new(self.me, Arc::new(self.settings), disk);
         self.boot();
     }
 
@@ -157,7 +155,7 @@ impl PartitionHarness {
 
     /// Applies a partition change from the controller and has the broker replay it.
     pub(super) fn change(&mut self, change: PartitionChange) {
-        self.image.apply(&MetadataRecord::PartitionChange { partition: TP, change });
+        self.harness.image.apply(&MetadataRecord::PartitionChange { partition: TP, change });
         self.publish();
     }
 
@@ -168,17 +166,17 @@ impl PartitionHarness {
 
     /// The partition's registration.
     pub(super) fn registration(&self) -> Option<&PartitionRegistration> {
-        self.image.partitions.get(&TP)
+        self.harness.image.partitions.get(&TP)
     }
 
     /// The broker's local state for the partition.
     pub(super) fn partition(&self) -> Option<&Partition> {
-        self.manager.partition(TP)
+        self.harness.manager.partition(TP)
     }
 
     /// The broker's log.
     pub(super) fn log(&self) -> Option<&ReplicaLog> {
-        self.manager.disk.replicas.get(&TP)
+        self.harness.manager.disk.replicas.get(&TP)
     }
 
     /// Builds the records for these runs, using the next serial numbers.
@@ -188,28 +186,24 @@ impl PartitionHarness {
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        self.started_at = self.clock.now;
+        self.started_at = self.harness.clock.now;
         core::mem::take(&mut self.lines).join("\n")
     }
 
     fn emit(&mut self, line: &str) {
-        let after = self.clock.now.since(self.started_at);
+        let after = self.harness.clock.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{line}"));
     }
 
     /// Runs one input, then prints the messages the broker sent and the partition's new state.
     pub(super) fn drive(&mut self, input: impl FnOnce(&mut ReplicaManager, Time, &Image, Ctx, &mut Out)) {
-        let mut out = Out::new(7);
         let ctx = Ctx { controller: Some(CONTROLLER), broker_epoch: Some(epoch_of(self.me)) };
-        input(&mut self.manager, self.clock.now, &self.image, ctx, &mut out);
-        for effect in out.effects {
+        for effect in self.harness.input(ctx, input) {
             match effect {
                 Effect::Send { to, correlation, message } => self.sent(to, correlation, &message),
-                Effect::Arm(timer, range) => self.clock.arm(timer, *range.end()),
-                Effect::Disarm(timer) => self.clock.disarm(timer),
                 Effect::Exit { .. } => self.emit("the broker stops"),
-                Effect::Note(_) | Effect::Reply(..) => {}
+                _ => {}
             }
         }
         let state = data_messages::show_state(self.partition(), self.log());
@@ -266,8 +260,8 @@ impl PartitionHarness {
 
     /// Advances the clock and fires the timers that expire.
     pub(super) fn advance(&mut self, span: Span) -> Result<(), String> {
-        let mut passing = self.clock.pass(span);
-        while let Some(timer) = self.clock.next(&mut passing)? {
+        let mut passing = self.harness.clock.pass(span);
+        while let Some(timer) = self.harness.clock.next(&mut passing)? {
             self.fire(timer);
         }
         Ok(())
@@ -275,13 +269,13 @@ impl PartitionHarness {
 
     /// Fires a timer immediately, whether or not it is armed.
     pub(super) fn fire(&mut self, timer: Timer) {
-        self.clock.disarm(timer);
+        self.harness.clock.disarm(timer);
         self.drive(|manager, now, image, ctx, out| manager.on_timer(now, image, ctx, timer, out));
     }
 
     /// Lists the armed timers and the time left on each.
     pub(super) fn show_timers(&self) -> String {
-        self.clock.show()
+        self.harness.clock.show()
     }
 
     /// Formats a time relative to the start of the case.

@@ -1,4 +1,4 @@
-//! A test harness for replicas: brokers on a network with no latency, with the test acting as the controller.
+//! Brokers on a network with no latency, with the test acting as the controller.
 //!
 //! The test also acts as any broker that is not running; messages to such a broker are collected in `outside`.
 
@@ -14,6 +14,7 @@ use kraftscope_core::record::{Entry, PartitionChange, PartitionRegistration, Rec
 use kraftscope_core::replication::{
     Ctx, FollowerState, LeaderState, Partition, ReplicaDisk, ReplicaLog, ReplicaManager,
 };
+use kraftscope_core::scenario::harness::BrokerHarness;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::wire::{
     AlterPartitionRequest, AlterPartitionResponse, Envelope, ErrorCode, FetchPartition, FetchRequest,
@@ -21,7 +22,6 @@ use kraftscope_core::wire::{
     ProduceResult,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::sync::Arc;
 
 pub(super) const TP: TopicPartition = TopicPartition { topic: TopicId(0), partition: 0 };
 pub(super) const TP1: TopicPartition = TopicPartition { topic: TopicId(0), partition: 1 };
@@ -32,14 +32,12 @@ pub(super) const CONTROLLER: NodeId = NodeId::controller(1);
 pub(super) const PRODUCER: NodeId = NodeId::producer(1);
 pub(super) const CONSUMER: NodeId = NodeId::consumer(1);
 
-pub(super) struct Harness {
+pub(super) struct Network {
     pub(super) now: Time,
     pub(super) settings: Settings,
     /// The controller's metadata image.
     pub(super) image: Image,
-    /// The metadata image that each broker has replayed.
-    pub(super) images: BTreeMap<NodeId, Image>,
-    pub(super) brokers: BTreeMap<NodeId, ReplicaManager>,
+    pub(super) brokers: BTreeMap<NodeId, BrokerHarness>,
     pub(super) controller: Option<NodeId>,
     pub(super) outside: Vec<Envelope>,
     pub(super) notes: Vec<(NodeId, Note)>,
@@ -49,7 +47,6 @@ pub(super) struct Harness {
     pub(super) replies: Vec<CommandResult>,
     dead: BTreeMap<NodeId, ReplicaDisk>,
     in_flight: VecDeque<Envelope>,
-    timers: BTreeMap<(NodeId, Timer), Time>,
     correlation: u32,
     value: u32,
 }
@@ -72,31 +69,30 @@ fn image_of(numbers: &[u16]) -> Image {
     image
 }
 
-impl Harness {
+impl Network {
     /// Partition 0 on these brokers, all in sync and led by the first. Only the `running` brokers are started.
-    pub(super) fn new(replicas: &[u16], running: &[u16]) -> Harness {
-        Harness::with(Settings::default(), replicas, replicas, running)
+    pub(super) fn new(replicas: &[u16], running: &[u16]) -> Network {
+        Network::with(Settings::default(), replicas, replicas, running)
     }
 
     /// Like `new`, with these settings and this ISR.
-    pub(super) fn with(settings: Settings, replicas: &[u16], isr: &[u16], running: &[u16]) -> Harness {
-        let mut harness = Harness::empty(settings, &[1, 2, 3, 4]);
+    pub(super) fn with(settings: Settings, replicas: &[u16], isr: &[u16], running: &[u16]) -> Network {
+        let mut network = Network::empty(settings, &[1, 2, 3, 4]);
         let registration = PartitionRegistration::new(NodeList::brokers(replicas), NodeList::brokers(isr));
-        harness.image.partitions.insert(TP, registration);
+        network.image.partitions.insert(TP, registration);
         for &n in running {
-            harness.start(NodeId::broker(n), ReplicaDisk::default());
+            network.start(NodeId::broker(n), ReplicaDisk::default());
         }
-        harness.publish();
-        harness
+        network.publish();
+        network
     }
 
     /// Registered brokers and one topic, with no partitions and no running brokers.
-    pub(super) fn empty(settings: Settings, registered: &[u16]) -> Harness {
-        Harness {
+    pub(super) fn empty(settings: Settings, registered: &[u16]) -> Network {
+        Network {
             now: Time(1_000_000_000),
             settings,
             image: image_of(registered),
-            images: BTreeMap::new(),
             brokers: BTreeMap::new(),
             controller: Some(CONTROLLER),
             outside: Vec::new(),
@@ -105,7 +101,6 @@ impl Harness {
             replies: Vec::new(),
             dead: BTreeMap::new(),
             in_flight: VecDeque::new(),
-            timers: BTreeMap::new(),
             correlation: 1000,
             value: 0,
         }
@@ -115,18 +110,15 @@ impl Harness {
 
     /// Starts a broker from this disk, with no metadata replayed.
     pub(super) fn start(&mut self, broker: NodeId, disk: ReplicaDisk) {
-        let manager = ReplicaManager::new(broker, Arc::new(self.settings), disk);
-        self.brokers.insert(broker, manager);
-        self.images.insert(broker, Image::default());
+        self.brokers.insert(broker, BrokerHarness::new(broker, self.settings, disk, self.now));
         self.drive(broker, |manager, now, _, _, out| manager.boot(now, out));
     }
 
     /// Kills a broker and returns the number of lost records.
     pub(super) fn crash(&mut self, broker: NodeId, loss: Loss) -> u64 {
-        let mut disk = self.brokers.remove(&broker).unwrap().disk;
+        let mut disk = self.brokers.remove(&broker).unwrap().manager.disk;
         let lost = disk.crash(loss);
         self.dead.insert(broker, disk);
-        self.timers.retain(|(node, _), _| *node != broker);
         for other in self.brokers.keys().copied().collect::<Vec<_>>() {
             self.disconnect(other, broker);
         }
@@ -135,7 +127,7 @@ impl Harness {
 
     /// Shuts a broker down cleanly.
     pub(super) fn stop(&mut self, broker: NodeId) {
-        self.brokers.get_mut(&broker).unwrap().shut_down_cleanly();
+        self.brokers.get_mut(&broker).unwrap().manager.shut_down_cleanly();
         self.crash(broker, Loss::Unflushed);
     }
 
@@ -183,11 +175,11 @@ impl Harness {
 
     /// Replays the controller's metadata on this broker.
     pub(super) fn publish_to(&mut self, broker: NodeId) {
-        let old = &self.images[&broker].partitions;
+        let old = &self.brokers[&broker].image.partitions;
         let new = &self.image.partitions;
         let ids: BTreeSet<TopicPartition> = old.keys().chain(new.keys()).copied().collect();
         let changed: Vec<TopicPartition> = ids.into_iter().filter(|id| old.get(id) != new.get(id)).collect();
-        self.images.insert(broker, self.image.clone());
+        self.brokers.get_mut(&broker).unwrap().image = self.image.clone();
         self.drive(broker, |manager, now, image, ctx, out| manager.apply(now, image, &changed, ctx, out));
     }
 
@@ -215,7 +207,7 @@ impl Harness {
     /// Advances the clock, firing timers in deadline order and delivering messages immediately.
     pub(super) fn advance(&mut self, span: Span) {
         self.settle();
-        self.pass(span, Harness::settle);
+        self.pass(span, Network::settle);
     }
 
     /// Advances the clock without delivering any messages.
@@ -223,17 +215,24 @@ impl Harness {
         self.pass(span, |_| ());
     }
 
-    fn pass(&mut self, span: Span, after_a_timer: fn(&mut Harness)) {
+    fn pass(&mut self, span: Span, after_a_timer: fn(&mut Network)) {
         let end = self.now + span;
-        while let Some((&(node, timer), &at)) = self.timers.iter().min_by_key(|(_, at)| **at)
+        while let Some((at, node, timer)) = self.first_deadline()
             && at <= end
         {
             self.now = at;
-            self.timers.remove(&(node, timer));
+            self.brokers.get_mut(&node).unwrap().clock.armed.remove(&timer);
             self.drive(node, |manager, now, image, ctx, out| manager.on_timer(now, image, ctx, timer, out));
             after_a_timer(self);
         }
         self.now = end;
+    }
+
+    fn first_deadline(&self) -> Option<(Time, NodeId, Timer)> {
+        let brokers = self.brokers.iter();
+        brokers
+            .flat_map(|(node, broker)| broker.clock.armed.iter().map(|(timer, at)| (*at, *node, *timer)))
+            .min()
     }
 
     /// The brokers that are down.
@@ -253,7 +252,7 @@ impl Harness {
 
     /// The time until this timer expires.
     pub(super) fn timer(&self, broker: NodeId, timer: Timer) -> Option<Span> {
-        self.timers.get(&(broker, timer)).map(|at| at.since(self.now))
+        self.brokers.get(&broker)?.clock.armed.get(&timer).map(|at| at.since(self.now))
     }
 
     /// Delivers one message to a broker if it is running. Messages from or for an earlier incarnation may arrive late.
@@ -279,23 +278,17 @@ impl Harness {
         broker: NodeId,
         f: impl FnOnce(&mut ReplicaManager, Time, &Image, Ctx, &mut Out),
     ) {
-        let mut out = Out::new(7);
-        let image = &self.images[&broker];
         let broker_epoch = self.image.brokers.get(&broker).map(|b| b.broker_epoch);
         let ctx = Ctx { controller: self.controller, broker_epoch };
-        f(self.brokers.get_mut(&broker).unwrap(), self.now, image, ctx, &mut out);
-        for effect in out.effects {
+        let harness = self.brokers.get_mut(&broker).unwrap();
+        harness.clock.now = self.now;
+        for effect in harness.input(ctx, f) {
             match effect {
                 Effect::Send { to, correlation, message } => {
                     let envelope = Envelope { from: broker, to, correlation, message };
                     self.post(envelope);
                 }
-                Effect::Arm(timer, range) => {
-                    self.timers.insert((broker, timer), self.now + *range.end());
-                }
-                Effect::Disarm(timer) => {
-                    self.timers.remove(&(broker, timer));
-                }
+                Effect::Arm(..) | Effect::Disarm(_) => {}
                 Effect::Note(note) => self.notes.push((broker, note)),
                 Effect::Exit { .. } => self.exited.push(broker),
                 Effect::Reply(_, outcome) => self.replies.push(outcome),
@@ -464,7 +457,7 @@ impl Harness {
         requests
     }
 
-    /// The recipients of the AlterPartition requests since the last call to [`Harness::proposals`].
+    /// The recipients of the AlterPartition requests since the last call to [`Network::proposals`].
     pub(super) fn asked_controllers(&self) -> Vec<NodeId> {
         let asks = |envelope: &&Envelope| matches!(envelope.message, Message::AlterPartitionRequest(_));
         self.outside.iter().filter(asks).map(|envelope| envelope.to).collect()
@@ -524,7 +517,7 @@ impl Harness {
     // Inspection.
 
     pub(super) fn partition(&self, broker: NodeId) -> &Partition {
-        self.brokers[&broker].partition(TP).unwrap()
+        self.brokers[&broker].manager.partition(TP).unwrap()
     }
 
     pub(super) fn leader(&self, broker: NodeId) -> &LeaderState {
@@ -552,7 +545,7 @@ impl Harness {
     }
 
     pub(super) fn disk(&self, broker: NodeId) -> &ReplicaLog {
-        let disk = self.brokers.get(&broker).map(|manager| &manager.disk);
+        let disk = self.brokers.get(&broker).map(|broker| &broker.manager.disk);
         &disk.or_else(|| self.dead.get(&broker)).unwrap().replicas[&TP]
     }
 

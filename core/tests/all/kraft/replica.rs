@@ -1,28 +1,23 @@
-//! A test driver for one replica of the metadata log. It holds the clock and the timers, and records sent messages and
-//! notes.
-//!
-//! Timers fire at the start of their range unless `latest` is set.
+//! Builds the messages that a test exchanges with one replica of the metadata log.
 
 use kraftscope_core::config::Settings;
-use kraftscope_core::epochs::{EpochEnd, LeaderEpochCache};
-use kraftscope_core::id::{
-    Correlation, DirectoryId, LeaderEpoch, NodeId, NodeList, Offset, ReplicaKey, SnapshotId,
-};
+use kraftscope_core::epochs::EpochEnd;
+use kraftscope_core::id::{Correlation, LeaderEpoch, NodeId, NodeList, Offset, SnapshotId};
 use kraftscope_core::kraft::connection::ConnectionState;
 use kraftscope_core::kraft::{LeaderState, Quorum, QuorumDisk};
-use kraftscope_core::log::Log;
-use kraftscope_core::node::{CommandResult, Effect, ElectionState, Out, Timer};
+use kraftscope_core::node::{ElectionState, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{Entry, MetadataRecord};
 use kraftscope_core::release::Release;
-use kraftscope_core::time::{Span, Time};
+use kraftscope_core::scenario::harness::{QuorumHarness, entries};
+pub use kraftscope_core::scenario::harness::{disk, key};
+use kraftscope_core::time::Span;
 use kraftscope_core::voters::VoterSet;
 use kraftscope_core::wire::{
-    BeginQuorumEpochRequest, EndQuorumEpochRequest, Envelope, ErrorCode, FetchSnapshotRequest,
-    FetchSnapshotResponse, Fetched, Message, MetadataFetchRequest, MetadataFetchResponse, QuorumResponse,
-    VoteRequest, VoteResponse,
+    BeginQuorumEpochRequest, EndQuorumEpochRequest, ErrorCode, FetchSnapshotRequest, FetchSnapshotResponse,
+    Fetched, Message, MetadataFetchRequest, MetadataFetchResponse, QuorumResponse, VoteRequest, VoteResponse,
 };
-use std::collections::BTreeMap;
+use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
 pub const L: u16 = 1;
@@ -30,11 +25,6 @@ pub const L: u16 = 1;
 /// Controller number `n`.
 pub fn c(n: u16) -> NodeId {
     NodeId::controller(n)
-}
-
-/// The replica key of controller `n`.
-pub fn key(n: u16) -> ReplicaKey {
-    ReplicaKey { id: c(n), directory: DirectoryId(u32::from(n)) }
 }
 
 pub fn keys(n: u16) -> VoterSet {
@@ -55,20 +45,6 @@ pub fn ms(n: u64) -> Span {
 
 pub fn snapshot_id(end: u64, e: u32) -> SnapshotId {
     SnapshotId { epoch: epoch(e), end: Offset(end) }
-}
-
-/// A flushed log built from runs of `(epoch, record count)`.
-pub fn disk(election: ElectionState, runs: &[(u32, u64)]) -> QuorumDisk {
-    let mut log = Log::new();
-    let mut epochs = LeaderEpochCache::default();
-    for &(run, count) in runs {
-        epochs.assign(LeaderEpoch(run), log.end());
-        for _ in 0..count {
-            log.append(Entry { epoch: LeaderEpoch(run), body: MetadataRecord::NoOp });
-        }
-    }
-    log.flush();
-    QuorumDisk { election, log, epochs, ..QuorumDisk::default() }
 }
 
 pub fn unknown_leader(e: u32) -> ElectionState {
@@ -103,22 +79,20 @@ pub fn entry(e: u32, body: MetadataRecord) -> Entry<MetadataRecord> {
     Entry { epoch: epoch(e), body }
 }
 
-/// One replica and its simulated environment.
-pub struct Replica {
-    pub q: Quorum,
-    pub now: Time,
-    pub latest: bool,
-    pub timers: BTreeMap<Timer, Time>,
-    /// Sent messages that the test has not inspected yet, oldest first.
-    pub sent: Vec<(NodeId, Correlation, Message)>,
-    pub notes: Vec<Note>,
-    /// The effects of the last input, in the order emitted.
-    pub effects: Vec<Effect>,
-    pub exited: bool,
-    /// The outcomes of calls.
-    pub replies: Vec<CommandResult>,
-    out: Out,
-    next: u32,
+pub struct Replica(QuorumHarness);
+
+impl Deref for Replica {
+    type Target = QuorumHarness;
+
+    fn deref(&self) -> &QuorumHarness {
+        &self.0
+    }
+}
+
+impl DerefMut for Replica {
+    fn deref_mut(&mut self) -> &mut QuorumHarness {
+        &mut self.0
+    }
 }
 
 impl Replica {
@@ -128,22 +102,7 @@ impl Replica {
     }
 
     pub fn boot_as(me: u16, voters: u16, disk: QuorumDisk, settings: Settings) -> Replica {
-        let q = Quorum::new(key(me), keys(voters), Arc::new(settings), disk);
-        let mut replica = Replica {
-            q,
-            now: Time(1_000_000),
-            latest: false,
-            timers: BTreeMap::new(),
-            sent: Vec::new(),
-            notes: Vec::new(),
-            effects: Vec::new(),
-            exited: false,
-            replies: Vec::new(),
-            out: Out::new(1),
-            next: 1000,
-        };
-        replica.input(|q, now, out| q.boot(now, out));
-        replica
+        Replica(QuorumHarness::boot(Quorum::new(key(me), keys(voters), Arc::new(settings), disk), Span::ZERO))
     }
 
     /// Replica 1 with this log, unanimously elected leader of epoch `e` (or later). The messages that it sent during
@@ -154,23 +113,13 @@ impl Replica {
 
     pub fn leader_with(voters: u16, e: u32, runs: &[(u32, u64)], settings: Settings) -> Replica {
         let mut replica = Replica::boot_as(1, voters, disk(unknown_leader(e - 1), runs), settings);
-        replica.win(voters);
+        replica.win();
         replica
     }
 
-    /// Fires the election timer and grants every Vote request until the replica is the leader.
-    pub fn win(&mut self, voters: u16) {
-        if self.role() == "Unattached" {
-            self.fire(Timer::Election);
-        }
-        for _ in 0..2 {
-            for n in 2..=voters {
-                if self.awaits(n, "Vote") {
-                    self.answer(n, self.vote_response(true));
-                }
-            }
-        }
-        assert!(self.q.is_leader(), "{:?}", self.q.role());
+    /// Wins an election, and discards what it emitted meanwhile.
+    pub fn win(&mut self) {
+        self.0.win().unwrap();
         self.sent.clear();
         self.notes.clear();
     }
@@ -180,62 +129,26 @@ impl Replica {
         Replica::boot(voters, disk(elected(e, leader), runs))
     }
 
-    fn input(&mut self, input: impl FnOnce(&mut Quorum, Time, &mut Out)) {
-        input(&mut self.q, self.now, &mut self.out);
-        self.effects = core::mem::take(&mut self.out.effects);
-        for effect in &self.effects {
-            match effect {
-                Effect::Send { to, correlation, message } => {
-                    self.sent.push((*to, *correlation, message.clone()));
-                }
-                Effect::Arm(timer, range) => {
-                    let after = if self.latest { *range.end() } else { *range.start() };
-                    self.timers.insert(*timer, self.now + after);
-                }
-                Effect::Disarm(timer) => {
-                    self.timers.remove(timer);
-                }
-                Effect::Note(note) => self.notes.push(*note),
-                Effect::Exit { .. } => self.exited = true,
-                Effect::Reply(_, outcome) => self.replies.push(*outcome),
-            }
-        }
-    }
-
     /// Advances the clock, firing any timers that expire.
     pub fn advance(&mut self, span: Span) {
-        let until = self.now + span;
-        while let Some((&timer, &at)) =
-            self.timers.iter().filter(|(_, at)| **at <= until).min_by_key(|(timer, at)| (**at, **timer))
-        {
-            self.now = at;
-            self.timers.remove(&timer);
-            self.input(|q, now, out| q.on_timer(now, timer, out));
-        }
-        self.now = until;
+        let mut advance = self.clock.pass(span);
+        while self.fire_next(&mut advance).unwrap() {}
     }
 
     /// Advances the clock to the deadline of `timer` and fires only that timer.
     pub fn fire(&mut self, timer: Timer) {
-        let at = self.timers.remove(&timer).unwrap_or_else(|| panic!("{timer:?} is not armed"));
-        self.now = self.now.max(at);
-        self.input(|q, now, out| q.on_timer(now, timer, out));
+        self.0.fire(timer).unwrap();
     }
 
     /// The time until `timer` expires.
     pub fn remaining(&self, timer: Timer) -> Option<Span> {
-        self.timers.get(&timer).map(|at| at.since(self.now))
+        self.clock.remaining(timer)
     }
 
     /// Delivers a request and returns the immediate response, if any.
     pub fn request(&mut self, from: NodeId, message: Message) -> Option<Message> {
-        self.next += 1;
-        let correlation = Correlation(self.next);
-        let to = self.q.me().id;
-        let envelope = Envelope { from, to, correlation, message };
-        self.input(|q, now, out| q.on_message(now, envelope, out));
-        let at = self.sent.iter().position(|(node, number, _)| *node == from && *number == correlation)?;
-        Some(self.sent.remove(at).2)
+        let correlation = self.ask(from, message);
+        self.answered(correlation)
     }
 
     pub fn vote(&mut self, request: VoteRequest) -> VoteResponse {
@@ -270,17 +183,17 @@ impl Replica {
     pub fn fetch_request(&self, n: u16, offset: u64, last_epoch: u32) -> MetadataFetchRequest {
         MetadataFetchRequest {
             replica: key(n),
-            current_leader_epoch: self.q.epoch(),
+            current_leader_epoch: self.quorum.epoch(),
             fetch_offset: Offset(offset),
             last_fetched_epoch: Some(epoch(last_epoch)),
             max_wait: ms(500),
-            high_watermark: self.q.high_watermark(),
+            high_watermark: self.quorum.high_watermark(),
         }
     }
 
     pub fn begin_quorum_epoch(&mut self, leader: u16, e: u32) -> QuorumResponse {
         let request =
-            BeginQuorumEpochRequest { leader: c(leader), leader_epoch: epoch(e), voter: self.q.me() };
+            BeginQuorumEpochRequest { leader: c(leader), leader_epoch: epoch(e), voter: self.quorum.me() };
         match self.request(c(leader), Message::BeginQuorumEpochRequest(request)) {
             Some(Message::BeginQuorumEpochResponse(response)) => response,
             other => panic!("{other:?}"),
@@ -302,14 +215,14 @@ impl Replica {
     /// Whether a request of this API to voter `n` is outstanding.
     pub fn awaits(&self, n: u16, api: &str) -> bool {
         self.sent.iter().any(|(to, number, m)| {
-            *to == c(n) && m.is_request() && m.api() == api && self.q.connections().expects(*to, *number)
+            *to == c(n) && m.is_request() && m.api() == api && self.quorum.connections().expects(*to, *number)
         })
     }
 
     /// The outstanding request to voter `n`.
     pub fn asked(&self, n: u16) -> Option<&Message> {
         let expected = |(to, number, m): &&(NodeId, Correlation, Message)| {
-            *to == c(n) && m.is_request() && self.q.connections().expects(*to, *number)
+            *to == c(n) && m.is_request() && self.quorum.connections().expects(*to, *number)
         };
         self.sent.iter().rev().find(expected).map(|(_, _, m)| m)
     }
@@ -330,7 +243,7 @@ impl Replica {
 
     /// The correlation id of the outstanding request to voter `n`.
     pub fn correlation(&self, n: u16) -> Correlation {
-        match self.q.connections().state(c(n)) {
+        match self.quorum.connections().state(c(n)) {
             ConnectionState::AwaitingResponse(correlation) => correlation,
             other => panic!("{other:?}"),
         }
@@ -344,13 +257,12 @@ impl Replica {
 
     /// Voter `n` answers the request with this correlation id.
     pub fn answer_late(&mut self, n: u16, correlation: Correlation, message: Message) {
-        let envelope = Envelope { from: c(n), to: self.q.me().id, correlation, message };
-        self.input(|q, now, out| q.on_message(now, envelope, out));
+        self.deliver(c(n), correlation, message);
     }
 
     /// A grant or rejection in the current epoch from a voter that knows no leader.
     pub fn vote_response(&self, vote_granted: bool) -> Message {
-        let epoch = self.q.epoch();
+        let epoch = self.quorum.epoch();
         Message::VoteResponse(VoteResponse { error: ErrorCode::None, leader: None, epoch, vote_granted })
     }
 
@@ -378,7 +290,7 @@ impl Replica {
 
     /// Requests a snapshot chunk as a follower in this replica's epoch.
     pub fn fetch_snapshot(&mut self, n: u16, end: u64, e: u32, position: i64) -> FetchSnapshotResponse {
-        let current = self.q.epoch().0;
+        let current = self.quorum.epoch().0;
         self.fetch_snapshot_in(n, current, (end, e), position)
     }
 
@@ -414,8 +326,8 @@ impl Replica {
     pub fn part(&self, end: u64, e: u32, position: i64, count: usize, size: u32) -> FetchSnapshotResponse {
         FetchSnapshotResponse {
             error: ErrorCode::None,
-            leader: self.q.leader(),
-            epoch: self.q.epoch(),
+            leader: self.quorum.leader(),
+            epoch: self.quorum.epoch(),
             snapshot: snapshot_id(end, e),
             size,
             position,
@@ -438,10 +350,7 @@ impl Replica {
 
     /// A fetch response with these runs of records and this high watermark.
     pub fn fetched(&self, runs: &[(u32, u64)], hw: Option<u64>) -> Message {
-        let run = |&(run, count): &(u32, u64)| {
-            (0..count).map(move |_| Entry { epoch: LeaderEpoch(run), body: MetadataRecord::NoOp })
-        };
-        self.fetch_response(ErrorCode::None, hw, Fetched::Records(runs.iter().flat_map(run).collect()))
+        self.fetch_response(ErrorCode::None, hw, Fetched::Records(entries(runs)))
     }
 
     pub fn diverging(&self, e: u32, end: u64, hw: Option<u64>) -> Message {
@@ -456,8 +365,8 @@ impl Replica {
     fn fetch_response(&self, error: ErrorCode, hw: Option<u64>, data: Fetched<MetadataRecord>) -> Message {
         Message::MetadataFetchResponse(MetadataFetchResponse {
             error,
-            leader: self.q.leader(),
-            epoch: self.q.epoch(),
+            leader: self.quorum.leader(),
+            epoch: self.quorum.epoch(),
             high_watermark: hw.map(Offset),
             data,
             snapshot: None,
@@ -465,7 +374,7 @@ impl Replica {
     }
 
     pub fn quorum_response(&self, error: ErrorCode) -> QuorumResponse {
-        QuorumResponse { error, leader: self.q.leader(), epoch: self.q.epoch() }
+        QuorumResponse { error, leader: self.quorum.leader(), epoch: self.quorum.epoch() }
     }
 
     pub fn append(&mut self, count: usize) -> Option<Offset> {
@@ -474,24 +383,10 @@ impl Replica {
         base
     }
 
-    /// Delivers a request that may be answered later, and returns its correlation id.
-    pub fn ask(&mut self, from: NodeId, message: Message) -> Correlation {
-        self.next += 1;
-        let correlation = Correlation(self.next);
-        let envelope = Envelope { from, to: self.q.me().id, correlation, message };
-        self.input(|q, now, out| q.on_message(now, envelope, out));
-        correlation
-    }
-
     /// Takes the response with this correlation id, if it has been sent.
     pub fn answered(&mut self, correlation: Correlation) -> Option<Message> {
         let at = self.sent.iter().position(|(_, number, m)| *number == correlation && !m.is_request())?;
         Some(self.sent.remove(at).2)
-    }
-
-    /// Calls any method of the quorum.
-    pub fn call(&mut self, call: impl FnOnce(&mut Quorum, Time, &mut Out)) {
-        self.input(call);
     }
 
     /// A fetch response with these entries and this high watermark.
@@ -514,23 +409,19 @@ impl Replica {
     }
 
     pub fn state(&self) -> &LeaderState {
-        self.q.role().as_leader().expect("a leader")
+        self.quorum.role().as_leader().expect("a leader")
     }
 
     pub fn role(&self) -> &'static str {
-        self.q.role().name()
+        self.quorum.role().name()
     }
 
     pub fn hw(&self) -> Option<u64> {
-        self.q.high_watermark().map(|hw| hw.0)
-    }
-
-    pub fn reseed(&mut self, seed: u64) {
-        self.out = Out::new(seed);
+        self.quorum.high_watermark().map(|hw| hw.0)
     }
 
     pub fn leo(&self) -> u64 {
-        self.q.log().end().0
+        self.quorum.log().end().0
     }
 
     /// Takes the notes emitted since the last call.
@@ -541,8 +432,8 @@ impl Replica {
     /// The role, epoch, leader and vote, which Kafka's tests assert together.
     pub fn election(&self) -> (&'static str, u32, Option<u16>, Option<u16>) {
         let number = |id: NodeId| id.number();
-        let voted = self.q.voted().map(|key| number(key.id));
-        (self.role(), self.q.epoch().0, self.q.leader().map(number), voted)
+        let voted = self.quorum.voted().map(|key| number(key.id));
+        (self.role(), self.quorum.epoch().0, self.quorum.leader().map(number), voted)
     }
 }
 

@@ -3,25 +3,23 @@
 
 use kraftscope_core::config::Settings;
 use kraftscope_core::id::{
-    BrokerEpoch, CallId, Correlation, DirectoryId, Incarnation, LeaderEpoch, NodeId, NodeList, Offset,
-    PartitionEpoch, ReplicaKey, Text, TopicId, TopicPartition,
+    BrokerEpoch, Incarnation, LeaderEpoch, NodeId, NodeList, Offset, PartitionEpoch, Text, TopicId,
+    TopicPartition,
 };
-use kraftscope_core::kraft::{Quorum, QuorumDisk};
-use kraftscope_core::metadata::controller::QuorumController;
-use kraftscope_core::node::{Command, CommandResult, Effect, Out, Timer};
+use kraftscope_core::node::{Command, CommandResult, Effect, Timer};
 use kraftscope_core::note::Note;
 use kraftscope_core::record::{LeaderRecoveryState, MetadataRecord, PartitionRegistration};
+use kraftscope_core::scenario::harness::ControllerHarness;
 use kraftscope_core::time::{Span, Time};
-use kraftscope_core::voters::VoterSet;
 use kraftscope_core::wire::{
     AlterPartitionRequest, AlterPartitionResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse,
-    BrokerRegistrationRequest, BrokerRegistrationResponse, Envelope, ErrorCode, IsrProposal, Message,
+    BrokerRegistrationRequest, BrokerRegistrationResponse, ErrorCode, IsrProposal, Message,
 };
-use std::sync::Arc;
-
-pub const ME: NodeId = NodeId::controller(1);
+use std::ops::{Deref, DerefMut};
 
 /// Broker `n`. Kafka's tests number brokers from 0; the same numbers are used here.
+pub const ME: NodeId = NodeId::controller(1);
+
 pub const fn b(n: u16) -> NodeId {
     NodeId::broker(n)
 }
@@ -103,77 +101,67 @@ pub fn without_elr() -> Settings {
     settings
 }
 
-pub struct Harness {
-    pub now: Time,
-    pub quorum: Quorum,
-    pub controller: QuorumController,
-    pub out: Out,
-    correlation: u32,
-    /// The test has read all records below this offset.
-    read: Offset,
+pub struct TestController(ControllerHarness);
+
+impl Deref for TestController {
+    type Target = ControllerHarness;
+
+    fn deref(&self) -> &ControllerHarness {
+        &self.0
+    }
 }
 
-impl Harness {
+impl DerefMut for TestController {
+    fn deref_mut(&mut self) -> &mut ControllerHarness {
+        &mut self.0
+    }
+}
+
+impl TestController {
     /// An active controller with Kafka's defaults whose log contains `seed`.
-    pub fn new(seed: &[MetadataRecord]) -> Harness {
-        Harness::with(Settings::default(), seed)
+    pub fn new(seed: &[MetadataRecord]) -> TestController {
+        TestController::with(Settings::default(), seed)
     }
 
-    pub fn with(settings: Settings, seed: &[MetadataRecord]) -> Harness {
-        let mut harness = Harness::standby(settings, seed);
+    pub fn with(settings: Settings, seed: &[MetadataRecord]) -> TestController {
+        let mut harness = TestController::standby(settings, seed);
         harness.progress();
         harness.commit();
-        harness.read = harness.quorum.log().end();
-        harness.out.effects.clear();
+        harness.take_records();
+        harness.effects.clear();
         harness
     }
 
     /// A seeded controller just before it notices that it is the leader.
-    pub fn standby(mut settings: Settings, seed: &[MetadataRecord]) -> Harness {
-        // The voter is statically configured, so the first leader writes no record for it.
-        settings.features.kraft_version_1 = false;
-        let settings = Arc::new(settings);
-        let me = ReplicaKey { id: ME, directory: DirectoryId(1) };
-        let mut out = Out::new(1);
-        let mut quorum = Quorum::new(me, VoterSet::of(&[me]), settings.clone(), QuorumDisk::default());
-        quorum.boot(Time::ZERO, &mut out);
-        quorum.append(Time::ZERO, seed, &mut out);
-        quorum.on_timer(Time::ZERO, Timer::AppendLinger, &mut out);
-        out.effects.clear();
-        let read = quorum.log().end();
-        let controller = QuorumController::new(settings);
-        Harness { now: Time::ZERO, quorum, controller, out, correlation: 0, read }
-    }
-
-    pub fn progress(&mut self) {
-        self.controller.on_progress(self.now, &mut self.quorum, &mut self.out);
+    pub fn standby(settings: Settings, seed: &[MetadataRecord]) -> TestController {
+        let mut harness = ControllerHarness::standby(settings, seed, Time::ZERO);
+        harness.expire(Timer::AppendLinger);
+        harness.effects.clear();
+        harness.take_records();
+        TestController(harness)
     }
 
     /// Ends the linger, so that pending records are written and the only voter commits them.
     pub fn commit(&mut self) {
-        self.quorum.on_timer(self.now, Timer::AppendLinger, &mut self.out);
+        self.expire(Timer::AppendLinger);
         self.progress();
     }
 
     pub fn resign(&mut self) {
-        self.quorum.resign(self.now, &mut self.out);
+        self.input(|_, now, quorum, out| {
+            quorum.resign(now, out);
+        });
         self.progress();
     }
 
-    pub fn wait(&mut self, span: Span) -> &mut Harness {
-        self.now += span;
+    pub fn wait(&mut self, span: Span) -> &mut TestController {
+        self.clock.now += span;
         self
-    }
-
-    pub fn deliver(&mut self, from: NodeId, message: Message) {
-        self.correlation += 1;
-        let envelope = Envelope { from, to: ME, correlation: Correlation(self.correlation), message };
-        self.controller.on_message(self.now, &mut self.quorum, envelope, &mut self.out);
     }
 
     /// Delivers a request, commits, and returns the response.
     fn ask(&mut self, from: NodeId, message: Message) -> Message {
-        self.out.effects.clear();
+        self.effects.clear();
         self.deliver(from, message);
         self.commit();
         self.messages().pop().unwrap()
@@ -202,15 +190,15 @@ impl Harness {
 
     /// Runs a command, commits, and returns the outcome.
     pub fn call(&mut self, command: Command) -> CommandResult {
-        self.out.effects.clear();
-        self.controller.on_command(self.now, &mut self.quorum, CallId(1), command, &mut self.out);
+        self.effects.clear();
+        self.submit(command);
         self.commit();
         self.outcomes().pop().unwrap()
     }
 
     pub fn fire(&mut self, timer: Timer) {
-        self.out.effects.clear();
-        self.controller.on_timer(self.now, &mut self.quorum, timer, &mut self.out);
+        self.effects.clear();
+        self.expire(timer);
         self.commit();
     }
 
@@ -219,7 +207,7 @@ impl Harness {
     }
 
     pub fn messages(&self) -> Vec<Message> {
-        let sent = self.out.effects.iter().filter_map(|effect| match effect {
+        let sent = self.effects.iter().filter_map(|effect| match effect {
             Effect::Send { message, .. } => Some(message.clone()),
             _ => None,
         });
@@ -227,7 +215,7 @@ impl Harness {
     }
 
     pub fn outcomes(&self) -> Vec<CommandResult> {
-        let told = self.out.effects.iter().filter_map(|effect| match effect {
+        let told = self.effects.iter().filter_map(|effect| match effect {
             Effect::Reply(_, outcome) => Some(*outcome),
             _ => None,
         });
@@ -235,7 +223,7 @@ impl Harness {
     }
 
     pub fn notes(&self) -> Vec<Note> {
-        let told = self.out.effects.iter().filter_map(|effect| match effect {
+        let told = self.effects.iter().filter_map(|effect| match effect {
             Effect::Note(Note::MetadataCommitted { .. }) => None,
             Effect::Note(note) => Some(*note),
             _ => None,
@@ -245,21 +233,17 @@ impl Harness {
 
     /// The timers armed since the effects were last cleared, oldest first.
     pub fn armed(&self) -> Vec<(Timer, Span)> {
-        armed(&self.out)
+        armed(&self.effects)
     }
 
     /// One line per record that was written since the last call.
     pub fn written(&mut self) -> String {
-        let end = self.quorum.log().end();
-        let lines = self.quorum.log().iter(self.read, end).map(|(_, entry)| describe(&entry.body) + "\n");
-        let text = lines.collect();
-        self.read = end;
-        text
+        self.take_records().iter().map(|record| describe(record) + "\n").collect()
     }
 }
 
-pub fn armed(out: &Out) -> Vec<(Timer, Span)> {
-    let armed = out.effects.iter().filter_map(|effect| match effect {
+pub fn armed(effects: &[Effect]) -> Vec<(Timer, Span)> {
+    let armed = effects.iter().filter_map(|effect| match effect {
         Effect::Arm(timer, range) if *timer != Timer::AppendLinger => Some((*timer, *range.start())),
         _ => None,
     });

@@ -1,29 +1,21 @@
-//! A test harness for one replica of the metadata log. It owns the clock and timers, and prints every message the
-//! replica sends.
+//! Prints every message that one replica of the metadata log sends, and each change of its state.
 //!
-//! The case file acts as the other replicas. Timing is exact: a timer armed with a range expires at the start of that
-//! range, plus any jitter that the case sets.
+//! Timing is exact: a timer armed with a range expires at the start of that range, plus any jitter that the case sets.
 
-use super::clock::Clock;
 use crate::command::{at_most, items, list, small};
+use crate::harness::{QuorumHarness, key};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::config::Settings;
-use kraftscope_protocol::epochs::LeaderEpochCache;
-use kraftscope_protocol::id::{
-    Correlation, DirectoryId, LeaderEpoch, NodeId, NodeList, Offset, ReplicaKey, SnapshotId,
-};
+use kraftscope_protocol::id::{Correlation, NodeId, NodeList, Offset, ReplicaKey, SnapshotId};
 use kraftscope_protocol::kraft::connection::NO_PROGRESS_BACKOFF;
 use kraftscope_protocol::kraft::{Quorum, QuorumDisk};
-use kraftscope_protocol::log::Log;
-use kraftscope_protocol::node::{Effect, ElectionState, Out, Timer};
+use kraftscope_protocol::node::{Out, Timer};
 use kraftscope_protocol::record::{Entry, MetadataRecord};
 use kraftscope_protocol::time::{Span, Time};
-use kraftscope_protocol::wire::{
-    Envelope, Fetched, Message, MetadataFetchRequest, QuorumResponse, VoteResponse,
-};
+use kraftscope_protocol::wire::{Fetched, Message, MetadataFetchRequest, QuorumResponse};
 use kraftscope_simulator::world::words;
 
 /// Maximum number of records that a case may add to one log at once.
@@ -37,9 +29,9 @@ struct SentRequest {
     api: &'static str,
 }
 
-/// Options that control the harness.
+/// Options that control the harness and its output.
 #[derive(Clone, Debug, Default)]
-pub(super) struct HarnessOptions {
+pub(super) struct Options {
     /// Added to the earliest deadline of every timer that has a range.
     pub(super) jitter: Span,
     /// The APIs whose requests are printed. `None` means all.
@@ -49,24 +41,15 @@ pub(super) struct HarnessOptions {
 }
 
 #[derive(Debug)]
-pub(super) struct Harness {
-    pub(super) quorum: Quorum,
+pub(super) struct Transcript {
+    harness: QuorumHarness,
     /// The voters that the replica was configured with.
     pub(super) initial_voters: Vec<u16>,
-    clock: Clock,
-    pub(super) options: HarnessOptions,
-    out: Out,
+    pub(super) options: Options,
     asked: Vec<SentRequest>,
-    next: u32,
     started_at: Time,
     lines: Vec<String>,
     state: String,
-    stopped: bool,
-}
-
-/// The key of replica `n`.
-pub(super) const fn key(n: u16) -> ReplicaKey {
-    ReplicaKey { id: NodeId::controller(n), directory: DirectoryId(n as u32) }
 }
 
 /// Parses a replica id from 0 to 39.
@@ -100,26 +83,6 @@ pub(super) fn runs(text: &str) -> Result<Vec<(u32, u64)>, String> {
     found
 }
 
-/// Builds the records for these runs.
-pub(super) fn entries(runs: &[(u32, u64)]) -> Vec<Entry<MetadataRecord>> {
-    let run = |&(epoch, count): &(u32, u64)| {
-        (0..count).map(move |_| Entry { epoch: LeaderEpoch(epoch), body: MetadataRecord::NoOp })
-    };
-    runs.iter().flat_map(run).collect()
-}
-
-/// Builds a disk on which these records are flushed.
-pub(super) fn disk(election: ElectionState, runs: &[(u32, u64)]) -> QuorumDisk {
-    let mut log = Log::new();
-    let mut epochs = LeaderEpochCache::default();
-    for entry in entries(runs) {
-        epochs.assign(entry.epoch, log.end());
-        log.append(entry);
-    }
-    log.flush();
-    QuorumDisk { election, log, epochs, ..QuorumDisk::default() }
-}
-
 /// Formats an offset, or `unknown`.
 pub(super) fn or_unknown(offset: Option<Offset>) -> String {
     offset.map_or(String::from("unknown"), |offset| offset.to_string())
@@ -130,62 +93,65 @@ pub(super) fn who(id: Option<NodeId>) -> String {
     id.map_or(String::from("none"), |id| id.number().to_string())
 }
 
-impl Harness {
+impl Transcript {
     /// Starts a replica from this disk.
     pub(super) fn boot(
         me: u16,
         voters: &[u16],
         settings: Settings,
         disk: QuorumDisk,
-        options: HarnessOptions,
-    ) -> Harness {
+        options: Options,
+    ) -> Transcript {
         let keys = voters.iter().map(|&n| key(n)).collect();
         let backoff = options.no_progress_backoff.unwrap_or(NO_PROGRESS_BACKOFF);
-        let now = Time(1_000_000);
-        let mut harness = Harness {
-            quorum: Quorum::new(key(me), keys, Arc::new(settings), disk).with_no_progress_backoff(backoff),
+        let quorum = Quorum::new(key(me), keys, Arc::new(settings), disk).with_no_progress_backoff(backoff);
+        let harness = QuorumHarness::boot(quorum, options.jitter);
+        let mut transcript = Transcript {
+            started_at: harness.clock.now,
+            harness,
             initial_voters: voters.to_vec(),
-            clock: Clock::new(now),
             options,
-            out: Out::new(1),
             asked: Vec::new(),
-            next: 1000,
-            started_at: now,
             lines: Vec::new(),
             state: String::new(),
-            stopped: false,
         };
-        harness.input(|quorum, now, out| quorum.boot(now, out));
-        harness
+        transcript.print();
+        transcript
+    }
+
+    pub(super) const fn quorum(&self) -> &Quorum {
+        &self.harness.quorum
+    }
+
+    pub(super) fn set_options(&mut self, options: Options) {
+        self.harness.jitter = options.jitter;
+        self.options = options;
     }
 
     /// Returns the output since the last call.
     pub(super) fn take_output(&mut self) -> String {
-        self.started_at = self.clock.now;
+        self.started_at = self.harness.clock.now;
         core::mem::take(&mut self.lines).join("\n")
     }
 
     /// Adds an output line, prefixed with the time since the command started.
     pub(super) fn emit(&mut self, line: &str) {
-        let after = self.clock.now.since(self.started_at);
+        let after = self.harness.clock.now.since(self.started_at);
         let when = if after == Span::ZERO { String::new() } else { format!("+{} ", words::show_span(after)) };
         self.lines.push(format!("{when}{line}"));
     }
 
-    /// Runs one input, then prints the messages the replica sent and its new state.
+    /// Runs one input, and prints its result.
     pub(super) fn input(&mut self, input: impl FnOnce(&mut Quorum, Time, &mut Out)) {
-        input(&mut self.quorum, self.clock.now, &mut self.out);
-        for effect in core::mem::take(&mut self.out.effects) {
-            match effect {
-                Effect::Send { to, correlation, message } => self.sent(to, correlation, &message),
-                Effect::Arm(timer, range) => {
-                    let at = (*range.start() + self.options.jitter).min(*range.end());
-                    self.clock.arm(timer, at);
-                }
-                Effect::Disarm(timer) => self.clock.disarm(timer),
-                Effect::Exit { .. } => self.stopped = true,
-                Effect::Note(_) | Effect::Reply(..) => {}
-            }
+        self.harness.input(input);
+        self.print();
+    }
+
+    /// Prints the messages that the replica has sent, and its new state.
+    fn print(&mut self) {
+        self.harness.notes.clear();
+        for (to, correlation, message) in core::mem::take(&mut self.harness.sent) {
+            self.sent(to, correlation, &message);
         }
         let state = self.show();
         if state != self.state {
@@ -210,7 +176,7 @@ impl Harness {
 
     /// Role, epoch, leader, vote, log end and high watermark.
     pub(super) fn show(&self) -> String {
-        let quorum = &self.quorum;
+        let quorum = &self.harness.quorum;
         let mut text = format!(
             "{} epoch={} leader={} voted={} end={} hw={}",
             quorum.role().name(),
@@ -236,39 +202,36 @@ impl Harness {
 
     /// Lists the armed timers and the time left on each.
     pub(super) fn show_timers(&self) -> String {
-        self.clock.show().replace("controller-", "")
+        self.harness.clock.show().replace("controller-", "")
     }
 
     /// The time left until this timer expires.
     pub(super) fn remaining(&self, timer: Timer) -> Option<Span> {
-        self.clock.remaining(timer)
+        self.harness.clock.remaining(timer)
     }
 
     /// Advances the clock and fires the timers that expire.
     pub(super) fn advance(&mut self, span: Span) -> Result<(), String> {
-        let mut passing = self.clock.pass(span);
-        while let Some(timer) = self.clock.next(&mut passing)? {
-            self.input(|quorum, now, out| quorum.on_timer(now, timer, out));
+        let mut passing = self.harness.clock.pass(span);
+        while self.harness.fire_next(&mut passing)? {
+            self.print();
         }
         Ok(())
     }
 
     /// Advances the clock to this timer's deadline and fires only this timer.
     pub(super) fn fire(&mut self, timer: Timer) -> Result<(), String> {
-        self.clock.wait_for(timer)?;
-        self.input(|quorum, now, out| quorum.on_timer(now, timer, out));
+        self.harness.fire(timer)?;
+        self.print();
         Ok(())
     }
 
     /// Delivers a request. If there is no immediate response, prints that too.
     pub(super) fn request(&mut self, from: u16, message: Message) {
-        self.next += 1;
         let from = NodeId::controller(from);
-        let to = self.quorum.me().id;
-        let correlation = Correlation(self.next);
         let before = self.lines.len();
-        let envelope = Envelope { from, to, correlation, message };
-        self.input(|quorum, now, out| quorum.on_message(now, envelope, out));
+        self.harness.ask(from, message);
+        self.print();
         let to_it = format!("-> {} ", from.number());
         let answered =
             self.lines[before..].iter().any(|line| line.starts_with(&to_it) && !line.contains('#'));
@@ -296,52 +259,29 @@ impl Harness {
         if asked.api != message.api() {
             return Err(format!("request {} was {}", number.unwrap_or_default(), asked.api));
         }
-        let envelope = Envelope { from, to: self.quorum.me().id, correlation: asked.correlation, message };
-        self.input(|quorum, now, out| quorum.on_message(now, envelope, out));
+        self.harness.deliver(from, asked.correlation, message);
+        self.print();
         Ok(())
     }
 
     /// Fires the election timer and grants every vote request until the replica is the leader. Prints nothing.
     pub(super) fn win(&mut self) -> Result<(), String> {
-        if !self.quorum.is_leader() && self.quorum.role().ballots().is_none() {
-            self.fire(if self.clock.is_armed(Timer::Election) {
-                Timer::Election
-            } else {
-                Timer::QuorumFetch
-            })?;
-        }
-        for _ in 0..2 {
-            let voters = *self.quorum.voters();
-            for voter in voters.keys() {
-                if !self.quorum.is_leader() && self.quorum.connections().awaits(voter.id) {
-                    let response = VoteResponse {
-                        error: kraftscope_protocol::wire::ErrorCode::None,
-                        leader: None,
-                        epoch: self.quorum.epoch(),
-                        vote_granted: true,
-                    };
-                    self.answer(voter.id.number(), None, Message::VoteResponse(response))?;
-                }
-            }
-        }
+        let result = self.harness.win();
+        self.print();
         self.take_output();
-        if self.quorum.is_leader() {
-            Ok(())
-        } else {
-            Err(format!("the replica did not become the leader: it is {}", self.show()))
-        }
+        result
     }
 
     /// Builds a fetch at `offset` from a replica whose log matches the local log up to that offset.
     pub(super) fn fetch_of(&self, replica: u16, offset: Offset) -> MetadataFetchRequest {
-        let before = offset.0.checked_sub(1).and_then(|last| self.quorum.log().get(Offset(last)));
+        let before = offset.0.checked_sub(1).and_then(|last| self.harness.quorum.log().get(Offset(last)));
         MetadataFetchRequest {
             replica: key(replica),
-            current_leader_epoch: self.quorum.epoch(),
+            current_leader_epoch: self.harness.quorum.epoch(),
             fetch_offset: offset,
             last_fetched_epoch: before.map(|entry| entry.epoch),
             max_wait: Span::millis(500),
-            high_watermark: self.quorum.high_watermark(),
+            high_watermark: self.harness.quorum.high_watermark(),
         }
     }
 }
