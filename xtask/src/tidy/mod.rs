@@ -61,16 +61,22 @@ pub(crate) fn run() -> Result<()> {
 fn check(root: &Path, advice: &mut Findings) -> Result<Vec<Finding>> {
     let mut findings = Findings::default();
     let mut rust = Vec::new();
+    let mut files = Vec::new();
     for path in shell::files_below(root) {
-        let Some(kind) = path.extension().and_then(|extension| extension.to_str()) else { continue };
-        if !["rs", "css", "js", "html", "md", "toml"].contains(&kind) {
-            continue;
-        }
         let inside = path.strip_prefix(root)?.to_string_lossy().replace('\\', "/");
-        if inside.starts_with("dist/") || inside.starts_with("shots/") {
-            continue;
+        let kind = path.extension().and_then(|extension| extension.to_str());
+        let kind = ["rs", "css", "js", "html", "md", "toml"].into_iter().find(|known| kind == Some(known));
+        if let Some(kind) = kind
+            && !inside.starts_with("dist/")
+            && !inside.starts_with("shots/")
+        {
+            files.push((kind, inside));
         }
-        let source = Source::new(inside, shell::read(&path)?)?;
+    }
+    let sources =
+        launch::parallel::map(&files, |(_, file)| Source::new(file.clone(), shell::read(&root.join(file))?));
+    for ((kind, _), source) in files.into_iter().zip(sources) {
+        let source = source?;
         texts::no_marks(&source, &mut findings);
         match kind {
             "rs" => {

@@ -2,7 +2,8 @@
 
 use super::outline::Outline;
 use anyhow::{Result, anyhow};
-use proc_macro2::{Span, TokenStream, TokenTree};
+use proc_macro2::{TokenStream, TokenTree};
+use std::ops::Range;
 
 /// A source file. All views have the same lines, with excluded text blanked out.
 #[derive(Debug)]
@@ -112,19 +113,19 @@ fn blank(text: &str) -> String {
 
 /// Copies names, punctuation and brackets from `text` into `code`.
 fn show(tokens: TokenStream, text: &str, code: &mut String) {
-    let copy =
-        |span: Span, code: &mut String| code.replace_range(span.byte_range(), &text[span.byte_range()]);
+    let copy = |range: Range<usize>, code: &mut String| code.replace_range(range.clone(), &text[range]);
     for token in tokens {
+        let range = token.span().byte_range();
         // A doc comment becomes an attribute, whose tokens all have the comment's span.
-        let written = &text[token.span().byte_range()];
+        let written = &text[range.clone()];
         match token {
             _ if written.starts_with("//") || written.starts_with("/*") => {}
             TokenTree::Literal(_) => {}
-            TokenTree::Ident(_) | TokenTree::Punct(_) => copy(token.span(), code),
+            TokenTree::Ident(_) | TokenTree::Punct(_) => copy(range, code),
             TokenTree::Group(group) => {
-                copy(group.span_open(), code);
+                copy(range.start..range.start + 1, code);
                 show(group.stream(), text, code);
-                copy(group.span_close(), code);
+                copy(range.end - 1..range.end, code);
             }
         }
     }
