@@ -1,5 +1,6 @@
 //! Grades the work on a lesson.
 
+use crate::lesson_rubric::migrate::numbered_parts;
 use crate::replay::Objective;
 use crate::{ItemMark, LessonRubric, Rubric, Score, Verdict, Work};
 use kraftscope_tutorials::card_names::{CardNames, NUMBERED_TASKS};
@@ -20,9 +21,8 @@ impl Quiz {
     pub(crate) fn new(name: String, lesson: Lesson) -> Quiz {
         let names = CardNames::of(&name);
         let current = (0..lesson.cards.len()).filter(|card| lesson.cards[*card].goal.is_some());
-        let numbered = (1_usize..).zip(names.numbered()).filter(|(_, card)| card.has_goal);
-        let labels =
-            current.map(|card| names.label(card)).chain(numbered.map(|(number, _)| number.to_string()));
+        let numbered = numbered_parts(&names).into_iter().filter(|(_, right)| right.is_none());
+        let labels = current.map(|card| names.label(card)).chain(numbered.map(|(label, _)| label));
         let goals = labels.map(|label| (label, OnceLock::new())).collect();
         Quiz { name, lesson: Arc::new(lesson), names, goals }
     }
@@ -33,7 +33,7 @@ impl Quiz {
         let mut rubric =
             LessonRubric::new(&self.names, &Rubric::of_lesson(&self.lesson), &work.choices(), &work.goals());
         if predates_names && work.lines.is_empty() {
-            rubric.use_numbered();
+            rubric.use_numbered(&self.names);
         }
         let mut mark = ItemMark { choices: rubric.results(), ..ItemMark::of(Verdict::Solved, "") };
         let goals = rubric.goals();

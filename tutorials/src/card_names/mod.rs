@@ -1,20 +1,20 @@
 //! The names with which links, plans and stored work refer to cards, so that cards can be inserted and moved.
 //!
 //! A heading ends with the card's own name, and then the names of the cards that it replaces: `## Title {#own #former}`.
-//! Before cards had names they were numbered. `numbered/cards.txt` records the card that each number stands for.
 //! In memory, a card is its index in the current lesson.
 
 pub(crate) mod heading;
+mod migrate;
 #[cfg(test)]
 mod tests;
 
+pub use migrate::{NUMBERED_TASKS, NumberedCard};
+
 use crate::parse;
+use migrate::NUMBERED;
 use std::ops::RangeInclusive;
 
 const CURRENT: &str = include_str!(concat!(env!("OUT_DIR"), "/card-names.txt"));
-const NUMBERED: &str = include_str!("../../numbered/cards.txt");
-/// The task of each numbered card, below a line `== LESSON CARD`.
-pub const NUMBERED_TASKS: &str = include_str!("../../numbered/tasks.txt");
 
 /// The names of the cards of one lesson or article.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,28 +22,6 @@ pub struct CardNames<'a> {
     /// The names of each card, its own first.
     cards: Vec<Vec<&'a str>>,
     numbered: Vec<NumberedCard<'a>>,
-}
-
-/// A card as it was when cards had only numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct NumberedCard<'a> {
-    /// The name that it was given.
-    pub name: &'a str,
-    /// The index of its question's correct option.
-    pub correct_option: Option<usize>,
-    /// Whether it had a task.
-    pub has_goal: bool,
-}
-
-impl<'a> NumberedCard<'a> {
-    fn parse(entry: &'a str) -> NumberedCard<'a> {
-        let mut fields = entry.split(':');
-        NumberedCard {
-            name: fields.next().unwrap_or_default(),
-            correct_option: fields.next().and_then(index_of_number),
-            has_goal: entry.ends_with(":task"),
-        }
-    }
 }
 
 /// Whether a card's label is a number, and not a name.
@@ -77,11 +55,6 @@ impl<'a> CardNames<'a> {
         let sections = parse::sections(text).unwrap_or_default();
         let cards = sections.iter().skip(1).map(|section| heading::split(section.title).1).collect();
         CardNames { cards, numbered: Vec::new() }
-    }
-
-    /// The same names, for a lesson whose cards were numbered as in these entries of `numbered/cards.txt`.
-    pub fn with_numbered(self, entries: impl IntoIterator<Item = &'a str>) -> CardNames<'a> {
-        CardNames { numbered: entries.into_iter().map(NumberedCard::parse).collect(), ..self }
     }
 
     /// The number of cards.
@@ -119,25 +92,10 @@ impl<'a> CardNames<'a> {
         self.find(label).filter(|index| self.label(*index) == numbered.map_or(label, |card| card.name))
     }
 
-    /// The card that had this number. `None` for a name.
-    pub fn numbered_card(&self, label: &str) -> Option<&NumberedCard<'a>> {
-        self.numbered.get(index_of_number(label)?)
-    }
-
-    /// The current index for an index among the numbered cards.
-    pub fn renumber(&self, index: usize) -> usize {
-        self.numbered.get(index).and_then(|card| self.find(card.name)).unwrap_or(index)
-    }
-
     /// The smallest range of positions, counted from 1, that has all these cards.
     pub(crate) fn span(&self, labels: &[impl AsRef<str>]) -> Option<RangeInclusive<usize>> {
         let cards: Vec<usize> =
             labels.iter().map(|label| self.find(label.as_ref())).collect::<Option<_>>()?;
         Some(cards.iter().min()? + 1..=cards.iter().max()? + 1)
-    }
-
-    /// The cards as they were numbered; empty for a lesson that has always had names.
-    pub fn numbered(&self) -> &[NumberedCard<'a>] {
-        &self.numbered
     }
 }

@@ -1,7 +1,7 @@
 //! Requested and background elections: `ReplicationControlManager.electLeader` and its tasks.
 
 use super::controller::{
-    TestController, b, broker, elect, epoch, leaderless, list, ms, p, partition, refused, topic,
+    TestController, b, broker, elect, leaderless, list, ms, p, partition, refused, topic,
 };
 use expect_test::expect;
 use kraftscope_core::id::{LeaderEpoch, PartitionEpoch, TopicId};

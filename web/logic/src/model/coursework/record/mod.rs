@@ -3,7 +3,7 @@
 //! Format 3 is one line: `NAME v3 CARD chose=CARD:OPTION,… passed=CARD,…[ done]`, with the names of cards. `passed` lists
 //! those whose goal, if they have one, has been reached.
 //!
-//! Format 2 has numbered cards, and is still written for a custom lesson:
+//! The cards of a custom lesson need no names, so it has format 2, with positions:
 //! `NAME v2 CARD ANSWERS[ skipped=CARDS][ reached=CARDS][ done]`. `CARD` counts from 0, and
 //! `ANSWERS` has the chosen option of each card (from 0, or `-`), separated by commas. A goal before `CARD` counts as
 //! reached unless `skipped` lists its card, and any other goal if `reached` does.

@@ -55,14 +55,15 @@
 //! the cut links of 0.1.1. The line belongs to the run because homework can span releases. Every answer is
 //! written in format 7.
 
+mod migrate;
+
 use crate::text::{abridge, one_line, starts_with_word};
 use crate::work::shift_lines;
 use crate::{Task, Work};
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, seal};
 use kraftscope_core::scenario::cuts_links;
-use kraftscope_tutorials::card_names::is_number;
-use kraftscope_tutorials::{Beginning, Item, ItemKind, LessonError};
+use kraftscope_tutorials::{Beginning, Item, LessonError};
 
 /// The format of new answers.
 const FORMAT: u32 = 7;
@@ -204,25 +205,6 @@ impl Answer {
             _ => return Err(format!("'{line}' is not a valid line in an answer")),
         }
         Ok(())
-    }
-
-    /// Whether this answer, which was read from `text`, was begun before cards had names.
-    pub(crate) fn predates_names(&self, text: &str) -> bool {
-        match text.split_whitespace().nth(1).and_then(|format| format.parse().ok()) {
-            // Homework in a later format may have been begun on numbered cards.
-            Some(6..=FORMAT) => !self.names_cards(),
-            Some(5) => false,
-            _ => true,
-        }
-    }
-
-    /// Whether there is a lesson, and the work on lessons was not all done on numbered cards.
-    fn names_cards(&self) -> bool {
-        let lessons = || self.work.iter().filter(|work| work.item.kind == ItemKind::Lesson);
-        let mut labels: Vec<&str> = lessons().flat_map(Work::goals).collect();
-        labels.extend(lessons().flat_map(Work::choices).map(|(label, _)| label));
-        let is_numbered = !labels.is_empty() && labels.into_iter().all(is_number);
-        lessons().next().is_some() && !is_numbered
     }
 
     /// Serializes the answer in the format that [`Answer::read`] parses. The last line is a checksum that detects
