@@ -2,9 +2,9 @@
 
 use super::{CardNames, index_of_number};
 
-pub(super) const NUMBERED: &str = include_str!("../../numbered/cards.txt");
+pub(super) const NUMBERED: &str = include_str!("numbered/cards.txt");
 /// The task of each numbered card, below a line `== LESSON CARD`.
-pub const NUMBERED_TASKS: &str = include_str!("../../numbered/tasks.txt");
+pub const NUMBERED_TASKS: &str = include_str!("numbered/tasks.txt");
 
 /// A card as it was when cards had only numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -20,7 +20,7 @@ const PLAYED_FRAMES: u32 = 240;
 /// The number of frames measured per scene.
 const SCENE_FRAMES: u32 = 900;
 /// The number of frames measured during a search.
-const HUNT_FRAMES: u32 = 600;
+const BUG_SEARCH_FRAMES: u32 = 600;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
 enum Measurement {
@@ -394,13 +394,13 @@ fn bug_search(page: &mut Page) -> Result<Value> {
         page.click(control)?;
     }
     page.wait_until("document.querySelector('[data-testid=bug-search]').dataset.stage === 'searching'")?;
-    let frames = played(page, HUNT_FRAMES)?;
+    let frames = played(page, BUG_SEARCH_FRAMES)?;
     let body = "return new Promise((done) => {
           const times = [];
           const next = (now) => (times.push(now) > arguments[0] ? done(times) : requestAnimationFrame(next));
           requestAnimationFrame(next);
         });";
-    let times: Vec<f64> = serde_json::from_value(page.run(body, &[json!(HUNT_FRAMES)])?)?;
+    let times: Vec<f64> = serde_json::from_value(page.run(body, &[json!(BUG_SEARCH_FRAMES)])?)?;
     let mut gaps: Vec<f64> = times.windows(2).map(|pair| pair[1] - pair[0]).collect();
     gaps.sort_by(f64::total_cmp);
     let at = |percent: usize| gaps[(gaps.len() - 1) * percent / 100];

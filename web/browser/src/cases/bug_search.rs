@@ -17,7 +17,7 @@ const WORDS: &str = "document.querySelector('[data-testid=bug-search-words]').te
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(300);
 
 fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
-    let body = "const field = document.querySelector(`[data-testid=hunt-${arguments[0]}]`); field.value = arguments[1]; \
+    let body = "const field = document.querySelector(`[data-testid=bug-search-${arguments[0]}]`); field.value = arguments[1]; \
                 field.dispatchEvent(new Event('change', { bubbles: true })); return field.value";
     let now = page.run(body, &[json!(id), json!(value)])?;
     ensure!(now == json!(value), "{id} offers no {value}, but {now}");
