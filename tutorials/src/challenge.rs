@@ -17,8 +17,9 @@
 //! `title`, `task` and `hint` lines hold the text of a custom challenge. The text of the built-in challenges is in
 //! `challenges/{en,zh}.md`. A bare `solution` line starts an alternative solution.
 
+use crate::format::{self, CURRENT_FORMAT, FileFormat};
+use crate::migrate;
 use crate::parse::LessonError;
-use crate::timing::{self, CURRENT_FORMAT, FileFormat};
 use kraftscope_core::history::{History, ScriptTiming, seal};
 use kraftscope_core::normalise::{fold, split_once};
 use kraftscope_core::scenario::{Condition, Scenario};
@@ -79,8 +80,8 @@ impl Challenge {
                         "level format '{value}' needs a newer kraftscope: this version supports format {CURRENT_FORMAT}"
                     )));
                 }
-                timing::KEYWORD => {
-                    timing::check(value).map_err(wrong)?;
+                format::TIMING_KEYWORD => {
+                    format::check_timing(value).map_err(wrong)?;
                     declares_timing = true;
                 }
                 "title" => challenge.title = value.to_owned(),
@@ -144,7 +145,7 @@ impl Challenge {
             }
         };
         if self.format == FileFormat::ExactTiming {
-            line(timing::KEYWORD, timing::EXACT);
+            line(format::TIMING_KEYWORD, format::EXACT);
         }
         line("title", &self.title);
         line("task", &self.task);
@@ -178,7 +179,7 @@ impl Challenge {
         if self.format != FileFormat::Undeclared || exact.as_ref().is_ok_and(is_open) {
             return exact;
         }
-        let mut older = timing::older(&self.scenario).iter().filter_map(|&old| self.history_with(old).ok());
+        let mut older = migrate::older(&self.scenario).iter().filter_map(|&old| self.history_with(old).ok());
         older.find(is_open).map_or(exact, Ok)
     }
 

@@ -5,8 +5,8 @@
 //! link keeps its run when the search changes, and a program that only reads lessons does not link the search.
 
 use crate::markdown::{self, Element, Fence};
+use crate::migrate::with_semantics;
 use crate::parse::{self, LessonError};
-use crate::timing::with_semantics;
 use kraftscope_core::beats::Position;
 use kraftscope_core::config::Semantics;
 use kraftscope_core::history::History;

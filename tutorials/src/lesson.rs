@@ -5,9 +5,9 @@
 
 use crate::compared::read_variant;
 use crate::extras::Extra;
+use crate::migrate::OldTiming;
 use crate::moment::Moment;
 use crate::prose::{Block, Inline};
-use crate::timing::OldTiming;
 use crate::{AnswerStory, CardAct, Ending};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Variant;

@@ -23,12 +23,12 @@
 
 use crate::blocks::{blocks, fail};
 use crate::card_names::heading;
+use crate::format::FileFormat;
 use crate::lesson::{Answer, Card, CardContent, Goal, Lesson, Mistake, Part, Predict, SEQUENCE, Trigger};
 use crate::markdown::{self, Element, Fence, Line, Section, Syntax};
 use crate::normalise::{entry, split_label};
 use crate::premise::{self, ASK};
-use crate::timing::FileFormat;
-use crate::{act, answer_story, drawing, ending, prose, script, spot, timing};
+use crate::{act, answer_story, drawing, ending, format, migrate, prose, script, spot};
 use kraftscope_core::scenario::{MAX_ERROR_CHARS, abridge};
 use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::storyboard::{Direction, is_direction};
@@ -147,11 +147,11 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
                     return Err(error(1, "'<details>' must be inside a card: move it below a '## ' heading"));
                 }
                 (Piece::Fence(fence), None) if fence.kind() == "genesis" => lesson.genesis = text(fence),
-                (Piece::Fence(fence), None) if fence.kind() == timing::KEYWORD => {
-                    check_value(fence, timing::check)?
+                (Piece::Fence(fence), None) if fence.kind() == format::TIMING_KEYWORD => {
+                    check_value(fence, format::check_timing)?
                 }
-                (Piece::Fence(fence), None) if fence.kind() == timing::FORMAT_KEYWORD => {
-                    check_value(fence, timing::check_format)?;
+                (Piece::Fence(fence), None) if fence.kind() == format::FORMAT_KEYWORD => {
+                    check_value(fence, format::check_format)?;
                 }
                 (Piece::Fence(fence), None) if drawing::is_drawing(fence) => {
                     lesson.genesis = drawing::scenario(fence)?;
@@ -189,7 +189,7 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
     script::check(&sections, semantics)?;
     let own_clusters = lesson.cards.iter_mut().map(|card| &mut card.genesis).filter(|text| !text.is_empty());
     for cluster in own_clusters.chain([&mut lesson.genesis]) {
-        *cluster = timing::with_semantics(cluster, semantics);
+        *cluster = migrate::with_semantics(cluster, semantics);
     }
     Ok(lesson)
 }
@@ -197,9 +197,9 @@ fn lesson(source: &str) -> Result<Lesson, LessonError> {
 /// The format that the blocks before a lesson's first card declare.
 pub(crate) fn format_of(sections: &[Section<'_>]) -> FileFormat {
     let has = |kind| sections.first().is_some_and(|section| blocks(section, kind).next().is_some());
-    if has(timing::FORMAT_KEYWORD) {
+    if has(format::FORMAT_KEYWORD) {
         FileFormat::Current
-    } else if has(timing::KEYWORD) {
+    } else if has(format::TIMING_KEYWORD) {
         FileFormat::ExactTiming
     } else {
         FileFormat::Undeclared
@@ -286,7 +286,7 @@ fn read_fence(fence: &Fence<'_>, card: &mut Card) -> Result<(), LessonError> {
         "goal" => card.goal = Some(goal(fence)?),
         // These are read when the card is complete.
         OPTIONAL | act::KEYWORD | answer_story::KEYWORD | ending::KEYWORD => {}
-        kind @ (timing::KEYWORD | timing::FORMAT_KEYWORD) => {
+        kind @ (format::TIMING_KEYWORD | format::FORMAT_KEYWORD) => {
             let message =
                 format!("the {kind} applies to the whole lesson: move this block above the first card");
             return Err(LessonError { line: fence.line, message });

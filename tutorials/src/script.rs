@@ -3,13 +3,13 @@
 
 use crate::blocks::blocks;
 use crate::card_names::heading;
+use crate::format::FileFormat;
 use crate::lesson::{Lesson, read_scene_line};
 use crate::markdown::{Element, Fence, Line, Section};
 use crate::normalise::{entry, split_label};
 use crate::parse::{self, LessonError};
 use crate::premise::ASK;
 use crate::review::check_node;
-use crate::timing::FileFormat;
 use crate::{act, answer_story, drawing, ending, spot};
 use kraftscope_core::beats::Subject;
 use kraftscope_core::config::Semantics;
@@ -251,7 +251,7 @@ impl Lesson {
             return exact;
         }
         let mut older =
-            crate::timing::older(source).iter().map(|&old| Lesson::rehearse_with(source, limit, old));
+            crate::migrate::older(source).iter().map(|&old| Lesson::rehearse_with(source, limit, old));
         older.find(Result::is_ok).unwrap_or(exact)
     }
 

@@ -9,10 +9,11 @@
  * - A **draft** has the whole work. No tab overwrites it. It is removed by a visit that has restored it and writes a draft
  *   that includes it, or when the course system has all of it and can return it.
  *
- * Format 1 had a single entry in local storage, which is read as both a claim and a draft.
  * Left out: other browsers and devices, which `gate.js` guards against.
  */
 import { DATA } from './copy.js';
+import { PACKAGE_VERSION, digest } from './keys.js';
+import { isFromEarlierPackage } from './migrate.js';
 
 /**
  * @typedef {object} Entry
@@ -43,33 +44,6 @@ import { DATA } from './copy.js';
 const FORMAT = 2;
 /** Entries expire unless they have work that the course system lacks. */
 const MAX_AGE_MS = 30 * 24 * 3600 * 1000;
-/** The number in Moodle's path that grows when a package is replaced (`scorm_get_sco_and_launch_url`). */
-const PACKAGE_VERSION = /(\/mod_scorm\/\w+\/)(\d+)\//;
-/** How many versions of a package are searched for entries of format 1. */
-const MAX_PACKAGE_VERSIONS = 20;
-
-/** The 64-bit FNV-1a hash. `crypto.subtle` is asynchronous, and missing on plain HTTP. @param {string} text */
-function digest(text) {
-  const bytes = new TextEncoder().encode(text.trim());
-  const hash = bytes.reduce(
-    (sum, byte) => BigInt.asUintN(64, (sum ^ BigInt(byte)) * 0x100000001b3n),
-    0xcbf29ce484222325n,
-  );
-  return hash.toString(16);
-}
-
-/**
- * Whether one of the student's entries of format 1 belongs to this activity. Its key depends on the package's version
- * and title. If the title has changed, only the work that it continues identifies it.
- * @param {string} key @param {Entry} entry @param {Launch} launch
- */
-function isFromEarlierPackage(key, entry, { path, task, data }) {
-  if (data !== '' && entry.confirmed === digest(data)) return true;
-  const paths = Array.from({ length: MAX_PACKAGE_VERSIONS }, (_, age) =>
-    path.replace(PACKAGE_VERSION, (_, folder, version) => `${folder}${version - age}/`),
-  );
-  return paths.some((earlier) => key.endsWith(`.${digest(earlier + task)}`));
-}
 
 /** One visit's access to the entries of its student and activity. */
 export class Journal {
@@ -91,9 +65,7 @@ export class Journal {
     this.prefix = `${student}${digest(launch.path.replace(PACKAGE_VERSION, '$1'))}.`;
     /** Without an id, the next student could get this one's work. */
     this.mayKeepWork = launch.student !== '';
-    this.earlierKeys = this.#keys(
-      (key, entry) => entry.format === 1 && key.startsWith(student) && isFromEarlierPackage(key, entry, launch),
-    );
+    this.earlierKeys = this.#keys((key, entry) => key.startsWith(student) && isFromEarlierPackage(key, entry, launch));
     /** A time in the future means that the clock was set back. @param {Entry} entry */
     const precedesLaunch = ({ time }) => launch.time > 0 && (time <= launch.time || time > Date.now());
     const obsolete = this.#keys((key, entry) => {

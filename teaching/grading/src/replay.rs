@@ -12,7 +12,7 @@ use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming};
 use kraftscope_core::rule::Point;
 use kraftscope_core::scenario::moment::{Moment, ScriptPosition};
-use kraftscope_core::scenario::{Condition, Line, cuts_links};
+use kraftscope_core::scenario::{Condition, Line};
 use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::drill::Drill;
 use kraftscope_tutorials::{Beginning, Challenge, Item, ItemKind, Lesson};
@@ -59,7 +59,7 @@ struct Start {
     /// The time at which the student's turn begins.
     start_time: Time,
     begins: Beginning,
-    /// The same challenge with [the timing of kraftscope 0.1.0](crate::timing), if that gives it another start.
+    /// The same challenge with [the timing of kraftscope 0.1.0](ScriptTiming::LastEvent), if that gives it another start.
     old: Option<Box<Start>>,
 }
 
@@ -202,10 +202,7 @@ impl Objective {
 
     /// Grades a recording by the rules of its format.
     pub(crate) fn grade(&self, script: &[String]) -> ItemMark {
-        let (declared, script) = split_semantics(script);
-        let cuts = || script.iter().any(|line| cuts_links(line)) || cuts_links(&self.current.start.to_text());
-        let semantics =
-            declared.unwrap_or_else(|| if cuts() { Semantics::OldCutLinks } else { Semantics::V0_1 });
+        let (semantics, script) = split_semantics(script, &self.current.start);
         let old = match semantics {
             Semantics::Current => return self.current.grade(script),
             Semantics::V0_1 => &self.with_old_semantics,

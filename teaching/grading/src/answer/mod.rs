@@ -50,36 +50,22 @@
 //! In `answer 4`, a line such as `item drill vote-2` is followed by `seed NUMBER`, and by `decided CHOICE SITUATION`
 //! for each question; `cli/tests/tasks/answer-4.txt` is an example.
 //!
-//! A run starts with the line `format 5`, since answer format 7. Without that line, it is replayed with the
-//! semantics of kraftscope 0.1. If such a run cuts a link, it starts with `format 4`, as in answer format 6, or else has
-//! the cut links of 0.1.1. The line belongs to the run because homework can span releases. Every answer is
-//! written in format 7.
+//! A run starts with the line `format 5`. Every answer is written in format 7; [`migrate`] reads the older ones.
 
 mod migrate;
+
+pub(crate) use migrate::split_semantics;
 
 use crate::text::{abridge, one_line, starts_with_word};
 use crate::work::shift_lines;
 use crate::{Task, Work};
-use kraftscope_core::config::Semantics;
 use kraftscope_core::history::{History, seal};
-use kraftscope_core::scenario::cuts_links;
 use kraftscope_tutorials::{Beginning, Item, LessonError};
 
 /// The format of new answers.
 const FORMAT: u32 = 7;
-/// The first line of a run that cuts a link, and has the semantics of kraftscope 0.1.3.
-const OLD_RUN_LINE: &str = "format 4";
 /// The first line of a run with the current semantics.
 const CURRENT_RUN_LINE: &str = "format 5";
-
-/// The semantics that a recorded run declares, and its other lines.
-pub(crate) fn split_semantics(script: &[String]) -> (Option<Semantics>, &[String]) {
-    match script.split_first() {
-        Some((first, rest)) if first == CURRENT_RUN_LINE => (Some(Semantics::Current), rest),
-        Some((first, rest)) if first == OLD_RUN_LINE => (Some(Semantics::V0_1), rest),
-        _ => (None, script),
-    }
-}
 
 /// An answer to a task.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -126,11 +112,7 @@ impl Answer {
         let done = played.interventions().iter().filter(|done| done.event <= played.event()).count();
         let actions = text.lines().filter(|line| line.starts_with('@')).take(done).skip(done - own);
         let cursor = text.lines().filter(|line| line.starts_with("seek "));
-        let format = match played.genesis().settings.semantics {
-            Semantics::Current => Some(CURRENT_RUN_LINE),
-            Semantics::V0_1 => cuts_links(&text).then_some(OLD_RUN_LINE),
-            Semantics::OldCutLinks => None,
-        };
+        let format = migrate::format_line(played.genesis().settings.semantics, &text);
         format.into_iter().chain(actions).chain(cursor).map(str::to_owned).collect()
     }
 

@@ -4,6 +4,7 @@
 //! and can be retried from there. Watching the solution does not count as solving it.
 
 pub mod authoring;
+mod migrate;
 pub mod task;
 pub mod view;
 
@@ -271,13 +272,11 @@ fn challenge_named(
 
 /// Resumes a challenge that was open on the displayed run.
 pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<(), OpenError> {
-    let (state, what) = bookmark.split_once(' ').unwrap_or((bookmark, ""));
+    let (state, what) = migrate::split_bookmark(bookmark);
     let mut state = state.split(',').map(|number| number.parse().ok());
     let hints = state.next().flatten();
     let shown = state.next().flatten();
     let solved = state.next().flatten();
-    // Older versions stored only which challenge was open.
-    let what = if hints.is_some() { what } else { bookmark };
     let (definition, words) = if Challenge::is_challenge(what) {
         let definition = Challenge::read(what).map_err(|error| OpenError::Invalid(error.to_string()))?;
         let words = own_words(&definition);

@@ -3,13 +3,14 @@
 //! A storyboard only changes how a run is shown. A folded step is an ordinary [`Beat`] that starts earlier, and whose
 //! picture first catches up with the beats that it skips.
 
+mod migrate;
 mod name;
 
 pub use name::BeatName;
 
-use kraftscope_core::beats::{Beat, Kind, Position, Subject};
+use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_core::time::Span;
-use kraftscope_core::wire::Api;
+use migrate::names_absent_controller;
 use std::ops::RangeInclusive;
 
 /// The longest uneventful end of a script that counts as part of the key beat. Scripts run on for a moment so that
@@ -157,19 +158,6 @@ impl Storyboard {
             self.steps.truncate(key + 1);
         }
     }
-}
-
-/// Whether the lines were written for 0.1.0, which showed the controller's beats in a Raft group's scene too. Beats that
-/// no longer occur are then skipped, and the last beat replaces such a key beat.
-fn names_absent_controller(lines: &[String], beats: &[Beat]) -> bool {
-    let is_of_raft_group = |beat: &Beat| {
-        let messages = beat.parts.iter().filter_map(|part| part.via).map(|via| via.api);
-        let mut apis = messages.chain(beat.pulses.iter().map(|pulse| pulse.api));
-        matches!(beat.subject, Subject::Partition(_)) && apis.any(|api| api == Api::AppendEntries.name())
-    };
-    let mut names = lines.iter().filter_map(|line| Direction::parse(line).ok()).flat_map(Direction::names);
-    names.any(|name| name.needs_controller() && name.find(beats).is_err())
-        && beats.iter().any(is_of_raft_group)
 }
 
 impl<'a> Direction<'a> {

@@ -4,6 +4,8 @@
 //! added. A score is also stored under the student's name and the reply. That carries it to a later submission with the
 //! same reply, and lets two students with identical answers have different scores.
 
+mod migrate;
+
 use super::Decisions;
 use crate::screens::json;
 use kraftscope_core::digest::Digest;
@@ -84,20 +86,10 @@ impl Marks {
         self.load_decisions();
     }
 
-    /// The students that the instructor has assigned this answer to. Earlier releases stored one name without a list.
+    /// The students that the instructor has assigned this answer to.
     pub(super) fn assigned(&self, answer: usize) -> Vec<String> {
-        let Mark { who, from, .. } = &self.all[answer];
-        let mut stored = &self.decisions[self.assignment_key(answer)];
-        // Up to 0.1.3 the key had no digest, so it counts only if it fits one answer.
-        let by_name = &self.decisions[json!([who, from]).to_string()];
-        let namesakes = self.all.iter().filter(|mark| mark.who == *who && mark.from == *from);
-        if stored.is_null() && !by_name.is_null() && namesakes.count() == 1 {
-            stored = by_name;
-        }
-        match stored {
-            Value::String(name) => vec![name.clone()],
-            names => json::texts(names).unwrap_or_default(),
-        }
+        json::texts(&self.decisions[self.assignment_key(answer)])
+            .unwrap_or_else(|| migrate::assigned_by_name(self, answer))
     }
 
     pub(super) fn assign(&mut self, answer: usize, mut names: Vec<String>) {
