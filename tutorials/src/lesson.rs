@@ -75,7 +75,7 @@ pub struct CardContent {
     pub text: Vec<Block>,
     /// The details shown under *More*.
     pub more: Vec<Block>,
-    /// What to highlight besides the things named in the text, in the syntax of [`Thing`](crate::Thing).
+    /// What to highlight besides the things named in the text, in the syntax of `Thing`.
     pub focus: String,
     /// The conditions that the text claims are true at that moment.
     pub holds: Vec<String>,

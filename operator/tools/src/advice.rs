@@ -215,7 +215,7 @@ impl Advisor {
     /// The outlook for each of [`Advisor::brokers`].
     ///
     /// # Errors
-    /// Same as [`Advisor::outlook`].
+    /// Same as `Advisor::outlook`.
     pub fn outlooks(&self) -> Result<Vec<Outlook>, String> {
         self.brokers().into_iter().map(|broker| self.outlook(broker)).collect()
     }

@@ -11,7 +11,7 @@ pub(crate) const ITEM_POINTS: u32 = 5;
 /// What earns points in an item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Rubric {
-    /// Solving it earns [`ITEM_POINTS`].
+    /// Solving it earns `ITEM_POINTS`.
     Whole,
     /// Each correct first choice and each goal of a lesson earns a point. Cards and options count from 0.
     Cards {

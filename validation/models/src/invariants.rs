@@ -4,9 +4,9 @@
 
 use crate::replicas::{Replica, ReplicaSet, Replicas, members};
 
-/// The bit index for [`weak_isr`].
+/// The bit index for `weak_isr`.
 pub const WEAK: u32 = 0;
-/// The bit index for [`strong_isr`].
+/// The bit index for `strong_isr`.
 pub const STRONG: u32 = 1;
 
 /// Every replica that considers itself the leader agrees with every member of *its own view* of the ISR on all records

@@ -17,7 +17,7 @@ pub struct Partition<const R: usize, const L: usize, const E: usize> {
 pub type SmallPartition = Partition<3, 4, 4>;
 /// Fits larger sizes that are still feasible to explore.
 pub type MiddlePartition = Partition<5, 8, 8>;
-/// Fits every size up to [`Size::MAX`].
+/// Fits every size up to `Size::MAX`.
 pub type LargePartition = Partition<8, 16, 15>;
 
 impl<const R: usize, const L: usize, const E: usize> Partition<R, L, E> {

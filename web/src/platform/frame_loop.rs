@@ -1,6 +1,6 @@
 //! The page's single `requestAnimationFrame` loop. It sleeps while nothing moves, so a paused page does no work.
 //!
-//! Anything that changes what a frame would draw must call [`wake`]. Messages, renders, new subscribers and resized
+//! Anything that changes what a frame would draw must call `wake`. Messages, renders, new subscribers and resized
 //! elements do so already.
 
 use super::{clock, panic, window};

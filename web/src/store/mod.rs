@@ -114,7 +114,7 @@ impl fmt::Debug for Store {
 
 impl Store {
     /// Creates the store from the URL, or from the state stored in this browser. `words` is the language's file;
-    /// without it, call [`Store::fetch_words`].
+    /// without it, call `Store::fetch_words`.
     pub fn open(lang: Lang, words: Option<String>, export: Draw) -> Store {
         // The loader has already chosen the theme, from storage or at the request of an embedding page.
         let theme = dom::root_value("data-theme").unwrap_or_default();

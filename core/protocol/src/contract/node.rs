@@ -1,7 +1,7 @@
 //! The contract between a node and its driver.
 //!
 //! A node is a function from (state, now, input) to effects. It has no clock, randomness or I/O of its own. It requests
-//! a timer within a range and the driver picks the exact time, and it calls [`Out::pick`] where Kafka would use
+//! a timer within a range and the driver picks the exact time, and it calls `Out::pick` where Kafka would use
 //! `Random`. Effects are an ordered list of plain values.
 //!
 //! Each process keeps its durable state in a `disk` field with a dedicated type. A crash extracts the disk and drops
@@ -298,7 +298,7 @@ pub enum Effect {
 pub struct Out {
     /// The effects, in the order the node requested them.
     pub effects: Vec<Effect>,
-    /// The generator used by [`Out::pick`].
+    /// The generator used by `Out::pick`.
     pub dice: Rng,
     /// The evaluations of a student's rule. They are only reported; the driver need not act on them.
     pub rule_calls: Vec<crate::rule::RuleCall>,

@@ -61,7 +61,7 @@ pub enum Kind {
     Gone(Text),
     Deleted,
     OffsetEpoch(TopicPartition),
-    /// A member id and an instance id, combined by [`joined`].
+    /// A member id and an instance id, combined by `joined`.
     Instance(Text),
     OffsetMetadata(TopicPartition),
 }

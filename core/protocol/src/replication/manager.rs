@@ -220,7 +220,7 @@ impl ReplicaManager {
         matches!(message.part(), Subsystem::Replication)
     }
 
-    /// Handles one message. Messages that [`ReplicaManager::handles_message`] rejects are ignored.
+    /// Handles one message. Messages that `ReplicaManager::handles_message` rejects are ignored.
     pub fn on_message(&mut self, now: Time, image: &Image, ctx: Ctx, envelope: Envelope, out: &mut Out) {
         self.forget_answers(now);
         self.update_throttle(now, image);
@@ -283,7 +283,7 @@ impl ReplicaManager {
         self.serve_held_back(now, image, out);
     }
 
-    /// Handles a timer. Timers that [`ReplicaManager::handles`] rejects are ignored.
+    /// Handles a timer. Timers that `ReplicaManager::handles` rejects are ignored.
     pub fn on_timer(&mut self, now: Time, image: &Image, ctx: Ctx, timer: Timer, out: &mut Out) {
         self.forget_answers(now);
         self.update_throttle(now, image);

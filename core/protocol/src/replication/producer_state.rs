@@ -221,7 +221,7 @@ impl ProducerStateManager {
     /// Validates a transaction marker as strictly as the release and the transaction's version require.
     ///
     /// # Errors
-    /// See [`Self::check_end`].
+    /// See `Self::check_end`.
     pub fn check_marker(&self, end: &Record, features: &Features) -> Result<(), ErrorCode> {
         let counts_epochs = features.transaction_version_2 && !end.marks.has(RecordAttributes::SAME_EPOCH);
         let strict = counts_epochs && features.late_ends_refused;

@@ -17,7 +17,7 @@ impl Program {
     /// Evaluates the rule on the values of [`super::Point::inputs`].
     ///
     /// # Errors
-    /// If it uses a null value, computes NaN, or takes more than [`MAX_STEPS`] steps.
+    /// If it uses a null value, computes NaN, or takes more than `MAX_STEPS` steps.
     pub fn evaluate(&self, inputs: &[Value]) -> Result<Value, RuleError> {
         let mut scope = inputs.to_vec();
         scope.resize(self.point().inputs().len(), Value::Null);

@@ -4,7 +4,7 @@
 //! it. [`Program`] parses, type-checks and evaluates an expression. [`Rule`] is the `Copy` handle that settings hold. A
 //! [`Override`] replaces a single answer instead of the whole rule.
 //!
-//! Invariants: evaluation ends within [`MAX_STEPS`] steps and never panics. It uses only exactly rounded floating-point
+//! Invariants: evaluation ends within `MAX_STEPS` steps and never panics. It uses only exactly rounded floating-point
 //! operations, so every platform computes the same answer.
 
 mod error;

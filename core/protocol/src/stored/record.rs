@@ -173,8 +173,7 @@ pub enum LeaderRecoveryState {
     Recovering,
 }
 
-/// A topic-level setting that can change while the cluster runs. Sizes and durations are packed into 32 bits; see
-/// [`crate::config::unpack_long`].
+/// A topic-level setting that can change while the cluster runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum TopicConfig {
     /// `min.insync.replicas`; the value is a count.

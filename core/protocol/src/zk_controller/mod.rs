@@ -160,7 +160,7 @@ impl KafkaController {
         }
     }
 
-    /// Handles a message accepted by [`KafkaController::handles_message`].
+    /// Handles a message accepted by `KafkaController::handles_message`.
     pub fn on_message(&mut self, now: Time, zk: &mut dyn ZooKeeper, envelope: Envelope, out: &mut Out) {
         let Envelope { from, correlation, message, .. } = envelope;
         match message {
@@ -200,7 +200,7 @@ impl KafkaController {
         }
     }
 
-    /// Handles a timer accepted by [`KafkaController::handles`].
+    /// Handles one of the controller's timers.
     pub fn on_timer(&mut self, now: Time, zk: &mut dyn ZooKeeper, timer: Timer, out: &mut Out) {
         match timer {
             Timer::ControllerThread => {

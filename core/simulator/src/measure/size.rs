@@ -1,7 +1,7 @@
 //! Estimates message sizes from Kafka's and ZooKeeper's schemas: the header plus the listed items.
 //!
 //! To keep runs comparable, the model is fixed: client ids and topic names have ten characters, record values have
-//! [`VALUE`] bytes unless the run sets a record size, and a message has one batch header per partition. Fetches are incremental
+//! `VALUE` bytes unless the run sets a record size, and a message has one batch header per partition. Fetches are incremental
 //! (KIP-227): a request lists a partition only if its position has changed, and a response only if there is something
 //! to report. TCP, IP and TLS overhead is not counted.
 //!

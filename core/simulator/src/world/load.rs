@@ -8,7 +8,7 @@
 //! - The disks write every record that arrives, and read those that have left the page cache. A broker's produce and
 //!   fetch messages wait until the disks are idle.
 //! - The page cache holds the broker's most recent writes. A record's timestamp tells whether it is among them.
-//! - A message that would wait for more than [`MAX_WAIT`] is lost, as its connection would have timed out. A throttle
+//! - A message that would wait for more than `MAX_WAIT` is lost, as its connection would have timed out. A throttle
 //!   counts towards that only with `acks=0`, where nothing else limits the requests in flight.
 
 use crate::world::limits::{Limit, NodeConfigs};

@@ -142,7 +142,7 @@ pub(crate) fn offset_spec(text: &str) -> Result<OffsetSpec, String> {
     }
 }
 
-/// Formats the value for [`offset_spec`].
+/// Formats the value for `offset_spec`.
 pub fn show_offset_spec(spec: OffsetSpec) -> String {
     match spec {
         OffsetSpec::Earliest => String::from("earliest"),

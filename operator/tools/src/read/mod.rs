@@ -1,4 +1,4 @@
-//! Reads tool output, configuration and deployment files into a [`ClusterDescription`].
+//! Reads tool output, configuration and deployment files into a `ClusterDescription`.
 //!
 //! Every input item is either used or reported. Each line is consumed by a reader or counted as unread (`lines`), each
 //! key passes through one function (`settings`), each service is classified once (`container`), and the YAML readers

@@ -148,7 +148,7 @@ impl Clip {
         stage.still(&self.snapshot(cursor), at.time)
     }
 
-    /// All frames of a beat, [`FRAME_MILLIS`] apart.
+    /// All frames of a beat, `FRAME_MILLIS` apart.
     pub fn motion(&self, stage: &Stage<'_>, beat: &Beat) -> Vec<Picture> {
         let count = (motion_millis(beat) / FRAME_MILLIS) as u32;
         let progress = (1..=count).map(|frame| f64::from(frame) / f64::from(count));

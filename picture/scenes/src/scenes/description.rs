@@ -47,7 +47,7 @@ impl Stage<'_> {
         Outline::of(&canvas).sections()
     }
 
-    /// Describes the last frame of [`Self::take`].
+    /// Describes the last frame of a beat.
     pub fn describe_beat(&self, beat: &Beat, before: &Snapshot, after: &Snapshot) -> Vec<Section> {
         let stage = self.with_ample_room();
         let beat = &*after.witnessed(beat);

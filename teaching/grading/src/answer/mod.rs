@@ -78,7 +78,7 @@ pub struct Answer {
     pub who: String,
     /// A reply to each question.
     pub replies: Vec<Reply>,
-    /// The actions and the final cursor position, as lines of a recorded run; or the lines of a [shift](Answer::shift).
+    /// The actions and the final cursor position, as lines of a recorded run; or the lines of a [shift](Answer::of_shift).
     pub script: Vec<String>,
     /// The work on each item of homework.
     pub work: Vec<Work>,

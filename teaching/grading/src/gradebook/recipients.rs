@@ -92,7 +92,7 @@ impl Recipients<'_> {
         self.answers.partition_point(|other| *other < answer)
     }
 
-    /// Writes each student's best grade; see [`Gradebook::fill`]. Also returns its notes as remarks,
+    /// Writes each student's best grade; see `Gradebook::fill`. Also returns its notes as remarks,
     /// followed by the members of each group and the rows that are not students.
     pub fn fill(&self, target: &Target, options: FillOptions, translate: &Say<'_>) -> (Filled, Vec<Remark>) {
         let filled = self.book.fill(&self.marks, &self.students, target, options);

@@ -1,6 +1,6 @@
 //! The transitions of the partition models, each with a guard and an effect.
 //!
-//! [`enabled`] evaluates the guard, [`apply`] performs an enabled action, and [`every_action`] enumerates the
+//! [`enabled`] evaluates the guard, [`apply`] performs an enabled action, and `every_action` enumerates the
 //! candidates. The actions are defined by role in [`controller`], [`leader`] and [`follower`].
 //!
 //! Source: KafkaReplication.tla for the shared actions, and the module of each [`Spec`] for the rest.

@@ -65,18 +65,18 @@ pub enum Input<A> {
 }
 
 /// When a timer may fire. Timers are normally slower than messages, so firing one while messages are in flight costs
-/// [`EARLY_TIMERS`].
+/// `EARLY_TIMERS`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum MayFire {
     /// Whenever it is armed.
     Always,
-    /// Only in unusual runs; it always costs [`EARLY_TIMERS`].
+    /// Only in unusual runs; it always costs `EARLY_TIMERS`.
     Hastily,
     /// Never, because it has no effect or its effect is outside this world's scope.
     Never,
     /// Only when the request to this node, or its response, has been lost.
     WhenLost(NodeId, Channel),
-    /// Costs [`EARLY_TIMERS`] while this node has the request parked, which shows that the node is alive.
+    /// Costs `EARLY_TIMERS` while this node has the request parked, which shows that the node is alive.
     UnlessParked(NodeId, Channel),
     /// Even while messages are in flight, because its delay is no longer than a message's.
     Soon,
@@ -110,7 +110,7 @@ pub struct Choice<A> {
     pub act: A,
     /// The budget that it is charged to.
     pub budget: Option<Budget>,
-    /// Whether it is slower than messages, and so costs [`EARLY_TIMERS`] while any are in flight.
+    /// Whether it is slower than messages, and so costs `EARLY_TIMERS` while any are in flight.
     pub slow: bool,
     /// Whether it breaks all of the node's connections. Peers notice immediately.
     pub breaks_connections: bool,

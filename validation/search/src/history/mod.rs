@@ -59,7 +59,7 @@ pub enum HistoryEvent {
         acks: Acks,
         /// Whether the producer is idempotent.
         idempotent: bool,
-        /// The records' serial numbers, as a range of [`History::values`].
+        /// The records' serial numbers, as a range of `History::values`.
         values: Range<u32>,
     },
     /// A batch was sent again.

@@ -1,8 +1,8 @@
 //! Browser storage, divided by who can change a value.
 //!
 //! - [`Work`] is shared by all tabs. [`update`] is the only way to write it.
-//! - A tab's run is copied for the next tab, unless that would replace a newer run: see [`RunSlot`].
-//! - [`save`] writes a preference, or else a value that no other tab can see, such as a draft.
+//! - A tab's run is copied for the next tab, unless that would replace a newer run: see `RunSlot`.
+//! - `save` writes a preference, or else a value that no other tab can see, such as a draft.
 //!
 //! An embedded page starts with empty storage and keeps its values only in memory. So does a SCORM package, apart from
 //! the student's unfinished items.

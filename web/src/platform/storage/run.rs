@@ -19,7 +19,7 @@ pub(crate) const HOMEWORK: &str = "homework";
 /// The values that are stored together.
 pub(crate) const KEYS: [&str; 5] = [SESSION, SCENE, OWN, LESSON, HOMEWORK];
 
-/// The value of each of the [`KEYS`].
+/// The value of each of the `KEYS`.
 pub type Texts = [Option<String>; 5];
 
 /// A tab's access to the stored run.

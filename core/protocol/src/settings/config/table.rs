@@ -326,7 +326,7 @@ settings! {
     /// Records without a key go to partitions whose leader is in the producer's rack (KIP-1123, 4.4).
     partitioner_rack_aware: bool = false;
         "partitioner.rack.aware" Producer Boolean Bool 0.. Kafka Client "ProducerConfig";
-    /// For producers and consumers; see [`Settings::of_consumer`] for consumers before 2.0.
+    /// For producers and consumers; see `Settings::of_consumer` for consumers before 2.0.
     request_timeout: Span = Span::millis(30_000);
         "request.timeout.ms" Producer Int Millis 1.. Simulator Client "CommonClientConfigs";
     delivery_timeout: Span = Span::millis(120_000);

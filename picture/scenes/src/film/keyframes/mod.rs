@@ -1,6 +1,6 @@
 //! The motion of a beat as keyframes, which `static/keyframes.js` plays without the simulator.
 //!
-//! A beat is drawn every [`SAMPLE_MILLIS`]. Each item becomes a [`Track`]: its markup with a [`HOLE`] for every number
+//! A beat is drawn every `SAMPLE_MILLIS`. Each item becomes a [`Track`]: its markup with a hole for every number
 //! that changes, and the few values from which that number can be interpolated. The browser only fills in the holes, so
 //! it knows nothing about scenes.
 
@@ -36,7 +36,7 @@ pub struct Motion {
 }
 
 impl Motion {
-    /// The keyframes of pictures that are [`SAMPLE_MILLIS`] apart. Their markup is added to `items`.
+    /// The keyframes of pictures that are `SAMPLE_MILLIS` apart. Their markup is added to `items`.
     pub fn of(pictures: impl IntoIterator<Item = Picture>, items: &mut Items) -> Motion {
         let mut recorders = Vec::new();
         let mut views: Vec<(usize, String, f64)> = Vec::new();

@@ -3,7 +3,7 @@
 //! The *partition* world has a single controller, so metadata commits immediately and only its propagation to brokers
 //! takes time. The *cluster* world has a quorum of controllers. The search starts once the topic exists and all brokers
 //! are in sync ([`World::prelude`]). Bugs that exist in every Kafka release are disabled unless requested
-//! ([`KNOWN_BUGS`]).
+//! (`KNOWN_BUGS`).
 //!
 //! Routine timers and messages are not explored (`policy`): registrations and heartbeats arrive immediately, brokers
 //! are fenced explicitly rather than by timeout, and the controller's periodic tasks do not run on their own. `rules`

@@ -373,7 +373,7 @@ impl Reel {
         self.show_last(session, playback, beats, floor)
     }
 
-    /// Like [`Reel::show_before`], for the last of these consecutive beats.
+    /// Like `Reel::show_before`, for the last of these consecutive beats.
     pub fn show_last(
         &mut self,
         session: &mut Session,

@@ -29,7 +29,7 @@ impl Session {
         }
     }
 
-    /// The result of [`Session::find_key_records`], unless the run has changed since.
+    /// The result of `Session::find_key_records`, unless the run has changed since.
     pub fn key_records(&self) -> Option<KeyRecords> {
         self.key_records.as_ref().filter(|known| known.past == self.past).map(|known| known.records)
     }
