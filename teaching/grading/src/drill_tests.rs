@@ -48,9 +48,9 @@ fn translate(key: &str, args: &[(&str, String)]) -> String {
 }
 
 #[test]
-fn only_a_task_with_a_drill_has_format_4() {
+fn a_drill_item_names_its_rule_and_its_level() {
     let mut task = task();
-    assert!(task.text().starts_with(TEXT));
+    assert!(task.text().starts_with(&TEXT.replace("task 4", "task 5")));
     task.items[0] = Item::read("lab high-watermark").expect("a lab");
     assert!(task.text().starts_with("task 5\n") && task.items[0].drill().is_none());
     for item in ["drill vote", "drill vote-4", "drill duplicate-1", "lab vote-2"] {

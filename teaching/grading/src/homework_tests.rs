@@ -67,15 +67,8 @@ fn solve(item: &Item) -> Work {
 }
 
 fn grade(grader: &Grader, who: &str, work: Vec<Work>) -> Mark {
-    let format = if work.iter().flat_map(|work| &work.lines).any(|line| line == "format 5") {
-        7
-    } else if work.iter().any(|work| work.item.kind == ItemKind::Lesson) {
-        5
-    } else {
-        3
-    };
     let text = Answer::of_work(grader.task(), who, vec![Reply::Wrote("So.".into())], work).text();
-    assert!(text.starts_with(&format!("answer {format}\n")), "{text}");
+    assert!(text.starts_with("answer 7\n"), "{text}");
     let mut found = Found::default();
     gather("Anna Schmidt_7_assignsubmission_file/answer.txt", text.as_bytes(), &mut found);
     grader.grade(&found.answers[0])
@@ -88,7 +81,7 @@ fn all_work() -> Vec<Work> {
 #[test]
 fn homework_is_one_text_whose_id_depends_on_the_items_but_not_on_their_order() {
     assert_eq!(Task::read(&task().text()), Ok(task()));
-    assert!(task().text().starts_with(TEXT));
+    assert!(task().text().starts_with(&TEXT.replace("task 3", "task 5")));
     let mut other = task();
     other.items.reverse();
     assert_eq!(other.id(), task().id());

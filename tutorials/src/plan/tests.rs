@@ -164,20 +164,20 @@ fn a_bom_crlf_and_trailing_spaces_in_a_plan_are_ignored() {
 }
 
 #[test]
-fn only_edits_that_add_a_drill_have_format_2() {
+fn a_drill_of_format_2_is_written_in_the_newest_format() {
     let text = "plan 2\nfrom replication\nstep isr 10\nstep drill-isr-2 6\n";
     let mut plan = Plan::open(text, Lang::English).unwrap();
-    assert!(Edits::of(&plan).text().starts_with(text));
+    assert!(Edits::of(&plan).text().starts_with(&text.replace("plan 2", "plan 6")));
     assert_eq!(plan.steps.remove(1).drill(), Some("isr-2".parse().unwrap()));
     assert!(Edits::of(&plan).text().starts_with("plan 6\n"));
 }
 
 #[test]
-fn only_edits_that_add_a_lesson_or_a_run_have_format_3() {
+fn a_lesson_and_a_run_of_format_3_are_written_in_the_newest_format() {
     let run = Addition::Run { title: "宕机: 1".into(), scene: "quorum".into(), text: "brokers 5\n".into() };
     let text = format!("plan 3\nfrom replication\nstep lesson:15-acks:2-5 8\nstep {} 5\n", run.step(5).name);
     let mut plan = Plan::open(&text, Lang::English).unwrap();
-    assert!(Edits::of(&plan).text().starts_with(&text));
+    assert!(Edits::of(&plan).text().starts_with(&text.replace("plan 3", "plan 6")));
     assert_eq!(plan.steps.remove(0).kind, StepKind::Lesson("15-acks".into(), 2..=5));
     assert_eq!(Addition::parse(&plan.steps.remove(0).name), Some(run));
     assert!(Edits::of(&plan).text().starts_with("plan 6\n"));

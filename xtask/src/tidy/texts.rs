@@ -244,7 +244,7 @@ mod tests {
 
     #[test]
     fn marks_of_unfinished_work_are_found_in_code_and_comments() {
-        let text = "// TODO later\nfn a() { todo!() }\n#[ignore]\nlet todos = \"todo!\";\n";
+        let text = "// TODO later\nfn a() { todo!() }\n#[ignore]\nconst TODOS: &str = \"todo!\";\n";
         assert_eq!(found(no_marks, "core/src/a.rs", text).len(), 3);
     }
 

@@ -522,7 +522,7 @@ mod tests {
         for (name, value) in Features::of(Release::V3_9).lines() {
             assert_eq!(features.set(name, &value), Ok(()));
         }
-        assert_eq!(features, Features::of(Release::V3_9));
+        assert_eq!(features.lines(), Features::of(Release::V3_9).lines());
         assert!(features.set("elf", "on").unwrap_err().contains("elr"));
         assert!(features.set("elr", "yes").unwrap_err().contains("on or off"));
     }

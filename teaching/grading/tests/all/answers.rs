@@ -3,6 +3,7 @@
 
 use kraftscope_core::history::{History, ScriptTiming};
 use kraftscope_grading::{Answer, Grader, ItemMark, Submission, Task, Verdict, Work};
+use kraftscope_tutorials::incidents::{INCIDENTS, ReplayedShift};
 use kraftscope_tutorials::plan::{PLANS, Plan};
 use kraftscope_tutorials::{Beginning, Challenge, Item, Lesson};
 use kraftscope_words::Lang;
@@ -123,15 +124,15 @@ fn an_attempt_with_a_cut_link_is_graded_by_the_rules_of_its_format() {
     let send = "send producer-1 orders k";
     let lines = ["cut producer-1 broker-1", send, "run 300ms", send, "run 300ms", "heal all", "run 1s"];
     for (timing, format, verdict) in [
-        (ScriptTiming::ExactWithOldCuts, "answer 1\n", Verdict::Open),
-        (ScriptTiming::LastEventWithOldCuts, "answer 1\n", Verdict::Open),
-        (ScriptTiming::Exact, "answer 6\n", Verdict::Solved),
+        (ScriptTiming::ExactWithOldCuts, None, Verdict::Open),
+        (ScriptTiming::LastEventWithOldCuts, None, Verdict::Open),
+        (ScriptTiming::Exact, Some("format 4"), Verdict::Solved),
     ] {
         let mut history = task.definition.history_with(timing).expect("the setup runs");
         let begins = Beginning::of(&history);
         Lesson::play(&mut history, &lines.map(String::from)).expect("the lines run");
         let text = Answer::of(&task, "", Vec::new(), &begins, &history).text();
-        assert!(text.starts_with(format), "{text}");
+        assert_eq!(text.lines().find(|line| line.starts_with("format ")), format, "{text}");
         let submission = Submission { from: String::new(), who: String::new(), text: Ok(text) };
         let mark = Grader::new(task.clone()).expect("a challenge").grade(&submission);
         assert_eq!((mark.verdict, mark.run), (verdict, history.to_text()), "{timing:?}");
@@ -154,8 +155,12 @@ fn first_edition_answers_to_every_drill_keep_their_points_and_are_confirmed_by_r
 
 #[test]
 fn the_homework_of_every_plan_can_be_graded() {
+    fn replay(name: &str, _: u64, _: &[String]) -> Result<ReplayedShift, String> {
+        let shift = ReplayedShift { failure: None, decisions: 0, run: String::new() };
+        if INCIDENTS.contains(&name) { Ok(shift) } else { Err(format!("there is no incident '{name}'")) }
+    }
     for (name, lang) in PLANS.iter().flat_map(|name| Lang::WRITTEN.map(|lang| (name, lang))) {
         let task = Task::read(&Plan::built_in(name, lang).expect("a plan").homework).expect("a task");
-        assert!(Grader::new(task).is_ok(), "{name}");
+        assert_eq!(Grader::with_incidents(task, replay).err(), None, "{name}");
     }
 }

@@ -187,7 +187,7 @@ fn the_stated_rule_gives_the_key_in_homework_of_the_first_edition() {
 
 #[test]
 fn the_manual_states_the_same_rules() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/drills.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/drills.md");
     let manual = std::fs::read_to_string(path).expect("the manual").replace('`', "").replace('\'', "’");
     for rule in Rule::ALL {
         let stated = kraftscope_words::tr(Lang::English, &format!("drill.summary.{}", rule.name()));

@@ -93,7 +93,7 @@ fn work_stored_by_earlier_releases_is_read_whole() {
     storage::testing::plant(&attempt::key(&task()), old);
     let stored = storage::Work::write(&Attempt::load(&task()));
     let json = |text: &str| serde_json::from_str::<serde_json::Value>(text).expect("JSON");
-    assert_eq!(json(&stored), json(old));
+    assert_eq!(json(&stored), json(&old.replace(r#""format":1"#, r#""format":3"#)));
 }
 
 #[test]

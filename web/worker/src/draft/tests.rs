@@ -73,7 +73,15 @@ fn check_random_runs(preset: &str) {
     let counted = test_support::fixed_sample(0..SEEDS, 2);
     let mut questions = 0;
     for seed in test_support::sample(0..SEEDS, 2) {
-        let asked = check(&Run::play(draw(seed, preset)).expect("a cluster").text());
+        let (genesis, plan) = draw(seed, preset);
+        let refusal = genesis.refusal();
+        let run = Run::play((genesis, plan)).expect("a cluster").text();
+        // A recording only warns about what is not simulated, but a lesson refuses it.
+        if let Some(gap) = refusal {
+            assert!(lesson(&run, Lang::English).is_err_and(|why| why.contains(&gap.to_string())), "{run}");
+            continue;
+        }
+        let asked = check(&run);
         if counted.contains(&seed) {
             questions += asked;
         }
