@@ -30,7 +30,7 @@ jobs:
         part: ${{ fromJSON(inputs.strict && '["rust", "browser", "kafka", "dist"]' || '["all"]') }}
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - name: Allow the user namespaces that the sandboxes of WebKit and Firefox need
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/cache@v5
@@ -55,7 +55,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - run: cargo xtask test --dist
   clippy:
     runs-on: ${{ matrix.system }}

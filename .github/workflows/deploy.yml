@@ -23,7 +23,7 @@ jobs:
       - uses: actions/checkout@v6
       - id: pages
         uses: actions/configure-pages@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - uses: actions/cache@v5
         with:
           path: |

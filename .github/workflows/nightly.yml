@@ -22,7 +22,7 @@ jobs:
         system: [windows-latest, macos-latest]
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - name: Run the README's test command as a user does
         run: CI=false cargo xtask test
         shell: bash
@@ -31,14 +31,14 @@ jobs:
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - run: cargo xtask mutants
   packages:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - run: cargo xtask package --verify
       - run: cargo xtask docs
   speed:
@@ -83,7 +83,7 @@ jobs:
       SCRIPTS: 10
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - name: Play random scripts that no other night gets on a real Kafka cluster
         run: cargo xtask twin --random "$SCRIPTS" --seed $(( 1000 + GITHUB_RUN_NUMBER * SCRIPTS )) --mode "$MODE" --shrink
       - if: failure()
@@ -98,7 +98,7 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - name: Compare seeds that no other night gets with Kafka's own classes
         run: cargo xtask lockstep --steps 1000000 --seed $(( 100000 + GITHUB_RUN_NUMBER * 10000 )) --checks
       - if: failure()

@@ -38,7 +38,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
-      - run: rustup toolchain install
+      - uses: ./.github/actions/toolchains
       - name: Build dist, and run the smoke tests on it
         run: cargo xtask test --dist
         env:

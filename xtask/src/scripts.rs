@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 /// Pinned, because browser type definitions differ between versions.
 const TYPESCRIPT: &str = "typescript@7.1.2";
-const BIOME: &str = "@biomejs/biome@2.6.11";
+const BIOME: &str = "@biomejs/biome@2.6.13";
 
 /// The directories with a `tsconfig.json`. The service worker has its own, because its globals differ from a page's.
 const PROJECTS: [&str; 2] = ["static", "static/offline"];

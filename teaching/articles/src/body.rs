@@ -5,7 +5,7 @@ use crate::prose::{Prose, anchor};
 use kraftscope_scenes::clip::ClipSource;
 use kraftscope_tutorials::Block;
 use kraftscope_words::Lang;
-use maud::{Markup, Render, html};
+use maud::{Html, Output, ToHtml, html};
 
 /// A page's body.
 #[derive(Debug)]
@@ -14,14 +14,14 @@ pub(crate) struct Body {
     pub(crate) headings: Vec<Heading>,
     pub(crate) figures: Vec<Figure>,
     pub(crate) prose: Prose,
-    parts: Vec<Markup>,
+    parts: Vec<Html>,
 }
 
 /// An entry of the table of contents.
 #[derive(Debug)]
 pub(crate) struct Heading {
     pub(crate) anchor: String,
-    pub(crate) text: Markup,
+    pub(crate) text: Html,
 }
 
 impl Body {
@@ -35,11 +35,11 @@ impl Body {
         })
     }
 
-    pub(crate) fn push(&mut self, part: Markup) {
+    pub(crate) fn push(&mut self, part: Html) {
         self.parts.push(part);
     }
 
-    pub(crate) fn heading(&mut self, text: impl Render, english: &str) {
+    pub(crate) fn heading(&mut self, text: impl ToHtml, english: &str) {
         let mut anchor = anchor(english);
         if self.headings.iter().any(|heading| heading.anchor == anchor) {
             anchor = format!("{anchor}-{}", self.headings.len() + 1);
@@ -48,14 +48,14 @@ impl Body {
     }
 
     /// A heading with this anchor. The aliases lead to it too.
-    pub(crate) fn heading_at(&mut self, text: impl Render, anchor: String, aliases: &[String]) {
+    pub(crate) fn heading_at(&mut self, text: impl ToHtml, anchor: String, aliases: &[String]) {
         self.push(html! {
             h2 id=(anchor) {
                 @for alias in aliases { span id=(alias) {} }
                 a href={ "#" (anchor) } { (text) }
             }
         });
-        self.headings.push(Heading { anchor, text: text.render() });
+        self.headings.push(Heading { anchor, text: text.to_html() });
     }
 
     pub(crate) fn text(&mut self, blocks: &[Block]) {
@@ -66,9 +66,9 @@ impl Body {
     pub(crate) fn figure(
         &mut self,
         sources: &[ClipSource],
-        header: &Markup,
+        header: &Html,
         has_question: bool,
-    ) -> Result<Markup, String> {
+    ) -> Result<Html, String> {
         let figure = Figure::new(sources, self.lang)?;
         let markup = figure.html(self.figures.len() + 1, header, has_question);
         self.figures.push(figure);
@@ -76,8 +76,11 @@ impl Body {
     }
 }
 
-impl Render for Body {
-    fn render(&self) -> Markup {
-        html! { @for part in &self.parts { (part) "\n" } }
+impl ToHtml for Body {
+    fn append_html_to(&self, output: &mut Output) {
+        for part in &self.parts {
+            output.push(part);
+            output.push("\n");
+        }
     }
 }

@@ -11,7 +11,7 @@ use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{ArticleText, Block, CardText, Control, Lesson, Predict};
 use kraftscope_words::{Lang, side_title, t, tr};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Adds every card of a lesson. The reader can try its goals in the topic's lesson.
 pub(crate) fn add(body: &mut Body, text: &ArticleText, english: &Lesson, topic: Topic) -> Result<(), String> {
@@ -58,7 +58,7 @@ pub(crate) fn add(body: &mut Body, text: &ArticleText, english: &Lesson, topic: 
 }
 
 /// The verdicts on all options, for print. With JavaScript, each is shown in its option instead.
-fn answer_key(cards: &[CardText], lang: Lang) -> Markup {
+fn answer_key(cards: &[CardText], lang: Lang) -> Html {
     let questions: Vec<&Predict> = cards.iter().filter_map(|card| card.asked.as_ref()).collect();
     html! {
         @if !questions.is_empty() {
@@ -74,7 +74,7 @@ fn answer_key(cards: &[CardText], lang: Lang) -> Markup {
 }
 
 /// A figure if the card shows anything new, and a second one if it compares two clusters.
-fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Markup, String> {
+fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Html, String> {
     let step = &lesson.cards[card];
     let has_question = step.predict.is_some();
     let is_same = step.script.is_empty() && step.genesis.is_empty() && step.scene.is_empty();
@@ -102,7 +102,7 @@ fn figures(body: &mut Body, lesson: &Lesson, card: usize) -> Result<Markup, Stri
 }
 
 /// A figure below its options and their outcomes. Without JavaScript, all outcomes are listed.
-fn figure_with_control(body: &mut Body, control: &Control, has_question: bool) -> Result<Markup, String> {
+fn figure_with_control(body: &mut Body, control: &Control, has_question: bool) -> Result<Html, String> {
     let mut sources = Vec::new();
     let mut outcomes = Vec::new();
     for option in &control.options {
@@ -136,7 +136,7 @@ fn mode_title(mode: Mode, compared: Mode, lang: Lang) -> String {
     side_title(lang, mode, compared).unwrap_or_else(|| tr(lang, &format!("mode.{}", mode.name())))
 }
 
-fn question(predict: &Predict, lang: Lang) -> Markup {
+fn question(predict: &Predict, lang: Lang) -> Html {
     html! {
         div.question {
             p { b { (tr(lang, "article.predict")) } " " (styled(&predict.question)) }
@@ -146,7 +146,7 @@ fn question(predict: &Predict, lang: Lang) -> Markup {
     }
 }
 
-fn reasons(predict: &Predict, lang: Lang) -> Markup {
+fn reasons(predict: &Predict, lang: Lang) -> Html {
     html! {
         ol.reasons {
             @for answer in &predict.answers {
@@ -161,7 +161,7 @@ fn reasons(predict: &Predict, lang: Lang) -> Markup {
 }
 
 /// A card's goal without its solution.
-fn goal(card: &CardText, url: &str, lang: Lang) -> Markup {
+fn goal(card: &CardText, url: &str, lang: Lang) -> Html {
     html! {
         div.goal {
             p { b { (tr(lang, "lesson.goal")) } " " (styled(&card.goal)) }

@@ -5,7 +5,7 @@ use crate::prose::{anchor, symbols};
 use crate::{Site, Topic, preview};
 use kraftscope_scenes::svg::DEFS;
 use kraftscope_words::{Lang, tr};
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 /// The simulator's page, relative to an article.
 pub(crate) const ROOT: &str = "../../";
@@ -16,7 +16,7 @@ const POLICY: &str =
 const SECTIONS: [&str; 4] = ["learn", "practice", "sandbox", "teach"];
 
 /// The page as an HTML document.
-pub(crate) fn write(site: &Site<'_>, page: &Page) -> Markup {
+pub(crate) fn write(site: &Site<'_>, page: &Page) -> Html {
     let lang = page.body.lang;
     html! {
         (DOCTYPE)
@@ -24,7 +24,7 @@ pub(crate) fn write(site: &Site<'_>, page: &Page) -> Markup {
             head { (metadata(site, page)) (link_preview(site, page)) }
             body {
                 (header(page))
-                svg.hidden-words aria-hidden="true" { (PreEscaped(DEFS)) (symbols()) }
+                svg.hidden-words aria-hidden="true" { (Html::from_already_escaped_const(DEFS)) (symbols()) }
                 main {
                     (contents(page))
                     article {
@@ -38,7 +38,7 @@ pub(crate) fn write(site: &Site<'_>, page: &Page) -> Markup {
     }
 }
 
-fn metadata(site: &Site<'_>, page: &Page) -> Markup {
+fn metadata(site: &Site<'_>, page: &Page) -> Html {
     html! {
         meta charset="utf-8";
         meta http-equiv="Content-Security-Policy" content=(POLICY);
@@ -60,7 +60,7 @@ fn metadata(site: &Site<'_>, page: &Page) -> Markup {
 }
 
 /// The tags that a chat or a social network reads.
-fn link_preview(site: &Site<'_>, page: &Page) -> Markup {
+fn link_preview(site: &Site<'_>, page: &Page) -> Html {
     html! {
         @if site.has_previews {
             meta name="twitter:card" content="summary_large_image";
@@ -80,7 +80,7 @@ fn link_preview(site: &Site<'_>, page: &Page) -> Markup {
     }
 }
 
-fn header(page: &Page) -> Markup {
+fn header(page: &Page) -> Html {
     let lang = page.body.lang;
     let pause = tr(lang, "article.pause");
     html! {
@@ -111,13 +111,13 @@ pub(crate) fn simulator_url(place: &str, lang: Lang) -> String {
     format!("{ROOT}#{place}&lang={}", lang.tag())
 }
 
-fn translation(topic: Topic, lang: Lang) -> Markup {
+fn translation(topic: Topic, lang: Lang) -> Html {
     let tag = lang.tag();
     let url = format!("../{tag}/{}.html", topic.name());
     html! { a.button.quiet lang=(tag) hreflang=(tag) href=(url) { (lang.own_name()) } }
 }
 
-fn contents(page: &Page) -> Markup {
+fn contents(page: &Page) -> Html {
     html! {
         nav.contents aria-labelledby="contents" {
             p id="contents" { (tr(page.body.lang, "article.contents")) }
@@ -131,7 +131,7 @@ fn contents(page: &Page) -> Markup {
     }
 }
 
-fn breadcrumbs(topic: Topic, lang: Lang) -> Markup {
+fn breadcrumbs(topic: Topic, lang: Lang) -> Html {
     html! {
         @if let Some(key) = topic.section() {
             a href="index.html" { (tr(lang, "article.all")) }

@@ -11,7 +11,7 @@ use kraftscope_scenes::keyframes::Motion;
 use kraftscope_scenes::{Picture, svg};
 use kraftscope_words::caption::{Caption, authored};
 use kraftscope_words::{Lang, cluster_caveat, t, tr};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use serde::Serialize;
 use serde_json::json;
 
@@ -92,7 +92,7 @@ impl Figure {
     }
 
     /// The figure as HTML, showing its key beat. After a question, readers with JavaScript see its start instead.
-    pub(crate) fn html(&self, number: usize, header: &Markup, has_question: bool) -> Markup {
+    pub(crate) fn html(&self, number: usize, header: &Html, has_question: bool) -> Html {
         let variant = &self.variants[0];
         let key = &variant.steps[variant.steps.len() - 1];
         html! {
@@ -151,18 +151,18 @@ impl Variant {
         }
     }
 
-    fn captions(&self) -> Markup {
+    fn captions(&self) -> Html {
         html! { @for step in &self.steps { li { (caption(&step.caption)) } } }
     }
 }
 
-fn picture<'a>(class: &str, step: &Step, in_layout: impl Fn(Layout) -> &'a Picture) -> Markup {
+fn picture<'a>(class: &str, step: &Step, in_layout: impl Fn(Layout) -> &'a Picture) -> Html {
     html! {
         div class=(class) role="img" aria-label=(step.caption.sentence()) {
             @for layout in Layout::ALL {
                 @let picture = in_layout(layout);
                 svg class={ "sc-svg is-" (layout) } viewBox=(svg::view_box(picture)) {
-                    (PreEscaped(compact(&shapes(picture).0)))
+                    (Html::from_already_escaped(compact(&shapes(picture).into_string())))
                 }
             }
         }
@@ -170,11 +170,11 @@ fn picture<'a>(class: &str, step: &Step, in_layout: impl Fn(Layout) -> &'a Pictu
 }
 
 /// The contents of a picture's `svg` element. The scenes escape their own text.
-pub(crate) fn shapes(picture: &Picture) -> Markup {
-    PreEscaped(picture.painted().into_iter().map(visible_markup).collect())
+pub(crate) fn shapes(picture: &Picture) -> Html {
+    Html::from_already_escaped(picture.painted().into_iter().map(visible_markup).collect())
 }
 
-fn button(name: &str, outlines: &[&str], lang: Lang) -> Markup {
+fn button(name: &str, outlines: &[&str], lang: Lang) -> Html {
     let label = tr(lang, &format!("article.{name}"));
     html! {
         button class=(name) aria-label=(label) title=(label) {
@@ -183,12 +183,12 @@ fn button(name: &str, outlines: &[&str], lang: Lang) -> Markup {
     }
 }
 
-fn caption(caption: &Caption) -> Markup {
+fn caption(caption: &Caption) -> Html {
     html! { b { (phrases(caption)) } " " span.why { (caption.why) } }
 }
 
 /// A caption's sentence, with each process in its colour.
-pub(crate) fn phrases(caption: &Caption) -> Markup {
+pub(crate) fn phrases(caption: &Caption) -> Html {
     html! {
         @for phrase in &caption.phrases {
             @if phrase.strong || phrase.node.is_some() {

@@ -43,7 +43,7 @@ pub use pages::Topic;
 pub use welcome::welcome_files;
 
 use kraftscope_words::Lang;
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 use strip::Layout;
 
@@ -138,7 +138,7 @@ impl Site<'_> {
             Topic::all().into_iter().flat_map(|topic| Lang::WRITTEN.map(|lang| self.url(topic, lang)));
         let urls = [self.address?.to_owned()].into_iter().chain(pages);
         let sitemap = html! {
-            (PreEscaped(r#"<?xml version="1.0" encoding="UTF-8"?>"#))
+            (Html::from_already_escaped_const(r#"<?xml version="1.0" encoding="UTF-8"?>"#))
             urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9" {
                 @for address in urls { url { loc { (address) } } }
             }

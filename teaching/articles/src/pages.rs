@@ -10,7 +10,7 @@ use kraftscope_tutorials::{
     TRACKS, claims,
 };
 use kraftscope_words::{Lang, t, tr};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The lesson that a claim's page leads to.
 const CLAIMS_LESSON: &str = "14-claims-checked";
@@ -99,7 +99,7 @@ impl Topic {
     }
 
     /// A link to this page from another in the same language.
-    pub(crate) fn link(self, lang: Lang) -> Result<Markup, String> {
+    pub(crate) fn link(self, lang: Lang) -> Result<Html, String> {
         Ok(html! { a href={ (self.name()) ".html" } { (self.title(lang)?) } })
     }
 
@@ -162,7 +162,7 @@ fn claim(body: &mut Body, number: u32) -> Result<String, String> {
     Ok(plain(&claim.why))
 }
 
-fn reproduced(recording: Option<Reproduction>, lang: Lang) -> Markup {
+fn reproduced(recording: Option<Reproduction>, lang: Lang) -> Html {
     let Some(Reproduction { release, file }) = recording else { return html! {} };
     let label = t(lang, "reproduced", &[("release", release.to_owned())]);
     html! { p.reproduced { a href={ "../" (file) } { (label) } } }
@@ -179,7 +179,7 @@ fn glossary(body: &mut Body) -> Result<String, String> {
         let article = ARTICLES.iter().find(|article| article.term == Some(&english));
         let link = article.map_or(Topic::Lesson(chapter), Topic::Article).link(lang)?;
         body.heading(&term.name, &english);
-        body.push(PreEscaped(kraftscope_tutorials::html(&term.meaning)));
+        body.push(Html::from_already_escaped(kraftscope_tutorials::html(&term.meaning)));
         body.push(html! { p.see { (link) } });
     }
     Ok(description)
@@ -189,7 +189,7 @@ fn index(body: &mut Body) -> Result<String, String> {
     let lang = body.lang;
     let intro = ArticleIndex::of(lang).intro;
     let all = Topic::all();
-    body.push(PreEscaped(kraftscope_tutorials::html(&intro)));
+    body.push(Html::from_already_escaped(kraftscope_tutorials::html(&intro)));
     body.push(search_box(lang));
     let mut sections = Vec::new();
     for key in all.iter().filter_map(|topic| topic.section()) {
@@ -204,7 +204,7 @@ fn index(body: &mut Body) -> Result<String, String> {
 }
 
 /// A form cannot put its words into a fragment, so `article.js` shows and submits it.
-fn search_box(lang: Lang) -> Markup {
+fn search_box(lang: Lang) -> Html {
     let prompt = tr(lang, "search.placeholder");
     html! {
         form.ask role="search" hidden {
@@ -214,7 +214,7 @@ fn search_box(lang: Lang) -> Markup {
     }
 }
 
-fn links(topics: impl Iterator<Item = Topic>, lang: Lang) -> Result<Markup, String> {
+fn links(topics: impl Iterator<Item = Topic>, lang: Lang) -> Result<Html, String> {
     Ok(html! { ul.links { @for topic in topics { li { (topic.link(lang)?) } } } })
 }
 
@@ -237,7 +237,7 @@ fn further_reading(body: &mut Body, topic: Topic) -> Result<(), String> {
 }
 
 /// The link to a page's lesson.
-pub(crate) fn lesson_button(topic: Topic, lang: Lang) -> Markup {
+pub(crate) fn lesson_button(topic: Topic, lang: Lang) -> Html {
     let url = simulator_url(&format!("lesson={}", topic.lesson()), lang);
     html! { a.button href=(url) { (tr(lang, "article.lesson")) } }
 }

@@ -4,7 +4,7 @@ use crate::document::ROOT;
 use kraftscope_scenes::{CROWN, HEART};
 use kraftscope_tutorials::{Block, Inline, PageLink, Term, glossary, html_line, places, without_links};
 use kraftscope_words::Lang;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The English terms that have a colour in the scenes, with their class in `article.css` and their symbol.
 const TERM_STYLES: [(&str, &str, Option<&str>); 11] = [
@@ -22,7 +22,7 @@ const TERM_STYLES: [(&str, &str, Option<&str>); 11] = [
 ];
 
 /// The symbols that [`TERM_STYLES`] refers to.
-pub(crate) fn symbols() -> Markup {
+pub(crate) fn symbols() -> Html {
     let frame = "M-8-9H8Q12-9 12-5V5Q12 9 8 9H-8Q-12 9-12 5V-5Q-12-9-8-9ZM-9-6V6H9V-6Z";
     let all = [("crown", CROWN), ("heart", HEART), ("frame", frame), ("bar", "M-2-12H2V12H-2Z")];
     html! {
@@ -33,8 +33,8 @@ pub(crate) fn symbols() -> Markup {
 }
 
 /// A line with its inline styles, in which terms are not marked.
-pub(crate) fn styled(runs: &[Inline]) -> Markup {
-    PreEscaped(html_line(runs))
+pub(crate) fn styled(runs: &[Inline]) -> Html {
+    Html::from_already_escaped(html_line(runs))
 }
 
 /// A heading's anchor. It is made from the English heading, so that it is the same in every language.
@@ -69,7 +69,7 @@ impl Prose {
         Ok(Prose { terms: read(lang)?, english, linked: Vec::new(), lang })
     }
 
-    pub(crate) fn blocks(&mut self, blocks: &[Block]) -> Markup {
+    pub(crate) fn blocks(&mut self, blocks: &[Block]) -> Html {
         html! {
             @for block in blocks {
                 @match block {
@@ -82,7 +82,7 @@ impl Prose {
     }
 
     /// One paragraph. A term has its colour only once in it, because more would make it hard to read.
-    fn line(&mut self, runs: &[Inline]) -> Markup {
+    fn line(&mut self, runs: &[Inline]) -> Html {
         let mut coloured = Vec::new();
         html! {
             @for run in runs {
@@ -97,7 +97,7 @@ impl Prose {
     }
 
     /// Text in which `[label](https://…)` links to a source, and `[label](#…)` to the simulator.
-    fn text_with_links(&mut self, text: &str, coloured: &mut Vec<usize>) -> Markup {
+    fn text_with_links(&mut self, text: &str, coloured: &mut Vec<usize>) -> Html {
         if let Some(link) = PageLink::find(text) {
             return html! {
                 (self.text_with_links(link.before, coloured))
@@ -118,7 +118,7 @@ impl Prose {
         self.mark_terms(text, coloured)
     }
 
-    fn mark_terms(&mut self, text: &str, coloured: &mut Vec<usize>) -> Markup {
+    fn mark_terms(&mut self, text: &str, coloured: &mut Vec<usize>) -> Html {
         let mut parts = Vec::new();
         let mut end = 0;
         for (from, to, term) in places(text, &self.terms) {
@@ -129,7 +129,7 @@ impl Prose {
         html! { @for part in parts { (part) } (text[end..]) }
     }
 
-    fn colour_once(&self, term: usize, word: &str, coloured: &mut Vec<usize>) -> Markup {
+    fn colour_once(&self, term: usize, word: &str, coloured: &mut Vec<usize>) -> Html {
         match TERM_STYLES.iter().find(|(name, ..)| *name == self.english[term]) {
             Some((_, class, symbol)) if !coloured.contains(&term) => {
                 coloured.push(term);
@@ -146,7 +146,7 @@ impl Prose {
         }
     }
 
-    fn link_once(&mut self, term: usize, word: Markup) -> Markup {
+    fn link_once(&mut self, term: usize, word: Html) -> Html {
         if self.linked.contains(&term) {
             return word;
         }

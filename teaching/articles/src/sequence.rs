@@ -8,7 +8,7 @@ use kraftscope_tutorials::Lesson;
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_words::words::Words;
 use kraftscope_words::{Lang, tr};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The articles that have a sequence, each with the name of the card that it follows.
 const CARDS: [(&str, &str); 3] =
@@ -20,7 +20,7 @@ pub(crate) fn after_card(
     english: &Lesson,
     card: usize,
     lang: Lang,
-) -> Result<Option<Markup>, String> {
+) -> Result<Option<Html>, String> {
     let step = &english.cards[card];
     if !CARDS.iter().any(|&(page, name)| page == article && CardNames::of(page).find(name) == Some(card)) {
         return Ok(None);
@@ -36,7 +36,7 @@ pub(crate) fn after_card(
     Ok(Some(markup(&Sequence::new(&history, &stage, episode), lang)))
 }
 
-fn markup(sequence: &Sequence, lang: Lang) -> Markup {
+fn markup(sequence: &Sequence, lang: Lang) -> Html {
     let picture = sequence.draw(Layout::Wide.size(), Options::default()).picture;
     html! {
         section.sequence {

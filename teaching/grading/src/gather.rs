@@ -272,7 +272,7 @@ fn table(name: &str, text: &str) -> Option<Vec<Vec<String>>> {
     let text =
         text.strip_prefix("sep=").and_then(|rest| rest.split_once('\n')).map_or(text, |(_, rest)| rest);
     let text = text.trim_start_matches('\u{feff}');
-    [b',', b';', b'\t'].into_iter().find_map(|delimiter| {
+    b",;\t".iter().copied().find_map(|delimiter| {
         let texts = |row: Vec<cells::Cell>| row.into_iter().map(|cell| cell.text).collect();
         let mut rows: Vec<Vec<String>> = cells::split(text, delimiter).into_iter().map(texts).collect();
         let width = rows.iter().map(Vec::len).max().unwrap_or(0);

@@ -37,7 +37,7 @@ impl Oracle {
         java.arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
         java.arg("-cp").arg(kafka.install_tool("lockstep", &sources()?)?).arg("lockstep.Oracle");
         java.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = java.spawn().context("cannot run `java`; install a JDK, 17 or later")?;
+        let mut child = java.spawn().context("cannot run `java`; install a JDK, 25 or later")?;
         let output = BufReader::new(child.stdout.take().context("no output")?);
         Ok(Oracle { version: kafka.version, child, output })
     }

@@ -213,12 +213,9 @@ impl<Body: for<'a> Deserialize<'a>> Envelope<Body> {
     /// # Errors
     /// Returns the message's id, or [`NO_REQUEST`], and a description, unless the bytes are exactly one envelope.
     pub fn decode(bytes: &[u8]) -> Result<Envelope<Body>, Envelope<String>> {
-        match postcard::take_from_bytes(bytes) {
-            Ok((envelope, [])) => Ok(envelope),
-            _ => Err(Envelope {
-                id: postcard::from_bytes(bytes).unwrap_or(NO_REQUEST),
-                body: "the page and its worker could not understand each other: reload the page".to_owned(),
-            }),
-        }
+        postcard::from_bytes_exact(bytes).map_err(|_| Envelope {
+            id: postcard::from_bytes(bytes).unwrap_or(NO_REQUEST),
+            body: "the page and its worker could not understand each other: reload the page".to_owned(),
+        })
     }
 }

@@ -25,7 +25,7 @@ pub fn reordered(wasm: &[u8]) -> Result<Vec<u8>> {
                     imports += u32::from(matches!(import?.ty, TypeRef::Func(_) | TypeRef::FuncExact(_)));
                 }
             }
-            Payload::CodeSectionEntry(body) => bodies.push(&wasm[body.range()]),
+            Payload::CodeSectionEntry(body) => bodies.push(body.as_bytes()),
             _ => {}
         }
     }

@@ -94,7 +94,7 @@ impl Prerequisite {
 }
 
 fn check_node() -> Result<(), String> {
-    require_version(&require_program("node")?, "--version", "18")?;
+    require_version(&require_program("node")?, "--version", "26")?;
     require_program("npm").map(drop)
 }
 
@@ -108,10 +108,9 @@ fn check_chinese_font() -> Result<(), String> {
     Ok(())
 }
 
-/// Kafka 4's brokers and tools need Java 17.
 fn check_java() -> Result<(), String> {
     for program in ["java", "javac"] {
-        require_version(&require_program(program)?, "-version", "17")?;
+        require_version(&require_program(program)?, "-version", "25")?;
     }
     require_program("mvn")?;
     if !env!("CARGO_MANIFEST_DIR").is_ascii() {
@@ -123,9 +122,8 @@ fn check_java() -> Result<(), String> {
     Ok(())
 }
 
-/// pytest 9 needs Python 3.10.
 fn check_python() -> Result<(), String> {
     let python = require_program(PYTHON)?;
-    require_version(&python, "--version", "3.10")?;
+    require_version(&python, "--version", "3.15")?;
     output(&python, &["-c", "import ensurepip, venv"]).map(drop)
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 const FILE: &str = "static/LICENSES.txt";
-const INSTALL: &str = "cargo install --locked cargo-about@0.8.2";
+const INSTALL: &str = "cargo install --locked --features cli cargo-about@0.9.3";
 
 /// The manifest of each distributed program, and the targets that a release builds it for.
 const PROGRAMS: [(&str, &[&str]); 3] = [

@@ -56,7 +56,7 @@ pub(crate) fn add_worker(site: &mut Site, loader: &str) -> Result<()> {
         "icons": icons,
         "loader": loader,
         "rest": rest,
-        "version": format!("{:x}", hash.finalize()),
+        "version": fingerprint(&hash.finalize()),
     });
     let worker = link("offline/worker.js")?.compact().script;
     // The braces make a file that is cut short a syntax error, so it cannot replace a working service worker.

@@ -60,9 +60,9 @@ pub(crate) fn bound(bin: &str, name: &str, form: Form, profile: Profile) -> Resu
 /// it ran.
 fn bind(module: &Path, out: &Path, name: &str, form: Form, profile: Profile) -> Result<bool> {
     let bytes = shell::read_bytes(module)?;
-    let key = format!("{:x}", Sha256::digest(&bytes));
+    let key = Sha256::digest(&bytes);
     let stamp = out.join("stamp");
-    if std::fs::read_to_string(&stamp).is_ok_and(|old| old == key) {
+    if std::fs::read(&stamp).is_ok_and(|old| old == key.as_slice()) {
         return Ok(false);
     }
     shell::remove_folder(out)?;

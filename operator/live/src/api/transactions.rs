@@ -206,7 +206,12 @@ pub(super) fn commit_offsets(caller: &Caller<'_>, call: Call) -> Answer {
     let answer = match caller.cluster.with(|state| state.name(id)) {
         None => None,
         Some(id) => caller.ask_group(&call, ids, |state, sender| {
-            let commit = offset_commit::convert(caller, state, (sender, request.generation_id), &mut entries);
+            let commit = offset_commit::convert(
+                caller,
+                state,
+                (sender, request.generation_id_or_member_epoch),
+                &mut entries,
+            );
             let same_epoch = call.version < VERSION_2;
             GroupMessage::TxnOffsetCommitRequest(wire::TxnOffsetCommitRequest {
                 commit,

@@ -142,8 +142,7 @@ impl Gradebook {
         if source.text.contains('\0') || source.encode(&source.text) != bytes {
             return Err(GradebookError::NotText);
         }
-        let books =
-            [b'\t', b';', b','].into_iter().filter_map(|sign| Gradebook::of(Table::split(&source, sign)));
+        let books = b"\t;,".iter().copied().filter_map(|sign| Gradebook::of(Table::split(&source, sign)));
         let book = books.max_by_key(|book| book.roles.len()).ok_or(GradebookError::NoStudents)?;
         if book.table.rows.len() - book.head - 1 > MAX_ROWS || book.width() > MAX_COLUMNS {
             return Err(GradebookError::TooLarge);

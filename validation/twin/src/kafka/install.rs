@@ -169,7 +169,7 @@ fn output(command: &mut Command) -> Result<String> {
     let name = command.get_program().to_string_lossy().into_owned();
     let output = command
         .output()
-        .with_context(|| format!("cannot run `{name}`; install Maven and a JDK, 17 or later"))?;
+        .with_context(|| format!("cannot run `{name}`; install Maven and a JDK, 25 or later"))?;
     if !output.status.success() {
         let printed = [output.stdout, output.stderr].concat();
         bail!("`{name}` failed:\n{}", String::from_utf8_lossy(&printed));

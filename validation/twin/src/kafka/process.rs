@@ -26,7 +26,7 @@ impl Process {
     pub(super) fn spawn(java: &mut Command, log: &Path) -> Result<Process> {
         java.stdin(Stdio::piped()).stdout(Stdio::piped());
         java.stderr(File::options().create(true).append(true).open(log)?);
-        let mut child = java.spawn().context("cannot run `java`; install a JDK, 17 or later")?;
+        let mut child = java.spawn().context("cannot run `java`; install a JDK, 25 or later")?;
         let output = child.stdout.take().context("no output")?;
         let (queue, lines) = mpsc::channel();
         std::thread::spawn(move || {

@@ -14,7 +14,7 @@ pub(super) const CASES: &[Case] = &[
 ];
 
 /// Pinned, because each version adds rules.
-const AXE: &str = "axe-core@4.14.1";
+const AXE: &str = "axe-core@4.14.2";
 
 /// Returns one line per violation: the rule, the count and the first elements. Colour rules are checked in both themes,
 /// all others once. The stage's colours have a separate case.
