@@ -28,6 +28,8 @@ pub struct Excursion {
     pub origin: Option<Origin>,
     /// The part that plays.
     pub bounds: Bounds,
+    /// Where its beats end, if playback skips from there to the end of its bounds.
+    pub skips_from: Option<Position>,
     /// What follows its last beat.
     pub ending: Ending,
     /// The indicators that the scene hides.
@@ -138,6 +140,7 @@ impl Model {
     pub fn suspend(&mut self, focus: Option<&'static str>) -> Origin {
         let reel = mem::take(&mut self.reel);
         self.reel.subject = reel.subject;
+        self.reel.playlist.clone_from(&reel.playlist);
         let view = SuspendedView {
             reel,
             experiment: mem::take(&mut self.experiment),

@@ -17,6 +17,7 @@ mod error_tests;
 pub mod excursion;
 pub mod experiment;
 pub mod export;
+mod feed;
 pub mod filter;
 pub mod job;
 pub mod journey;

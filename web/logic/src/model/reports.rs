@@ -18,7 +18,12 @@ impl Model {
 
     /// Reports that the cursor may have moved. A lesson then checks its goal.
     pub fn report_move(&mut self) {
-        self.playback.report(Report::Moved);
+        self.announce(Report::Moved);
+    }
+
+    /// Adds a report, and delivers it at once.
+    pub(crate) fn announce(&mut self, report: Report) {
+        self.playback.report(report);
         self.deliver_reports();
     }
 

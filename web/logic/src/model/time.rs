@@ -161,7 +161,7 @@ impl Model {
         let Some(end) = self.playback.end() else { return };
         self.session.seek(end);
         self.follow();
-        (self.activity.hooks().on_skipped)(self, end);
+        self.show_skipped(end);
         self.watched();
     }
 
@@ -291,12 +291,13 @@ impl Model {
         if self.plays_rows() {
             return self.pass_rows(wall);
         }
-        let has_moved = (self.activity.hooks().pass)(self, wall, &go_on);
+        let has_moved =
+            if self.session.is_fed() { self.pass_feed(wall, &go_on) } else { self.pass_run(wall, &go_on) };
         let has_caption = self.find_latest_beat(go_on);
         self.maybe_refresh_sequence(wall) || has_moved || has_caption
     }
 
-    pub fn pass_run(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
+    pub(super) fn pass_run(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
         self.player.measure(wall, self.playback.is_playing());
         if self.job.is_none() && self.plays_beats() {
             return self.pass_beats(wall, go_on);

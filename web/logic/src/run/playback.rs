@@ -12,10 +12,18 @@ use kraftscope_core::id::StepId;
 /// Something that has happened to playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Report {
+    /// Playback has put the next beat on the screen. Until the next frame, an activity can time it or retract it.
+    BeatFound,
     /// A beat has started to move.
     BeatStarted,
     /// The picture has come to rest, because its beat has played to the end.
     BeatEnded,
+    /// The picture at rest has stayed for another frame of playback, and the next beat is not due yet.
+    Held,
+    /// The beat that has led to the cursor is on the screen again.
+    Recalled,
+    /// The next step is due, and the playlist has none.
+    PlaylistEnded,
     /// A picture at rest has appeared without its motion, as after a seek.
     Jumped,
     /// The picture has gone back to the end of the previous beat.

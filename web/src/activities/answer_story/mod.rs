@@ -9,7 +9,6 @@ pub mod view;
 use super::lesson::LessonState;
 use super::what_if::concerns_origin;
 use crate::address::Place;
-use crate::i18n::caption::{self, Caption};
 use crate::i18n::story;
 use crate::model::activity::{
     Act, Activity, Explain, Hooks, Intent, MAIN_BUTTON, Permissions, Profile, Rank, Status,
@@ -17,11 +16,10 @@ use crate::model::activity::{
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::{ActivityMsg, Effect, Model, Msg, TimeMsg};
-use crate::run::reel::{Next, Timing};
+use crate::run::reel::playlist::{Playlist, Step};
 use crate::run::session::Session;
 use kraftscope_core::account::Story;
-use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
-use kraftscope_scenes::storyboard::BeatStep;
+use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_tutorials::{AnswerStory, Inline, StoryRun};
 use std::rc::Rc;
 
@@ -46,9 +44,6 @@ impl ActivityMsg for OpenStory {
 #[derive(Debug)]
 pub(crate) struct StoryState {
     story: AnswerStory,
-    steps: Vec<BeatStep>,
-    /// The beats of the steps, and then that of the loss, if there is one.
-    beats: Vec<Rc<Beat>>,
     /// The text of the option.
     answer: Vec<Inline>,
     /// Whether the student or the class chose it.
@@ -84,8 +79,6 @@ impl Activity for StoryState {
     fn hooks(&self) -> Hooks {
         Hooks {
             intercept,
-            find_beat,
-            show_before,
             stored_text: |model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default(),
             ..Hooks::USUAL
         }
@@ -102,23 +95,15 @@ impl Activity for StoryState {
     fn status(&self) -> Status {
         self.status.clone()
     }
-
-    fn caption(&self, _: &Model, beat: &Beat, usual: Caption) -> Caption {
-        let step = self.steps.iter().find(|step| step.beat == *beat);
-        step.and_then(|step| step.caption.as_deref()).map_or(usual, caption::authored)
-    }
 }
 
-impl StoryState {
-    /// How many of the beats have begun.
-    fn progress(&self, model: &Model) -> usize {
-        let shown = model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.to);
-        self.beats.iter().take_while(|beat| beat.from < shown).count()
-    }
+/// How many of the steps have begun.
+fn progress(model: &Model) -> usize {
+    model.step_index().map_or(0, |index| index + 1)
+}
 
-    fn shows_harm(&self, model: &Model) -> bool {
-        model.is_at_end() || model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss)
-    }
+fn shows_harm(model: &Model) -> bool {
+    model.is_at_end() || model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss)
 }
 
 /// Opens a story of the open lesson. `then` shows Kafka's choice on return.
@@ -130,9 +115,8 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
         Ok(run) => run,
         Err(what) => return model.refuse(what),
     };
-    let loss = loss_beat(&mut run);
-    let beats = Vec::from_iter(run.steps.iter().map(|step| step.beat.clone()).chain(loss).map(Rc::new));
-    let start = beats[0].from;
+    let playlist = playlist(&mut run);
+    let start = playlist.start;
     let end = run.history.event();
     let state = StoryState {
         answer: predict.answers[option].text.clone(),
@@ -141,9 +125,7 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
         bookmark: model.bookmark(),
         text: model.stored_text(),
         status: model.activity.status(),
-        steps: run.steps,
         story: story.clone(),
-        beats,
     };
     let mut origin = model.suspend(Some(MAIN_BUTTON));
     origin.then = then;
@@ -152,6 +134,7 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
     let hidden = Rc::new(run.hidden);
     model.excursion =
         Some(Excursion { origin: Some(origin), ending: Ending::Verdict, hidden, ..Excursion::default() });
+    model.reel.playlist = Some(playlist);
     model.dismiss_notice();
     model.start_excursion(run.subject, start, end);
     if model.presentation.is_on {
@@ -160,6 +143,18 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
         model.playback.play()
     }
     vec![Effect::Focus(MAIN_BUTTON)]
+}
+
+/// The story's steps, and then its loss, if there is one.
+fn playlist(run: &mut StoryRun) -> Playlist {
+    let loss = loss_beat(run).map(|beat| Step::of(beat, None));
+    let steps = run.steps.iter().cloned().map(Step::from).chain(loss);
+    Playlist {
+        start: run.steps[0].beat.from,
+        steps: steps.map(|step| Step { hold: Some(HOLD_MILLIS), ..step }).collect(),
+        has_captions_first: true,
+        ..Playlist::default()
+    }
 }
 
 /// The beat that marks the records that the story has lost. It gets one more event, so that the run ends with it.
@@ -172,41 +167,12 @@ fn loss_beat(run: &mut StoryRun) -> Option<Beat> {
     Some(Beat { to: Position::of(&run.history), ..loss })
 }
 
-fn find_beat(model: &mut Model, _: Stretch, _: &mut dyn FnMut() -> bool) -> Next {
-    let Some(state) = model.activity.get::<StoryState>() else { return Next::End };
-    let Some(beat) = state.beats.get(state.progress(model)).map(|beat| Beat::clone(beat)) else {
-        return Next::End;
-    };
-    let timing = Timing { hold: HOLD_MILLIS, is_caption_last: false, ..Timing::of(&beat) };
-    model.reel.start_known(&mut model.session, beat);
-    model.reel.timing = Some(timing);
-    fold_shot(model);
-    Next::Started
-}
-
-fn show_before(model: &mut Model, until: Position) {
-    let Some(state) = model.activity.get::<StoryState>() else { return };
-    let beats = state.beats.iter().take_while(|beat| beat.from < until).cloned().collect();
-    let floor = model.bounds().start;
-    let time = model.reel.show_last(&mut model.session, &mut model.playback, beats, floor);
-    model.player.jump(time);
-    fold_shot(model);
-}
-
-fn fold_shot(model: &mut Model) {
-    let Some((state, shot)) = model.activity.get::<StoryState>().zip(model.reel.shot()) else { return };
-    let step = state.steps.iter().find(|step| step.beat == *shot.beat);
-    if let Some(last_start) = step.and_then(|step| step.last_start) {
-        model.reel.fold(&mut model.session, last_start);
-    }
-}
-
 /// The end of a story is its last step. A message for the lesson ends the story first.
 fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
     if *msg == TimeMsg::ToEnd.into() {
-        let end = model.activity.get::<StoryState>()?.beats.last()?.to;
+        let end = model.playlist()?.steps.last()?.end();
         model.playback.pause();
-        show_before(model, end);
+        model.show_before(end);
         return Some(Vec::new());
     }
     concerns_origin(msg).then(|| [model.leave_excursion(), model.update(msg.clone())].concat())

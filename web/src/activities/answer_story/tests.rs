@@ -1,6 +1,6 @@
 //! Stories, opened as a student and as a class would.
 
-use super::{OpenStory, StoryState};
+use super::{OpenStory, StoryState, progress, shows_harm};
 use crate::activities::States;
 use crate::activities::lesson::LessonMsg;
 use crate::activities::lesson::stories::offered;
@@ -16,6 +16,10 @@ fn open(name: &str, card: usize) -> Model {
 
 fn story(model: &Model) -> Option<&StoryState> {
     model.activity.get()
+}
+
+fn step_count(model: &Model) -> usize {
+    model.playlist().expect("a story has steps").steps.len()
 }
 
 /// Plays until the run stops, and returns the captions.
@@ -36,8 +40,8 @@ fn a_wrong_answer_plays_to_its_harm_and_one_press_shows_kafkas_choice() {
     model.send(LessonMsg::Answer(0));
     assert_eq!(model.place(), place);
     let seen = watch(&mut model);
-    let state = story(&model).expect("the story opens by itself");
-    assert!(state.shows_harm(&model) && seen.len() == state.beats.len(), "{seen:?}");
+    assert!(story(&model).is_some(), "the story opens by itself");
+    assert!(shows_harm(&model) && seen.len() == step_count(&model), "{seen:?}");
     assert!(model.session.holds("consumed = 1 and leo orders-0 broker-2 = 0"));
     model.send(PageMsg::Return);
     watch(&mut model);
@@ -56,11 +60,11 @@ fn every_story_can_be_stepped_through_in_both_directions() {
             for option in card.stories.iter().map(|story| story.option) {
                 let mut model = open(chapter.name, index);
                 model.send(OpenStory(index, option));
-                let count = story(&model).expect("a story").beats.len();
+                let count = step_count(&model);
                 let mut step = |msg| {
                     model.send(msg);
                     model.complete_step();
-                    story(&model).expect("a story").progress(&model)
+                    progress(&model)
                 };
                 let forwards = Vec::from_iter((0..=count).map(|_| step(TimeMsg::Forward)));
                 assert_eq!(forwards, Vec::from_iter((1..=count).chain([count])), "{} {index}", chapter.name);

@@ -1,6 +1,6 @@
 //! A story's banner, and its steps in the place of the lesson's card.
 
-use super::StoryState;
+use super::{StoryState, progress, shows_harm};
 use crate::i18n::caption::authored;
 use crate::i18n::{t, tr};
 use crate::model::activity::MAIN_BUTTON;
@@ -33,12 +33,12 @@ pub(crate) fn framed(stage: Html, model: &Model, state: &StoryState) -> Html {
 fn words(model: &Model, state: &StoryState) -> Html {
     let label =
         if state.is_chosen && !model.presentation.is_on { "lesson.chosen" } else { "lesson.story.if" };
-    let steps = state.story.captions().take(state.progress(model));
+    let steps = state.story.captions().take(progress(model));
     html! {
-        <div class="story" data-over={state.shows_harm(model).to_string()}>
+        <div class="story" data-over={shows_harm(model).to_string()}>
             <p class="story-answer">{ tr(model.lang, label) }{ " " }<b>{ runs(&state.answer) }</b></p>
             <ol class="numbered">{ for steps.map(|step| html! { <li data-testid="story-step">{ sentence(&authored(step)) }</li> }) }</ol>
-            if state.shows_harm(model) { <p class="story-harm" data-testid="story-harm">{ runs(&state.story.harm) }</p> }
+            if shows_harm(model) { <p class="story-harm" data-testid="story-harm">{ runs(&state.story.harm) }</p> }
         </div>
     }
 }
@@ -54,7 +54,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Option<Html> {
     let state = model.activity.get::<StoryState>()?;
     let lang = model.lang;
     let title = tr(lang, "lesson.story.title");
-    let is_over = state.shows_harm(model);
+    let is_over = shows_harm(model);
     let enabled = [!model.is_at_start(), true, !model.is_at_end()];
     let (id, label, msg): (_, _, Msg) = match (is_over, state.precedes_answer) {
         (false, _) => ("story-skip", "lesson.skip", TimeMsg::ToEnd.into()),

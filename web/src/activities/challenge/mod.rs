@@ -165,11 +165,19 @@ impl Activity for ChallengeState {
         Hooks {
             on_present,
             judge: check_challenge,
-            causes,
             files: |_, lang| vec![coursework::challenges_file(lang)],
             translate: translate_challenge,
             ..what_if::DIVERTING
         }
+    }
+
+    /// The processes that were acted on, once the challenge is solved.
+    fn causes(&self, model: &Model) -> Vec<Hit> {
+        if self.solved.is_none() || model.playback.end().is_some() {
+            return Vec::new();
+        }
+        let nodes = self.begins.own(model.session.history()).iter().flat_map(|done| done.action.nodes());
+        distinct(nodes).into_iter().map(Hit::Node).collect()
     }
 
     fn scope(&self) -> Option<Scope> {
@@ -412,14 +420,6 @@ fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {
         }
         _ => model.on_present(msg),
     }
-}
-
-/// The processes that were acted on, once the challenge is solved.
-fn causes(model: &Model) -> Vec<Hit> {
-    let solved = model.activity.get::<ChallengeState>().filter(|attempt| attempt.solved.is_some());
-    let (Some(attempt), None) = (solved, model.playback.end()) else { return Vec::new() };
-    let nodes = attempt.begins.own(model.session.history()).iter().flat_map(|done| done.action.nodes());
-    distinct(nodes).into_iter().map(Hit::Node).collect()
 }
 
 #[cfg(test)]

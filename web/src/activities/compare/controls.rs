@@ -6,7 +6,8 @@ use super::{Compare, CompareMsg, Cursor, Screen, close_compare, playback};
 use crate::activities::what_if::WhatIfMsg;
 use crate::model::job::Job;
 use crate::model::{
-    ActMsg, ActivityMsg, Effect, Model, Msg, Notice, Overlay, PageMsg, Popup, PresentMsg, RunMsg, TimeMsg,
+    ActMsg, ActivityMsg, Effect, Model, Msg, Notice, Overlay, PageMsg, Popup, PresentMsg, RunMsg, StepSize,
+    TimeMsg,
 };
 use crate::run::select::WindowPoint;
 use crate::run::variant::script;
@@ -36,8 +37,16 @@ pub(super) fn on_time(model: &mut Model, msg: TimeMsg) -> Vec<Effect> {
         TimeMsg::Toggle | TimeMsg::Play if compare.screen != Screen::Story => {
             playback::go_to(model, Cursor::default())
         }
-        // The user has already read the step on the screen.
-        TimeMsg::Toggle | TimeMsg::Play if !model.reel.is_moving() => compare.held = f64::INFINITY,
+        TimeMsg::Toggle | TimeMsg::Play => playback::end_hold(model),
+        TimeMsg::Back if model.step == StepSize::Beat => {
+            playback::step_back(model);
+            return vec![Effect::Save];
+        }
+        // No step follows the result, wherever the cursor is.
+        TimeMsg::Forward if model.step == StepSize::Beat && compare.screen != Screen::Story => {
+            model.playback.pause();
+            return vec![Effect::Save];
+        }
         TimeMsg::Seek(_) | TimeMsg::SeekTime(_) | TimeMsg::Until(_) => compare.screen = Screen::Story,
         _ => {}
     }

@@ -29,7 +29,7 @@ use crate::run::session::Session;
 use crate::run::variant::bars::{GrowingChart, bar};
 use crate::run::variant::title;
 use findings::Findings;
-use kraftscope_core::beats::{Beat, Position, Subject};
+use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::compare::{Dimension, SkippedLine, Step, Variant};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::stand_ins;
@@ -96,14 +96,10 @@ pub struct Compare {
     /// The index of the run that the model has.
     current: usize,
     screen: Screen,
-    /// The steps of the current run, once they have been needed.
-    story: Option<Rc<Story>>,
-    /// The end of a phase that is being played beat by beat.
-    detail: Option<Position>,
+    /// The steps of the current run in the shown scene, of which the playlist is made.
+    story: Option<Story>,
     /// Whether the result has been shown, after which no bar is a secret.
     is_revealed: bool,
-    /// How long playback has rested on the current step, in milliseconds.
-    held: f64,
     /// The length of the axis before the sessions were changed. It stays, so that a shorter wait looks shorter.
     axis: Span,
     staging: Option<Staging>,
@@ -240,10 +236,7 @@ impl Activity for Compare {
             on_present: controls::on_present,
             on_act: controls::on_act,
             act: controls::act_everywhere,
-            find_beat: |model, _, _| playback::start_next(model),
-            hold_beat: playback::hold,
-            show_before: playback::show_before,
-            recall: |model, _| playback::recall(model),
+            on_report: playback::on_report,
             stage: staging::stage,
             text: link::text,
             report: |model| Some(result::report(model, model.activity.get::<Compare>()?)),

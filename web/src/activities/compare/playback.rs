@@ -1,37 +1,68 @@
 //! Moves through a comparison: each variant's opening and steps in turn, and then the result.
 //!
-//! The current step is not stored. It follows from the session's cursor, so any seek keeps it right.
+//! Each variant has a playlist for the shown scene. This module leads from one to the next.
 
-use super::story::{Step, Story, moment};
-use super::{Compare, Cursor, Screen};
+use super::story::{Story, moment};
+use super::{Compare, Cursor, Screen, VariantRun};
 use crate::model::Model;
-use crate::run::reel::Next;
+use crate::run::playback::Report;
+use crate::run::reel::playlist::{Playlist, Step};
 use kraftscope_core::beats::{Beat, Position};
-use std::rc::Rc;
 
 /// How long playback rests on a step, in milliseconds.
 const HOLD_MILLIS: f64 = 3000.0;
 
-/// The story of the shown variant in the shown scene.
-fn story(model: &mut Model) -> Option<Rc<Story>> {
-    let subject = model.subject();
-    let compare = model.activity.get_mut::<Compare>()?;
-    if compare.story.as_ref().is_none_or(|story| story.subject != subject) {
-        let story = Story::of(model.session.history(), &compare.run()?.findings, subject);
-        compare.story = Some(Rc::new(story));
+pub(super) fn on_report(model: &mut Model, report: Report) {
+    match report {
+        Report::Jumped => load_playlist(model),
+        Report::PlaylistEnded => show_next_variant(model),
+        _ => {}
     }
-    compare.story.clone()
 }
 
-/// The end of what is on the screen.
-fn shown(model: &Model) -> Position {
-    model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.to)
+/// Gives the reel the steps of the shown variant in the shown scene, unless it has them.
+fn load_playlist(model: &mut Model) {
+    let subject = model.subject();
+    let Some(compare) = model.activity.get_mut::<Compare>() else { return };
+    if compare.story.as_ref().is_some_and(|story| story.subject == subject) {
+        return;
+    }
+    let Some(VariantRun { findings, .. }) = compare.run() else { return };
+    let story = Story::of(model.session.history(), findings, subject);
+    let detail_end = model.reel.playlist.as_ref().and_then(|playlist| playlist.detail.last()).map(Step::end);
+    let steps = story.steps.iter().map(|step| Step::of(step.beat.clone(), step.last_start));
+    model.reel.playlist = Some(Playlist {
+        start: findings.start,
+        steps: steps.map(|step| Step { hold: Some(HOLD_MILLIS), ..step }).collect(),
+        detail: detail(&story, detail_end),
+        opening_hold: Some(HOLD_MILLIS),
+        is_continued: compare.current + 1 < compare.runs.len(),
+        ..Playlist::default()
+    });
+    compare.story = Some(story);
+}
+
+/// The unfolded beats up to `end`.
+fn detail(story: &Story, end: Option<Position>) -> Vec<Step> {
+    let beats = story.beats.iter().filter(|beat| end.is_some_and(|end| beat.to <= end));
+    beats.map(|beat| Step::of(beat.clone(), None)).collect()
+}
+
+fn show_next_variant(model: &mut Model) {
+    let Some(compare) = model.activity.get::<Compare>().filter(|it| it.screen == Screen::Story) else {
+        return;
+    };
+    let variant = compare.current + 1;
+    go_to(
+        model,
+        if variant < compare.runs.len() { Cursor { variant, ..Cursor::default() } } else { Cursor::RESULT },
+    );
 }
 
 /// Whether nothing has happened yet in the shown variant.
 pub(super) fn is_at_opening(model: &Model) -> bool {
     let run = model.activity.get::<Compare>().and_then(Compare::run);
-    run.is_none_or(|run| shown(model) <= run.findings.start)
+    run.is_none_or(|run| model.shown_position() <= run.findings.start)
 }
 
 pub(super) fn cursor(model: &Model) -> Cursor {
@@ -39,7 +70,7 @@ pub(super) fn cursor(model: &Model) -> Cursor {
     if compare.screen != Screen::Story {
         return Cursor { screen: compare.screen, ..Cursor::RESULT };
     }
-    let time = (!is_at_opening(model)).then(|| shown(model).time);
+    let time = (!is_at_opening(model)).then(|| model.shown_position().time);
     Cursor { screen: Screen::Story, variant: compare.current, time }
 }
 
@@ -57,7 +88,7 @@ pub(super) fn go_to(model: &mut Model, cursor: Cursor) {
         model.session.seek_time(time);
         model.session.wait(time);
         model.follow();
-        recall(model);
+        model.recall_beat(true);
     }
 }
 
@@ -78,16 +109,11 @@ fn show_opening(model: &mut Model, variant: usize) -> Option<()> {
         model.why = None;
     }
     compare.screen = Screen::Story;
-    compare.detail = None;
     let start = compare.runs[variant].findings.start;
-    seek(model, start);
+    load_playlist(model);
+    model.reel.playlist.as_mut()?.detail.clear();
+    model.show_still(start);
     Some(())
-}
-
-fn seek(model: &mut Model, position: Position) {
-    model.session.seek(position.event);
-    model.session.wait(position.time);
-    model.follow();
 }
 
 fn show_end(model: &mut Model, variant: usize) {
@@ -96,74 +122,23 @@ fn show_end(model: &mut Model, variant: usize) {
 }
 
 /// Shows the final frame of the last step that fits, if there is one.
-fn show_last(model: &mut Model, fits: impl Fn(&Beat) -> bool) -> Option<()> {
-    let story = story(model)?;
-    let step = story.steps.iter().rfind(|step| fits(&step.beat))?;
-    let time =
-        model.reel.show_last(&mut model.session, &mut model.playback, vec![Rc::new(step.beat.clone())], None);
-    fold(model, step);
-    model.session.wait(time);
-    model.player.jump(time);
-    Some(())
-}
-
-fn fold(model: &mut Model, step: &Step) {
-    if let Some(last_start) = step.last_start {
-        model.reel.fold(&mut model.session, last_start);
+fn show_last(model: &mut Model, fits: impl Fn(&Step) -> bool) {
+    if let Some(index) = model.playlist().and_then(|playlist| playlist.steps.iter().rposition(fits)) {
+        model.show_step(index);
     }
 }
 
-/// Shows the step that ends at the cursor's time again.
-pub(super) fn recall(model: &mut Model) {
-    let time = shown(model).time;
-    if !is_at_opening(model) {
-        show_last(model, |beat| beat.to.time == time);
+/// Lets playback start with the next step, because the user has already read the one on the screen.
+pub(super) fn end_hold(model: &mut Model) {
+    if !model.reel.is_moving() && model.playlist().is_some_and(|playlist| playlist.detail.is_empty()) {
+        model.reel.hold(f64::INFINITY);
     }
 }
 
-pub(super) fn start_next(model: &mut Model) -> Next {
-    let position = shown(model);
-    let Some(story) = story(model) else { return Next::End };
-    let Some(compare) = model.activity.get_mut::<Compare>().filter(|it| it.screen == Screen::Story) else {
-        return Next::End;
-    };
-    compare.held = 0.0;
-    if let Some(end) = compare.detail {
-        if let Some(beat) = story.beats.iter().find(|beat| position < beat.to && beat.to <= end) {
-            model.reel.start_known(&mut model.session, beat.clone());
-            return Next::Started;
-        }
-        compare.detail = None;
-        if model.playback.is_playing() {
-            return Next::End;
-        }
-    }
-    let next = compare.current + 1;
-    if let Some(step) = story.steps.iter().find(|step| position < step.beat.to) {
-        model.reel.start_known(&mut model.session, step.beat.clone());
-        fold(model, step);
-        Next::Started
-    } else if next < compare.runs.len() {
-        show_opening(model, next);
-        Next::Started
-    } else {
-        go_to(model, Cursor::RESULT);
-        Next::End
-    }
-}
-
-/// Returns whether playback has rested long enough.
-pub(super) fn hold(model: &mut Model, wall: f64) -> bool {
-    match model.activity.get_mut::<Compare>() {
-        Some(compare) if compare.detail.is_none() => {
-            compare.held += wall;
-            compare.held >= HOLD_MILLIS
-        }
-        _ => model.reel.hold(wall),
-    }
-}
-
-pub(super) fn show_before(model: &mut Model, until: Position) {
+/// Pauses on the previous step, which can belong to the previous variant.
+pub(super) fn step_back(model: &mut Model) {
+    model.playback.pause();
+    let until = model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.from);
     let Cursor { screen, variant, time } = cursor(model);
     match screen {
         Screen::Scale => go_to(model, Cursor::RESULT),
@@ -171,7 +146,7 @@ pub(super) fn show_before(model: &mut Model, until: Position) {
         Screen::Story if time.is_none() && variant > 0 => show_end(model, variant - 1),
         Screen::Story => {
             show_opening(model, variant);
-            show_last(model, |beat| beat.to <= until);
+            show_last(model, |step| step.end() <= until);
         }
     }
 }
@@ -186,17 +161,18 @@ pub(super) fn show_phase(model: &mut Model, variant: usize, phase: Option<usize>
 }
 
 fn play_phase(model: &mut Model, index: usize) -> Option<()> {
-    let story = story(model)?;
-    let compare = model.activity.get_mut::<Compare>()?;
+    let compare = model.activity.get::<Compare>()?;
+    let story = compare.story.as_ref()?;
     let phase = *compare.run()?.findings.phases().get(index)?;
     let is_inside = |beat: &&Beat| match beat.is_lapse() {
         true => beat.to.time > phase.start && beat.from.time < phase.end,
         false => beat.to.time >= phase.start && moment(beat) <= phase.end,
     };
-    let first = story.beats.iter().find(is_inside)?;
-    compare.detail = story.beats.iter().rfind(is_inside).map(|beat| beat.to);
-    seek(model, first.from);
+    let start = story.beats.iter().find(is_inside)?.from;
+    model.reel.playlist.as_mut()?.detail =
+        detail(story, story.beats.iter().rfind(is_inside).map(|beat| beat.to));
+    model.show_still(start);
     model.playback.play();
-    start_next(model);
+    model.start_beat(|| true);
     Some(())
 }

@@ -56,11 +56,21 @@ impl Activity for DemonstrationState {
     fn hooks(&self) -> Hooks {
         // It has no bookmark, so a reload must find the user's own run.
         let stored_text = |model: &Model| model.sandbox_run().0;
-        Hooks { on_present, on_time, causes, stored_text, ..what_if::DIVERTING }
+        Hooks { on_present, on_time, stored_text, ..what_if::DIVERTING }
     }
 
     fn caption(&self, _: &Model, _: &Beat, _: Caption) -> Caption {
         stored_caption(self.frame())
+    }
+
+    fn causes(&self, model: &Model) -> Vec<Hit> {
+        let record = |MarkedRecord { partition, broker, offset }: &MarkedRecord| {
+            let partition = Subject::parse(&format!("partition {partition}"), &model.session.names())
+                .ok()?
+                .partition()?;
+            Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))
+        };
+        self.frame().marked.iter().filter_map(record).collect()
     }
 }
 
@@ -167,16 +177,6 @@ fn stored_caption(frame: &Frame) -> Caption {
         node: node.as_deref().and_then(|name| NodeId::parse(name).ok()),
     });
     Caption { phrases: phrases.collect(), why: frame.reason.clone() }
-}
-
-fn causes(model: &Model) -> Vec<Hit> {
-    let Some(state) = model.activity.get::<DemonstrationState>() else { return Vec::new() };
-    let record = |MarkedRecord { partition, broker, offset }: &MarkedRecord| {
-        let partition =
-            Subject::parse(&format!("partition {partition}"), &model.session.names()).ok()?.partition()?;
-        Some(Hit::Record(partition, NodeId::parse(broker).ok()?, Offset(*offset)))
-    };
-    state.frame().marked.iter().filter_map(record).collect()
 }
 
 fn on_present(model: &mut Model, msg: PresentMsg) -> Vec<Effect> {

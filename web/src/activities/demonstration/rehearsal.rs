@@ -96,8 +96,9 @@ impl Rehearsal {
     /// Records the picture on the stage, if playback has reported a new one. During a search or a job, that has to wait for
     /// a later call.
     pub(crate) fn on_reports(&mut self, reports: &[Report], model: &Model) {
-        // A beat's motion belongs to the picture that it leads to.
-        self.is_up_to_date &= reports.iter().all(|report| *report == Report::Moved);
+        // A beat's motion and its hold belong to its picture, and a recall that changes the picture is a jump too.
+        self.is_up_to_date &=
+            reports.iter().all(|report| matches!(report, Report::Moved | Report::Held | Report::Recalled));
         if self.is_up_to_date || !is_recordable(model) {
             return;
         }

@@ -17,8 +17,8 @@ const SAMPLED: Span = Span::millis(1500);
 const VIEWPORT: (f64, f64) = (1366.0, 600.0);
 
 /// What a debrief frames as the cause: what its story names, or else where its beat happens.
-pub(super) fn causes(model: &Model) -> Vec<Hit> {
-    match model.activity.get::<ExerciseState>().and_then(|it| it.causes_at(model.session.event())) {
+pub(super) fn causes(model: &Model, exercise: &ExerciseState) -> Vec<Hit> {
+    match exercise.causes_at(model.session.event()) {
         Some([]) => {
             let parts = model.reel.shot().into_iter().flat_map(|shot| shot.beat.main());
             distinct(parts.filter_map(|part| part.node)).into_iter().map(Hit::Node).collect()

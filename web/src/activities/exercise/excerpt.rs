@@ -5,10 +5,9 @@
 use super::{ExerciseState, replace_recording};
 use crate::model::excursion::Excursion;
 use crate::model::{Model, StepSize};
-use crate::run::reel::Next;
 use crate::run::session::Session;
 use crate::run::variant::beside::Beside;
-use kraftscope_core::beats::{Beat, Kind, Stretch, Subject};
+use kraftscope_core::beats::Subject;
 use kraftscope_core::compare::Variant;
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
@@ -44,34 +43,10 @@ pub(crate) fn extend_excerpt(model: &mut Model, end: StepId) {
     model.follow();
 }
 
-/// Whether a story leaves this beat out: other nodes' traffic, and their votes, whose caption has the final count.
-pub(super) fn story_omits(model: &Model, beat: &Beat) -> bool {
-    let Some(node) = model.excursion.as_ref().and_then(|excerpt| excerpt.viewpoint) else { return false };
-    // A partition's leader takes part in all of its traffic.
-    let leads = || model.subject().partitions(&model.session.view()).any(|row| row.leader == Some(node));
-    ((beat.kind.is_traffic() && !leads()) || beat.kind == Kind::Ballot)
-        && beat.main().all(|part| part.node != Some(node))
-}
-
 /// Hides the stage, for a question that has its own figure.
 pub(crate) fn hide_excerpt(model: &mut Model) {
     model.freeze();
     if let Some(exercise) = model.activity.get_mut::<ExerciseState>() {
         exercise.covered = true;
     }
-}
-
-/// Starts the next beat that a story does not leave out.
-pub(super) fn find_beat(model: &mut Model, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
-    let mut next = model.find_beat(stretch, go_on);
-    while next == Next::Started && model.reel.shot().is_some_and(|shot| story_omits(model, &shot.beat)) {
-        let is_stepping = model.playback.is_stepping();
-        model.finish_beat();
-        model.reel.clear(&mut model.playback);
-        if is_stepping {
-            model.playback.insert_step();
-        }
-        next = model.find_beat(stretch, go_on);
-    }
-    next
 }

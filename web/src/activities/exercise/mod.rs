@@ -19,6 +19,7 @@ use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::world::genesis::Genesis;
+use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{incidents, labs};
 
 /// The prefix of the bookmark, which continues with the address.
@@ -135,9 +136,7 @@ impl Activity for ExerciseState {
 
     fn hooks(&self) -> Hooks {
         Hooks {
-            find_beat: excerpt::find_beat,
             on_loaded: |model, _| show_moment(model),
-            causes: cause::causes,
             // An exercise is restored from the user's input.
             stored_text: |_| placeholder().text(),
             ..Hooks::USUAL
@@ -158,10 +157,14 @@ impl Activity for ExerciseState {
             caption.why.clear();
         }
         // Stepping back can reach such a beat.
-        if excerpt::story_omits(model, beat) {
+        if model.omits(beat) {
             caption.phrases.clear();
         }
         caption
+    }
+
+    fn causes(&self, model: &Model) -> Vec<Hit> {
+        cause::causes(model, self)
     }
 }
 

@@ -1,6 +1,6 @@
 //! What a lesson permits, and how it changes the page and the player.
 
-use super::{LessonState, is_card_concluded, pacing, stops, storyboard, time};
+use super::{LessonState, is_card_concluded, stops, time};
 use crate::activities::what_if;
 use crate::address::Place;
 use crate::i18n::Lang;
@@ -56,19 +56,9 @@ impl Activity for LessonState {
             on_time: |model, msg| time::on_time(model, &msg).unwrap_or_else(|| model.on_time(msg)),
             on_act,
             on_present: stops::on_remote,
-            pass: pacing::pass,
-            find_beat: pacing::find_beat,
-            hold_beat: pacing::hold_beat,
-            show_before: storyboard::show_beat_before,
-            recall: storyboard::recall_step,
-            show_recalled: storyboard::show_recalled,
-            on_skipped: super::on_skipped,
             on_report: super::on_report,
             files,
             translate: super::translate,
-            resting_beat: |model| {
-                if storyboard::rests_on_key_beat(model) { storyboard::key_beat(model) } else { None }
-            },
             script,
             ..what_if::DIVERTING
         }
@@ -114,7 +104,7 @@ impl Activity for LessonState {
     }
 
     fn caption(&self, model: &Model, beat: &Beat, usual: Caption) -> Caption {
-        storyboard::authored_caption(model, beat).unwrap_or_else(|| self.reword(model, beat, usual))
+        self.reword(model, beat, usual)
     }
 }
 

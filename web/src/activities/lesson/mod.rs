@@ -263,7 +263,7 @@ fn translate(model: &mut Model) {
         && let Some(text) = model.assets.text(&state.chapter.file(lang))
     {
         state.translate(&text, terms);
-        if state.storyboard.is_some() {
+        if model.reel.playlist.is_some() {
             storyboard::load_storyboard(model);
         }
     }
@@ -310,7 +310,7 @@ fn begin_card(model: &mut Model) {
     state.start = Position::of(model.session.history());
     state.parts = parts(state.now().goal.as_ref(), &model.session);
     state.look(&model.session);
-    state.storyboard = None;
+    model.reel.playlist = None;
     model.presentation.lecture.open_card();
     model.playback.lift_limit();
     model.playback.pause();
@@ -417,25 +417,29 @@ fn solve(model: &mut Model) {
 fn find_end(model: &mut Model) -> StepId {
     storyboard::load_storyboard(model);
     let last = model.session.event();
-    let ends = storyboard::key_beat(model).map_or(last, |key| key.to.event.min(last));
+    let ends = model.key_beat().map_or(last, |key| key.to.event.min(last));
     if let Some(state) = model.activity.get_mut::<LessonState>() {
         state.ends = ends;
         state.script_end = Some(Position::of(model.session.history()));
     }
+    if let Some(script) = model.reel.playlist.as_mut().and_then(|playlist| playlist.script.as_mut()) {
+        script.end = ends;
+    }
     ends
-}
-
-fn on_skipped(model: &mut Model, ends: StepId) {
-    storyboard::show_beat_before(model, Position::of(model.session.history()));
-    model.session.seek(ends);
-    model.player.jump(model.position().time);
-    model.reel.extend(&model.session);
 }
 
 fn on_report(model: &mut Model, report: Report) {
     match report {
         Report::Finished => conclude_card(model),
-        Report::Moved => goal::check_goal(model),
+        Report::Moved => {
+            goal::check_goal(model);
+            pacing::time_shown_beat(model);
+        }
+        Report::BeatFound => pacing::admit_beat(model),
+        Report::Held => pacing::limit_hold(model),
+        Report::Recalled if is_card_concluded(model) && ends_with_idle_wait(model) => {
+            model.reel.clear(&mut model.playback);
+        }
         _ => {}
     }
 }
@@ -448,7 +452,7 @@ fn conclude_card(model: &mut Model) {
         model.session.wait(end.time);
         model.player.jump(model.position().time);
     }
-    let has_storyboard = model.activity.get::<LessonState>().is_some_and(|it| it.storyboard.is_some());
+    let has_storyboard = model.reel.playlist.is_some();
     if ends_with_idle_wait(model) {
         model.reel.clear(&mut model.playback);
     }

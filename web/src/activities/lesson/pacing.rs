@@ -5,13 +5,13 @@
 //! without a press, playback waits on the last frame of a beat. A task plays on to its result, and waits only if it
 //! needs another action.
 
-use super::{LessonState, storyboard};
+use super::LessonState;
 use crate::i18n::caption::Caption;
 use crate::model::Model;
 use crate::model::experiment;
 use crate::run::player::Pace;
-use crate::run::reel::{Next, Shot, Timing};
-use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
+use crate::run::reel::Timing;
+use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_tutorials::{Inline, count_words};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -83,7 +83,7 @@ impl LessonState {
         let is_scripted = model.playback.end().is_some() || !self.is_acting() || self.progress().shown;
         let mut caption = model.words(|words| self.syllabus.caption(words, beat, usual, is_scripted));
         // An attempt and a finished task show only the sentence, so there would be no time to read more.
-        let ends_task = self.now().goal.is_some() && storyboard::key_beat(model) == Some(beat);
+        let ends_task = self.now().goal.is_some() && model.key_beat() == Some(beat);
         if !is_scripted || ends_task || self.familiarity(&caption.why, beat) != Familiarity::New {
             caption.why.clear();
         }
@@ -115,20 +115,11 @@ impl LessonState {
     }
 }
 
-pub(super) fn pass(model: &mut Model, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
+/// Times a beat that playback has not found itself, such as that of an action, before it plays.
+pub(super) fn time_shown_beat(model: &mut Model) {
     if model.job.is_none() && model.plays_beats() {
         time_beat(model, false);
     }
-    model.pass_run(wall, go_on)
-}
-
-pub(super) fn find_beat(model: &mut Model, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
-    let previous = model.reel.shot().cloned();
-    let next = storyboard::start_card_step(model).unwrap_or_else(|| model.find_beat(stretch, go_on));
-    if next == Next::Started {
-        admit_beat(model, previous);
-    }
-    next
 }
 
 /// Gives the beat on the screen the lesson's timing, once. A beat that answers a press has no lead.
@@ -137,8 +128,9 @@ fn time_beat(model: &mut Model, has_lead: bool) {
     let beat = Rc::clone(&shot.beat);
     let caption = model.caption_of(&beat);
     let mut usual = Timing::of(&beat);
+    let step = model.playlist().and_then(|playlist| playlist.step_of(&beat));
     // An author describes the last frame, and a folded step has the caption of its last beat.
-    usual.is_caption_last |= shot.origin.is_some() || storyboard::authored_caption(model, &beat).is_some();
+    usual.is_caption_last |= shot.origin.is_some() || step.is_some_and(|step| step.caption.is_some());
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
     model.reel.timing = Some(state.timing(&beat, &caption, usual, has_lead));
     for text in [caption.sentence(), caption.why] {
@@ -153,8 +145,8 @@ fn is_overdue(model: &Model, more: f64) -> bool {
     is_limited && model.reel.unattended + more / speed > MAX_UNATTENDED_MS - MARGIN_MS
 }
 
-/// Decides whether the beat that has just started may play. If not, `previous` returns to the screen.
-fn admit_beat(model: &mut Model, previous: Option<Shot>) {
+/// Decides whether the beat that has just started may play. If not, the previous one returns to the screen.
+pub(super) fn admit_beat(model: &mut Model) {
     time_beat(model, model.playback.is_playing());
     let (Some(shot), Some(timing)) = (model.reel.shot(), model.reel.timing) else { return };
     let is_too_long = model.reel.unattended > 0.0 && is_overdue(model, timing.lead + timing.motion);
@@ -165,7 +157,7 @@ fn admit_beat(model: &mut Model, previous: Option<Shot>) {
         None => is_too_long,
     };
     if waits {
-        model.reel.retract(previous);
+        model.reel.retract();
         wait_for_press(model);
         experiment::prompt_for_move(model);
     }
@@ -188,14 +180,11 @@ fn needs_action(model: &mut Model) -> bool {
     model.playback.end().is_none() && is_routine && !is_met && !experiment::advances_by_waiting(model)
 }
 
-/// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
-pub(super) fn hold_beat(model: &mut Model, wall: f64) -> bool {
-    // The key beat stays on the screen beside the conclusion, so it needs no hold of its own.
-    let is_over = model.reel.hold(wall) || (storyboard::shows_key_beat(model) && !model.presentation.is_on);
-    if !is_over && is_overdue(model, 0.0) && !plays_task(model) {
+/// Waits for a press, if a hold has used up the time for unattended playback.
+pub(super) fn limit_hold(model: &mut Model) {
+    if is_overdue(model, 0.0) && !plays_task(model) {
         wait_for_press(model);
     }
-    is_over
 }
 
 fn wait_for_press(model: &mut Model) {

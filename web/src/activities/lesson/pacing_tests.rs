@@ -1,7 +1,7 @@
 //! Lessons, played frame by frame by a student who presses the main button.
 
 use super::pacing::{MAX_UNATTENDED_MS, reading_ms};
-use super::{Attempt, LessonMsg, LessonState, goal, storyboard};
+use super::{Attempt, LessonMsg, LessonState, goal};
 use crate::activities::States;
 use crate::i18n::Lang;
 use crate::model::coursework::State;
@@ -93,7 +93,7 @@ pub(super) fn watch_all(model: &mut Model, seen: &mut Vec<Viewing>) -> Vec<f64> 
         press(model);
         stretches.push(watch(model, seen));
     }
-    if storyboard::rests_on_key_beat(model)
+    if model.rests_on_key_beat()
         && let Some(viewing) = seen.last_mut()
     {
         viewing.phases[2] = f64::INFINITY;

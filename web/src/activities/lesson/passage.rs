@@ -116,7 +116,7 @@ pub(super) fn translate(model: &mut Model) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
     state.translate(&text, terms);
     state.own = Some(text.into());
-    if state.storyboard.is_some() {
+    if model.reel.playlist.is_some() {
         storyboard::load_storyboard(model);
     }
 }

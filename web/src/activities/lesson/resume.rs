@@ -83,12 +83,12 @@ fn continues(run: &History, start: &History) -> bool {
 /// A run that was stored at a key beat lacks the rest of the script, which the next card builds on.
 fn resume_conclusion(model: &mut Model) {
     storyboard::load_storyboard(model);
-    if storyboard::rests_on_key_beat(model) {
+    if model.rests_on_key_beat() {
         turn_page(model, 0);
         run_script(model);
         model.skip();
     } else if let Some(lesson_state) = model.activity.get_mut::<LessonState>()
-        && lesson_state.storyboard.take().is_some()
+        && model.reel.playlist.take().is_some()
         && model.playback.end().is_none()
         && !lesson_state.is_acting()
     {

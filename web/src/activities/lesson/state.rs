@@ -2,9 +2,7 @@
 
 use super::pacing::ShownTexts;
 use super::passage::Origin;
-use super::storyboard::CardStoryboard;
 use crate::model::coursework::record::Record;
-use crate::run::same::Same;
 use crate::run::session::Session;
 use kraftscope_core::beats::Position;
 use kraftscope_core::history::History;
@@ -130,8 +128,6 @@ pub struct LessonState {
     pub(crate) start: Position,
     /// The position at which the card's script or solution ends, once it has been computed.
     pub(super) script_end: Option<Position>,
-    /// The steps of the card, once its script or solution has started.
-    pub(super) storyboard: Option<Same<CardStoryboard>>,
 }
 
 impl LessonState {
@@ -172,7 +168,6 @@ impl LessonState {
             pending_result: None,
             start: Position::default(),
             script_end: None,
-            storyboard: None,
         })
     }
 

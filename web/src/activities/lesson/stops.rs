@@ -3,7 +3,7 @@
 //!
 //! The stops use the lesson's own progress, so the lesson stays on the same card when the presentation ends.
 
-use super::{LessonMsg, LessonState, stories, storyboard};
+use super::{LessonMsg, LessonState, stories};
 use crate::activities::answer_story;
 use crate::model::presentation::{Cue, Lecture};
 use crate::model::{ActivityMsg, Effect, Model, PresentMsg, TimeMsg};
@@ -143,7 +143,7 @@ pub(crate) fn stop(model: &Model) -> Option<Stop> {
 /// Whether the picture has come to rest on the card's key beat. A task ends with its goal instead.
 fn has_played_key_beat(model: &Model) -> bool {
     let has_goal = model.profile().goal.is_some();
-    !has_goal && !model.reel.is_moving() && storyboard::shows_key_beat(model)
+    !has_goal && !model.reel.is_moving() && model.shows_key_beat()
 }
 
 /// Goes to the lesson's next stop. `pressed` identifies the key, because the space bar plays and pauses.
@@ -331,8 +331,8 @@ fn reveal(model: &mut Model) -> Vec<Effect> {
 
 /// The beat that the next press shows, while a script or a solution is stepped through.
 pub(crate) fn coming_beat(model: &Model) -> Option<Beat> {
-    if let Some(mut steps) = storyboard::coming_steps(model) {
-        return steps.next().map(|step| step.beat.clone());
+    if let Some(mut steps) = model.coming_steps() {
+        return steps.next()?.beat().cloned();
     }
     let history = model.session.history();
     let end = model.playback.end()?;

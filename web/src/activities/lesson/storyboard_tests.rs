@@ -1,7 +1,8 @@
 //! Key beats and folded steps, as a student sees them.
 
 use super::pacing_tests::{answer_first, open, state, watch_all};
-use super::{LessonMsg, LessonState, storyboard};
+use super::{LessonMsg, LessonState};
+use crate::activities::compare::CompareMsg;
 use crate::i18n::Lang;
 use crate::model::{Model, PageMsg, TimeMsg};
 use kraftscope_tutorials::CHAPTERS;
@@ -27,7 +28,7 @@ fn play_card(model: &mut Model) -> Option<String> {
     }
     if presses == 0 {
         None
-    } else if !storyboard::rests_on_key_beat(model) || !state(model).is_done() || sentence(model).is_empty() {
+    } else if !model.rests_on_key_beat() || !state(model).is_done() || sentence(model).is_empty() {
         Some("does not rest on a key beat".to_owned())
     } else {
         (presses > MAX_PRESSES).then(|| format!("needs {presses} presses"))
@@ -142,4 +143,29 @@ fn the_timer_race_plays_unfolded_and_no_step_after_a_question_is_called_skipped(
         assert!(model.shown_caption().is_none_or(|caption| !caption.sentence().starts_with("Skipping")));
         model.pass(100.0, || true);
     }
+}
+
+#[test]
+fn a_step_can_be_shown_again_by_its_index() {
+    let mut model = open(Lang::English, "04-isr", 3);
+    model.send(TimeMsg::Forward);
+    model.complete_step();
+    let shown = (model.step_index(), model.position(), sentence(&model));
+    assert_eq!(shown.0, Some(0));
+    model.send(TimeMsg::ToStart);
+    assert_eq!(model.step_index(), None);
+    model.show_step(0);
+    assert_eq!((model.step_index(), model.position(), sentence(&model)), shown);
+}
+
+#[test]
+fn a_card_keeps_its_key_beat_beneath_a_comparison() {
+    let mut model = open(Lang::English, "04-isr", 3);
+    model.send(LessonMsg::Run);
+    model.send(LessonMsg::Skip);
+    let key = model.key_beat().cloned().expect("a key beat");
+    model.send(CompareMsg::Toggle);
+    assert!(model.is_comparing() && model.key_beat().is_none());
+    model.send(CompareMsg::Close);
+    assert_eq!(model.key_beat(), Some(&key));
 }

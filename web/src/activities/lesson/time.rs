@@ -1,6 +1,6 @@
 //! The playback controls in a lesson. They move within the card's script and never change the card.
 
-use super::{LessonMsg, LessonState, storyboard, turn_page};
+use super::{LessonMsg, LessonState, turn_page};
 use crate::model::{ActivityMsg, Effect, Model, TimeMsg};
 use kraftscope_core::beats::Position;
 
@@ -32,14 +32,14 @@ pub(super) fn on_time(model: &mut Model, msg: &TimeMsg) -> Option<Vec<Effect>> {
         // From the card's conclusion back to its last beat.
         TimeMsg::Back | TimeMsg::BackNotable if ran && !is_free && model.session.event() == ends => {
             model.playback.limit_to(ends);
-            storyboard::show_beat_before(model, Position::of(model.session.history()));
+            model.show_before(Position::of(model.session.history()));
         }
         TimeMsg::ToStart => {
             model.playback.pause();
             if ran && !is_free {
                 model.playback.limit_to(ends);
             }
-            storyboard::show_beat_before(model, start);
+            model.show_before(start);
         }
         TimeMsg::ToEnd if model.playback.end().is_some() => {
             return Some(LessonMsg::Skip.apply(model));

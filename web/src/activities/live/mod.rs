@@ -82,7 +82,6 @@ impl Activity for Live {
             on_time: |model, msg| if control_cluster(model, &msg) { Vec::new() } else { model.on_time(msg) },
             on_act,
             act,
-            pass: pass_live,
             ..Hooks::USUAL
         }
     }
@@ -105,7 +104,7 @@ impl ActivityMsg for LiveMsg {
                 model.playback.pause();
                 false
             }
-            LiveMsg::Join => !follow_again(model),
+            LiveMsg::Join => !model.rejoin_feed(),
         };
         Vec::from_iter(must_listen.then_some(Effect::Handover(Handover::Listen)))
     }
@@ -142,18 +141,6 @@ fn live_status(model: &Model) -> Option<LiveStatus> {
     })
 }
 
-/// Returns to the cluster's present. Returns whether the displayed run is the cluster's.
-fn follow_again(model: &mut Model) -> bool {
-    let Some(feed) = model.session.feed() else { return false };
-    feed.follows = true;
-    if feed.is_held() {
-        model.playback.pause()
-    } else {
-        model.playback.play()
-    }
-    true
-}
-
 fn begin_live(model: &mut Model, run: &str, servers: String) -> Vec<Effect> {
     let mut session = match Session::load(run) {
         Ok(session) => session,
@@ -185,26 +172,6 @@ fn hear(model: &mut Model, news: FeedUpdate, guests: Vec<LiveClient>) -> bool {
     model.session.feed().is_none_or(|feed| feed.hear(news))
 }
 
-/// Advances time in step with the cluster, if the page shows the present. Returns whether an event happened.
-fn pass_live(model: &mut Model, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
-    if !model.session.follows() {
-        // Playing the past to its end rejoins the present.
-        let is_running = model.session.is_fed() && model.session.event() == model.session.end();
-        if is_running && model.playback.is_playing() {
-            follow_again(model);
-        }
-        return model.pass_run(wall, go_on);
-    }
-    let before = model.session.event();
-    match model.session.keep_up(wall, go_on) {
-        Some(time) => model.player.jump(time),
-        // The replay failed, so request the run again from its start.
-        None => queue_command(model, "hello".into()),
-    }
-    model.session.arrive();
-    model.session.event() != before
-}
-
 /// Queues a command for the cluster.
 fn queue_command(model: &mut Model, what: String) {
     model.outbox.push(Effect::Handover(Handover::SendToCluster(what)));
@@ -213,7 +180,7 @@ fn queue_command(model: &mut Model, what: String) {
 /// Applies a playback message to the cluster. Returns whether the message was handled.
 fn control_cluster(model: &mut Model, msg: &TimeMsg) -> bool {
     if !model.session.follows() {
-        return *msg == TimeMsg::ToEnd && follow_again(model);
+        return *msg == TimeMsg::ToEnd && model.rejoin_feed();
     }
     let pace = |pace: Pace| format!("pace {}", pace.factor().min(1.0));
     let commands = match msg {

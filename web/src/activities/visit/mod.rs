@@ -34,10 +34,6 @@ pub(crate) struct VisitState {
     destination: Destination,
     /// The name of the variant, if the result has several.
     variant: Option<String>,
-    /// The story of a record, or empty.
-    steps: Vec<story::Step>,
-    /// How long playback has rested on a step, in milliseconds.
-    held: f64,
     /// The bookmark and the run of the activity beneath it, which a reload returns to.
     bookmark: Option<String>,
     text: String,
@@ -57,8 +53,7 @@ impl Activity for VisitState {
     fn hooks(&self) -> Hooks {
         let stored_text =
             |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        let playback = if self.steps.is_empty() { Hooks::USUAL } else { story::HOOKS };
-        Hooks { intercept, stored_text, ..playback }
+        Hooks { intercept, stored_text, ..Hooks::USUAL }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -89,16 +84,15 @@ fn start(model: &mut Model, destination: Destination) -> Option<()> {
     let run = report.runs.get(destination.run)?;
     let mut history = (model.activity.hooks().reported_run)(model, destination.run)?;
     history.run_to(run.sheet.end, MAX_EVENTS_PER_LINE);
-    let steps = model.words(|words| story::steps(words, &history, &run.sheet, &destination));
+    let playlist = model.words(|words| story::playlist(words, &history, &run.sheet, &destination));
     let subject = scene(model.subject(), &destination.sight);
     let subject = if subject.exists(&history.sim().view(0)) { subject } else { Subject::Cluster };
-    let start = steps.first().map_or(run.sheet.start, |first| first.at);
-    let end = steps.last().map_or(history.event(), |last| last.at.event);
+    let start = playlist.as_ref().map_or(run.sheet.start, |playlist| playlist.start);
+    let last = playlist.as_ref().and_then(|playlist| playlist.steps.last());
+    let end = last.map_or(history.event(), |last| last.end().event);
     let state = VisitState {
         destination: destination.clone(),
         variant: (report.runs.len() > 1).then(|| run.name.clone()),
-        steps,
-        held: 0.0,
         bookmark: model.bookmark(),
         text: model.stored_text(),
         status: model.activity.status(),
@@ -107,6 +101,7 @@ fn start(model: &mut Model, destination: Destination) -> Option<()> {
     let origin = Some(model.suspend(Some(FORM)));
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Verdict, hidden, ..Excursion::default() });
+    model.reel.playlist = playlist;
     model.dismiss_notice();
     model.start_excursion(subject, start, end);
     if let Sight::Record(_, track) = destination.sight {
@@ -143,8 +138,8 @@ fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
 
 fn caption(model: &Model, state: &VisitState) -> Caption {
     let Destination { at, label, .. } = &state.destination;
-    match story::current(model) {
-        Some(step) => step.caption.clone(),
+    match model.current_step().and_then(|step| step.caption.clone()) {
+        Some(caption) => caption,
         None if model.session.event() == at.event && model.reel.shot().is_none() => {
             plain(capital(label), String::new())
         }

@@ -30,11 +30,10 @@ use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::presentation::Cue;
 use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
-use crate::run::reel::Next;
 use crate::run::session::Session;
 use assumption::Change;
 use choices::Choices;
-use kraftscope_core::beats::{Beat, Position, Stretch, Subject};
+use kraftscope_core::beats::{Beat, Position, Subject};
 use kraftscope_core::history::History;
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::world::action::Action;
@@ -142,14 +141,7 @@ impl Activity for WhatIfState {
     fn hooks(&self) -> Hooks {
         let stored_text =
             |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        Hooks {
-            stored_text,
-            find_beat,
-            show_before,
-            report: outcome::report,
-            reported_run: outcome::reported_run,
-            ..DIVERTING
-        }
+        Hooks { stored_text, report: outcome::report, reported_run: outcome::reported_run, ..DIVERTING }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
@@ -293,7 +285,8 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     let (choices, timed_offers) = choices_with(model, assumption);
     let subject = choices.scene();
     let route = Route::of(choices)?;
-    let Route { start, end, .. } = route;
+    let Route { start, story_end, end, .. } = route;
+    let skips_from = (story_end.event < end).then_some(story_end);
     let mut history = route.run.history.clone();
     history.seek(end);
     model.leave_excursion();
@@ -315,30 +308,12 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     let hidden = Rc::new(model.hidden().iter().copied().filter(|sign| !is_revealed(sign)).collect());
     let origin = Some(model.suspend(Some(MAIN_BUTTON)));
     model.enter(state, Session::of(history));
-    model.excursion = Some(Excursion { origin, ending: Ending::Outcome, hidden, ..Excursion::default() });
+    model.excursion =
+        Some(Excursion { origin, skips_from, ending: Ending::Outcome, hidden, ..Excursion::default() });
     model.dismiss_notice();
     model.start_excursion(subject, start, end);
     model.next_beat();
     Ok(())
-}
-
-/// Where the beats end, if playback skips from there to the picture of the result.
-fn skip_start(model: &Model) -> Option<Position> {
-    let route = &model.activity.get::<WhatIfState>()?.route;
-    (route.story_end.event < route.end).then_some(route.story_end)
-}
-
-fn find_beat(model: &mut Model, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
-    let Some(until) = skip_start(model) else { return model.find_beat(stretch, go_on) };
-    let next = model.find_beat(Stretch { until: Some(until), ..stretch }, go_on);
-    if next == Next::End {
-        model.skip();
-    }
-    next
-}
-
-fn show_before(model: &mut Model, until: Position) {
-    model.show_before(skip_start(model).map_or(until, |start| start.min(until)));
 }
 
 /// Handles the messages that start a what-if, or mean something else during one.

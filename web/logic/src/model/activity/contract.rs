@@ -8,6 +8,7 @@ use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
 use kraftscope_core::beats::Beat;
 use kraftscope_core::id::NodeId;
+use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{Goal, Lesson, Syllabus};
 use kraftscope_words::Sign;
 use std::any::Any;
@@ -57,6 +58,11 @@ pub trait Activity: Any {
     /// Rewords the caption of a beat.
     fn caption(&self, _: &Model, _: &Beat, usual: Caption) -> Caption {
         usual
+    }
+
+    /// What the picture frames as the cause.
+    fn causes(&self, _: &Model) -> Vec<Hit> {
+        Vec::new()
     }
 }
 

@@ -5,14 +5,10 @@
 use crate::i18n::Lang;
 use crate::model::{ActMsg, Effect, Model, Msg, PresentMsg, TimeMsg, experiment};
 use crate::run::playback;
-use crate::run::reel::{Next, Shot};
 use crate::run::report::Report;
 use crate::run::session::Session;
-use kraftscope_core::beats::{Beat, Position, Stretch};
 use kraftscope_core::history::History;
-use kraftscope_core::id::StepId;
 use kraftscope_core::world::action::Action;
-use kraftscope_scenes::Hit;
 use std::rc::Rc;
 
 /// An activity's steps.
@@ -28,20 +24,6 @@ pub struct Hooks {
     pub on_present: fn(&mut Model, PresentMsg) -> Vec<Effect>,
     /// Performs actions on the cluster.
     pub act: fn(&mut Model, &[Action]),
-    /// Plays a frame; see [`Model::pass`].
-    pub pass: fn(&mut Model, f64, &dyn Fn() -> bool) -> bool,
-    /// Searches for the next beat while there is time, and starts it.
-    pub find_beat: fn(&mut Model, Stretch, &mut dyn FnMut() -> bool) -> Next,
-    /// Holds the last frame for more milliseconds. Returns whether the next beat is due.
-    pub hold_beat: fn(&mut Model, f64) -> bool,
-    /// Shows the last frame of the beat before a position.
-    pub show_before: fn(&mut Model, Position),
-    /// Starts the search for the latest beat. With the flag, it must end at the cursor.
-    pub recall: fn(&mut Model, bool),
-    /// Shows what that search has found.
-    pub show_recalled: fn(&mut Model, Option<Shot>, bool),
-    /// Runs after a skip to this last event of a script.
-    pub on_skipped: fn(&mut Model, StepId),
     /// Reacts to what has happened to playback.
     pub on_report: fn(&mut Model, playback::Report),
     /// Runs after each message and before each frame. Returns what to store if a task has just been solved.
@@ -60,10 +42,6 @@ pub struct Hooks {
     pub text: fn(&Model) -> String,
     /// Writes the run to store for a reload.
     pub stored_text: fn(&Model) -> String,
-    /// Finds the beat whose caption describes a still picture.
-    pub resting_beat: fn(&Model) -> Option<&Beat>,
-    /// Lists what the picture frames as the cause.
-    pub causes: fn(&Model) -> Vec<Hit>,
     /// Lists the lines that have led to the run, if it is scripted.
     pub script: fn(&Model) -> Option<CardScript<'_>>,
     /// Finds the result, if one is on the screen.
@@ -80,13 +58,6 @@ impl Hooks {
         on_act: Model::on_act,
         on_present: Model::on_present,
         act: Model::act_on_run,
-        pass: Model::pass_run,
-        find_beat: Model::find_beat,
-        hold_beat: |model, wall| model.reel.hold(wall),
-        show_before: Model::show_before,
-        recall: |model, is_exact| model.start_recall(model.stretch(), is_exact),
-        show_recalled: Model::show_recalled,
-        on_skipped: |_, _| {},
         on_report: |_, _| {},
         judge: |_| None,
         on_loaded: Model::on_loaded,
@@ -96,8 +67,6 @@ impl Hooks {
         translate: |_| {},
         text: Model::run_text,
         stored_text: Model::text,
-        resting_beat: |_| None,
-        causes: |_| Vec::new(),
         script: |_| None,
         report: experiment::report,
         reported_run: |model, _| Some(model.session.history().clone()),

@@ -24,6 +24,7 @@ pub use permissions::{Act, Explain, Permissions, Seek};
 use super::Model;
 use super::excursion::Excursion;
 use super::panels::Panels;
+use crate::run::reel::playlist::Playlist;
 use crate::run::session::Session;
 use crate::run::variant::beside::Beside;
 use kraftscope_core::beats::Subject;
@@ -84,6 +85,7 @@ pub(super) struct Suspended {
     activity: Box<dyn Activity>,
     excursion: Option<Excursion>,
     beside: Option<Beside>,
+    playlist: Option<Playlist>,
     /// `None` after a reload if the browser had not stored the run. The displayed run is then kept.
     run: Option<StoredRun>,
     subject: Subject,
@@ -160,6 +162,7 @@ impl Model {
             self.activity.0 = Box::new(activity);
             self.excursion = None;
             self.beside = None;
+            self.reel.playlist = None;
         } else {
             let own = self.own_run.take();
             self.push(activity, own);
@@ -222,6 +225,7 @@ impl Model {
             activity,
             excursion: self.excursion.take(),
             beside: self.beside.take(),
+            playlist: self.reel.playlist.take(),
             run,
             subject: self.reel.subject,
             sequence_open: self.sequence_view.is_open,
@@ -262,6 +266,7 @@ impl Model {
         self.activity.0 = below.activity;
         self.excursion = below.excursion;
         self.beside = below.beside;
+        self.reel.playlist = below.playlist;
         Some(below.run)
     }
 

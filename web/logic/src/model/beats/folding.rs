@@ -3,7 +3,7 @@
 use crate::model::Model;
 use crate::model::experiment::{self, Scope};
 use kraftscope_core::account::{self, HORIZON};
-use kraftscope_core::beats::{self, Finder, Stretch};
+use kraftscope_core::beats::{self, Beat, Finder, Kind, Position, Stretch};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::PartitionView;
 
@@ -49,6 +49,21 @@ impl Model {
             until: end.map(|event| self.position_of(event)),
             workload: !is_script && !self.is_catching_up() && !experiment::folds_workload(self),
         }
+    }
+
+    /// Where the beats of the excursion end, if it skips the rest.
+    pub(super) fn skips_from(&self) -> Option<Position> {
+        self.excursion.as_ref()?.skips_from
+    }
+
+    /// Whether one node's story leaves this beat out: other nodes' traffic, and their votes, whose caption has the final
+    /// count.
+    pub fn omits(&self, beat: &Beat) -> bool {
+        let Some(node) = self.excursion.as_ref().and_then(|excerpt| excerpt.viewpoint) else { return false };
+        // A partition's leader takes part in all of its traffic.
+        let leads = || self.subject().partitions(&self.session.view()).any(|row| row.leader == Some(node));
+        ((beat.kind.is_traffic() && !leads()) || beat.kind == Kind::Ballot)
+            && beat.main().all(|part| part.node != Some(node))
     }
 
     /// Whether a replica is about to rejoin an ISR, which the backlog of records would bury under dozens of beats.

@@ -2,6 +2,7 @@
 
 mod folding;
 mod narration;
+mod playlist;
 mod recall;
 mod story;
 
@@ -40,7 +41,9 @@ impl Model {
             return Some(caption);
         }
         let shown = self.reel.shot().map(|shot| &*shot.beat);
-        shown.or_else(|| (self.activity.hooks().resting_beat)(self)).map(|beat| self.caption_of(beat))
+        shown
+            .or_else(|| self.key_beat().filter(|_| self.rests_on_key_beat()))
+            .map(|beat| self.caption_of(beat))
     }
 
     /// The caption of a beat in the current scene.
@@ -48,7 +51,8 @@ impl Model {
         let rule = self.session.history().genesis().settings.rule;
         let caption = self.words(|words| reel::caption(words, self.subject(), &self.hidden(), rule, beat));
         let caption = self.words(|words| overrides::caption(words, self.session.history(), beat, caption));
-        let caption = self.activity.caption(self, beat, caption);
+        let prepared = self.playlist().and_then(|playlist| playlist.step_of(beat)?.caption.clone());
+        let caption = prepared.unwrap_or_else(|| self.activity.caption(self, beat, caption));
         let mut caption = self.recording_caption(beat, &caption).unwrap_or(caption);
         caption.why = self.partition_choice(beat).unwrap_or(caption.why);
         let mut caption = self.with_turning_points(beat, caption);
@@ -77,7 +81,8 @@ impl Model {
 
     /// What the picture frames as the cause.
     pub fn causes(&self) -> Vec<Hit> {
-        let mut causes = (self.activity.hooks().causes)(self);
+        let mut causes = self.activity.causes(self);
+        causes.extend(self.current_step().into_iter().flat_map(|step| &step.marks));
         causes.extend(self.harmed_record());
         causes
     }
@@ -224,10 +229,13 @@ impl Model {
                 has_news || !self.reel.is_moving()
             }
             None if experiment::waits_for_menu(self) => false,
-            None if self.reel.is_searching() || (self.activity.hooks().hold_beat)(self, wall) => {
+            None if self.reel.is_searching() || self.hold_step(wall) => {
                 self.start_beat(go_on) != Next::Searching
             }
-            None => false,
+            None => {
+                self.playback.report(Report::Held);
+                false
+            }
         };
         self.report_move();
         changed || was_playing != self.playback.is_playing()
@@ -235,8 +243,9 @@ impl Model {
 
     pub fn start_beat(&mut self, mut go_on: impl FnMut() -> bool) -> Next {
         let stretch = self.stretch();
-        let next = (self.activity.hooks().find_beat)(self, stretch, &mut go_on);
+        let next = self.start_step().unwrap_or_else(|| self.find_told_beat(stretch, &mut go_on));
         if next == Next::Started {
+            self.announce(Report::BeatFound);
             self.hold_for_news();
             self.playback.report(Report::BeatStarted);
         } else if next == Next::End {
@@ -251,7 +260,27 @@ impl Model {
         next
     }
 
-    pub fn find_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
+    /// Starts the next beat that the excursion, if there is one, neither leaves out nor skips.
+    fn find_told_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
+        let skips_from = self.skips_from();
+        let stretch = Stretch { until: skips_from.or(stretch.until), ..stretch };
+        let mut next = self.find_beat(stretch, go_on);
+        while next == Next::Started && self.reel.shot().is_some_and(|shot| self.omits(&shot.beat)) {
+            let is_stepping = self.playback.is_stepping();
+            self.finish_beat();
+            self.reel.clear(&mut self.playback);
+            if is_stepping {
+                self.playback.insert_step();
+            }
+            next = self.find_beat(stretch, go_on);
+        }
+        if next == Next::End && skips_from.is_some() {
+            self.skip();
+        }
+        next
+    }
+
+    fn find_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
         if self.session.skip_preparation() {
             self.player.jump(self.session.now());
         }
@@ -278,10 +307,9 @@ impl Model {
                 return next;
             }
         }
-        let previous = self.reel.shot().cloned();
         self.reel.finds_deadlines = experiment::may_stop_for_choice(self);
         let next = self.reel.next(&self.session, self.position().time, self.beat_finder(), stretch, go_on);
-        if next == Next::Started && experiment::maybe_stop(self, previous) { Next::Stopped } else { next }
+        if next == Next::Started && experiment::maybe_stop(self) { Next::Stopped } else { next }
     }
 
     /// Finishes the current beat's animation immediately.
@@ -364,12 +392,30 @@ impl Model {
     pub(super) fn previous_beat(&mut self) {
         self.playback.pause();
         let until = self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.from);
-        (self.activity.hooks().show_before)(self, until);
-        self.playback.report(Report::SteppedBack);
-        self.deliver_reports();
+        self.show_before(until);
+        self.announce(Report::SteppedBack);
     }
 
+    /// After a skip to the last event of its script, a card shows the beat that has led there.
+    pub(super) fn show_skipped(&mut self, end: StepId) {
+        if self.profile().card.is_none() {
+            return;
+        }
+        self.show_before(Position::of(self.session.history()));
+        self.session.seek(end);
+        self.player.jump(self.position().time);
+        self.reel.extend(&self.session);
+    }
+
+    /// Shows the last frame of the step or the beat before `until`.
     pub fn show_before(&mut self, until: Position) {
+        if !self.maybe_show_step_before(until) {
+            self.find_beat_before(self.skips_from().map_or(until, |start| start.min(until)));
+        }
+        self.fold_shot();
+    }
+
+    fn find_beat_before(&mut self, until: Position) {
         let floor = self.permissions().floor.or(self.bounds().start).filter(|start| *start <= until);
         let prepared = self.session.prepared_start();
         let floor = floor.max(prepared);

@@ -4,9 +4,10 @@ use super::SLICES_AT_ONCE;
 use crate::model::Model;
 use crate::model::experiment;
 use crate::run::playback::Report;
-use crate::run::reel::{Latest, Recall, SLICES, Shot};
+use crate::run::reel::{Latest, Recall, SLICES};
 use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Position, Stretch, Subject};
+use kraftscope_scenes::sequence::Horizon;
 
 /// About a minute of a small cluster, which can be searched within one frame or two.
 const MAX_FOLDED_EVENTS: u64 = 8000;
@@ -40,7 +41,20 @@ impl Model {
     /// Starts the search for the latest beat, which with `is_exact` must end at the cursor. In a small cluster it usually
     /// ends at once.
     pub fn recall_beat(&mut self, is_exact: bool) {
-        (self.activity.hooks().recall)(self, is_exact);
+        // An activity may have another playlist for a new scene.
+        self.deliver_reports();
+        if self.maybe_recall_step() {
+            return;
+        }
+        // A card that has concluded was narrated like a script, and nothing follows it.
+        let has_concluded =
+            self.playback.end().is_none() && matches!(self.permissions().horizon, Horizon::Event(_));
+        let stretch = if has_concluded {
+            Stretch { until: Some(self.position()), workload: false }
+        } else {
+            self.stretch()
+        };
+        self.start_recall(stretch, is_exact);
     }
 
     fn new_recall(&self, stretch: Stretch) -> Recall {
@@ -82,7 +96,7 @@ impl Model {
         true
     }
 
-    pub fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
+    fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
         self.find_key_records();
         // The beats before a result are folded, and those after it are not.
         let workload = stretch.workload && !experiment::is_between_beats(self);
@@ -113,8 +127,12 @@ impl Model {
         {
             recall = folded;
         }
-        let shot = recall.into_shot(&self.session);
-        (self.activity.hooks().show_recalled)(self, shot, is_exact);
+        if let Some(shot) = recall.into_shot(&self.session)
+            && (!is_exact || shot.beat.to.event == self.session.event())
+        {
+            self.reel.show_past(&mut self.playback, shot);
+        }
+        self.announce(Report::Recalled);
         if is_exact && let Some(shot) = self.reel.shot() {
             // A run's text lacks the time that playback has added since its last event.
             self.player.jump(shot.beat.to.time.max(self.session.now()));
@@ -134,13 +152,5 @@ impl Model {
         let mut recall = Recall::new(self.beat_finder(), Stretch::default(), start, self.position());
         while !recall.advance(self.session.history(), MAX_FOLDED_EVENTS) {}
         recall.is_exact().then_some(recall)
-    }
-
-    pub fn show_recalled(&mut self, shot: Option<Shot>, is_exact: bool) {
-        if let Some(shot) = shot
-            && (!is_exact || shot.beat.to.event == self.session.event())
-        {
-            self.reel.show_past(&mut self.playback, shot);
-        }
     }
 }

@@ -155,8 +155,8 @@ pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
     }
 }
 
-/// Decides whether to stop before the beat that has just started. If so, `previous` returns to the screen.
-pub(super) fn maybe_stop(model: &mut Model, previous: Option<Shot>) -> bool {
+/// Decides whether to stop before the beat that has just started. If so, the previous one returns to the screen.
+pub(super) fn maybe_stop(model: &mut Model) -> bool {
     let position = model.position();
     model.experiment.stops.on_beat(position);
     // This is how the next press gets past a stop.
@@ -168,7 +168,7 @@ pub(super) fn maybe_stop(model: &mut Model, previous: Option<Shot>) -> bool {
         hurry_to_goal(model);
         return false;
     };
-    model.reel.retract(previous);
+    model.reel.retract();
     model.playback.jump();
     show_stop(model, prompt);
     if model.player.has_stops {
@@ -185,7 +185,11 @@ pub(super) fn on_report(model: &mut Model, report: Report) {
     match report {
         Report::BeatEnded => conclude_step(model),
         Report::SteppedBack => model.experiment.stops.on_step_back(model.position(), model.session.past()),
-        Report::BeatStarted
+        Report::BeatFound
+        | Report::BeatStarted
+        | Report::Held
+        | Report::Recalled
+        | Report::PlaylistEnded
         | Report::Jumped
         | Report::Moved
         | Report::Stopped

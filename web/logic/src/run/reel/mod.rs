@@ -6,6 +6,7 @@
 //! Invariant: `trail` is contiguous and ends where the current shot starts. Any code that moves the cursor by other
 //! means must call [`Reel::clear`].
 
+pub mod playlist;
 mod recall;
 
 pub use recall::{Latest, Recall};
@@ -18,6 +19,7 @@ use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Time;
 pub use kraftscope_scenes::caption;
 use kraftscope_scenes::{Snapshot, hold_millis, motion_millis, states_result, time_at};
+use playlist::Playlist;
 use std::rc::Rc;
 use std::task::Poll;
 
@@ -105,6 +107,8 @@ enum Preparation {
 pub struct Reel {
     /// The scene that is shown.
     pub subject: Subject,
+    /// The prepared steps of the open activity.
+    pub playlist: Option<Playlist>,
     /// The timing of the current beat, if it is not [`Timing::of`].
     pub timing: Option<Timing>,
     /// How long the run has played since the user last did anything, in milliseconds of real time.
@@ -125,6 +129,8 @@ pub struct Reel {
     pub last_search: Option<(Position, Finder, Stretch)>,
     deadline: Option<Deadline>,
     shot: Option<Shot>,
+    /// The shot before it, for as long as it can be retracted.
+    previous: Option<Shot>,
     /// How long the beat's first frame has been shown, in milliseconds.
     led: f64,
     /// How long the beat's last frame has been held, in milliseconds.
@@ -168,7 +174,7 @@ impl Reel {
     /// Discards the beats after the cursor has moved or the run has changed.
     pub fn clear(&mut self, playback: &mut Playback) {
         playback.jump();
-        *self = Reel { subject: self.subject, ..Reel::default() };
+        *self = Reel { subject: self.subject, playlist: self.playlist.take(), ..Reel::default() };
     }
 
     /// Advances the current beat's animation by `wall` milliseconds and returns the time to show. The animation slows
@@ -180,6 +186,7 @@ impl Reel {
         go_on: impl Fn() -> bool,
     ) -> Option<Time> {
         let shot = self.shot.as_mut().filter(|shot| shot.progress < 1.0)?;
+        self.previous = None;
         let timing = self.timing.unwrap_or_else(|| Timing::of(&shot.beat));
         let lead = wall.min(timing.lead - self.led).max(0.0);
         self.led += lead;
@@ -202,10 +209,14 @@ impl Reel {
 
     /// Holds the last frame for `wall` more milliseconds. Returns whether it is time for the next beat.
     pub fn hold(&mut self, wall: f64) -> bool {
+        self.hold_for(None, wall)
+    }
+
+    /// The same, for a picture that may have its own duration, in milliseconds.
+    pub(crate) fn hold_for(&mut self, duration: Option<f64>, wall: f64) -> bool {
         self.held += wall;
-        self.shot
-            .as_ref()
-            .is_none_or(|shot| self.held >= self.timing.unwrap_or_else(|| Timing::of(&shot.beat)).hold)
+        let usual = self.shot.as_ref().map(|shot| self.timing.unwrap_or_else(|| Timing::of(&shot.beat)).hold);
+        duration.or(usual).is_none_or(|duration| self.held >= duration)
     }
 
     /// Holds the last frame this many milliseconds longer.
@@ -318,7 +329,7 @@ impl Reel {
     }
 
     /// Makes the shot a folded step whose last beat starts at `last_start`.
-    pub fn fold(&mut self, session: &mut Session, last_start: Position) {
+    pub(crate) fn fold(&mut self, session: &mut Session, last_start: Position) {
         let Some(Shot { ends: Some(ends), origin, .. }) = &mut self.shot else { return };
         let cursor = session.event();
         session.seek(last_start.event);
@@ -330,8 +341,9 @@ impl Reel {
     /// Shows a beat that starts at the cursor.
     pub(crate) fn start(&mut self, beat: Beat, ends: Option<(Snapshot, Snapshot)>) {
         self.recall = None;
-        match self.shot.take() {
-            Some(last) if last.beat.to == beat.from => self.trail.push(last.beat),
+        self.previous = self.shot.take();
+        match &self.previous {
+            Some(last) if last.beat.to == beat.from => self.trail.push(Rc::clone(&last.beat)),
             _ => self.trail.clear(),
         }
         if self.trail.len() > MAX_TRAIL_BEATS {
@@ -344,10 +356,10 @@ impl Reel {
         self.held = 0.0;
     }
 
-    /// Undoes the start of a beat that has not moved yet, so that the last frame of `previous` stays on the screen.
-    pub fn retract(&mut self, previous: Option<Shot>) {
+    /// Undoes the start of a beat that has not moved yet, so that the last frame of the previous one stays on the screen.
+    pub fn retract(&mut self) {
         self.trail.pop();
-        self.shot = previous;
+        self.shot = self.previous.take();
         self.timing = None;
     }
 
@@ -374,7 +386,7 @@ impl Reel {
     }
 
     /// Like `Reel::show_before`, for the last of these consecutive beats.
-    pub fn show_last(
+    pub(crate) fn show_last(
         &mut self,
         session: &mut Session,
         playback: &mut Playback,

@@ -186,6 +186,19 @@ fn a_click_on_a_phase_plays_its_beats_and_stops() {
 }
 
 #[test]
+fn playing_again_from_the_result_leaves_time_to_read_the_opening() {
+    let mut model = built_in("leader-crash");
+    for msg in [TimeMsg::Play, TimeMsg::ToEnd, TimeMsg::Play] {
+        model.send(msg);
+    }
+    let frames = (0..100).take_while(|_| {
+        model.pass(100.0, || true);
+        playback::is_at_opening(&model)
+    });
+    assert!((20..40).contains(&frames.count()));
+}
+
+#[test]
 fn a_link_leads_back_to_every_step() {
     let mut model = built_in("leader-crash");
     for _ in 0..11 {

@@ -5,9 +5,7 @@ mod invitations;
 
 pub(crate) use invitations::story_buttons;
 
-use super::{
-    Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress, is_card_concluded, storyboard, time,
-};
+use super::{Attempt, Button, Buttons, LessonMsg, LessonState, PartProgress, is_card_concluded, time};
 use crate::address::round::RoundKind;
 use crate::i18n::caption::Caption;
 use crate::i18n::decision::Fact;
@@ -70,8 +68,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
     let watching = model.playback.end().is_some();
     let has_why = lesson_state.lesson.why(lesson_state.index, &model.session.names()).is_some();
     // Beside both Why and More, or the homework's button, this button would be one too many. The page's menu has it too.
-    let has_why_and_more =
-        has_why && storyboard::rests_on_key_beat(model) && !lesson_state.now().after.more.is_empty();
+    let has_why_and_more = has_why && model.rests_on_key_beat() && !lesson_state.now().after.more.is_empty();
     let is_crowded = lesson_state.passage.is_some() || has_why_and_more || model.homework_item().is_some();
     let has_what_ifs = model.offers_what_ifs() && !lesson_state.now().sums_up() && !is_crowded;
     let shows_recap = lesson_state.lesson.has_recap(lesson_state.index).then(|| model.shows_sequence());
@@ -86,7 +83,7 @@ pub(crate) fn card(model: &Model, send: &Dispatcher) -> Html {
             is_homework: model.homework_item().is_some(),
             caption: model.shown_caption(),
             prompt_buttons: experiment::prompt_buttons(model),
-            is_resting: storyboard::rests_on_key_beat(model) && is_card_concluded(model),
+            is_resting: model.rests_on_key_beat() && is_card_concluded(model),
             has_why,
             shows_recap,
             values: model.lesson_values(),
