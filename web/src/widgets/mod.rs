@@ -3,6 +3,7 @@
 pub mod choice;
 mod dialog;
 pub mod emblem;
+mod fold;
 pub mod icon;
 pub mod memo;
 pub mod prose;
@@ -11,6 +12,7 @@ mod reproduction;
 mod values;
 
 pub(crate) use dialog::{DialogError, DialogMessages, dialog, live_region};
+pub(crate) use fold::Fold;
 pub(crate) use qr::qr_code;
 pub(crate) use reproduction::reproduction;
 pub(crate) use values::values;

@@ -22,6 +22,12 @@ pub trait Work: Default + 'static {
 
     /// Adds a copy of unknown age, as from a backup. It must keep the first answers and best results of `self`.
     fn merge(&mut self, copy: Self);
+
+    /// Whether `self`, the result of a merge, has left out some work of `other`, which was one of its two sides. The
+    /// user is then told. The default suits only a merge that keeps everything.
+    fn lacks(&self, _other: &Self) -> bool {
+        false
+    }
 }
 
 /// Why a stored text cannot be used. No change overwrites such a text.
