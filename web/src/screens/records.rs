@@ -2,7 +2,7 @@
 
 use super::{Command, Context};
 use crate::activities::lesson::resume;
-use crate::model::coursework::{PROGRESS, name_of, record, updated_record};
+use crate::model::coursework::{PROGRESS, further_record, is_lesson, name_of, record, updated_record};
 use crate::model::{Effect, Model};
 use crate::platform::storage::{self, ReadError, Work};
 
@@ -65,7 +65,17 @@ impl Work for Records {
     }
 
     fn merge(&mut self, copy: Records) {
-        copy.0.iter().for_each(|record| self.add(record, None));
+        for record in copy.0 {
+            let further = self.named_like(&record).map(|stored| further_record(stored, &record));
+            self.replace(further.unwrap_or(record));
+        }
+    }
+
+    fn lacks(&self, other: &Records) -> bool {
+        other.0.iter().filter(|line| is_lesson(name_of(line))).any(|line| {
+            self.named_like(line)
+                .is_none_or(|own| record::Record::read(own).lacks(&record::Record::read(line)))
+        })
     }
 }
 

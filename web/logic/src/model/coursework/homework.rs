@@ -96,6 +96,14 @@ impl Work {
         }
     }
 
+    /// Whether `other` has an answer to a question that this work does not.
+    pub fn lacks(&self, other: &Work) -> bool {
+        let choices = |work: &Work| Vec::from_iter(work.decided.iter().map(|answer| answer.choice));
+        let has_drill = self.seed == other.seed && choices(self).starts_with(&choices(other));
+        (!other.decided.is_empty() && !has_drill)
+            || other.chose.iter().any(|choice| !self.chose.contains(choice))
+    }
+
     fn has_reached(&self, label: &str) -> bool {
         self.goals.iter().any(|(of, _)| of == label)
     }
@@ -126,8 +134,11 @@ impl Model {
             return None;
         }
         let homework = self.coursework.homework.as_ref()?;
-        let item = self.place_of_activity()?.item()?;
-        if self.coursework.is_practice_round && item.drill().is_some() {
+        let place = self.place_of_activity()?;
+        // A practice round has its seed in its address, which a reload keeps.
+        let is_practice = self.coursework.is_practice_round || matches!(place, Place::Drill(_, Some(_)));
+        let item = place.item()?;
+        if is_practice && item.drill().is_some() {
             return None;
         }
         homework.task.items.iter().find(|listed| **listed == item)

@@ -43,6 +43,30 @@ pub fn updated_record(record: &str, stored: Option<&str>, known: Option<&str>) -
     } else {
         record.to_owned()
     };
+    keep_done(record, was_done)
+}
+
+/// What replaces the `stored` record when a copy of unknown age is loaded: in a lesson, the first answers and the
+/// further position, and in a challenge, the solution with fewer actions.
+pub fn further_record(stored: &str, copy: &str) -> String {
+    let name = name_of(stored);
+    if is_lesson(name) {
+        let merged = record::Record::read(stored).merge(&record::Record::read(copy));
+        return keep_done(merged.write(name), stored.ends_with(DONE) || copy.ends_with(DONE));
+    }
+    let rank = |record: &str| {
+        let actions = record.split(' ').nth(1).and_then(|actions| actions.parse().ok());
+        (!record.ends_with(DONE), actions.unwrap_or(u32::MAX))
+    };
+    if rank(copy) < rank(stored) { copy } else { stored }.to_owned()
+}
+
+/// Whether the record with this name is a lesson's, and not a challenge's.
+pub fn is_lesson(name: &str) -> bool {
+    name == Chapter::OWN.name || Chapter::named(name).is_some()
+}
+
+fn keep_done(record: String, was_done: bool) -> String {
     if was_done && !record.ends_with(DONE) { format!("{record} again{DONE}") } else { record }
 }
 

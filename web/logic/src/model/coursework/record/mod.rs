@@ -154,6 +154,27 @@ impl Record {
         if card < self.card { !self.skipped.contains(&card) } else { self.reached.contains(&card) }
     }
 
+    /// Adds the answers and goals of a copy of unknown age, and continues where the further of the two is. The answers
+    /// of `self` came first.
+    pub fn merge(&self, copy: &Record) -> Record {
+        let further = if (copy.done, copy.card) > (self.done, self.card) { copy } else { self };
+        // Two custom lessons have the same name, but not the same cards.
+        if self.answers.len() != copy.answers.len() {
+            return further.clone();
+        }
+        let cards = 0..self.answers.len();
+        let choices =
+            cards.clone().filter_map(|card| Some((card, self.answers[card].or(copy.answers[card])?)));
+        let passed = cards.filter(|card| self.has_reached(*card) || copy.has_reached(*card));
+        Record { done: further.done, ..Record::new(self.answers.len(), further.card, choices, passed) }
+    }
+
+    /// Whether `other` has an answer that this record does not.
+    pub fn lacks(&self, other: &Record) -> bool {
+        let mut answers = other.answers.iter().enumerate();
+        answers.any(|(card, answer)| answer.is_some() && self.answers.get(card) != Some(answer))
+    }
+
     /// Takes the answers and goals that the `stored` line has gained since it was `known`. Those answers came first.
     pub fn catch_up(&mut self, stored: &str, known: Option<&str>) {
         let stored = Record::read(stored);
