@@ -19,7 +19,8 @@ pub(super) fn editor(lab: &Lab, link: &Link) -> Html {
         Some(Err(problem)) => problem.message.clone().into(),
         None => Html::default(),
     };
-    let active = (!lab.suggestions.is_empty()).then(|| format!("lab-suggestion-{}", lab.highlighted));
+    let active =
+        (!lab.panel.suggestions.is_empty()).then(|| format!("lab-suggestion-{}", lab.panel.highlighted));
     html! {
         <div class="lab-editor">
             <label class="caps" for={FIELD}>{ tr(lang, "lab.rule") }</label>
@@ -32,9 +33,9 @@ pub(super) fn editor(lab: &Lab, link: &Link) -> Html {
                         onkeydown={keys(lab, link)}
                         onblur={link.on(LabMsg::Dismiss.into())} onpointerdown={link.on(LabMsg::Dismiss.into())} />
                 </div>
-                <ul class="lab-suggestions" id="lab-suggestions" data-testid="lab-suggestions" role="listbox" aria-label={tr(lang, "lab.suggestions")}
-                    hidden={lab.suggestions.is_empty()} onmousedown={|event: MouseEvent| event.prevent_default()}>
-                    { for (0..lab.suggestions.len()).map(|index| suggestion(lab, index)) }
+                <ul class="lab-suggestions" id="lab-suggestions" data-testid="lab-suggestions" role="listbox" aria-label={tr(lang, "lab.panel.suggestions")}
+                    hidden={lab.panel.suggestions.is_empty()} onmousedown={|event: MouseEvent| event.prevent_default()}>
+                    { for (0..lab.panel.suggestions.len()).map(|index| suggestion(lab, index)) }
                 </ul>
             </div>
             <p class={classes!("lab-value", problem.map(|_| "is-error"), lab.is_stale.then_some("is-stale"))} id="lab-value" data-testid="lab-value" role="status">{ value }</p>
@@ -53,12 +54,12 @@ fn mirror(lab: &Lab) -> Html {
 }
 
 fn suggestion(lab: &Lab, index: usize) -> Html {
-    let word = lab.suggestions[index].clone();
+    let word = lab.panel.suggestions[index].clone();
     let typed = lab.word().len();
     let (known, rest) = word.split_at_checked(typed).unwrap_or((&word, ""));
     let label = html! { <>{ text("b", "", known) }{ rest }</> };
     html! {
-        <li role="option" id={format!("lab-suggestion-{index}")} aria-selected={(index == lab.highlighted).to_string()}
+        <li role="option" id={format!("lab-suggestion-{index}")} aria-selected={(index == lab.panel.highlighted).to_string()}
             onclick={move |_| field::replace_word(FIELD, typed, &word)}>{ label }</li>
     }
 }
@@ -66,7 +67,7 @@ fn suggestion(lab: &Lab, index: usize) -> Html {
 fn keys(lab: &Lab, link: &Link) -> Callback<KeyboardEvent> {
     let link = link.clone();
     let typed = lab.word().len();
-    let word = lab.suggestions.get(lab.highlighted).cloned();
+    let word = lab.panel.suggestions.get(lab.panel.highlighted).cloned();
     let is_checking = lab.checking.is_some();
     Callback::from(move |event: KeyboardEvent| {
         let is_plain = !(event.ctrl_key() || event.meta_key() || event.alt_key() || event.shift_key());

@@ -4,11 +4,13 @@
 
 mod editor;
 mod notebook;
+mod panel;
 #[cfg(test)]
 mod tests;
 mod view;
 
 pub(crate) use notebook::Notebook;
+pub use panel::{LabTab, Point};
 pub(crate) use view::view;
 
 use super::{Client, Command, Context};
@@ -21,6 +23,7 @@ use crate::widgets::HEADING;
 use kraftscope_core::id::StepId;
 use kraftscope_messages::lab::{Brief, Problem, Rule, Verdict};
 use kraftscope_messages::{Reply, Request, Response};
+use panel::Panel;
 
 /// An error is shown only after this pause in typing, in milliseconds, because most unfinished rules have one.
 const ERROR_DELAY_MS: u32 = 600;
@@ -56,29 +59,6 @@ pub enum LabMsg {
     Show(Point),
 }
 
-/// A tab of the lab's panel.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[allow(missing_docs, reason = "the names are those on the page")]
-pub enum LabTab {
-    #[default]
-    Task,
-    Verdict,
-    Hints,
-    Attempts,
-    Syntax,
-}
-
-/// A point in a counterexample.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Point {
-    /// The healthy cluster.
-    Start,
-    /// The call of the rule that did the damage.
-    Call,
-    /// The damage.
-    Damage,
-}
-
 /// The open lab.
 #[derive(Debug, Default)]
 pub struct Lab {
@@ -87,18 +67,18 @@ pub struct Lab {
     /// `None` while it is loading.
     brief: Option<Result<Box<Brief>, String>>,
     notebook: Notebook,
-    tab: LabTab,
+    panel: Panel,
     rule: String,
     /// The rule's value on the example, or its error.
     value: Option<Result<String, Problem>>,
     /// The rule has changed since `value` was computed.
     is_stale: bool,
-    /// The caret's byte offset when suggestions were requested.
-    caret: usize,
-    suggestions: Vec<String>,
-    highlighted: usize,
     /// The rule that is being checked.
     checking: Option<String>,
+    /// That check only brings back the stored panel's verdict.
+    is_restoring: bool,
+    /// The stage already has this lab's recording, and keeps its cursor while the panel is restored.
+    keeps_stage: bool,
     /// The key of the text next to the button.
     status: Option<&'static str>,
     /// The last verdict, and its rule.
@@ -117,10 +97,18 @@ pub(super) fn sync(open: &mut Option<Lab>, cx: &mut Context<'_>) {
             if is_covered && lab.brief().is_some() {
                 rule.clone().inspect(|rule| lab.use_rule(rule, cx));
                 lab.reveal(cx);
+                lab.panel.save(&lab.name);
             }
         }
         (_, wanted) => {
-            *open = wanted.map(|(name, ..)| Lab { name: name.clone(), lang, ..Lab::default() });
+            let is_first = open.is_none();
+            *open = wanted.map(|(name, _, is_covered)| Lab {
+                name: name.clone(),
+                lang,
+                panel: Panel::load(name),
+                keeps_stage: is_first && !is_covered,
+                ..Lab::default()
+            });
             for client in [Client::Preview, Client::RuleWords, Client::Judge] {
                 cx.cancel(client);
             }
@@ -154,9 +142,9 @@ impl Lab {
                 }
             }
             LabMsg::Suggest(caret) => {
-                self.caret = caret;
+                self.panel.caret = caret;
                 // A key that is pressed before the worker responds must not accept a word that no longer fits.
-                let known = if self.word().is_empty() { Vec::new() } else { self.suggestions.clone() };
+                let known = if self.word().is_empty() { Vec::new() } else { self.panel.suggestions.clone() };
                 self.suggest(known);
                 cx.ask(
                     Client::RuleWords,
@@ -164,11 +152,12 @@ impl Lab {
                 );
             }
             LabMsg::Browse(is_next) => {
-                let count = self.suggestions.len().max(1);
-                self.highlighted = (self.highlighted + if is_next { 1 } else { count - 1 }) % count;
+                let count = self.panel.suggestions.len().max(1);
+                self.panel.highlighted =
+                    (self.panel.highlighted + if is_next { 1 } else { count - 1 }) % count;
             }
             LabMsg::Dismiss => {
-                self.suggestions.clear();
+                self.panel.suggestions.clear();
                 cx.cancel(Client::RuleWords);
             }
             LabMsg::Underline(rule, problem) if rule == self.rule => {
@@ -187,14 +176,19 @@ impl Lab {
             }
             LabMsg::Cancel => {
                 self.status = None;
+                self.is_restoring = false;
                 self.checking.take().inspect(|_| cx.cancel(Client::Judge));
             }
             LabMsg::Hint => {
                 self.write(|notebook| notebook.hints += 1);
                 cx.focus(&format!("lab-hint-{}", self.notebook.hints));
             }
-            LabMsg::Show(point) => self.show(point, cx),
+            LabMsg::Show(point) => {
+                self.panel.point = point;
+                self.show(cx);
+            }
         }
+        self.panel.save(&self.name);
     }
 
     pub(super) fn receive(&mut self, client: Client, response: Response, cx: &mut Context<'_>) {
@@ -216,6 +210,7 @@ impl Lab {
             }
             _ => {}
         }
+        self.panel.save(&self.name);
     }
 
     #[cfg(test)]
@@ -234,12 +229,29 @@ impl Lab {
         if let Some(Place::Lab(_, Some(rule))) =
             cx.model.activity.get::<ExerciseState>().map(|it| it.place.clone())
         {
+            self.panel = Panel::default();
             self.use_rule(&rule, cx);
         }
-        self.reveal(cx);
+        if !self.keeps_stage {
+            self.reveal(cx);
+        }
         cx.focus(HEADING);
-        // Verdicts are not stored, so the rule that was checked last is checked again.
-        if self.notebook.attempts.last().is_some_and(|(rule, passed)| *rule == self.rule && passed.is_some())
+        self.check_again(cx);
+    }
+
+    /// Brings back the panel's verdict, or else the verdict on the rule in the editor if that was checked last.
+    fn check_again(&mut self, cx: &mut Context<'_>) {
+        // Another tab may have erased the notebook.
+        self.panel.checked.take_if(|rule| !self.notebook.has_attempt(rule));
+        if let Some(rule) = self.panel.checked.clone() {
+            cx.ask(Client::Judge, Request::Judge(self.request(&rule)));
+            self.checking = Some(rule);
+            self.is_restoring = true;
+        } else if self
+            .notebook
+            .attempts
+            .last()
+            .is_some_and(|last| last.rule == self.rule && last.passed.is_some())
         {
             self.update(LabMsg::Check, cx);
         }
@@ -268,7 +280,7 @@ impl Lab {
 
     /// The identifier that the suggestions continue.
     fn word(&self) -> &str {
-        last_word(self.rule.get(..self.caret).unwrap_or_default())
+        last_word(self.rule.get(..self.panel.caret).unwrap_or_default())
     }
 
     /// Lists the words that continue the one at the caret. A word that is already complete needs no list.
@@ -278,12 +290,12 @@ impl Lab {
         words.retain(|word| {
             !is_complete && word.get(..typed.len()).is_some_and(|it| it.eq_ignore_ascii_case(typed))
         });
-        self.suggestions = words;
-        self.highlighted = 0;
+        self.panel.suggestions = words;
+        self.panel.highlighted = 0;
     }
 
     fn turn(&mut self, tab: LabTab, cx: &mut Context<'_>) {
-        self.tab = tab;
+        self.panel.tab = tab;
         cx.run(Command::Scroll("lab-sheet", false));
     }
 
@@ -294,22 +306,17 @@ impl Lab {
         match verdict {
             Ok(verdict) => {
                 let passed = verdict.passed;
-                let checked = rule.clone();
-                self.write(move |notebook| notebook.record(&checked, Some(passed)));
                 cx.model.report_work(Work {
                     rule: Some(rule.clone()),
                     solved: Some(passed),
                     ..Work::default()
                 });
                 let detail = serde_json::json!({ "name": self.name, "rule": rule, "passed": passed });
-                self.verdict = Some((rule, verdict));
-                self.turn(LabTab::Verdict, cx);
-                self.reveal(cx);
-                if is_current {
-                    cx.focus("lab-outcome");
-                    cx.run(Command::Scroll("main", false));
-                } else {
-                    self.status = Some(if passed { "lab.passed.title" } else { "lab.refuted.title" });
+                self.verdict = Some((rule.clone(), verdict));
+                if !self.is_restoring {
+                    self.present(rule, passed, cx);
+                } else if !self.keeps_stage {
+                    self.reveal(cx);
                 }
                 cx.run(Command::Announce("kraftscope-lab", detail.to_string()));
             }
@@ -320,6 +327,22 @@ impl Lab {
                 cx.run(Command::Select(FIELD, end, end));
             }
             Err(_) => {}
+        }
+    }
+
+    /// Records a new verdict, and draws attention to it.
+    fn present(&mut self, rule: String, passed: bool, cx: &mut Context<'_>) {
+        let is_current = rule == self.rule;
+        self.panel.checked = Some(rule.clone());
+        self.panel.point = Point::Call;
+        self.write(move |notebook| notebook.record(&rule, Some(passed)));
+        self.turn(LabTab::Verdict, cx);
+        self.reveal(cx);
+        if is_current {
+            cx.focus("lab-outcome");
+            cx.run(Command::Scroll("main", false));
+        } else {
+            self.status = Some(if passed { "lab.passed.title" } else { "lab.refuted.title" });
         }
     }
 
@@ -337,10 +360,11 @@ impl Lab {
             }));
         };
         cx.send(ExerciseMsg::End(StepId(found.end_event)));
-        self.show(Point::Call, cx);
+        self.show(cx);
     }
 
-    fn show(&self, point: Point, cx: &mut Context<'_>) {
+    fn show(&self, cx: &mut Context<'_>) {
+        let point = self.panel.point;
         let Some((_, verdict)) = &self.verdict else { return };
         let (Some(found), lang) = (&verdict.counterexample, self.lang) else { return };
         let (event, caption) = match (point, &found.call) {

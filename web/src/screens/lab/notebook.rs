@@ -2,59 +2,64 @@
 
 use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::json;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
 
 const FORMAT: u64 = 1;
-/// Older attempts are dropped.
-const MAX_ATTEMPTS: usize = 50;
+/// Beyond this, the oldest attempt that has not passed is dropped. The list says so once it is full.
+pub(super) const MAX_ATTEMPTS: usize = 50;
 
 /// A student's work on one lab.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub(crate) struct Notebook {
     /// The editor's text.
+    #[serde(deserialize_with = "json::lenient")]
     pub rule: Option<String>,
-    /// Each rule and whether it passed, oldest first. `None` means that it was replaced unchecked.
-    pub attempts: Vec<(String, Option<bool>)>,
+    /// Oldest first.
+    #[serde(deserialize_with = "json::lenient_list")]
+    pub attempts: Vec<Attempt>,
     /// The number of revealed hints.
+    #[serde(deserialize_with = "json::lenient")]
     pub hints: usize,
     /// Whether any rule has passed.
+    #[serde(deserialize_with = "json::lenient")]
     pub passed: bool,
+}
+
+/// A rule that has been in the editor.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Attempt {
+    pub rule: String,
+    /// `None` if it was replaced unchecked.
+    pub passed: Option<bool>,
 }
 
 impl Work for Notebook {
     fn read(text: &str) -> Result<Notebook, ReadError> {
-        let entry = storage::json_entry(text, FORMAT)?;
-        let attempt = |it: &Value| Some((it["rule"].as_str()?.to_owned(), it["passed"].as_bool()));
-        Ok(Notebook {
-            rule: entry["rule"].as_str().map(str::to_owned),
-            attempts: json::items(&entry["attempts"]).iter().filter_map(attempt).collect(),
-            hints: json::index(&entry["hints"]).unwrap_or(0),
-            passed: entry["passed"] == true,
-        })
+        json::read(text, FORMAT)
     }
 
     fn write(&self) -> String {
-        let attempt =
-            |(rule, passed): &(String, Option<bool>)| serde_json::json!({ "rule": rule, "passed": passed });
-        let fields = vec![
-            ("format", FORMAT.into()),
-            ("rule", self.rule.clone().into()),
-            ("attempts", self.attempts.iter().map(attempt).collect()),
-            ("hints", self.hints.into()),
-            ("passed", self.passed.into()),
-        ];
-        json::object(fields).to_string()
+        json::write(self, FORMAT)
     }
 
+    /// The editor gets the rule of the notebook that is further on, and the other rule becomes an attempt.
     fn merge(&mut self, mut copy: Notebook) {
-        copy.attempts.retain(|(rule, _)| self.attempts.iter().all(|(known, _)| known != rule));
+        let is_behind = self.rule.is_none() || self.standing() < copy.standing();
+        copy.attempts.retain(|attempt| !self.has_attempt(&attempt.rule));
         self.attempts.splice(..0, copy.attempts);
-        self.attempts.drain(..self.attempts.len().saturating_sub(MAX_ATTEMPTS));
         self.hints = self.hints.max(copy.hints);
         self.passed |= copy.passed;
-        if let Some(rule) = copy.rule {
-            self.replace_rule(&rule);
+        match copy.rule {
+            Some(rule) if is_behind => self.replace_rule(&rule),
+            Some(rule) => self.keep_draft(&rule),
+            None => {}
         }
+        self.trim();
+    }
+
+    fn lacks(&self, other: &Notebook) -> bool {
+        other.attempts.iter().any(|attempt| !self.has_attempt(&attempt.rule))
     }
 }
 
@@ -72,6 +77,7 @@ impl Notebook {
     /// Discards the work on the named lab.
     pub(crate) fn erase(lab: &str) {
         storage::discard(&format!("lab.{lab}"), Notebook::default());
+        storage::forget(&super::panel::key(lab));
     }
 
     /// Applies an edit of the rule `known`. A rule that another tab has written since is kept as an attempt.
@@ -85,17 +91,39 @@ impl Notebook {
 
     /// Adds an attempt, which replaces an earlier one with the same rule.
     pub(super) fn record(&mut self, rule: &str, passed: Option<bool>) {
-        self.attempts.retain(|(other, _)| other != rule);
-        self.attempts.push((rule.to_owned(), passed));
-        self.attempts.drain(..self.attempts.len().saturating_sub(MAX_ATTEMPTS));
+        self.attempts.retain(|attempt| attempt.rule != rule);
+        self.attempts.push(Attempt { rule: rule.to_owned(), passed });
         self.passed |= passed == Some(true);
+        self.trim();
     }
 
     /// Replaces the rule. The old one is kept as an attempt, so no work is lost.
     pub(super) fn replace_rule(&mut self, rule: &str) {
-        let old = self.rule.replace(rule.to_owned()).filter(|old| !old.trim().is_empty() && old != rule);
-        if let Some(old) = old.filter(|old| self.attempts.iter().all(|(known, _)| known != old)) {
-            self.record(&old, None);
+        if let Some(old) = self.rule.replace(rule.to_owned()) {
+            self.keep_draft(&old);
+        }
+    }
+
+    pub(super) fn has_attempt(&self, rule: &str) -> bool {
+        self.attempts.iter().any(|attempt| attempt.rule == rule)
+    }
+
+    fn keep_draft(&mut self, rule: &str) {
+        if !rule.trim().is_empty() && self.rule.as_deref() != Some(rule) && !self.has_attempt(rule) {
+            self.record(rule, None);
+        }
+    }
+
+    /// Higher is further on.
+    fn standing(&self) -> (bool, usize) {
+        (self.passed, self.attempts.iter().filter(|attempt| attempt.passed.is_some()).count())
+    }
+
+    fn trim(&mut self) {
+        while self.attempts.len() > MAX_ATTEMPTS {
+            let earlier = &self.attempts[..self.attempts.len() - 1];
+            let oldest = earlier.iter().position(|attempt| attempt.passed != Some(true));
+            self.attempts.remove(oldest.unwrap_or(0));
         }
     }
 }

@@ -1,3 +1,4 @@
+use super::notebook::{Attempt, MAX_ATTEMPTS};
 use super::*;
 use crate::address::Page;
 use crate::platform::storage;
@@ -46,7 +47,7 @@ fn a_links_rule_keeps_the_readers_own_as_an_attempt() {
     page.go(&Place::Lab("high-watermark".into(), Some(WRONG.into())).to_string());
     assert_eq!(
         (lab(&page).rule.as_str(), &lab(&page).notebook.attempts[..]),
-        (WRONG, &[("1 + 1".to_owned(), None)][..])
+        (WRONG, &[Attempt { rule: "1 + 1".into(), passed: None }][..])
     );
 }
 
@@ -54,9 +55,9 @@ fn a_links_rule_keeps_the_readers_own_as_an_attempt() {
 fn the_editor_suggests_names_and_underlines_errors_after_any_letter() {
     let mut page = TestPage::open(FIRST);
     page.send(LabMsg::Edit("replicas.len".into(), Some(12)));
-    assert_eq!(lab(&page).suggestions, ["length"]);
+    assert_eq!(lab(&page).panel.suggestions, ["length"]);
     page.send(LabMsg::Edit("replicas.length".into(), Some(15)));
-    assert_eq!((&lab(&page).value, lab(&page).suggestions.len()), (&Some(Ok("3".into())), 0));
+    assert_eq!((&lab(&page).value, lab(&page).panel.suggestions.len()), (&Some(Ok("3".into())), 0));
     page.send(LabMsg::Edit("1 + 😀".into(), Some(8)));
     page.send(LabMsg::Check);
     assert!(matches!(lab(&page).value, Some(Err(Problem { from: 4, .. }))) && lab(&page).verdict.is_none());
@@ -74,7 +75,7 @@ fn damaged_storage_and_an_unknown_lab_do_no_harm() {
             && !Notebook::load("isr").passed
     );
     page.go("lab=1");
-    assert_eq!(lab(&page).notebook.attempts, [("<b>".to_owned(), Some(false))]);
+    assert_eq!(lab(&page).notebook.attempts, [Attempt { rule: "<b>".into(), passed: Some(false) }]);
     assert_eq!(Some(&lab(&page).rule), lab(&page).brief().map(|brief| &brief.start));
 }
 
@@ -86,4 +87,28 @@ fn every_lab_refutes_its_starting_rule_on_the_stage_and_passes_its_solution() {
         assert!(!check(&mut page, &start).passed && page.model.text().contains("\nrule "), "{name}");
         assert!(check(&mut page, &solution).passed && Notebook::load(name).passed, "{name}");
     }
+}
+
+#[test]
+fn a_reload_keeps_the_tab_the_point_and_the_verdict_on_an_earlier_rule() {
+    let mut page = TestPage::open(FIRST);
+    let verdict = check(&mut page, WRONG);
+    page.send(LabMsg::Show(Point::Damage));
+    page.send(LabMsg::Use("1".into()));
+    page.send(LabMsg::Edit("replicas.len".into(), Some(12)));
+    page.send(LabMsg::Turn(LabTab::Hints));
+    let later = TestPage::open(FIRST);
+    assert_eq!(lab(&later).verdict, Some((WRONG.to_owned(), Box::new(verdict))));
+    assert_eq!((lab(&later).panel.tab, lab(&later).status), (LabTab::Hints, None));
+    assert_eq!(lab(&later).panel.suggestions, ["length"]);
+    assert_eq!(lab(&later).notebook, lab(&page).notebook);
+    assert_eq!(later.model.session.event(), page.model.session.event());
+}
+
+#[test]
+fn a_full_list_of_attempts_keeps_the_rule_that_passed() {
+    let mut notebook = Notebook::default();
+    notebook.record("right", Some(true));
+    (0..MAX_ATTEMPTS).for_each(|number| notebook.record(&number.to_string(), Some(false)));
+    assert_eq!(["right", "0", "1"].map(|rule| notebook.has_attempt(rule)), [true, false, true]);
 }

@@ -1,6 +1,7 @@
 //! A lab's panel: its tabs above the editor.
 
 use super::editor::editor;
+use super::notebook::{Attempt, MAX_ATTEMPTS};
 use super::{Lab, LabMsg, LabTab, Point};
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::exercise::ExerciseMsg;
@@ -9,7 +10,7 @@ use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::screens::Link;
-use crate::widgets::{self, button, markup, note, parent, row, section, share, tagged, text};
+use crate::widgets::{self, button, count, markup, note, parent, row, section, share, tagged, text};
 use kraftscope_messages::lab::{Brief, Counterexample, Input, Verdict};
 use kraftscope_tutorials::labs::NAMES;
 use yew::prelude::*;
@@ -34,17 +35,17 @@ pub(crate) fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
             return widgets::failure(lang, "labs-error", why, vec![retry]);
         }
     };
-    let label = |name: &str| tr(lang, &format!("lab.tab.{name}"));
+    let label = |name: &str| tr(lang, &format!("lab.panel.tab.{name}"));
     let tab_button = |(tab, name)| {
         widgets::toggle(
             &format!("lab-tab-{name}"),
             "quiet",
             label(name),
-            tab == lab.tab,
+            tab == lab.panel.tab,
             link.on_click(LabMsg::Turn(tab)),
         )
     };
-    let content = match lab.tab {
+    let content = match lab.panel.tab {
         LabTab::Task => task(lang, brief),
         LabTab::Verdict => verdict(lab, brief, model, link),
         LabTab::Hints => hints(lab, brief, link),
@@ -67,7 +68,7 @@ pub(crate) fn view(lab: &Lab, model: &Model, link: &Link) -> Html {
         <div class="lab" data-testid="lab" {onkeydown}>
             { parent("div", "lab-head", vec![widgets::sign_button("lab-list", "‹", tr(lang, "labs.all"), Some(back)), widgets::heading(brief.title.clone())]) }
             <div class="lab-tabs" role="group" aria-label={tr(lang, "lab.tabs")}>{ for TABS.map(tab_button) }</div>
-            <div class="oc-scroll" id="lab-sheet" data-testid="lab-sheet" tabindex="0" role="group" aria-label={label(TABS[lab.tab as usize].1)}>{ for content }</div>
+            <div class="oc-scroll" id="lab-sheet" data-testid="lab-sheet" tabindex="0" role="group" aria-label={label(TABS[lab.panel.tab as usize].1)}>{ for content }</div>
             { parent("div", "lab-desk", vec![editor(lab, link), actions(lab, link)]) }
         </div>
     }
@@ -227,7 +228,7 @@ fn hints(lab: &Lab, brief: &Brief, link: &Link) -> Vec<Html> {
 fn attempts(lab: &Lab, brief: &Brief, link: &Link) -> Vec<Html> {
     let lang = lab.lang;
     let all = &lab.notebook.attempts;
-    let attempt = |(rule, passed): &(String, Option<bool>)| {
+    let attempt = |Attempt { rule, passed }: &Attempt| {
         let result = passed.map_or("unchecked", |passed| if passed { "passed" } else { "refuted" });
         html! {
             <li><button class="lab-attempt" data-testid="lab-attempt" data-result={result} onclick={link.on_click(LabMsg::Use(rule.clone()))}>
@@ -239,8 +240,7 @@ fn attempts(lab: &Lab, brief: &Brief, link: &Link) -> Vec<Html> {
         text("p", "", tr(lang, if all.is_empty() { "lab.attempts.none" } else { "lab.attempts.what" }));
     let reset =
         button("lab-reset", "small", tr(lang, "lab.reset"), link.on_click(LabMsg::Use(brief.start.clone())));
-    vec![
-        parent("div", "oc-section", vec![intro, parent("ol", "", all.iter().rev().map(attempt).collect())]),
-        row(vec![reset]),
-    ]
+    let limit = (all.len() >= MAX_ATTEMPTS).then(|| note(count(lang, "lab.attempts.full", MAX_ATTEMPTS)));
+    let list = parent("ol", "", all.iter().rev().map(attempt).collect());
+    vec![parent("div", "oc-section", vec![intro, limit.unwrap_or_default(), list]), row(vec![reset])]
 }
