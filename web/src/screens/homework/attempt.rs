@@ -2,13 +2,14 @@
 //!
 //! An erased attempt keeps its first answers, without the name or any text. They are never shown, unless a backup of
 //! that same attempt is loaded. Otherwise the backup would ask questions again whose solutions the student has seen.
+//! The same holds for a drill that a backup with more answers has replaced.
 
 use super::state::{FORMAT, State};
 use crate::platform;
 use crate::platform::storage::{self, ReadError, Work};
-use crate::screens::json::{self, object};
+use crate::screens::json;
 use kraftscope_grading::Task;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
 
 /// Format 2 adds the names of cards.
 const ERASED_FORMAT: u64 = 2;
@@ -16,18 +17,25 @@ const ERASED_FORMAT: u64 = 2;
 const MAX_ERASED: usize = 50;
 
 /// The work on a task since the last *Start over*.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Attempt {
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(in crate::screens) struct Attempt {
     /// A random number that is drawn at the first change, followed by those of the backups that were loaded.
+    #[serde(deserialize_with = "json::lenient_list", skip_serializing_if = "Vec::is_empty")]
     ids: Vec<u64>,
     /// How often the task has been started over in this browser.
-    pub(super) restarts: u64,
+    #[serde(deserialize_with = "json::lenient", skip_serializing_if = "is_zero")]
+    pub(super) restarts: u32,
+    #[serde(deserialize_with = "json::lenient")]
     pub(super) state: State,
 }
 
 /// The erased attempts at a task, oldest first.
-#[derive(Debug, Default)]
-struct Erased(Vec<Attempt>);
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Erased {
+    #[serde(deserialize_with = "json::lenient_list")]
+    attempts: Vec<Attempt>,
+}
 
 pub(super) fn key(task: &Task) -> String {
     format!("homework.{}", task.id())
@@ -40,10 +48,21 @@ fn erased_key(key: &str) -> String {
 /// Merges a backup of the attempt that is stored under `key`.
 pub(in crate::screens) fn import(key: &str, text: &str) -> Result<(), ReadError> {
     let mut copy = Attempt::read(text)?;
-    for erased in storage::read::<Erased>(&erased_key(key)).0 {
+    for erased in storage::read::<Erased>(&erased_key(key)).attempts.into_iter().rev() {
         copy.recall(erased);
     }
-    storage::import::<Attempt>(key, &copy.write())
+    if storage::read_error::<Attempt>(key) == Some(ReadError::Newer) {
+        return Err(ReadError::Newer);
+    }
+    storage::discard_unreadable::<Attempt>(key);
+    let overtaken = storage::read::<Attempt>(key).state.take_overtaken(&copy.state);
+    erase(key, &Attempt { state: overtaken.clone(), ..Attempt::default() });
+    // If the change has to wait for room, it spares a drill that another tab stores meanwhile.
+    storage::update(key, move |stored: &mut Attempt| {
+        stored.state.work.retain(|work| !overtaken.work.contains(work));
+        stored.add(copy.clone());
+    });
+    Ok(())
 }
 
 /// Whether two stored attempts have different students' names.
@@ -77,16 +96,18 @@ impl Attempt {
     /// Erases the work, and returns the new attempt.
     pub(super) fn start_over(task: &Task) -> Attempt {
         let old = Attempt::load(task);
-        let new = Attempt { restarts: old.restarts + 1, ..Attempt::default() };
+        let new = Attempt { restarts: old.restarts.wrapping_add(1), ..Attempt::default() };
         // Erasing comes first, because it makes room for the answers in a full browser.
         let attempt = storage::discard(&key(task), new);
-        let old = Attempt { state: old.state.first_answers(), ..old };
-        if old.state != State::default() {
-            storage::update(&erased_key(&key(task)), move |all: &mut Erased| {
-                all.merge(Erased(vec![old.clone()]))
-            });
-        }
+        erase(&key(task), &old);
         attempt
+    }
+
+    /// Adds what a copy has beyond this attempt. A drill with answers keeps its questions.
+    fn add(&mut self, mut copy: Attempt) {
+        copy.ids.retain(|id| !self.ids.contains(id));
+        self.ids.extend(copy.ids);
+        self.state.merge(copy.state);
     }
 
     /// Takes the first answers that an erased attempt gave to this attempt's questions.
@@ -100,56 +121,55 @@ impl Attempt {
             Some(seed) => work.seed == Some(seed),
             None => is_same,
         });
-        self.state.merge(first);
+        let later = std::mem::replace(&mut self.state, first);
+        self.state.merge(later);
     }
+}
 
-    fn from_json(entry: &Value) -> Attempt {
-        Attempt {
-            ids: json::items(&entry["ids"]).iter().filter_map(Value::as_u64).collect(),
-            restarts: json::index(&entry["restarts"]).unwrap_or(0) as u64,
-            state: State::read(&entry["state"]).unwrap_or_default(),
-        }
-    }
-
-    fn to_json(&self) -> Value {
-        object(vec![
-            ("format", FORMAT.into()),
-            ("ids", (!self.ids.is_empty()).then(|| self.ids.clone()).into()),
-            ("restarts", (self.restarts > 0).then_some(self.restarts).into()),
-            ("state", self.state.write()),
-        ])
+/// Keeps the first answers of an attempt that no longer counts.
+fn erase(key: &str, attempt: &Attempt) {
+    let first = Attempt { state: attempt.state.first_answers(), ..attempt.clone() };
+    if first.state != State::default() {
+        storage::update(&erased_key(key), move |all: &mut Erased| {
+            all.merge(Erased { attempts: vec![first.clone()] })
+        });
     }
 }
 
 impl Work for Attempt {
     fn read(text: &str) -> Result<Attempt, ReadError> {
-        Ok(Attempt::from_json(&storage::json_entry(text, FORMAT)?))
+        json::read(text, FORMAT)
     }
 
     fn write(&self) -> String {
-        self.to_json().to_string()
+        json::write(self, FORMAT)
     }
 
-    fn merge(&mut self, mut copy: Attempt) {
-        copy.ids.retain(|id| !self.ids.contains(id));
-        self.ids.extend(copy.ids);
-        self.state.merge(copy.state);
+    fn merge(&mut self, copy: Attempt) {
+        self.state.take_overtaken(&copy.state);
+        self.add(copy);
+    }
+
+    fn lacks(&self, other: &Attempt) -> bool {
+        self.state.lacks(&other.state)
     }
 }
 
 impl Work for Erased {
     fn read(text: &str) -> Result<Erased, ReadError> {
-        let entry = storage::json_entry(text, ERASED_FORMAT)?;
-        Ok(Erased(json::items(&entry["attempts"]).iter().map(Attempt::from_json).collect()))
+        json::read(text, ERASED_FORMAT)
     }
 
     fn write(&self) -> String {
-        let attempts = self.0.iter().map(Attempt::to_json).collect();
-        object(vec![("format", ERASED_FORMAT.into()), ("attempts", attempts)]).to_string()
+        json::write(self, ERASED_FORMAT)
     }
 
     fn merge(&mut self, copy: Erased) {
-        self.0.extend(copy.0);
-        self.0.drain(..self.0.len().saturating_sub(MAX_ERASED));
+        self.attempts.extend(copy.attempts);
+        self.attempts.drain(..self.attempts.len().saturating_sub(MAX_ERASED));
     }
+}
+
+const fn is_zero(count: &u32) -> bool {
+    *count == 0
 }

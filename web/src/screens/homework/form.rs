@@ -3,10 +3,10 @@
 use crate::activities::challenge::task::file_of;
 use crate::i18n::{Lang, tr};
 use crate::screens::incident::IncidentMsg;
-use crate::screens::{AppMsg, Command, Link, json};
+use crate::screens::{AppMsg, Command, Link};
 use crate::widgets::{self, button, note, row, text};
 use kraftscope_grading::{Enter, Question, Reply, Task};
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 /// Messages for the form.
@@ -27,7 +27,7 @@ pub enum FormMsg {
 }
 
 /// The form's contents.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Form {
     /// The student's name or number.
     pub who: String,
@@ -78,6 +78,13 @@ impl Form {
         self.apply(&Form::default(), copy);
     }
 
+    /// Whether `other` has a name or a chosen option that this form does not.
+    pub(in crate::screens) fn lacks(&self, other: &Form) -> bool {
+        let mut replies = other.replies.iter().enumerate();
+        !self.who.contains(&other.who)
+            || replies.any(|(question, (chosen, _))| chosen.is_some() && *chosen != self.reply(question).0)
+    }
+
     /// The command that saves the link to an answer.
     pub(in crate::screens) fn file(&self, link: &str) -> Command {
         Command::Download(file_of(&self.who), format!("{link}\n").into_bytes())
@@ -91,20 +98,6 @@ fn both_texts(first: &str, second: &str) -> String {
     }
     let new_lines = second.lines().filter(|line| !first.contains(line));
     [first].into_iter().chain(new_lines).collect::<Vec<_>>().join("\n")
-}
-
-pub(in crate::screens) fn read_form(value: &Value) -> Option<Form> {
-    let reply = |it: &Value| Some((json::index(&it[0]), it[1].as_str()?.to_owned()));
-    let replies = value["replies"].as_array()?.iter().map(reply).collect::<Option<_>>()?;
-    Some(Form { who: value["who"].as_str()?.to_owned(), replies })
-}
-
-pub(in crate::screens) fn write_form(form: &Form) -> Vec<(&'static str, Value)> {
-    let replies = form
-        .replies
-        .iter()
-        .map(|(chosen, written)| Value::Array(vec![(*chosen).into(), written.clone().into()]));
-    vec![("who", form.who.clone().into()), ("replies", replies.collect())]
 }
 
 pub(in crate::screens) fn to_replies(form: &Form, task: &Task) -> Vec<Reply> {

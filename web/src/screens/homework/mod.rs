@@ -12,35 +12,39 @@ mod drill_tests;
 mod drills;
 mod form;
 mod state;
+mod stored;
 #[cfg(test)]
 mod tests;
 mod unfinished;
 mod view;
 
-pub(super) use attempt::{import, names_differ};
+pub(super) use attempt::{Attempt, import, names_differ};
 pub(super) use challenge::restart as restart_challenge;
 pub use form::{Form, FormMsg};
-pub(super) use form::{hand_in_form, read_form, to_replies, write_form};
+pub(super) use form::{hand_in_form, to_replies};
 pub use state::Progress;
+pub(super) use unfinished::SavedRun;
 pub(crate) use view::{banner, list_button, view};
 
 use super::incident::Logbook;
 use super::lab::Notebook;
-use super::{Command, Context};
+use super::{Command, Context, json};
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::lesson::resume;
 use crate::address::Place;
 use crate::model::Model;
 use crate::platform::files;
 use crate::widgets::HEADING;
-use attempt::Attempt;
 use challenge::ChallengeTask;
 use kraftscope_grading::{Enter, Task};
 use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::{Item, ItemKind};
+use serde::{Deserialize, Serialize};
 use state::State;
 use std::rc::Rc;
 use unfinished::Unfinished;
+
+const VIEW: &str = "view.homework";
 
 /// Messages for homework.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -97,20 +101,20 @@ impl CourseReport {
     /// The report as `static/later/scorm/lms.js` reads it.
     pub(crate) fn json(self) -> String {
         let Progress { points, max, done, total } = self.progress;
-        let numbers = [("points", points as usize), ("max", max as usize), ("done", done), ("total", total)];
-        let flags = [
-            ("isStarted", self.is_started),
-            ("isComplete", self.is_complete),
-            ("isPartial", self.is_partial),
-            ("isRestored", self.is_restored),
-            ("isTyping", self.is_typing),
-        ];
-        let fields = numbers
-            .map(|(name, it)| (name, it.into()))
-            .into_iter()
-            .chain(flags.map(|(name, it)| (name, it.into())));
-        let texts = [("data", self.suspend_data.into()), ("work", self.work.into())];
-        super::json::object(fields.chain(texts).collect()).to_string()
+        let report = serde_json::json!({
+            "points": points,
+            "max": max,
+            "done": done,
+            "total": total,
+            "isStarted": self.is_started,
+            "isComplete": self.is_complete,
+            "isPartial": self.is_partial,
+            "isRestored": self.is_restored,
+            "isTyping": self.is_typing,
+            "data": self.suspend_data,
+            "work": self.work,
+        });
+        report.to_string()
     }
 }
 
@@ -137,9 +141,18 @@ pub struct Homework {
     banner: Option<(String, String)>,
 }
 
-/// The key of the logbook for an incident in this homework.
-pub(super) fn attempt_key(task: &Task, incident: &str) -> String {
-    format!("task-{}-{incident}", task.id())
+/// What the list shows besides the work.
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct ListView {
+    /// The task's id.
+    task: String,
+    has_answer_link: bool,
+    is_confirming: bool,
+}
+
+/// The key of the work on an incident or a challenge in this homework.
+pub(super) fn attempt_key(task: &Task, item: &str) -> String {
+    format!("task-{}-{item}", task.id())
 }
 
 fn link_to_answer(task: &Task) -> String {
@@ -162,6 +175,7 @@ impl Homework {
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let is_stale = std::mem::take(&mut self.is_stale);
+        self.unfinished.sync(cx);
         self.challenge.sync(is_stale, cx);
         let Some(homework) = &mut cx.model.coursework.homework else {
             self.task = None;
@@ -171,8 +185,8 @@ impl Homework {
         let reports = std::mem::take(&mut homework.reports);
         if !self.task.as_ref().is_some_and(|open| Rc::ptr_eq(open, &task)) {
             self.attempt = Attempt::load(&task);
-            self.answer_link = None;
             self.task = Some(Rc::clone(&task));
+            self.load_view(&task);
         }
         cx.load_catalog();
         if is_stale || !reports.is_empty() {
@@ -190,13 +204,29 @@ impl Homework {
         if let Some(student) = self.connecting.take() {
             self.connect(&task, &student, cx);
         }
-        if self.course.is_some() {
-            self.unfinished.sync(cx);
-        }
         if cx.model.shows_checklist() && !self.is_listed {
             cx.focus(&self.last_item.as_ref().map_or(HEADING.to_owned(), item_id));
         }
         self.is_listed = cx.model.shows_checklist();
+    }
+
+    fn load_view(&mut self, task: &Task) {
+        let view =
+            Some(json::load_view::<ListView>(VIEW)).filter(|view| view.task == task.id()).unwrap_or_default();
+        // Another tab may have started over.
+        let has_work = self.attempt.state != State::default();
+        self.answer_link =
+            (view.has_answer_link && (has_work || self.attempt.restarts == 0)).then(|| link_to_answer(task));
+        self.is_confirming = view.is_confirming;
+    }
+
+    fn save_view(&self) {
+        let Some(task) = &self.task else { return };
+        let has_answer_link = self.answer_link.is_some();
+        json::save_view(
+            VIEW,
+            &ListView { task: task.id(), has_answer_link, is_confirming: self.is_confirming },
+        );
     }
 
     fn connect(&mut self, task: &Task, student: &Student, cx: &mut Context<'_>) {
@@ -233,6 +263,11 @@ impl Homework {
         self.is_stale = true;
     }
 
+    /// Makes the next `sync` treat the open challenge as just opened, so that it continues a backup's run.
+    pub(super) fn reopen_challenge(&mut self) {
+        self.unfinished = Unfinished::default();
+    }
+
     fn change(&mut self, cx: &mut Context<'_>, change: impl Fn(&mut State) + 'static) {
         let Some(task) = self.task.clone() else { return };
         self.show(&task, self.attempt.change(&task, change), cx);
@@ -253,6 +288,7 @@ impl Homework {
         self.attempt = attempt;
         // The link no longer contains the latest work.
         self.answer_link = None;
+        self.save_view();
         self.report(task, is_typing, cx);
     }
 
@@ -306,6 +342,7 @@ impl Homework {
             }
             HomeworkMsg::Banner(key, score) => self.banner = (!key.is_empty()).then_some((key, score)),
         }
+        self.save_view();
     }
 
     fn fill_in(&mut self, msg: FormMsg, cx: &mut Context<'_>) {
@@ -326,7 +363,8 @@ impl Homework {
                     match item.kind {
                         ItemKind::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
                         ItemKind::Lab => Notebook::erase(&item.name),
-                        _ => {}
+                        ItemKind::Challenge => unfinished::erase(&task, &item.name),
+                        ItemKind::Lesson | ItemKind::Drill => {}
                     }
                 }
                 self.show(&task, Attempt::start_over(&task), cx);

@@ -1,15 +1,16 @@
 //! A student's work on homework, as it is stored in the browser and in a course system.
 
 use super::abridge::{abridge, complete};
-use super::form::{Form, read_form, to_replies, write_form};
+use super::form::{Form, to_replies};
+use super::stored::StoredState;
 use crate::model::coursework::homework::{DrillAnswer, Work};
-use crate::screens::json::{self, object};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use kraftscope_grading::{Answer, Rubric, Score, Task};
 use kraftscope_messages::catalog::Entry;
 use kraftscope_tutorials::Item;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 
 /// The format of the state, in storage and in suspend data. Format 2 added drills, and format 3 the names of cards.
 pub(super) const FORMAT: u64 = 3;
@@ -19,7 +20,8 @@ const MAX_SUSPEND_CHARS: usize = 4095;
 const MAX_STATE_BYTES: usize = 4_000_000;
 
 /// Everything that a student has entered.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredState", into = "StoredState")]
 pub(super) struct State {
     pub(super) form: Form,
     /// The work on each item that was started.
@@ -38,89 +40,7 @@ pub struct Progress {
     pub total: usize,
 }
 
-/// The values by the labels of their cards. Unlike a label, a stored number counts from 0.
-fn by_card<T>(value: &Value, read: fn(&Value) -> Option<T>) -> Vec<(String, T)> {
-    let fields = value.as_object().into_iter().flatten();
-    fields.filter_map(|(key, value)| Some((shift_number(key, 1), read(value)?))).collect()
-}
-
-/// Adds to a card's number, and leaves a name as it is.
-fn shift_number(card: &str, by: isize) -> String {
-    card.parse::<usize>()
-        .map_or_else(|_| card.to_owned(), |number| number.saturating_add_signed(by).to_string())
-}
-
-fn read_work(value: &Value) -> Work {
-    let text = |value: &Value| value.as_str().map(str::to_owned);
-    Work {
-        chose: by_card(&value["chose"], json::index),
-        goals: by_card(&value["goals"], text),
-        script: text(&value["script"]),
-        rule: text(&value["rule"]),
-        shift: value["shift"][0].as_u64().zip(json::texts(&value["shift"][1])),
-        solved: value["solved"].as_bool(),
-        seed: value["seed"].as_u64(),
-        decided: json::items(&value["decided"]).iter().map_while(read_drill_answer).collect(),
-    }
-}
-
-fn read_drill_answer(value: &Value) -> Option<DrillAnswer> {
-    Some(DrillAnswer {
-        choice: value[0].as_str()?.parse().ok()?,
-        is_right: value[1].as_bool()?,
-        situation: json::text(&value[2]),
-    })
-}
-
-fn write_drill_answer(answer: &DrillAnswer) -> Value {
-    Value::Array(vec![
-        answer.choice.to_string().into(),
-        answer.is_right.into(),
-        answer.situation.clone().into(),
-    ])
-}
-
-fn write_work(work: &Work) -> Value {
-    let cards = |all: Vec<(&String, Value)>| {
-        let names: Vec<_> = all.iter().map(|(card, _)| shift_number(card, -1)).collect();
-        let fields = names.iter().zip(all).map(|(name, (_, value))| (name.as_str(), value)).collect();
-        if names.is_empty() { Value::Null } else { object(fields) }
-    };
-    object(vec![
-        ("chose", cards(work.chose.iter().map(|(card, option)| (card, (*option).into())).collect())),
-        ("goals", cards(work.goals.iter().map(|(card, run)| (card, run.clone().into())).collect())),
-        ("script", work.script.clone().into()),
-        ("rule", work.rule.clone().into()),
-        (
-            "shift",
-            work.shift
-                .clone()
-                .map(|(seed, commands)| Value::Array(vec![seed.into(), commands.into()]))
-                .into(),
-        ),
-        ("solved", work.solved.into()),
-        ("seed", work.seed.into()),
-        ("decided", work.seed.map_or(Value::Null, |_| work.decided.iter().map(write_drill_answer).collect())),
-    ])
-}
-
 impl State {
-    pub(super) fn read(value: &Value) -> Option<State> {
-        let work =
-            value["work"].as_object()?.iter().map(|(item, work)| (item.clone(), read_work(work))).collect();
-        Some(State { form: read_form(value)?, work, is_handed_in: value["handed-in"] == true })
-    }
-
-    pub(super) fn write(&self) -> Value {
-        let mut fields = write_form(&self.form);
-        fields.push((
-            "work",
-            object(self.work.iter().map(|(item, work)| (item.as_str(), write_work(work))).collect()),
-        ));
-        fields.push(("handed-in", self.is_handed_in.then_some(true).into()));
-        object(fields)
-    }
-
     pub(super) fn work_on(&self, item: &Item) -> Option<&Work> {
         self.work_named(&item.to_string())
     }
@@ -144,6 +64,23 @@ impl State {
                 None => self.work.push((name, work)),
             }
         }
+    }
+
+    /// Whether `other` has a name or an answer that this state does not.
+    pub(super) fn lacks(&self, other: &State) -> bool {
+        let nothing = Work::default();
+        self.form.lacks(&other.form)
+            || other.work.iter().any(|(name, work)| self.work_named(name).unwrap_or(&nothing).lacks(work))
+    }
+
+    /// Removes and returns the drills in which `other` has answered more, and other, questions.
+    pub(super) fn take_overtaken(&mut self, other: &State) -> State {
+        let is_overtaken = |(name, own): &mut (String, Work)| {
+            other
+                .work_named(name)
+                .is_some_and(|work| work.seed != own.seed && work.decided.len() > own.decided.len())
+        };
+        State { work: self.work.extract_if(.., is_overtaken).collect(), ..State::default() }
     }
 
     /// Only the answers that cannot be given again.
@@ -261,11 +198,11 @@ impl State {
     pub(super) fn resume(data: &str, task: &Task) -> Option<State> {
         let saved = decode(data)?;
         let is_known = matches!(saved[0].as_u64(), Some(1..=FORMAT));
-        if is_known && saved[1] == task.id() { State::read(&saved[2]) } else { None }
+        if is_known && saved[1] == task.id() { serde_json::from_value(saved[2].clone()).ok() } else { None }
     }
 
     fn encode(&self, task: &Task, is_abridged: bool) -> String {
-        let mut parts = vec![FORMAT.into(), task.id().into(), self.write()];
+        let mut parts = vec![FORMAT.into(), task.id().into(), json!(self)];
         parts.extend(is_abridged.then_some(Value::Bool(true)));
         let json = Value::Array(parts).to_string();
         STANDARD.encode(miniz_oxide::deflate::compress_to_vec_zlib(json.as_bytes(), 9))
@@ -280,5 +217,5 @@ pub(super) fn is_abridged(data: &str) -> bool {
 fn decode(data: &str) -> Option<Value> {
     let compressed = STANDARD.decode(data).ok()?;
     let bytes = miniz_oxide::inflate::decompress_to_vec_zlib_with_limit(&compressed, MAX_STATE_BYTES).ok()?;
-    Some(json::parse(String::from_utf8(bytes).ok()))
+    serde_json::from_str(&String::from_utf8(bytes).ok()?).ok()
 }

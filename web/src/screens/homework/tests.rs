@@ -140,3 +140,48 @@ fn work_on_numbered_cards_keeps_its_score_in_the_list_a_course_system_and_the_gr
     let mark = Grader::new(task).expect("a known lesson").grade(&handed);
     assert_eq!((mark.items[0].points, mark.items[0].max), (4, 5));
 }
+
+#[test]
+fn an_unfinished_challenge_keeps_its_moves_and_hints_until_the_student_starts_over() {
+    let progress = |page: &TestPage| page.model.activity.challenge().map(|it| (it.actions, it.hints));
+    let mut page = student();
+    open(&mut page, 1);
+    page.send(ActMsg::Line("crash broker-3".into()));
+    page.send(ChallengeMsg::Hint);
+    page.send(TaskMsg::List);
+    open(&mut page, 1);
+    assert_eq!(progress(&page), Some((1, 1)));
+    let mut later = storage::testing::Tab::default().enter(student);
+    open(&mut later, 1);
+    assert_eq!(later.model.session.interventions(), page.model.session.interventions());
+    later.send(TaskMsg::List);
+    later.send(HomeworkMsg::Form(FormMsg::Erase));
+    open(&mut later, 1);
+    assert_eq!(progress(&later), Some((0, 0)));
+}
+
+#[test]
+fn a_task_with_one_challenge_keeps_its_moves_until_it_is_restarted() {
+    let text = "task 1\nlevel 1\ngoal leader orders-0 = broker-2\npar 1\nbrokers 3\n\
+                topic orders partitions 1 replicas 3 first-broker 1\n----\nuntil ready\n";
+    let visit = || TestPage::open(&Place::Task(text.into()).to_string());
+    let actions = |page: &TestPage| page.model.activity.challenge().map(|it| it.actions);
+    visit().send(ActMsg::Line("crash broker-3".into()));
+    let mut page = visit();
+    assert_eq!(actions(&page), Some(1));
+    page.send(TaskMsg::Restart);
+    assert_eq!((actions(&page), actions(&visit())), (Some(0), Some(0)));
+}
+
+#[test]
+fn a_reload_keeps_the_answers_link_and_the_question_about_erasing() {
+    let mut page = student();
+    page.send(HomeworkMsg::Form(FormMsg::Name("Anna".into())));
+    page.send(HomeworkMsg::Form(FormMsg::HandIn));
+    page.send(HomeworkMsg::Confirm(true));
+    let later = student().screens.homework;
+    assert!(later.is_confirming && later.answer_link.is_some());
+    assert_eq!(later.answer_link, page.screens.homework.answer_link);
+    page.send(HomeworkMsg::Form(FormMsg::Choose(0, 1)));
+    assert_eq!(student().screens.homework.answer_link, None);
+}
