@@ -43,7 +43,7 @@ pub(super) fn charts_of(screen: &Screen, section: &str) -> Vec<usize> {
 
 /// `extra` goes at the end of the toolbar.
 pub(super) fn dashboard(lang: Lang, screen: &Same<Screen>, desk: &Desk, extra: Html, link: &Link) -> Html {
-    let section = desk.section.unwrap_or(SECTIONS[0]);
+    let section = desk.section.as_deref().unwrap_or(SECTIONS[0]);
     let title = tr(lang, "oncall.dashboard");
     let tab = |name: &'static str| {
         let label = tr(lang, &format!("oncall.section.{name}"));

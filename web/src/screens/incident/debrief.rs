@@ -44,7 +44,7 @@ pub(super) fn debrief(
             lang,
             task,
             &incident.logbook.form,
-            incident.desk.answer_link.as_deref(),
+            incident.desk.has_answer_link.then(|| incident.answer_link()).flatten().as_deref(),
             link,
         ));
     } else if is_homework {
@@ -62,6 +62,7 @@ pub(super) fn debrief(
     parts.extend(lessons.into_iter().map(|(_, section)| section));
     parts
         .extend(is_explained.then(|| section(tr(lang, "oncall.solution"), vec![commands(&result.solution)])));
+    parts.push(super::shift::other_attempts(incident, link));
     parts.push(branching(incident, screen.alerted, result.elapsed, link));
     parts.extend(reading.into_iter().map(|(_, section)| section));
     let mut footer =
@@ -204,7 +205,7 @@ fn comparison(lang: Lang, earlier: &Summary, now: &Summary) -> Html {
 }
 
 fn moment_button(incident: &Incident, moment: &Moment, caption: String, link: &Link) -> Html {
-    let is_shown = incident.desk.moment.as_ref() == Some(moment);
+    let is_shown = incident.desk.shows(moment);
     html! {
         <button class="button small oc-moment" data-testid="oncall-moment" aria-current={is_shown.then_some("true")}
             onclick={link.on_click(IncidentMsg::Show(moment.clone(), caption))}>{ t(incident.opened.1, "oncall.moment", &[("time", moment.clock.clone())]) }</button>

@@ -4,6 +4,7 @@
 
 mod dashboard;
 mod debrief;
+mod desk;
 mod logbook;
 mod prompt;
 mod shift;
@@ -27,12 +28,12 @@ use crate::model::coursework::homework::Work;
 use crate::platform::{dom, files};
 use crate::run::same::Same;
 use crate::widgets::HEADING;
+use desk::Desk;
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_grading::{Answer, Task};
 use kraftscope_messages::incident::{self, Attempt, Debrief, IncidentResult, Screen};
 use kraftscope_messages::{Reply, Request, Response};
 use logbook::Progress;
-use prompt::Prompt;
 
 /// The id of the terminal's field.
 const INPUT: &str = "oncall-input";
@@ -48,6 +49,8 @@ pub enum IncidentMsg {
     Retry,
     /// Start a new attempt.
     Again,
+    /// Return to the attempt that was set aside at this index.
+    Resume(usize),
     /// Continue from this many seconds after the alert.
     Branch(u64),
     /// Move the slider that chooses that time.
@@ -97,27 +100,8 @@ pub struct Incident {
     screen: Option<Result<Same<Screen>, String>>,
     debrief: Option<Box<Debrief>>,
     desk: Desk,
-}
-
-/// The state of the controls, which each attempt resets.
-#[derive(Debug, Default)]
-struct Desk {
-    prompt: Prompt,
-    /// The commands that the worker has not run yet.
-    pending: Vec<String>,
-    /// The command that the worker failed to run.
-    failed: Option<String>,
-    section: Option<&'static str>,
-    enlarged: Option<&'static str>,
-    sample: Option<usize>,
-    expanded: Vec<String>,
-    is_confirming: bool,
-    /// The attempt is another tab's, which is announced once it has loaded.
-    has_switched: bool,
-    /// The moment on the stage.
-    moment: Option<incident::Moment>,
-    branch_seconds: u64,
-    answer_link: Option<String>,
+    /// The stage already has this debrief's recording, and keeps its cursor when the attempt has loaded.
+    keeps_stage: bool,
 }
 
 pub(super) fn update(open: &mut Option<Incident>, msg: IncidentMsg, cx: &mut Context<'_>) {
@@ -132,8 +116,27 @@ pub(super) fn update(open: &mut Option<Incident>, msg: IncidentMsg, cx: &mut Con
             *open = None;
             cx.send(Place::Incident(name, None).open());
         }
-        (msg, Some(incident)) => incident.update(msg, cx),
+        (msg, Some(incident)) => {
+            incident.update(msg, cx);
+            incident.desk.save(&incident.key);
+        }
         (_, None) => {}
+    }
+}
+
+/// Shows the stored attempt, which a backup may have replaced.
+pub(super) fn reload(open: &mut Option<Incident>, cx: &mut Context<'_>) {
+    let Some(incident) = open else { return };
+    let stored = Logbook::load(&incident.key);
+    if stored == incident.known {
+        return;
+    }
+    let is_replaced = stored.progress != incident.logbook.progress;
+    incident.known = stored.clone();
+    incident.logbook = stored;
+    if is_replaced {
+        incident.logbook.progress.get_or_insert_with(|| Progress::new(None));
+        incident.replay(cx);
     }
 }
 
@@ -157,7 +160,8 @@ pub(super) fn sync(open: &mut Option<Incident>, cx: &mut Context<'_>) {
             cx.cancel(Client::Shift);
         }
         (_, Some(exercise)) => {
-            let incident = open.insert(Incident::of(exercise.place.clone(), cx));
+            let keeps_stage = open.is_none() && !exercise.covered;
+            let incident = open.insert(Incident { keeps_stage, ..Incident::of(exercise.place.clone(), cx) });
             incident.load(cx);
         }
     }
@@ -180,9 +184,12 @@ impl Incident {
         };
         let known = Logbook::load(&key);
         let mut logbook = known.clone();
-        if logbook.progress.as_ref().is_none_or(|progress| seed.is_some_and(|seed| seed != progress.seed)) {
-            logbook.begin(Progress::new(seed));
+        match (&logbook.progress, seed) {
+            (None, _) => logbook.begin(Progress::new(seed)),
+            (Some(progress), Some(seed)) if seed != progress.seed => logbook.follow_link(seed),
+            (Some(_), _) => {}
         }
+        let desk = Desk::load(&key, logbook.progress.as_ref().map_or(0, |progress| progress.seed));
         Incident {
             opened: (place, cx.model.lang),
             name,
@@ -192,7 +199,8 @@ impl Incident {
             known,
             screen: None,
             debrief: None,
-            desk: Desk::default(),
+            desk,
+            keeps_stage: false,
         }
     }
 
@@ -210,7 +218,6 @@ impl Incident {
     fn load(&mut self, cx: &mut Context<'_>) {
         self.screen = None;
         self.debrief = None;
-        self.desk = Desk::default();
         cx.cancel(Client::CommandWords);
         cx.ask(Client::Shift, Request::Play(self.attempt()));
         cx.run(Command::Render);
@@ -231,6 +238,10 @@ impl Incident {
 
     fn restart(&mut self, progress: Progress, cx: &mut Context<'_>) {
         self.logbook.begin(progress);
+        self.switch_attempt(cx);
+    }
+
+    fn switch_attempt(&mut self, cx: &mut Context<'_>) {
         if self.save(cx) {
             self.replay(cx);
         }
@@ -243,6 +254,8 @@ impl Incident {
             cx.send(self.opened.0.clone().open());
         }
         cx.send(ExerciseMsg::Cover);
+        self.keeps_stage = false;
+        self.desk.reset(self.progress().seed);
         self.load(cx);
     }
 
@@ -251,6 +264,10 @@ impl Incident {
         match msg {
             IncidentMsg::Open(_) | IncidentMsg::Retry => self.load(cx),
             IncidentMsg::Again => self.restart(Progress::new(None), cx),
+            IncidentMsg::Resume(index) => {
+                self.logbook.resume(index);
+                self.switch_attempt(cx);
+            }
             IncidentMsg::Branch(seconds) => {
                 self.screen = None;
                 cx.ask(Client::Shift, Request::Branch(self.attempt(), seconds));
@@ -279,11 +296,11 @@ impl Incident {
             }
             IncidentMsg::Insert(word) => self.complete(vec![word], cx),
             IncidentMsg::Section(section) => {
-                desk.section = Some(section);
+                desk.section = Some(section.to_owned());
                 cx.run(Command::Scroll("oncall-charts", false));
             }
             IncidentMsg::Enlarge(part) => {
-                desk.enlarged = if desk.enlarged == Some(part) { None } else { Some(part) };
+                desk.enlarged = (desk.enlarged.as_deref() != Some(part)).then(|| part.to_owned());
                 cx.run(Command::Scroll(TRANSCRIPT, true));
             }
             IncidentMsg::Point(sample) => desk.sample = sample,
@@ -295,42 +312,42 @@ impl Incident {
                 desk.is_confirming = is_open;
                 cx.focus(if is_open { "overlay-close" } else { HEADING });
             }
-            IncidentMsg::Show(moment, caption) => {
-                let applications = moment.applications.iter().map(|(id, name)| (NodeId(*id), name.clone()));
-                cx.send(ExerciseMsg::Applications(applications.collect()));
-                cx.send(ExerciseMsg::Causes(moment.causes.clone()));
-                let event = Some(StepId(moment.event));
-                let scene = moment.scene.clone();
-                cx.send(ExerciseMsg::Moment(Moment { event, scene, caption: [caption, String::new()] }));
-                desk.moment = Some(moment);
-            }
+            IncidentMsg::Show(moment, caption) => self.show_moment(moment, caption, cx),
             IncidentMsg::Form(msg) => self.fill_in(msg, cx),
         }
     }
 
     fn fill_in(&mut self, msg: FormMsg, cx: &mut Context<'_>) {
-        let (Some(task), Progress { seed, commands, .. }) = (&self.task, self.progress()) else { return };
+        let Some((task, link)) = self.task.as_ref().zip(self.answer_link()) else { return };
         let form = &mut self.logbook.form;
         match msg {
             FormMsg::HandIn => {
-                let answer =
-                    Answer::of_shift(task, &form.who, to_replies(form, task), seed.into(), &commands);
-                let link = files::link(&Place::Answer(answer.text()).to_string());
-                cx.copy(self.desk.answer_link.insert(link).clone());
+                self.desk.has_answer_link = true;
+                cx.copy(link);
             }
-            FormMsg::Save => cx.commands.extend(self.desk.answer_link.iter().map(|link| form.file(link))),
+            FormMsg::Save => cx.run(form.file(&link)),
             FormMsg::Erase => {
                 Logbook::erase(&self.key);
                 self.known = Logbook::default();
                 self.logbook = Logbook::default();
+                self.desk = Desk::default();
                 self.restart(Progress::new(None), cx);
             }
             edit => {
                 form.edit(edit, task.questions.len());
-                self.desk.answer_link = None;
+                self.desk.has_answer_link = false;
                 self.save(cx);
             }
         }
+    }
+
+    /// The link that hands in this attempt, if a task sets the incident.
+    fn answer_link(&self) -> Option<String> {
+        let task = self.task.as_ref()?;
+        let form = &self.logbook.form;
+        let Progress { seed, commands, .. } = self.progress();
+        let answer = Answer::of_shift(task, &form.who, to_replies(form, task), seed.into(), &commands);
+        Some(files::link(&Place::Answer(answer.text()).to_string()))
     }
 
     fn complete(&mut self, words: Vec<String>, cx: &mut Context<'_>) {
@@ -354,6 +371,7 @@ impl Incident {
             Err(_) => self.desk.failed = std::mem::take(&mut self.desk.pending).pop(),
             Ok(_) => {}
         }
+        self.desk.save(&self.key);
     }
 
     fn show(&mut self, screen: Screen, debrief: Option<Box<Debrief>>, cx: &mut Context<'_>) {
@@ -371,7 +389,7 @@ impl Incident {
             });
             cx.focus(HEADING);
         } else if self.screen.is_none() {
-            self.desk.prompt = Prompt::after(commands);
+            self.desk.prompt.history = commands;
             // On a touch screen, focusing the prompt would open the keyboard over the alert.
             cx.focus(if dom::media("(pointer: coarse)") { HEADING } else { INPUT });
         }
@@ -381,7 +399,12 @@ impl Incident {
         self.screen = Some(Ok(Same::new(screen)));
         self.debrief = debrief;
         cx.run(Command::Scroll(TRANSCRIPT, true));
-        self.reveal(cx);
+        if !std::mem::take(&mut self.keeps_stage) {
+            self.reveal(cx);
+        } else if self.debrief.is_none() {
+            // Another tab has begun a new attempt since the stage was stored.
+            cx.send(ExerciseMsg::Cover);
+        }
         if std::mem::take(&mut self.desk.has_switched) {
             cx.model.notify(Notice::good("notice.other-tab", Vec::new()));
         }
@@ -392,7 +415,7 @@ impl Incident {
         debrief.outcome == IncidentResult::Solved || !(is_homework || self.task.is_some())
     }
 
-    /// Lifts the cover if the incident is over, and shows the first moment of the debrief.
+    /// Lifts the cover if the incident is over, and shows the debrief's chosen moment, or else its first.
     fn reveal(&mut self, cx: &mut Context<'_>) {
         let Some(debrief) = &self.debrief else { return };
         cx.send(ExerciseMsg::Reveal(debrief.run.clone()));
@@ -400,10 +423,23 @@ impl Incident {
         let story = if is_explained { debrief.story.as_slice() } else { &[] };
         let causes =
             story.iter().filter_map(|chapter| Some((chapter.moment.clone()?, debrief::caption(chapter))));
-        let first =
-            causes.chain(debrief.decisions.iter().map(|it| (it.moment.clone(), String::new()))).next();
-        if let Some((moment, caption)) = first {
-            self.update(IncidentMsg::Show(moment, caption), cx);
+        let mut moments = causes.chain(debrief.decisions.iter().map(|it| (it.moment.clone(), String::new())));
+        let chosen = moments.clone().find(|(moment, _)| self.desk.shows(moment));
+        if let Some((moment, caption)) = chosen.or_else(|| moments.next()) {
+            self.show_moment(moment, caption, cx);
         }
+    }
+
+    fn show_moment(&mut self, moment: incident::Moment, caption: String, cx: &mut Context<'_>) {
+        self.desk.moment = Some((moment.event, moment.scene.clone()));
+        let applications = moment.applications.into_iter().map(|(id, name)| (NodeId(id), name));
+        cx.send(ExerciseMsg::Applications(applications.collect()));
+        cx.send(ExerciseMsg::Causes(moment.causes));
+        let event = Some(StepId(moment.event));
+        cx.send(ExerciseMsg::Moment(Moment {
+            event,
+            scene: moment.scene,
+            caption: [caption, String::new()],
+        }));
     }
 }

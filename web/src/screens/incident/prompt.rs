@@ -2,12 +2,14 @@
 
 use kraftscope_core::normalise::fold_char;
 use kraftscope_tutorials::normalise::fold_shell;
+use serde::{Deserialize, Serialize};
 
 /// The line that is being typed.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Prompt {
     pub(super) line: String,
-    history: Vec<String>,
+    #[serde(skip)]
+    pub(super) history: Vec<String>,
     /// The position in the history, and the unfinished line that browsing it has replaced.
     browsing: Option<(usize, String)>,
     /// The end of the word that is being completed, as a byte offset.
@@ -17,10 +19,6 @@ pub(super) struct Prompt {
 }
 
 impl Prompt {
-    pub(super) fn after(history: Vec<String>) -> Prompt {
-        Prompt { history, ..Prompt::default() }
-    }
-
     pub(super) fn edit(&mut self, line: String) {
         self.line = line;
         self.candidates = None;

@@ -1,6 +1,7 @@
 //! The screen of a running shift: the clock, the alert and the conditions of health, around the dashboard and the
 //! terminal.
 
+use super::logbook::{MAX_SET_ASIDE, Progress};
 use super::units::{clock, minutes, quantity};
 use super::{Incident, IncidentMsg, dashboard, debrief, terminal};
 use crate::activities::challenge::task::TaskMsg;
@@ -57,7 +58,7 @@ fn shift(incident: &Incident, screen: &Same<Screen>, back: Html, link: &Link) ->
             &id,
             "small oc-enlarge",
             tr(lang, "oncall.enlarge"),
-            desk.enlarged == Some(part),
+            desk.enlarged.as_deref() == Some(part),
             onclick,
         )
     };
@@ -71,8 +72,8 @@ fn shift(incident: &Incident, screen: &Same<Screen>, back: Html, link: &Link) ->
     html! {
         <div class="oc-shift" data-testid="oncall-shift" aria-busy={(!desk.pending.is_empty()).to_string()}>
             { bar(lang, screen, back, link) }
-            <section class="oc-briefing" tabindex="0" aria-label={tr(lang, "oncall.situation")}>{ for briefing(incident, screen) }</section>
-            <div class="oc-desk" data-large={desk.enlarged}>
+            <section class="oc-briefing" tabindex="0" aria-label={tr(lang, "oncall.situation")}>{ for briefing(incident, screen, link) }</section>
+            <div class="oc-desk" data-large={desk.enlarged.clone()}>
                 { dashboard::dashboard(lang, screen, desk, enlarge("dashboard"), link) }
                 { terminal::terminal(lang, screen, desk, enlarge("terminal"), link) }
             </div>
@@ -136,7 +137,7 @@ fn confirmation(lang: Lang, link: &Link) -> Html {
     html! { <div {onkeydown}>{ widgets::dialog(lang, "oncall-confirm", tr(lang, "oncall.give-up"), close, body) }</div> }
 }
 
-fn briefing(incident: &Incident, screen: &Screen) -> Vec<Html> {
+fn briefing(incident: &Incident, screen: &Screen, link: &Link) -> Vec<Html> {
     let lang = incident.opened.1;
     let (headline, details) = screen.alert.trim().split_once('\n').unwrap_or((&screen.alert, ""));
     let caps = |words| text("h3", "caps", words);
@@ -166,6 +167,7 @@ fn briefing(incident: &Incident, screen: &Screen) -> Vec<Html> {
         .map(|name| text("p", "warning", t(lang, "oncall.stopped.now", &[("name", name.clone())])));
     vec![
         tagged("div", "oc-alert", "oncall-alert", alert.into_iter().collect()),
+        other_attempts(incident, link),
         task.unwrap_or_default(),
         parent("div", "group", vec![caps(tr(lang, "oncall.goals")), goals, stopped.collect(), state]),
         parent(
@@ -174,6 +176,22 @@ fn briefing(incident: &Incident, screen: &Screen) -> Vec<Html> {
             vec![caps(tr(lang, "oncall.situation")), markup("oc-prose", &screen.brief_html)],
         ),
     ]
+}
+
+/// The ways back to the unfinished attempts that a link or a backup has replaced.
+pub(super) fn other_attempts(incident: &Incident, link: &Link) -> Html {
+    let lang = incident.opened.1;
+    let resume = |(index, progress): (usize, &Progress)| {
+        let label = count(lang, "oncall.resume", progress.commands.len());
+        button("oncall-resume", "small", label, link.on_click(IncidentMsg::Resume(index)))
+    };
+    let buttons: Vec<Html> = incident.logbook.unfinished().map(resume).collect();
+    if buttons.is_empty() {
+        return Html::default();
+    }
+    let limit =
+        (buttons.len() >= MAX_SET_ASIDE).then(|| note(count(lang, "oncall.resume.full", MAX_SET_ASIDE)));
+    parent("div", "group", vec![row(buttons), limit.unwrap_or_default()])
 }
 
 fn condition(lang: Lang, goal: &Goal) -> Html {

@@ -1,3 +1,4 @@
+use super::prompt::Prompt;
 use super::*;
 use crate::activities::States;
 use crate::platform::storage;
@@ -61,7 +62,8 @@ fn a_stored_attempt_continues_and_damaged_parts_are_ignored() {
 
 #[test]
 fn the_prompt_completes_words_and_recalls_commands() {
-    let mut prompt = Prompt::after(vec!["changes".into()]);
+    let mut prompt = Prompt::default();
+    prompt.history.push("changes".into());
     prompt.edit("é | mach x".into());
     assert_eq!(prompt.begin_completion(9), "é | mach");
     prompt.complete(vec!["machine-a".into(), "machine-b".into()]);
@@ -128,4 +130,59 @@ fn every_moment_of_a_debrief_marks_something_in_its_picture() {
         }
     }
     assert_eq!(unmarked, Vec::<String>::new());
+}
+
+#[test]
+fn a_link_with_another_seed_sets_the_attempt_aside() {
+    let mut page = TestPage::open(FIRST);
+    page.send(IncidentMsg::Run("changes".into()));
+    let first = incident(&page).progress();
+    page.go("incident=01-missing-copies&seed=8");
+    assert_eq!(incident(&page).progress(), Progress::new(Some(8)));
+    page.send(IncidentMsg::Run("help".into()));
+    let second = incident(&page).progress();
+    page.send(IncidentMsg::Resume(0));
+    assert_eq!(incident(&page).progress(), first);
+    assert_eq!(Vec::from_iter(Logbook::load(NAME).unfinished()), [(0, &second)]);
+    assert_eq!(incident(&TestPage::open("incident=01-missing-copies&seed=8")).progress(), second);
+    assert_eq!(incident(&TestPage::open(FIRST)).progress(), first);
+}
+
+#[test]
+fn a_finished_attempt_makes_room_before_an_unfinished_one() {
+    let mut logbook = Logbook::default();
+    for seed in 0..=logbook::MAX_SET_ASIDE as u32 {
+        logbook.progress =
+            Some(Progress { seed, commands: vec!["help".into()], branched: false, ended: seed == 3 });
+        logbook.follow_link(seed + 1);
+    }
+    let seeds: Vec<_> = logbook.unfinished().map(|(_, progress)| progress.seed).collect();
+    assert_eq!((seeds, logbook.set_aside.len()), (vec![0, 1, 2, 4, 5, 6, 7, 8], logbook::MAX_SET_ASIDE));
+}
+
+#[test]
+fn a_half_typed_command_and_the_dashboard_stay_after_a_reload_or_another_activity() {
+    let mut page = TestPage::open(FIRST);
+    page.send(IncidentMsg::Type("changes".into()));
+    page.send(IncidentMsg::Enter);
+    page.send(IncidentMsg::Type("kafka-topics.sh --desc".into()));
+    page.send(IncidentMsg::Section("traffic"));
+    page.send(IncidentMsg::Enlarge("terminal"));
+    let later = TestPage::open(FIRST);
+    assert_eq!(incident(&later).desk, incident(&page).desk);
+    page.go("sandbox");
+    page.go(FIRST);
+    assert_eq!(incident(&page).desk.prompt.line, "kafka-topics.sh --desc");
+}
+
+#[test]
+fn a_reload_keeps_the_moment_of_a_debrief() {
+    let mut page = TestPage::open(FIRST);
+    page.send(IncidentMsg::Run("machine restart broker-1".into()));
+    page.send(IncidentMsg::Run("give-up".into()));
+    let first = page.model.session.event();
+    let moment = incident(&page).debrief.as_ref().expect("a debrief").decisions[0].moment.clone();
+    page.send(IncidentMsg::Show(moment, String::new()));
+    assert_ne!(page.model.session.event(), first);
+    assert_eq!(TestPage::open(FIRST).model.session.event(), page.model.session.event());
 }

@@ -205,7 +205,10 @@ fn labs(lang: Lang, link: &Link) -> Html {
 fn incidents(model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let entry = |Entry { item, title, minutes, .. }: &Entry| {
-        let Logbook { best, progress, .. } = Logbook::load(&item.name);
+        let logbook = Logbook::load(&item.name);
+        let is_unfinished = logbook.unfinished().next().is_some()
+            || logbook.progress.is_some_and(|it| !it.ended && !it.commands.is_empty());
+        let best = logbook.best;
         let mut notes = vec![best.as_ref().map_or_else(
             || count(lang, "oncall.limit", minutes),
             |best| tr(lang, &format!("oncall.result.{}", best.result)),
@@ -213,9 +216,7 @@ fn incidents(model: &Model, link: &Link) -> Html {
         notes.extend(
             best.iter().filter(|best| best.result == "solved").map(|best| duration(lang, best.elapsed)),
         );
-        notes.extend(
-            progress.filter(|it| !it.ended && !it.commands.is_empty()).map(|_| tr(lang, "oncall.unfinished")),
-        );
+        notes.extend(is_unfinished.then(|| tr(lang, "oncall.unfinished")));
         let result = best.map_or("", |best| best.result);
         card(
             item.clone().into(),
