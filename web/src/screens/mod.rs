@@ -182,7 +182,7 @@ impl Screens {
     }
 
     fn handle(&mut self, msg: AppMsg, cx: &mut Context<'_>) {
-        if matches!(msg, AppMsg::Drill(_)) {
+        if matches!(msg, AppMsg::Drill(msg) if !matches!(msg, drill::DrillMsg::Toggle(_))) {
             self.overrides.dismiss(cx);
         }
         if matches!(msg, AppMsg::Plan(plan::PlanEditorMsg::Present(plan::Entry::Title(_)))) {
@@ -293,6 +293,7 @@ impl Screens {
         self.bug_search.sync(cx);
         self.setup.sync(cx);
         self.overrides.sync(cx);
+        self.tools.sync();
         practice::sync(cx);
         self.records.sync(cx);
         self.backup.warn_if_unsaved(cx);

@@ -1,5 +1,6 @@
 //! The open round: prepares each question, and takes its answer.
 
+use super::bookmark::{Bookmark, Section};
 use super::lessons::CardQuestion;
 use super::listed::ListedQuestion;
 use super::round::{Answer, Reply, Round, Source};
@@ -36,6 +37,10 @@ pub(super) struct ActiveRound {
     pub is_homework: bool,
     pub content: Content,
     pub story: Option<Story>,
+    /// The open sections of this question.
+    pub unfolded: Vec<Section>,
+    /// The student has already watched the story up to this question.
+    pub skips_playback: bool,
     series: Series,
     /// A story plays by itself after an answer, but not when it opens.
     has_continued: bool,
@@ -49,6 +54,8 @@ impl ActiveRound {
             is_homework,
             content: Content::Pending,
             story: None,
+            unfolded: Vec::new(),
+            skips_playback: false,
             series,
             has_continued: false,
         };
@@ -85,7 +92,7 @@ impl ActiveRound {
             story.stage(self.round.position, cx.model);
             if self.has_continued && !has_arrived(cx) {
                 cx.send(TimeMsg::Play);
-            } else if self.round.answer().is_some() || self.round.is_complete() {
+            } else if self.skips_playback || self.round.answer().is_some() || self.round.is_complete() {
                 cx.send(TimeMsg::ToEnd);
             }
             if self.round.answer().is_some() {
@@ -146,6 +153,7 @@ impl ActiveRound {
         if let Content::Pending = self.content {
             return;
         }
+        Bookmark::save(self);
         cx.run(Command::Render);
         if matches!(self.content, Content::Playback) || self.round.answer().is_some() {
             cx.focus(MAIN_BUTTON);
@@ -182,6 +190,15 @@ impl ActiveRound {
             self.round.position += 1;
             self.content = Content::Pending;
             self.has_continued = true;
+            self.skips_playback = false;
+            self.unfolded.clear();
+        }
+    }
+
+    pub(super) fn toggle(&mut self, section: Section) {
+        match self.unfolded.iter().position(|open| *open == section) {
+            Some(index) => _ = self.unfolded.remove(index),
+            None => self.unfolded.push(section),
         }
     }
 

@@ -4,7 +4,7 @@ use super::figure::Figure;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, decision};
 use crate::platform::dom;
-use crate::widgets::{heading, parent, text, values};
+use crate::widgets::{Fold, heading, parent, text, values};
 use kraftscope_core::mode::Mode;
 use kraftscope_tutorials::drill::{Choice, Question, wording};
 use std::rc::Rc;
@@ -22,6 +22,9 @@ pub(crate) struct ExerciseProps {
     #[prop_or_default]
     pub has_digits: bool,
     pub on_choose: Callback<Choice>,
+    /// The section with the rule. Without this, only the browser knows whether it is open.
+    #[prop_or_default]
+    pub rule: Option<Fold>,
     /// Shown beside the heading.
     #[prop_or_default]
     pub progress: Html,
@@ -55,7 +58,7 @@ pub(crate) fn Exercise(props: &ExerciseProps) -> Html {
             <div class="drill-side">
                 <div class="drill-response" ref={response}>
                     <div>{ for is_revealed.then(|| feedback(&words, question, *chosen)) }</div>
-                    if *is_revealed { { explanation(&words, question) } }
+                    if *is_revealed { { explanation(&words, question, props.rule.as_ref()) } }
                     { parent("div", "drill-actions", vec![props.actions.clone()]) }
                 </div>
                 { props.aside.clone() }
@@ -84,13 +87,14 @@ fn feedback(words: &Words<'_>, question: &Question, chosen: Option<Choice>) -> H
 }
 
 /// Kafka's reason, and the values that decided.
-fn explanation(words: &Words<'_>, question: &Question) -> Html {
+fn explanation(words: &Words<'_>, question: &Question, fold: Option<&Fold>) -> Html {
     let card = decision::card(words, &question.decision);
     let mut parts = vec![text("p", "", wording::reason(words, question)), values(&card.values)];
-    let rule = vec![
-        text("summary", "", words.tell("drill.show-rule", &[])),
-        text("p", "", wording::stated_rule(words, &question.situation)),
-    ];
-    parts.push(parent("details", "drill-rule", rule));
+    let summary = words.tell("drill.show-rule", &[]);
+    let rule = text("p", "", wording::stated_rule(words, &question.situation));
+    parts.push(match fold {
+        Some(fold) => fold.view("drill-rule", "drill-rule", summary, rule),
+        None => parent("details", "drill-rule", vec![text("summary", "", summary), rule]),
+    });
     parent("div", "drill-why", parts)
 }

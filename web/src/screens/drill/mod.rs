@@ -1,6 +1,7 @@
 //! Rounds of questions in which the student decides for a node: drills, revision and stories.
 
 mod active_round;
+mod bookmark;
 pub mod digits;
 pub mod exercise;
 pub mod figure;
@@ -17,7 +18,9 @@ mod story;
 mod tests;
 mod view;
 
+pub use bookmark::Section;
 pub(crate) use overview::{mastery, overview, start_link};
+pub(super) use progress::Progress;
 pub(crate) use progress::STORAGE_KEY;
 pub use round::Reply;
 pub(crate) use view::view;
@@ -29,6 +32,7 @@ use crate::address::{Page, Place};
 use crate::model::Model;
 use crate::platform;
 use active_round::{ActiveRound, Content};
+use bookmark::Bookmark;
 use kraftscope_tutorials::drill::{Choice, Drill, Question};
 use lessons::LessonTracker;
 use progress::ProgressStore;
@@ -47,6 +51,8 @@ pub enum DrillMsg {
     Next,
     /// Leave out a question that cannot be shown.
     Skip,
+    /// Open or close a section of the question.
+    Toggle(Section),
     /// Replace stored progress that cannot be read.
     Overwrite,
 }
@@ -143,19 +149,24 @@ impl Drills {
     ) {
         self.store.load();
         let is_homework = assignment.is_some();
+        let bookmark = Bookmark::load();
         let round = if let Some(assignment) = assignment {
             let round = assignment.round();
             // Homework does not store whether the student has moved on from the last answer.
-            let last = self.active_round.take().map(|active_round| active_round.round);
-            last.filter(|last| *last == Round { position: last.position, ..round.clone() }).unwrap_or(round)
+            bookmark.round_like(&round).filter(|last| last.answers == round.answers).unwrap_or(round)
         } else {
             let progress = &self.store.progress;
             let stored = seed.map_or(progress.unfinished(kind), |seed| progress.round(kind, seed.into()));
             let round = stored.cloned().unwrap_or_else(|| self.new_round(kind, seed));
             crate::activities::exercise::set_round_seed(model, u32::try_from(round.seed).ok());
-            round
+            // Only the bookmark has the answer to a single question. A class may vote on one again.
+            let keeps_answer = !model.presentation.is_on || self.active_round.is_none();
+            match kind {
+                RoundKind::Single(..) if keeps_answer => bookmark.round_like(&round).unwrap_or(round),
+                _ => round,
+            }
         };
-        self.active_round = Some(ActiveRound::new(round, is_homework));
+        bookmark.apply(self.active_round.insert(ActiveRound::new(round, is_homework)));
         self.opened = Some(model.coursework.rounds_opened);
     }
 
@@ -197,8 +208,14 @@ impl Drills {
                 }
                 active_round.skip();
             }
+            DrillMsg::Toggle(section) => {
+                active_round.toggle(section);
+                Bookmark::save(active_round);
+                return None;
+            }
             DrillMsg::Overwrite => return None,
         }
+        Bookmark::save(active_round);
         let is_kept = active_round.is_kept();
         let round = active_round.round.clone();
         self.store.change(move |progress| {

@@ -1,11 +1,11 @@
 //! The drills on the Practice page, and how sure the student is of each rule.
 
-use super::progress::{MAX_POINTS, Progress, ReadError, Skill};
+use super::progress::{MAX_POINTS, MAX_ROUNDS, Progress, ReadError, Skill};
 use super::{DrillMsg, Drills};
 use crate::address::round::{Role, RoundKind, rule_title};
 use crate::i18n::{Lang, tr};
 use crate::screens::{Link, practice};
-use crate::widgets::{button, message, note, parent, row, section, share, text};
+use crate::widgets::{button, count, message, note, parent, row, section, share, text};
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use yew::prelude::*;
 
@@ -72,10 +72,13 @@ pub(crate) fn overview(drills: &Drills, lang: Lang, link: &Link) -> Html {
     };
     let rule_cards = parent("ul", "tiles", Rule::ALL.into_iter().map(rule_card).collect());
     let story_cards = parent("ol", "tiles", Role::ALL.into_iter().map(story_card).collect());
+    let limit =
+        (progress.past_rounds().len() >= MAX_ROUNDS).then(|| note(count(lang, "round.kept", MAX_ROUNDS)));
     let parts = [
         storage_warning(drills, lang, link),
         section("stack", tr(lang, "round.rules"), vec![note(tr(lang, "round.rules.what")), rule_cards]),
         section("stack", tr(lang, "story.title"), vec![story_cards]),
+        limit.unwrap_or_default(),
     ];
     parts.into_iter().collect()
 }

@@ -14,8 +14,8 @@ use std::fmt;
 /// The storage key.
 pub(crate) const STORAGE_KEY: &str = "drills";
 const FORMAT: u32 = 2;
-/// Older rounds are dropped.
-const MAX_ROUNDS: usize = 24;
+/// How many rounds are kept besides the unfinished one of each kind. The list of drills says so once they are reached.
+pub(super) const MAX_ROUNDS: usize = 24;
 pub(super) const MAX_POINTS: u8 = 10;
 /// The points that each level can lead to. Reaching them opens the next level in revision.
 const LEVEL_POINTS: [u8; LEVELS as usize] = [3, 6, MAX_POINTS];
@@ -40,7 +40,7 @@ impl Skill {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Progress {
+pub(in crate::screens) struct Progress {
     skills: [Skill; Rule::ALL.len()],
     /// Whether the latest answer to each lesson question was right, oldest first.
     cards: Vec<(CardId, bool)>,
@@ -107,14 +107,38 @@ impl Progress {
         }
         self.rounds.retain(|other| other.kind != round.kind || other.seed != round.seed);
         self.rounds.push(round.clone());
-        if self.rounds.len() > MAX_ROUNDS {
-            self.rounds.remove(0);
-        }
+        self.drop_oldest_rounds();
         if let RoundKind::Story(role) = round.kind
             && round.is_complete()
         {
             self.stories[role as usize] = self.best_in(role).max(Some((round.score(), round.sources.len())));
         }
+    }
+
+    /// The indexes of the rounds that only a link with their seed can open.
+    pub(super) fn past_rounds(&self) -> Vec<usize> {
+        let is_past = |index: &usize| self.unfinished(self.rounds[*index].kind) != Some(&self.rounds[*index]);
+        (0..self.rounds.len()).filter(is_past).collect()
+    }
+
+    fn drop_oldest_rounds(&mut self) {
+        for index in self.past_rounds().into_iter().rev().skip(MAX_ROUNDS) {
+            self.rounds.remove(index);
+        }
+    }
+
+    /// Adds a round from a backup. It becomes the one to continue if it is further on than this browser's.
+    fn merge_round(&mut self, copy: Round, is_unfinished: bool) {
+        if let Some(own) = self.rounds.iter_mut().find(|own| (own.kind, own.seed) == (copy.kind, copy.seed)) {
+            if own.sources == copy.sources && copy.answers.len() > own.answers.len() {
+                own.answers.extend(&copy.answers[own.answers.len()..]);
+                own.position = copy.position;
+            }
+            return;
+        }
+        let own = self.unfinished(copy.kind);
+        let is_further = is_unfinished && own.is_none_or(|own| own.answers.len() < copy.answers.len());
+        self.rounds.insert(if is_further { self.rounds.len() } else { 0 }, copy);
     }
 
     pub(super) fn parse(text: &str) -> Result<Progress, ReadError> {
@@ -180,7 +204,7 @@ impl Work for Progress {
 
     fn merge(&mut self, copy: Progress) {
         // The browser's results go on top of the copy's, so that they count as the latest.
-        let own = std::mem::replace(self, copy);
+        let own = std::mem::replace(self, copy.clone());
         for (skill, own) in self.skills.iter_mut().zip(own.skills) {
             if own != Skill::default() && own.points >= skill.points {
                 *skill = own;
@@ -192,15 +216,19 @@ impl Work for Progress {
         for (best, own) in self.stories.iter_mut().zip(own.stories) {
             *best = own.max(*best);
         }
-        for round in own.rounds {
-            let index =
-                self.rounds.iter().position(|other| other.kind == round.kind && other.seed == round.seed);
-            let continued = index.map(|index| self.rounds.remove(index)).filter(|other| {
-                other.answers.len() > round.answers.len() && other.answers.starts_with(&round.answers)
-            });
-            self.rounds.push(continued.unwrap_or(round));
+        self.rounds = own.rounds;
+        for round in copy.rounds.iter().rev() {
+            self.merge_round(round.clone(), copy.unfinished(round.kind) == Some(round));
         }
-        self.rounds.drain(..self.rounds.len().saturating_sub(MAX_ROUNDS));
+        self.drop_oldest_rounds();
+    }
+
+    /// A finished round that has been dropped still counts in the skills, so it is not missed.
+    fn lacks(&self, other: &Progress) -> bool {
+        other.rounds.iter().any(|round| match self.round(round.kind, round.seed) {
+            Some(own) => !own.answers.starts_with(&round.answers),
+            None => !round.is_complete(),
+        })
     }
 }
 

@@ -1,22 +1,13 @@
 //! Keeps the open round equal to the stored one, which another tab or a backup may have continued.
 
 use super::active_round::ActiveRound;
-use super::progress::{Progress, STORAGE_KEY};
 use super::{Assignment, Drills};
 use crate::address::round::RoundKind;
-use crate::platform::storage::{self, ReadError};
 
 impl Drills {
     /// Reads the stored progress again.
     pub(in crate::screens) fn reload(&mut self) {
         self.store.load();
-    }
-
-    /// Merges the progress from a backup.
-    pub(in crate::screens) fn import(&mut self, text: &str) -> Result<(), ReadError> {
-        storage::import::<Progress>(STORAGE_KEY, text)?;
-        *self = Drills::default();
-        Ok(())
     }
 
     /// Shows the answer that counts on a question that was first answered elsewhere.

@@ -1,10 +1,10 @@
 //! The parts of a round that use the stage: a lesson's question, and a story between and at its stops.
 
-use super::DrillMsg;
 use super::lessons::CardQuestion;
 use super::listed::ListedQuestion;
 use super::round::{Reply, result_name};
 use super::view::RoundView;
+use super::{DrillMsg, Section};
 use crate::i18n::{decision, t, tr};
 use crate::model::TimeMsg;
 use crate::widgets::choice::{Choice, choice, choices};
@@ -30,11 +30,9 @@ impl RoundView<'_> {
         if !card.earlier.is_empty() {
             let texts =
                 card.earlier.iter().map(|(blocks, figures)| ProseRenderer::new(&[], figures).blocks(blocks));
-            let parts = vec![
-                text("summary", "", tr(self.lang, "round.earlier")),
-                parent("div", "prose", texts.collect()),
-            ];
-            side.push(parent("details", "prose-more", parts));
+            let content = parent("div", "prose", texts.collect());
+            let summary = tr(self.lang, "round.earlier");
+            side.push(self.fold(Section::Earlier).view("prose-more", "round-earlier", summary, content));
         }
         side.push(tagged("div", "prose", "before", prose.blocks(&card.premise)));
         side.push(self.options(question, options));

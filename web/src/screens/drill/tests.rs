@@ -361,3 +361,64 @@ fn a_drill_of_the_open_homework_is_graded_only_if_it_is_opened_from_the_list() {
         assert!(is_graded(&page));
     }
 }
+
+#[test]
+fn a_reload_keeps_the_verdict_and_the_open_rule_of_a_single_question() {
+    let mut page = TestPage::open("drill=vote-2-q3&seed=7");
+    answer(&mut page, false);
+    page.send(DrillMsg::Toggle(Section::Rule));
+    let later = TestPage::open(&address(&page));
+    assert_eq!(active_round(&later).round, active_round(&page).round);
+    assert_eq!(active_round(&later).unfolded, [Section::Rule]);
+}
+
+#[test]
+fn a_reload_stays_at_the_verdict_of_a_homeworks_question() {
+    let open = || {
+        let mut page = TestPage::open(&Place::Task("task 4\nitem drill vote-1\n".into()).to_string());
+        page.send(crate::activities::challenge::task::TaskMsg::Item("drill vote-1".into()));
+        page
+    };
+    let mut page = open();
+    answer(&mut page, true);
+    assert_eq!(active_round(&open()).round.position, 0);
+    page.send(DrillMsg::Next);
+    assert_eq!(active_round(&open()).round.position, 1);
+}
+
+#[test]
+fn a_reload_stays_at_the_unanswered_question_of_a_story() {
+    let mut page = TestPage::open("drill=play-leader");
+    page.send(TimeMsg::ToEnd);
+    let later = TestPage::open(&address(&page));
+    assert!(matches!(active_round(&later).content, Content::Figure(_) | Content::Listed(_)));
+    assert_eq!(later.model.session.event(), page.model.session.event());
+}
+
+#[test]
+fn newer_rounds_never_push_out_the_unfinished_round_of_a_drill() {
+    let [vote, isr] = [Rule::Vote, Rule::Isr].map(|rule| Drill { rule, level: 1 });
+    let mut progress = Progress::default();
+    progress.keep_round(&Round::of_drill(vote, 0, QUESTIONS));
+    (0..100).for_each(|seed| progress.keep_round(&Round::of_drill(isr, seed, QUESTIONS)));
+    assert!(progress.unfinished(RoundKind::Drill(vote)).is_some());
+    assert_eq!(progress.past_rounds().len(), progress::MAX_ROUNDS);
+}
+
+#[test]
+fn a_merge_continues_the_further_round_with_the_first_answers() {
+    use storage::Work;
+    let progress =
+        |round: &str| Progress::parse(&format!("drills 2\nround vote-1 {round}\n")).expect("progress");
+    let own = progress("7 0 vote-1:0=no=wrong vote-1:1 vote-1:2");
+    let merged = |copy: &Progress| {
+        let mut merged = own.clone();
+        merged.merge(copy.clone());
+        let round = merged.unfinished(RoundKind::parse("vote-1").expect("a drill")).expect("a round");
+        (round.seed, round.answers.len(), round.score(), merged.lacks(copy))
+    };
+    let further = "1 vote-1:0=yes=right vote-1:1=no=right vote-1:2";
+    assert_eq!(merged(&progress(&format!("7 {further}"))), (7, 2, 1, true));
+    assert_eq!(merged(&progress(&format!("8 {further}"))), (8, 2, 2, false));
+    assert_eq!(merged(&progress("8 0 vote-1:0=yes=right vote-1:1 vote-1:2")), (7, 1, 0, false));
+}

@@ -1,10 +1,10 @@
 //! The open round: a question in its figure, the summary, and the parts that all questions share.
 
-use super::DrillMsg;
 use super::active_round::{ActiveRound, Content, MAIN_BUTTON};
 use super::exercise::Exercise;
 use super::overview::{rules, storage_warning};
 use super::round::{Reply, Round, Source, result_name};
+use super::{DrillMsg, Section};
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::open::Open;
 use crate::address::round::RoundKind;
@@ -12,7 +12,7 @@ use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::screens::{AppMsg, Link, Screens, practice};
-use crate::widgets::{self, button, heading, parent, row, share, tagged, text};
+use crate::widgets::{self, Fold, button, heading, parent, row, share, tagged, text};
 use kraftscope_tutorials::drill::{Drill, LEVELS, Question};
 use std::rc::Rc;
 use yew::prelude::*;
@@ -61,9 +61,14 @@ impl RoundView<'_> {
         let actions: Html = offer.into_iter().chain([self.actions()]).collect();
         html! {
             <Exercise lang={self.lang} question={Rc::clone(question)} {chosen} is_revealed={chosen.is_some()}
-                {on_choose}
+                {on_choose} rule={self.fold(Section::Rule)}
                 progress={self.pills()} {actions} aside={self.aside()} />
         }
+    }
+
+    pub(super) fn fold(&self, section: Section) -> Fold {
+        let on_toggle = self.link.on(DrillMsg::Toggle(section).into());
+        Fold { is_open: self.active_round.unfolded.contains(&section), on_toggle }
     }
 
     /// One mark per question.
