@@ -53,7 +53,7 @@ pub use origin::Origin;
 pub use round::{DRILL_QUESTIONS, DRILL_SEEDS, seed_without_repeats};
 pub(crate) use rubric::ITEM_POINTS;
 pub use rubric::{Rubric, Score};
-pub use sheet::{Say, cell, csv, max_points, table, with_maximum};
+pub use sheet::{Say, cell, csv, max_points, table, table_with_titles, with_maximum};
 pub use similarity::Sign;
 pub(crate) use similarity::resembles;
 pub use work::Work;

@@ -15,6 +15,17 @@ pub fn max_points(marks: &[Mark]) -> u32 {
 /// Builds the table: a header row, then one row per answer. Homework has a column with the points for each item. An
 /// answer that is not graded, or still awaits a score, has no total.
 pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String>> {
+    table_with_titles(task, marks, &[], translate)
+}
+
+/// Like [`table`], but the remarks call the task's items by these titles. The header keeps their names, which
+/// programs read.
+pub fn table_with_titles(
+    task: &Task,
+    marks: &[Mark],
+    titles: &[String],
+    translate: &Say<'_>,
+) -> Vec<Vec<String>> {
     let word = |key: &str| translate(key, &[]);
     let questions = (1..=task.questions.len()).map(|n| translate("grade.question", &[("n", n.to_string())]));
     let mut head: Vec<String> =
@@ -40,7 +51,7 @@ pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String
         cells.extend(replies.chain(std::iter::repeat_with(String::new)).take(task.questions.len()));
         let items = mark.items.iter().map(|item| item.points.to_string());
         cells.extend(items.chain(std::iter::repeat_with(String::new)).take(task.items.len()));
-        cells.push(remark(mark, like.map(|(like, sign)| (&marks[like], sign)), translate));
+        cells.push(remark(mark, like.map(|(like, sign)| (&marks[like], sign)), titles, translate));
         cells.push(mark.from.clone());
         cells
     };
@@ -48,11 +59,15 @@ pub fn table(task: &Task, marks: &[Mark], translate: &Say<'_>) -> Vec<Vec<String
 }
 
 /// Reports a name that differs from the roster, a similar answer, unconfirmed drills, missing scores, and why the answer failed.
-fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, translate: &Say<'_>) -> String {
+fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, titles: &[String], translate: &Say<'_>) -> String {
+    let items =
+        mark.items.iter().enumerate().map(|(index, item)| (titles.get(index).unwrap_or(&item.item), item));
     let verdict = match mark.verdict {
         Verdict::Solved => String::new(),
         Verdict::Open if !mark.items.is_empty() => {
-            translate("grade.unfinished", &[("detail", mark.detail.clone())])
+            let open = items.clone().filter(|(_, item)| item.verdict != Verdict::Solved);
+            let open: Vec<&str> = open.map(|(title, _)| title.as_str()).collect();
+            translate("grade.unfinished", &[("detail", open.join(", "))])
         }
         Verdict::Unreadable if mark.detail == TOO_LARGE => translate("grade.too-large", &[]),
         verdict => translate(&format!("grade.{}", verdict.name()), &[("detail", mark.detail.clone())]),
@@ -73,8 +88,8 @@ fn remark(mark: &Mark, like: Option<(&Mark, Sign)>, translate: &Say<'_>) -> Stri
     let agrees =
         mark.typed.is_empty() || [&mark.who, unnumbered].iter().any(|who| is_same_name(who, &mark.typed));
     let typed = (!agrees).then(|| translate("grade.typed", &[("typed", mark.typed.clone())]));
-    let unconfirmed = mark.items.iter().filter(|item| item.unconfirmed() > 0).map(|item| {
-        translate("grade.unconfirmed", &[("item", item.item.clone()), ("n", item.unconfirmed().to_string())])
+    let unconfirmed = items.filter(|(_, item)| item.unconfirmed() > 0).map(|(title, item)| {
+        translate("grade.unconfirmed", &[("item", title.clone()), ("n", item.unconfirmed().to_string())])
     });
     let unscored =
         mark.awaits_score().then(|| translate("grade.unscored", &[("points", mark.points().to_string())]));

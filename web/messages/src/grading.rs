@@ -41,6 +41,8 @@ pub struct ReportQuery {
     pub marks: Vec<Mark>,
     /// The text of each answer.
     pub answers: Vec<String>,
+    /// The title of each of the task's items.
+    pub titles: Vec<String>,
     pub sheet: Option<SheetQuery>,
     pub texts: Texts,
 }

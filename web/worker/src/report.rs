@@ -2,20 +2,21 @@
 //! whenever the instructor scores a reply or chooses a column.
 
 use kraftscope_grading::{
-    FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv, max_points, missed, table, with_maximum,
+    FillOptions, Gradebook, Mark, Note, Say, Target, Task, csv, max_points, missed, table_with_titles,
+    with_maximum,
 };
 use kraftscope_messages::grading::{GradebookState, Report, ReportQuery, SheetQuery};
 use std::collections::{HashMap, HashSet};
 
 pub(crate) fn report(
-    ReportQuery { task, mut marks, answers, sheet, texts }: ReportQuery,
+    ReportQuery { task, mut marks, answers, titles, sheet, texts }: ReportQuery,
 ) -> Result<Report, String> {
     let lang = crate::learn(&texts)?;
     let task = &crate::grading::read(&task)?;
     let translate = |key: &str, args: &[(&str, String)]| kraftscope_words::t(lang, key, args);
     let max = max_points(&marks);
     let sheet = sheet.map(|sheet| fill(task, &mut marks, sheet, &translate));
-    let table = table(task, &marks, &translate);
+    let table = table_with_titles(task, &marks, &titles, &translate);
     let csv = csv(&with_maximum(&table, &marks, &translate));
     let missed = missed(task, &marks, &answers, lang, &translate);
     Ok(Report { csv, table, missed, max, sheet })

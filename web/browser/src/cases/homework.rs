@@ -182,7 +182,7 @@ fn goes_round(page: &mut Page) -> Result<()> {
     page.type_into("answers-paste", &fragment())?;
     page.click("answers-check")?;
     shows(page, "answers-row", "Annano13")?;
-    shows(page, "answers-row", "2505unfinished: lab high-watermark")?;
+    shows(page, "answers-row", "2505unfinished: Where is the high watermark?")?;
 
     page.open(&fragment())?;
     appears(page, "item-lab-high-watermark")?;

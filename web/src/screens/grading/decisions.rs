@@ -1,45 +1,49 @@
 //! The instructor's stored decisions about one task: scores for free-text replies, and assigned names.
 
 use crate::platform::storage::{self, ReadError, Work};
-use serde_json::{Map, Value, json};
+use crate::screens::json;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
 
 const FORMAT: u64 = 1;
 
-/// Each decision, by the key of its reply or answer.
-#[derive(Debug, Default)]
-pub(in crate::screens) struct Decisions(Map<String, Value>);
+/// The decisions about one task.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(in crate::screens) struct Decisions {
+    /// Each decision, by the key of its reply or answer. The kind of key determines its type.
+    decisions: Map<String, Value>,
+}
 
 impl Decisions {
-    /// All decisions, as a JSON object.
-    pub(in crate::screens) fn load(name: &str) -> Value {
-        storage::read::<Decisions>(name).0.into()
-    }
-
-    /// Stores one decision; `null` removes it.
-    pub(in crate::screens) fn decide(name: &str, key: &str, value: Value) {
+    /// Stores one decision, and returns all.
+    pub(in crate::screens) fn decide(name: &str, key: &str, value: Value) -> Decisions {
         let key = key.to_owned();
         storage::update(name, move |all: &mut Decisions| {
-            if value.is_null() {
-                all.0.remove(&key);
-            } else {
-                all.0.insert(key.clone(), value.clone());
-            }
-        });
+            drop(all.decisions.insert(key.clone(), value.clone()))
+        })
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.decisions.contains_key(key)
+    }
+
+    /// The decision with this key, if it is a `T`.
+    pub(super) fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
+        serde_json::from_value(self.decisions.get(key)?.clone()).ok()
     }
 }
 
 impl Work for Decisions {
     fn read(text: &str) -> Result<Decisions, ReadError> {
-        Ok(Decisions(
-            storage::json_entry(text, FORMAT)?["decisions"].as_object().cloned().unwrap_or_default(),
-        ))
+        json::read(text, FORMAT)
     }
 
     fn write(&self) -> String {
-        json!({ "format": FORMAT, "decisions": self.0 }).to_string()
+        json::write(self, FORMAT)
     }
 
     fn merge(&mut self, copy: Decisions) {
-        self.0.extend(copy.0);
+        self.decisions.extend(copy.decisions);
     }
 }

@@ -105,7 +105,7 @@ fn lowering(sheet: &GradebookState, may_lower: bool, lang: Lang, link: &Link) ->
 fn notes(grading: &Grading, marks: &Marks, sheet: &GradebookState, lang: Lang, link: &Link) -> Html {
     let note = |(place, (words, answer)): (usize, &(String, Option<usize>))| {
         let choice = answer.filter(|answer| *answer < marks.all.len()).map(|answer| {
-            let is_filled = place < MAX_FILLED_LISTS || grading.offered.contains(&answer);
+            let is_filled = place < MAX_FILLED_LISTS || grading.layout.offered.contains(&answer);
             let choice = StudentChoice { answer, assigned: marks.assigned(answer), label: words, is_filled };
             let select = choice.view(sheet, lang, link);
             let offer = GradingMsg::OfferStudents(answer);

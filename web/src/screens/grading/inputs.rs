@@ -1,13 +1,17 @@
-//! The files that the instructor has supplied. They survive a reload of this tab, if they fit.
+//! The files that the instructor has supplied. They survive a reload of this tab, if they fit. For privacy, they end
+//! with the tab.
 
 use crate::platform::storage;
-use crate::screens::json::{self, object};
+use crate::screens::json;
 use kraftscope_grading::{Target, Task, is_archive};
 use kraftscope_messages::files::File;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::rc::Rc;
 
 const KEY: &str = "grading";
+/// Earlier releases stored the same fields without a number.
+const FORMAT: u64 = 1;
 /// The tab's storage also has to hold the run.
 const MAX_KEPT_BYTES: usize = 1_000_000;
 
@@ -18,7 +22,7 @@ pub(super) struct Gradebook {
     pub(super) target: Option<Target>,
     /// The grade for full points, as typed.
     pub(super) out_of: String,
-    /// Whether new grades may replace higher ones. It is not stored, so a reload returns to the safe choice.
+    /// Whether new grades may replace higher ones.
     pub(super) may_lower: bool,
 }
 
@@ -32,6 +36,29 @@ pub(super) struct Inputs {
     /// The gradebook was chosen as such, not recognised among the files.
     pub(super) is_chosen: bool,
 }
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct StoredInputs {
+    pieces: Vec<StoredFile>,
+    opened: String,
+    #[serde(deserialize_with = "json::lenient")]
+    gradebook: Option<StoredGradebook>,
+    is_chosen: bool,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct StoredGradebook {
+    file: StoredFile,
+    target: Option<Target>,
+    /// A text, or a number from an earlier release.
+    out_of: Value,
+    may_lower: bool,
+}
+
+/// A file's name and its [`letters`].
+type StoredFile = (String, String);
 
 /// A file's bytes as characters.
 fn letters(file: &File) -> String {
@@ -70,49 +97,54 @@ pub(super) fn task_in(file: &File) -> Option<File> {
 
 impl Inputs {
     pub(super) fn load() -> Inputs {
-        let stored = json::parse(storage::load(KEY));
-        let file = |pair: &Value| File { name: json::text(&pair[0]), bytes: bytes(&json::text(&pair[1])) };
-        let book = &stored["gradebook"];
-        let new = || Some(Target::New(book["target"]["New"].as_str()?.to_owned()));
-        let target = json::index(&book["target"]["Column"]).map(Target::Column).or_else(new);
-        let out_of =
-            if book["outOf"].is_number() { book["outOf"].to_string() } else { json::text(&book["outOf"]) };
+        let stored: StoredInputs =
+            storage::load(KEY).and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default();
+        let file = |(name, letters): StoredFile| File { name, bytes: bytes(&letters) };
+        let gradebook = |book: StoredGradebook| Gradebook {
+            file: file(book.file),
+            target: book.target,
+            out_of: match book.out_of {
+                Value::String(typed) => typed,
+                Value::Number(grade) => grade.to_string(),
+                _ => String::new(),
+            },
+            may_lower: book.may_lower,
+        };
         Inputs {
-            files: json::items(&stored["pieces"]).iter().map(file).map(Rc::new).collect(),
-            task: json::text(&stored["opened"]),
-            gradebook: book.is_object().then(|| Gradebook {
-                file: file(&book["file"]),
-                target,
-                out_of,
-                may_lower: false,
-            }),
-            is_chosen: stored["isChosen"] == true,
+            files: stored.pieces.into_iter().map(file).map(Rc::new).collect(),
+            task: stored.opened,
+            gradebook: stored.gradebook.map(gradebook),
+            is_chosen: stored.is_chosen,
         }
     }
 
     pub(super) fn save(&self) {
-        let all = self.files.iter().map(Rc::as_ref).chain(self.gradebook.iter().map(|book| &book.file));
-        if all.map(|file| file.bytes.len()).sum::<usize>() > MAX_KEPT_BYTES {
-            return storage::forget(KEY);
+        // If the browser refuses the new value, a reload must not bring back a part of the files.
+        storage::forget(KEY);
+        if self.all_files().map(|file| file.bytes.len()).sum::<usize>() > MAX_KEPT_BYTES {
+            return;
         }
-        let file = |file: &File| Value::Array(vec![file.name.clone().into(), letters(file).into()]);
-        let target = |target: &Target| match target {
-            Target::Column(index) => object(vec![("Column", (*index).into())]),
-            Target::New(name) => object(vec![("New", name.clone().into())]),
+        let file = |file: &File| (file.name.clone(), letters(file));
+        let gradebook = |book: &Gradebook| StoredGradebook {
+            file: file(&book.file),
+            target: book.target.clone(),
+            out_of: book.out_of.clone().into(),
+            may_lower: book.may_lower,
         };
-        let book = |book: &Gradebook| {
-            object(vec![
-                ("file", file(&book.file)),
-                ("target", book.target.as_ref().map(target).into()),
-                ("outOf", book.out_of.clone().into()),
-            ])
+        let stored = StoredInputs {
+            pieces: self.files.iter().map(Rc::as_ref).map(file).collect(),
+            opened: self.task.clone(),
+            gradebook: self.gradebook.as_ref().map(gradebook),
+            is_chosen: self.is_chosen,
         };
-        let fields = vec![
-            ("pieces", self.files.iter().map(Rc::as_ref).map(file).collect()),
-            ("opened", self.task.clone().into()),
-            ("gradebook", self.gradebook.as_ref().map(book).into()),
-            ("isChosen", self.is_chosen.into()),
-        ];
-        storage::save(KEY, &object(fields).to_string());
+        storage::save(KEY, &json::write(&stored, FORMAT));
+    }
+
+    pub(super) fn has_files(&self) -> bool {
+        self.all_files().next().is_some()
+    }
+
+    fn all_files(&self) -> impl Iterator<Item = &File> {
+        self.files.iter().map(Rc::as_ref).chain(self.gradebook.iter().map(|book| &book.file))
     }
 }

@@ -5,6 +5,7 @@
 mod decisions;
 mod gradebook;
 mod inputs;
+mod layout;
 mod marks;
 mod results;
 #[cfg(test)]
@@ -18,7 +19,7 @@ use super::files::refuse;
 use super::{Client, Command, Context, assign};
 use crate::activities::open::OpenMsg;
 use crate::address::Page;
-use crate::i18n::{t, tr};
+use crate::i18n::{Lang, t, tr};
 use crate::platform::files::ReadError;
 use crate::widgets::share;
 use inputs::{Gradebook, Inputs};
@@ -27,6 +28,7 @@ use kraftscope_grading::{MAX_ARCHIVE_BYTES, Mark, Target};
 use kraftscope_messages::files::File;
 use kraftscope_messages::grading::{Graded, ReportQuery, SheetQuery};
 use kraftscope_messages::{Reply, Request, Response};
+use layout::{Layout, Trace};
 use marks::Marks;
 use std::rc::Rc;
 
@@ -75,42 +77,68 @@ pub enum GradingMsg {
 #[derive(Debug, Default)]
 pub struct Grading {
     inputs: Inputs,
+    /// The stored inputs have been read.
     is_loaded: bool,
-    pasted: String,
+    layout: Layout,
+    /// The stored layout has been read. Every page needs it, for the way back from a student's run.
+    has_layout: bool,
+    /// The files of an earlier visit were not kept, and none have been added since.
+    lacks_files: bool,
     status: String,
-    /// Why the latest files were not added.
-    refusal: String,
     marks: Option<Marks>,
+    /// The language and the titles of the items in the latest report.
+    wording: Option<(Lang, Vec<String>)>,
     /// A newer report is on its way.
     is_stale: bool,
     /// The file to save once it has arrived.
     saving: Option<bool>,
-    shows_replies: bool,
-    hides_solved: bool,
-    expanded: Vec<usize>,
-    /// The answers whose lists of students have been used.
-    offered: Vec<usize>,
-    /// A student's run is on the stage.
-    is_looking: bool,
 }
 
 impl Grading {
-    fn load(&mut self) -> bool {
-        let is_first = !std::mem::replace(&mut self.is_loaded, true);
-        if is_first {
-            self.inputs = Inputs::load();
+    fn load_layout(&mut self) {
+        if !std::mem::replace(&mut self.has_layout, true) {
+            self.layout = Layout::load();
         }
-        is_first
+    }
+
+    /// Grades the stored files, the first time that they are needed.
+    fn load(&mut self, cx: &mut Context<'_>) {
+        self.load_layout();
+        if std::mem::replace(&mut self.is_loaded, true) {
+            return;
+        }
+        self.inputs = Inputs::load();
+        self.lacks_files = Trace::load().has_files && !self.inputs.has_files();
+        if self.inputs.gradebook.is_some() {
+            self.status = tr(cx.model.lang, "gradebook.loaded");
+        }
+        self.grade(cx);
+    }
+
+    fn save_inputs(&mut self) {
+        self.inputs.save();
+        self.lacks_files &= !self.inputs.has_files();
+        Trace { has_files: self.inputs.has_files() || self.lacks_files }.save();
     }
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        self.is_looking &= cx.model.page.is_none() && !cx.model.is_guided();
+        self.load_layout();
+        if self.layout.is_looking && (cx.model.page.is_some() || cx.model.is_guided()) {
+            self.layout.is_looking = false;
+            self.layout.save();
+        }
         if cx.model.page == Some(Page::Grading) {
             cx.load_catalog();
-            if self.load() {
-                self.add(Vec::new(), cx);
+            self.load(cx);
+            if self.wording != self.current_wording(cx) {
+                self.request_report(cx);
             }
         }
+    }
+
+    fn current_wording(&self, cx: &Context<'_>) -> Option<(Lang, Vec<String>)> {
+        let items = self.marks.as_ref()?.task.items.iter();
+        Some((cx.model.lang, items.map(|item| cx.model.coursework.catalog.title(item)).collect()))
     }
 
     /// Applies manual scores that were loaded from a file.
@@ -123,7 +151,8 @@ impl Grading {
 
     /// Grades the answer from a link, if any. `task` is the open task, if any.
     pub(super) fn open(&mut self, answer: String, task: String, cx: &mut Context<'_>) {
-        let is_news = self.load() || !answer.is_empty() || self.marks.is_none();
+        self.load(cx);
+        let is_news = !answer.is_empty() || self.marks.is_none();
         if !task.is_empty() {
             self.inputs.task = task;
         }
@@ -133,14 +162,15 @@ impl Grading {
     }
 
     pub(super) fn update(&mut self, msg: GradingMsg, cx: &mut Context<'_>) {
+        self.load(cx);
         match msg {
-            GradingMsg::Type(text) => self.pasted = text,
+            GradingMsg::Type(text) => self.layout.pasted = text,
             GradingMsg::Check => {
-                let files = pasted(&std::mem::take(&mut self.pasted), cx);
+                let files = pasted(&std::mem::take(&mut self.layout.pasted), cx);
                 self.add(files, cx);
             }
             GradingMsg::Add(files) => self.add(files, cx),
-            GradingMsg::Refused(why) => self.refusal = why,
+            GradingMsg::Refused(why) => self.layout.refusal = why,
             GradingMsg::Gradebook(files) => {
                 files.into_iter().take(1).for_each(|file| self.use_gradebook(file, cx))
             }
@@ -150,22 +180,22 @@ impl Grading {
                 let status =
                     if files.is_empty() { String::new() } else { tr(cx.model.lang, "answers.known") };
                 let inputs = Inputs { files, task: self.inputs.task.clone(), ..Inputs::default() };
-                *self = Grading { inputs, status, is_loaded: true, ..Grading::default() };
-                self.inputs.save();
+                *self = Grading { inputs, status, is_loaded: true, has_layout: true, ..Grading::default() };
+                self.save_inputs();
                 for client in [Client::Grade, Client::Report] {
                     cx.cancel(client);
                 }
             }
-            GradingMsg::ShowReplies(shows) => self.shows_replies = shows,
-            GradingMsg::ToggleUnsolved => self.hides_solved = !self.hides_solved,
-            GradingMsg::Expand(answer) if self.expanded.contains(&answer) => {
-                self.expanded.retain(|it| *it != answer)
+            GradingMsg::ShowReplies(shows) => self.layout.shows_replies = shows,
+            GradingMsg::ToggleUnsolved => self.layout.hides_solved = !self.layout.hides_solved,
+            GradingMsg::Expand(answer) if self.layout.expanded.contains(&answer) => {
+                self.layout.expanded.retain(|it| *it != answer)
             }
-            GradingMsg::Expand(answer) => self.expanded.push(answer),
-            GradingMsg::OfferStudents(answer) => self.offered.push(answer),
+            GradingMsg::Expand(answer) => self.layout.expanded.push(answer),
+            GradingMsg::OfferStudents(answer) => self.layout.offered.push(answer),
             GradingMsg::Look(run) => {
                 cx.send(OpenMsg::Text(run));
-                self.is_looking = true;
+                self.layout.is_looking = true;
             }
             GradingMsg::Score(answer, question, percent) => {
                 self.decide(|marks| marks.score(answer, question, percent), cx)
@@ -188,6 +218,7 @@ impl Grading {
                 self.save(cx);
             }
         }
+        self.layout.save();
     }
 
     fn decide(&mut self, decision: impl FnOnce(&mut Marks), cx: &mut Context<'_>) {
@@ -199,14 +230,14 @@ impl Grading {
 
     fn choose(&mut self, change: &dyn Fn(&mut Gradebook), cx: &mut Context<'_>) {
         self.inputs.gradebook.iter_mut().for_each(change);
-        self.inputs.save();
+        self.save_inputs();
         self.request_report(cx);
     }
 
     fn use_gradebook(&mut self, file: File, cx: &mut Context<'_>) {
         self.inputs.gradebook = Some(Gradebook { file: file.clone(), ..Gradebook::default() });
         self.inputs.is_chosen = true;
-        self.refusal.clear();
+        self.layout.refusal.clear();
         if inputs::has_answer(&file) {
             return self.add(vec![file], cx);
         }
@@ -223,9 +254,19 @@ impl Grading {
         if total > MAX_ARCHIVE_BYTES {
             return refuse(ReadError::TotalTooLarge(total as u64), cx);
         }
-        self.refusal.clear();
+        self.layout.refusal.clear();
+        if !files.is_empty() {
+            // The rows may move.
+            self.layout.expanded.clear();
+            self.layout.shows_replies = false;
+        }
+        self.layout.save();
         self.inputs.files.extend(files);
-        self.inputs.save();
+        self.save_inputs();
+        self.grade(cx);
+    }
+
+    fn grade(&mut self, cx: &mut Context<'_>) {
         if self.inputs.files.is_empty() {
             return;
         }
@@ -242,7 +283,8 @@ impl Grading {
     }
 
     fn request_report(&mut self, cx: &mut Context<'_>) {
-        let Some(marks) = &self.marks else { return };
+        self.wording = self.current_wording(cx);
+        let Some((marks, (_, titles))) = self.marks.as_ref().zip(self.wording.clone()) else { return };
         let sheet = self.inputs.gradebook.as_ref().map(|book| SheetQuery {
             bytes: book.file.bytes.clone(),
             target: book.target.clone(),
@@ -266,6 +308,7 @@ impl Grading {
                 task: marks.text.clone(),
                 marks: brief,
                 answers: marks.answers.clone(),
+                titles,
                 sheet,
                 texts: cx.texts(),
             })),
@@ -324,8 +367,6 @@ impl Grading {
         let solved = share(cx.model.lang, "answers.solved", marks.solved(), marks.all.len());
         self.status =
             if marks.task.title.is_empty() { solved } else { format!("{}: {solved}", marks.task.title) };
-        self.expanded = Vec::new();
-        self.shows_replies = false;
         self.request_report(cx);
     }
 

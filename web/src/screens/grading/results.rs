@@ -113,9 +113,9 @@ pub(super) fn table(grading: &Grading, marks: &Marks, report: &Report, model: &M
     // The origin is only in the details.
     let origin = head.len() - 1;
     let line = |(answer, (cells, mark)): (usize, (&Vec<String>, &Mark))| {
-        let is_expanded = grading.expanded.contains(&answer);
+        let is_expanded = grading.layout.expanded.contains(&answer);
         let is_solved = mark.verdict == Verdict::Solved;
-        if is_solved && grading.hides_solved {
+        if is_solved && grading.layout.hides_solved {
             return Html::default();
         }
         let expand = link.on_click(GradingMsg::Expand(answer));

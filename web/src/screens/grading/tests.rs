@@ -1,5 +1,6 @@
 use super::*;
 use crate::address::Place;
+use crate::platform::storage;
 use crate::screens::test_page::TestPage;
 use kraftscope_grading::{Answer, MAX_FILE_BYTES, Reply as Written, Task, Work};
 use kraftscope_tutorials::Item;
@@ -104,7 +105,7 @@ fn a_score_stays_with_its_answer_under_any_name_and_a_copy_can_get_another() {
 fn scores_and_names_from_an_earlier_release_still_apply() {
     let decisions = r#"{"[\"Anna\",0,\"Because.\"]":50,"[\"Anna\",\"Anna.txt\"]":"Dora"}"#;
     let stored = format!(r#"{{"format":1,"decisions":{decisions}}}"#);
-    crate::platform::storage::testing::plant(&format!("grades.{}", task().id()), &stored);
+    storage::testing::plant(&format!("grades.{}", task().id()), &stored);
     let mut page = graded();
     assert_eq!(saved(&mut page, "Name,Week 1\nDora,\n"), "Name,Week 1\nDora,5\n");
     page.send(GradingMsg::Add(vec![File {
@@ -153,7 +154,7 @@ fn unreadable_files_are_not_blamed_on_a_missing_task() {
     page.send(GradingMsg::Add(vec![cut]));
     assert!(page.screens.grading.status.contains("“Anna.txt” is incomplete"));
     page.send(GradingMsg::Add(vec![File { name: "Ben.pdf".into(), bytes: vec![0; MAX_FILE_BYTES + 1] }]));
-    assert_eq!(page.screens.grading.refusal, "“Ben.pdf” is too large to open. The limit is 20 MB.");
+    assert_eq!(page.screens.grading.layout.refusal, "“Ben.pdf” is too large to open. The limit is 20 MB.");
 }
 
 #[test]
@@ -162,7 +163,7 @@ fn files_above_the_limits_are_reported_and_the_other_answers_keep_their_grades()
     let zeros = |name: &str, size| GradingMsg::Add(vec![File { name: name.into(), bytes: vec![0; size] }]);
     page.send(zeros("Chen.pdf", MAX_FILE_BYTES + 1));
     page.send(zeros("more.zip", MAX_ARCHIVE_BYTES - MAX_FILE_BYTES));
-    assert!(page.screens.grading.refusal.contains("501 MB in total, and the limit is 500 MB"));
+    assert!(page.screens.grading.layout.refusal.contains("501 MB in total, and the limit is 500 MB"));
     page.send(GradingMsg::Save(false));
     let (_, csv) = page.download();
     let rows: Vec<&str> = csv.lines().collect();
@@ -189,4 +190,101 @@ fn a_wrong_option_in_a_lesson_is_a_common_mistake_and_only_the_best_answer_count
     let option: String = option.text.iter().map(|run| run.text()).collect();
     let report = page.screens.grading.marks.and_then(|marks| marks.report).expect("a report");
     assert_eq!(report.missed[1][3], format!("2 × {option}"));
+}
+
+fn csv(page: &mut TestPage) -> String {
+    page.send(GradingMsg::Save(false));
+    page.download().1
+}
+
+#[test]
+fn a_second_spelling_of_a_name_changes_neither_the_score_nor_the_maximum() {
+    let upload =
+        |folder: &str| File { name: format!("{folder}_assignsubmission_file/a.txt"), ..answer("Anna") };
+    let mut page = TestPage::open("grade");
+    page.send(GradingMsg::Add(vec![upload("Anna Schmidt_1"), file("task.txt", &task().text())]));
+    page.send(GradingMsg::Score(0, 0, Some(100)));
+    page.send(GradingMsg::Add(vec![upload("Schmidt, Anna_1"), upload("Anna Schmidt_7")]));
+    let csv = csv(&mut page);
+    assert_eq!(csv.lines().filter(|row| row.contains(",no,1,") && row.ends_with(",6")).count(), 3, "{csv}");
+}
+
+#[test]
+fn a_table_in_a_code_page_gives_each_student_their_own_grade() {
+    let gbk: [&[u8]; 3] = [b"\xcd\xf5\xb7\xbc", b"\xd5\xc5\xce\xb0", b"\xc0\xee\xc4\xc8"];
+    let western: [&[u8]; 3] = [b"Zo\xeb M\xfcller", b"Jo\xe3o Concei\xe7\xe3o", b"Ren\xe9e"];
+    for (encoded, [first, second, third]) in
+        [(gbk, ["王芳", "张伟", "李娜"]), (western, ["Zoë Müller", "João Conceição", "Renée"])]
+    {
+        let mut bytes = b"Name,Answer\n".to_vec();
+        for (name, who) in encoded.into_iter().zip([first, second, third]) {
+            bytes.extend([name, b",", &answer(who).bytes, b"\n"].concat());
+        }
+        storage::testing::clear();
+        let mut page = TestPage::open("grade");
+        page.send(GradingMsg::Add(vec![
+            File { name: "answers.csv".into(), bytes },
+            file("task.txt", &task().text()),
+        ]));
+        for (row, percent) in [0, 100, 50].into_iter().enumerate() {
+            page.send(GradingMsg::Score(row, 0, Some(percent)));
+        }
+        let sheet = saved(&mut page, &format!("Name,Week 1\n{first},\n{second},\n{third},\n"));
+        assert_eq!(sheet, format!("Name,Week 1\n{first},0\n{second},10\n{third},5\n"));
+    }
+}
+
+#[test]
+fn remarks_use_titles_and_an_answer_to_another_task_has_no_points() {
+    let other = Task::read("task 3\ntitle Week 2\nitem lab vote\n").expect("a task");
+    let stray = Answer::of_work(&other, "Chen", Vec::new(), Vec::new());
+    let mut page = graded();
+    page.send(GradingMsg::Add(vec![file("Chen.txt", &stray.text())]));
+    let csv = csv(&mut page);
+    let title = page.model.coursework.catalog.title(&task().items[0]);
+    assert!(csv.contains(&format!("unfinished: {title}")) && !title.contains("02-"), "{csv}");
+    assert!(csv.contains("\nChen,no,,,,,for another task: Week 2,Chen.txt,\r"), "{csv}");
+}
+
+#[test]
+fn a_reload_keeps_the_layout_and_the_pasted_text() {
+    let mut page = graded();
+    let changes =
+        [GradingMsg::Expand(1), GradingMsg::ShowReplies(true), GradingMsg::Type("https://kafka".into())];
+    changes.into_iter().for_each(|msg| page.send(msg));
+    let later = TestPage::open("grade").screens.grading;
+    assert_eq!((&later.layout, later.lacks_files), (&page.screens.grading.layout, false));
+    assert_eq!(later.layout.expanded, [1]);
+}
+
+#[test]
+fn the_page_says_that_files_were_not_kept_until_some_are_added() {
+    let lacks_files = || TestPage::open("grade").screens.grading.lacks_files;
+    assert!(!lacks_files());
+    graded().send(GradingMsg::Add(vec![File { name: "Chen.pdf".into(), bytes: vec![0; 1_200_000] }]));
+    assert!(lacks_files() && lacks_files());
+    assert!(!graded().screens.grading.lacks_files && !lacks_files());
+    // Closing the tab leaves only the values that describe screens.
+    let kept = storage::load("view.grading").expect("a trace");
+    assert!(!kept.contains("Anna"));
+    storage::testing::Tab::default().enter(|| {
+        storage::save("view.grading", &kept);
+        assert!(lacks_files());
+    });
+}
+
+#[test]
+fn the_files_that_an_earlier_release_kept_for_a_reload_are_read() {
+    let book = r#"{"file":["class.csv","Name"],"target":{"Column":1},"outOf":60}"#;
+    storage::save(
+        "grading",
+        &format!(r#"{{"pieces":[["a.txt","é"]],"opened":"","gradebook":{book},"isChosen":true}}"#),
+    );
+    let Inputs { files, gradebook: Some(book), is_chosen: true, .. } = Inputs::load() else {
+        panic!("a gradebook")
+    };
+    assert_eq!(
+        (&files[0].bytes[..], book.target, &*book.out_of),
+        (&[0xe9][..], Some(Target::Column(1)), "60")
+    );
 }

@@ -45,11 +45,12 @@ pub(crate) fn view(grading: &Grading, model: &Model, link: &Link) -> Html {
         widgets::text_area(
             "answers-paste",
             tr(lang, "answers.paste"),
-            &grading.pasted,
+            &grading.layout.pasted,
             Some(link.on_input(GradingMsg::Type)),
         ),
         row(buttons),
-        message("alert", "error", "answers-refused", grading.refusal.clone()),
+        message("alert", "error", "answers-refused", grading.layout.refusal.clone()),
+        html! { if grading.lacks_files { { message("status", "warning", "answers-not-kept", tr(lang, "answers.not-kept")) } } },
         message("status", "note", "answers-news", grading.status.clone()),
         grading.marks.iter().map(|marks| outcome(grading, marks, model, link)).collect(),
     ];
@@ -64,7 +65,7 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
             id,
             "",
             tr(lang, key),
-            grading.shows_replies == shows,
+            grading.layout.shows_replies == shows,
             link.on_click(GradingMsg::ShowReplies(shows)),
         )
     };
@@ -75,7 +76,7 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
     );
     let unsolved = html! {
         <label class="inline">
-            <input type="checkbox" data-testid="answers-open" checked={grading.hides_solved} disabled={grading.shows_replies} onchange={link.on(GradingMsg::ToggleUnsolved.into())} />
+            <input type="checkbox" data-testid="answers-open" checked={grading.layout.hides_solved} disabled={grading.layout.shows_replies} onchange={link.on(GradingMsg::ToggleUnsolved.into())} />
             { tr(lang, "answers.open") }
         </label>
     };
@@ -92,8 +93,8 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
         <>
             { gradebook::view(grading, marks, report, lang, link) }
             { row(vec![if replies.is_empty() { Html::default() } else { tabs }, unsolved, omit, save]) }
-            <div class="scroll" tabindex="0" hidden={grading.shows_replies}>{ results::table(grading, marks, report, model, link) }</div>
-            <div class="scroll hw-replies" data-testid="answers-replies" hidden={!grading.shows_replies}>{ for replies }</div>
+            <div class="scroll" tabindex="0" hidden={grading.layout.shows_replies}>{ results::table(grading, marks, report, model, link) }</div>
+            <div class="scroll hw-replies" data-testid="answers-replies" hidden={!grading.layout.shows_replies}>{ for replies }</div>
             { results::missed(report, lang) }
         </>
     }
@@ -101,5 +102,5 @@ fn outcome(grading: &Grading, marks: &Marks, model: &Model, link: &Link) -> Html
 
 /// The way back from a student's run.
 pub(crate) fn back_button(grading: &Grading, lang: Lang, link: &Link) -> Html {
-    html! { if grading.is_looking { { link.to(Place::Page(Page::Grading), "answers-back", "button primary", false, tr(lang, "answers.back").into()) } } }
+    html! { if grading.layout.is_looking { { link.to(Place::Page(Page::Grading), "answers-back", "button primary", false, tr(lang, "answers.back").into()) } } }
 }

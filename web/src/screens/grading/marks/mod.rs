@@ -7,7 +7,7 @@
 mod migrate;
 
 use super::Decisions;
-use crate::screens::json;
+use crate::platform::storage;
 use kraftscope_core::digest::Digest;
 use kraftscope_grading::{Mark, Task, Verdict};
 use kraftscope_messages::grading::Report;
@@ -26,13 +26,13 @@ pub(super) struct Marks {
     /// The text of each answer.
     pub(super) answers: Vec<String>,
     pub(super) report: Option<Box<Report>>,
-    decisions: Value,
+    decisions: Decisions,
 }
 
 impl Marks {
     pub(super) fn new(text: String, all: Vec<Mark>, answers: Vec<String>) -> Marks {
         let task = Task::read(&text).unwrap_or_default();
-        let mut marks = Marks { text, task, all, answers, report: None, decisions: Value::Null };
+        let mut marks = Marks { text, task, all, answers, report: None, decisions: Decisions::default() };
         marks.load_decisions();
         marks
     }
@@ -42,7 +42,7 @@ impl Marks {
     }
 
     pub(super) fn load_decisions(&mut self) {
-        self.decisions = Decisions::load(&self.storage_key());
+        self.decisions = storage::read(&self.storage_key());
         for answer in 0..self.all.len() {
             for question in 0..self.all[answer].replies.len() {
                 if !self.all[answer].replies[question].text.is_empty() {
@@ -54,15 +54,13 @@ impl Marks {
 
     fn load_score(&mut self, answer: usize, question: usize) {
         let keys = self.score_keys(answer, question);
-        let stored = keys.iter().map(|key| &self.decisions[key]).find(|value| !value.is_null());
-        let percent =
-            stored.and_then(json::index).filter(|percent| *percent <= 100).map(|percent| percent as u8);
+        let stored = keys.iter().find(|key| self.decisions.has(key));
+        let percent = stored.and_then(|key| self.decisions.get::<u8>(key)).filter(|percent| *percent <= 100);
         self.all[answer].replies[question].percent = percent;
         // An inherited score becomes the answer's own, so that scoring a copy does not change it.
         for key in &keys {
-            if percent.is_some() && self.decisions[key].is_null() {
-                Decisions::decide(&self.storage_key(), key, percent.into());
-                self.decisions[key] = percent.into();
+            if percent.is_some() && !self.decisions.has(key) {
+                self.decisions = Decisions::decide(&self.storage_key(), key, percent.into());
             }
         }
     }
@@ -78,7 +76,7 @@ impl Marks {
     }
 
     pub(super) fn omits_free_text(&self) -> bool {
-        self.decisions[OMITS_FREE_TEXT] == true
+        self.decisions.get(OMITS_FREE_TEXT) == Some(true)
     }
 
     pub(super) fn toggle_free_text(&mut self) {
@@ -88,7 +86,8 @@ impl Marks {
 
     /// The students that the instructor has assigned this answer to.
     pub(super) fn assigned(&self, answer: usize) -> Vec<String> {
-        json::texts(&self.decisions[self.assignment_key(answer)])
+        self.decisions
+            .get(&self.assignment_key(answer))
             .unwrap_or_else(|| migrate::assigned_by_name(self, answer))
     }
 
