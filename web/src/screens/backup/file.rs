@@ -3,22 +3,30 @@
 //! Format 1 is the line `kraftscope work 1` and a JSON object with the `pieces` and their `checksum`. Line breaks within a
 //! piece are escaped, so an editor or a mail program that changes the file's line endings does not change the work.
 //! Format 2 adds the pieces `whiteboard` and `plan.NAME`. Format 3 can have a lecturer's own plans, and format 4
-//! plans with choices. Every file is written in the newest format.
+//! plans with choices. Format 5 adds the pieces `unfinished.NAME`, and incidents with several attempts. Every file is
+//! written in the newest format.
 
 use super::work::{Work, is_known};
-use serde_json::{Value, json};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 pub(super) const NAME: &str = "kraftscope-work.txt";
 const HEADER: &str = "kraftscope work ";
 /// It must be raised when the format of any piece changes.
-const FORMAT: u64 = 4;
+const FORMAT: u64 = 5;
 
 /// Why a file cannot be loaded.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum FileError {
     Foreign,
     Damaged,
     Newer,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Body {
+    checksum: String,
+    pieces: Work,
 }
 
 /// Whether the text starts like such a file.
@@ -27,7 +35,7 @@ pub(crate) fn is_backup(text: &str) -> bool {
 }
 
 pub(super) fn write(work: &Work) -> String {
-    format!("{HEADER}{FORMAT}\n{:#}\n", json!({ "checksum": checksum(work), "pieces": work }))
+    format!("{HEADER}{FORMAT}\n{:#}\n", json!(Body { checksum: checksum(work), pieces: work.clone() }))
 }
 
 pub(super) fn read(text: &str) -> Result<Work, FileError> {
@@ -43,12 +51,8 @@ pub(super) fn read(text: &str) -> Result<Work, FileError> {
 }
 
 fn read_body(body: &str) -> Option<Work> {
-    let body: Value = serde_json::from_str(body).ok()?;
-    let mut work = Work::new();
-    for (name, text) in body["pieces"].as_object()? {
-        work.insert(name.clone(), text.as_str()?.to_owned());
-    }
-    (body["checksum"] == checksum(&work)).then_some(work)
+    let body: Body = serde_json::from_str(body).ok()?;
+    (body.checksum == checksum(&body.pieces)).then_some(body.pieces)
 }
 
 /// The 32-bit FNV-1a hash of the names and texts in the order of the names, each followed by a zero byte.

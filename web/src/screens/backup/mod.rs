@@ -1,32 +1,39 @@
 //! Saves all of a user's work to one file, and loads it again.
 //!
 //! Loading adds the pieces that this browser lacks. If a piece differs, nothing is loaded until the user has chosen
-//! whether to take it. Stored work is then merged; only runs and drafts are replaced.
+//! whether to take it. Stored work is then merged: first answers and the attempt that is further on stay, and a notice
+//! names what did not. Only runs and drafts are replaced.
 //!
-//! A new kind of work needs an entry in `work.rs` and `restore.rs`, and an event in
-//! `screens/saving_tests/sequences.rs`.
+//! A new kind of work needs a row in `kinds.rs`, and an event in `screens/saving_tests/sequences.rs`.
 //!
 //! Left out: preferences, and the submissions and gradebook that a teacher is grading.
 
 mod file;
+#[cfg(test)]
+mod further_tests;
+mod kinds;
 mod restore;
 #[cfg(test)]
 mod tests;
+mod title;
 mod view;
 mod work;
 
 pub(crate) use file::is_backup;
 pub(crate) use view::{reminder, view};
 
-use super::{Command, Context, Screens, drill, files, homework};
-use crate::model::coursework::{DONE, PROGRESS};
+use super::{Command, Context, Screens, drill, files, homework, json};
 use crate::model::{Model, Notice, Overlay, PageMsg};
 use crate::platform::{dom, storage};
 use file::FileError;
+use kinds::Kind;
 use kraftscope_messages::files::File;
 use restore::Restore;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use work::Work;
+
+const VIEW: &str = "view.backup";
 
 /// Messages for the dialog.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,12 +54,14 @@ pub enum BackupMsg {
 #[derive(Debug, Default)]
 pub struct Backup {
     stage: Stage,
+    /// The stored stage has been read.
+    is_loaded: bool,
     restore: Option<Restore>,
     /// The user has been told that work is not stored.
     has_warned: bool,
 }
 
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 enum Stage {
     #[default]
     Start,
@@ -60,11 +69,19 @@ enum Stage {
     NothingToSave,
     NothingNew,
     Failed(FileError),
+    /// The file is too large to store, so it has to be chosen again after a reload.
+    #[serde(skip)]
     Choosing(Choice),
 }
 
+/// The stage, as it is stored.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredStage {
+    stage: Stage,
+}
+
 /// A file that differs from the work in this browser.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 struct Choice {
     /// The file's pieces that are new or differ.
     pieces: Work,
@@ -110,9 +127,18 @@ impl Backup {
         cx.run(Command::Render);
     }
 
+    fn show(&mut self, stage: Stage) {
+        let stored = if let Stage::Choosing(_) = stage { Stage::Start } else { stage.clone() };
+        json::save_view(VIEW, &StoredStage { stage: stored });
+        self.stage = stage;
+    }
+
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        if cx.model.overlay != Some(Overlay::Backup) {
-            self.stage = Stage::Start;
+        if !std::mem::replace(&mut self.is_loaded, true) {
+            self.stage = json::load_view::<StoredStage>(VIEW).stage;
+        }
+        if cx.model.overlay != Some(Overlay::Backup) && self.stage != Stage::Start {
+            self.show(Stage::Start);
         }
         if self.restore.take_if(|restore| restore.advance(cx)).is_some() {
             self.has_warned |= cx.model.notice().is_some_and(|notice| notice.key == restore::NOT_STORED);
@@ -127,7 +153,9 @@ pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>
     if !is_available(cx.model) {
         return;
     }
-    screens.backup.stage = match (msg, std::mem::take(&mut screens.backup.stage)) {
+    // A tab that the browser had frozen has missed the other tabs' progress.
+    screens.records.load(cx.model);
+    let stage = match (msg, std::mem::take(&mut screens.backup.stage)) {
         (BackupMsg::Save, _) => save(screens, cx),
         (BackupMsg::Read(files), _) => match file::read(&files::text_of(&files).unwrap_or_default()) {
             Ok(pieces) => compare(screens, pieces, cx),
@@ -147,6 +175,7 @@ pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>
         }
         (BackupMsg::Toggle(_) | BackupMsg::Replace | BackupMsg::Keep, stage) => stage,
     };
+    screens.backup.show(stage);
 }
 
 fn save(screens: &Screens, cx: &mut Context<'_>) -> Stage {
@@ -163,6 +192,12 @@ fn save(screens: &Screens, cx: &mut Context<'_>) -> Stage {
 fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Stage {
     let here = work::collect(screens, cx.model);
     pieces.retain(|name, text| here.get(name) != Some(text));
+    let kind_of_included = |name: &str, text: &str| {
+        Kind::find(name).filter(|kind| here.get(name).is_some_and(|own| (kind.includes)(own, text)))
+    };
+    // A piece that adds nothing needs no decision, but the user is told if it is not simply an older version.
+    pieces
+        .retain(|name, text| kind_of_included(name, text).is_none_or(|kind| (kind.lacks)(&here[name], text)));
     if here.contains_key(work::OPEN_HOMEWORK) {
         pieces.remove(work::OPEN_HOMEWORK);
     }
@@ -175,13 +210,11 @@ fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Sta
     }
     let mut conflicts = BTreeMap::new();
     for (name, text) in &pieces {
-        if let Some(own) = here.get(name) {
-            let is_selected = match work::split(name).0 {
-                PROGRESS => !own.ends_with(DONE) || text.ends_with(DONE),
-                "homework" => !homework::names_differ([own, text]),
-                _ => true,
-            };
-            conflicts.insert(name.clone(), is_selected);
+        if let Some(own) = here.get(name)
+            && kind_of_included(name, text).is_none()
+        {
+            let is_anothers = work::split(name).0 == "homework" && homework::names_differ([own, text]);
+            conflicts.insert(name.clone(), !is_anothers);
         }
     }
     if conflicts.is_empty() {

@@ -1,25 +1,24 @@
 //! Puts pieces of work into the running page. It does not reload, so it also works where the browser stores nothing.
 
+use super::kinds::Kind;
+use super::title;
 use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, WHITEBOARD, Work};
 use crate::activities::compare::CompareMsg;
 use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::address::{Page, Place};
-use crate::model::coursework::PROGRESS;
 use crate::model::coursework::homework::Homework;
 use crate::model::{Model, Msg, Notice, PageMsg};
 use crate::platform::storage::{self, ReadError};
 use crate::screens::editor::{self, EditorMsg};
-use crate::screens::grading::Decisions;
-use crate::screens::incident::Logbook;
-use crate::screens::lab::Notebook;
-use crate::screens::records::Records;
-use crate::screens::{Command, Context, Screens, assign, drill, homework, json, plan};
+use crate::screens::{Command, Context, Screens, assign, plan};
 use kraftscope_core::compare::Dimension;
 use std::collections::VecDeque;
 
 /// The key of the notice that all went well.
 const LOADED: &str = "backup.loaded";
+/// The key of the notice that names what was left out.
+const LEFT_OUT: &str = "backup.loaded.left-out";
 /// The key of the notice that takes the place of the usual warning about storage.
 pub(super) const NOT_STORED: &str = "backup.loaded.not-stored";
 
@@ -29,6 +28,8 @@ pub(super) struct Restore {
     steps: VecDeque<Step>,
     /// The notice to end with.
     outcome: Notice,
+    /// The pieces of which the file's or the browser's version was not kept whole.
+    left_out: Vec<String>,
 }
 
 #[derive(Debug)]
@@ -41,13 +42,15 @@ enum Step {
 impl Restore {
     /// Stores the pieces in `loaded`.
     pub(super) fn begin(screens: &mut Screens, loaded: &Work, cx: &mut Context<'_>) -> Restore {
-        let mut all = work::collect(screens, cx.model);
+        let before = work::collect(screens, cx.model);
+        let mut all = before.clone();
         all.extend(loaded.clone());
         let steps = steps(loaded, &all, cx.model).into();
         let mut has_newer = false;
         for (name, text) in loaded {
             has_newer |= put(screens, name, text, cx) == Err(ReadError::Newer);
         }
+        let left_out = left_out(&before, loaded, &work::collect(screens, cx.model));
         cx.model.overlay = None;
         cx.model.dismiss_notice();
         let outcome = if has_newer {
@@ -57,11 +60,18 @@ impl Restore {
         } else {
             Notice::bad(NOT_STORED, Vec::new())
         };
-        Restore { steps, outcome }
+        Restore { steps, outcome, left_out }
     }
 
     /// Takes the steps that are possible now. Returns whether loading is over.
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) -> bool {
+        if !self.left_out.is_empty() {
+            cx.load_catalog();
+            let catalog = &cx.model.coursework.catalog;
+            if catalog.entries.is_empty() && catalog.error.is_none() {
+                return false;
+            }
+        }
         while cx.model.job.is_none() && !cx.model.assets.is_waiting() {
             let is_problem = |notice: &Notice| {
                 ["notice.not-loaded", "notice.not-fetched", "notice.refused", "notice.unplayed"]
@@ -74,6 +84,10 @@ impl Restore {
                 Some(Step::Send(msg)) => cx.send(msg),
                 Some(Step::KeepRun(text)) => cx.model.restore_own_run(text),
                 None => {
+                    if self.outcome.key == LOADED && !self.left_out.is_empty() {
+                        self.outcome =
+                            Notice::bad(LEFT_OUT, vec![("items", title::list(&self.left_out, cx.model))]);
+                    }
                     cx.model.notify(self.outcome.clone());
                     if self.outcome.key == LOADED && cx.model.place().is_none() {
                         cx.model.report_gap(0);
@@ -87,14 +101,24 @@ impl Restore {
     }
 }
 
+/// The loaded pieces whose merge has lost something of either side.
+fn left_out(before: &Work, loaded: &Work, after: &Work) -> Vec<String> {
+    let has_lost = |name: &&String| {
+        let Some((kind, merged)) = Kind::find(name).zip(after.get(*name)) else { return false };
+        [before, loaded].iter().filter_map(|side| side.get(*name)).any(|side| (kind.lacks)(merged, side))
+    };
+    loaded.keys().filter(has_lost).cloned().collect()
+}
+
 /// Stores a piece, and makes its screen read it again.
 fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) -> Result<(), ReadError> {
+    if let Some(kind) = Kind::find(name) {
+        (kind.import)(name, text)?;
+        (kind.refresh)(screens, cx);
+        return Ok(());
+    }
     let (kind, subject) = work::split(name);
     match kind {
-        PROGRESS => {
-            storage::import::<Records>(PROGRESS, text)?;
-            screens.records.load(cx.model);
-        }
         TASK => assign::remember(text),
         OPEN_HOMEWORK => cx.model.coursework.homework = Homework::read(text),
         assign::DRAFT => {
@@ -104,20 +128,6 @@ fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) -> R
         editor::DRAFT => {
             storage::save(name, text);
             cx.forward(EditorMsg::Restore);
-        }
-        "homework" => homework::import(name, text)?,
-        drill::STORAGE_KEY => screens.drill.import(text)?,
-        "lab" => {
-            storage::import::<Notebook>(name, text)?;
-            screens.lab = None;
-        }
-        "oncall" => {
-            storage::import::<Logbook>(name, text)?;
-            screens.incident = None;
-        }
-        "grades" => {
-            storage::import::<Decisions>(name, text)?;
-            screens.grading.reload_decisions(cx);
         }
         WHITEBOARD => screens.whiteboard.import(text, cx)?,
         PLAN if !subject.is_empty() => plan::import(subject, text)?,
@@ -174,7 +184,7 @@ fn with_loaded_work(page: Page, loaded: &Work) -> Page {
 fn replay(all: &Work) -> Vec<Step> {
     let load = |text: &String| Step::Send(OpenMsg::Text(text.clone()).into());
     let keep = |name: &str| all.get(name).cloned().map(Step::KeepRun);
-    let attempt = json::texts(&json::parse(all.get(ATTEMPT).cloned()));
+    let attempt = all.get(ATTEMPT).and_then(|text| serde_json::from_str::<Vec<String>>(text).ok());
     let mut steps = Vec::new();
     if let Some([run, bookmark]) = attempt.as_deref() {
         steps.push(load(run));

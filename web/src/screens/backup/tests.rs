@@ -4,6 +4,7 @@ use crate::activities::compare::CompareMsg;
 use crate::activities::open::Open;
 use crate::address::Place;
 use crate::model::ActMsg;
+use crate::model::coursework::PROGRESS;
 use crate::screens::assign::{self, AssignMsg};
 use crate::screens::editor::EditorMsg;
 use crate::screens::files::FilesMsg;
@@ -16,17 +17,17 @@ use crate::screens::whiteboard::{BoardMsg, Whiteboard};
 const HOMEWORK: &str = "task 3\ntitle Replication\nenter name\nitem lesson 04-isr\n";
 const FORMAT_1: &str = "kraftscope work 1\n{\"checksum\": \"c0af01cc\",\n\"pieces\": {\"progress.04-isr\": \"04-isr v2 2 0,1,-\"}}\n";
 
-fn other_browser(fragment: &str) -> TestPage {
+pub(super) fn other_browser(fragment: &str) -> TestPage {
     storage::testing::clear();
     TestPage::open(fragment)
 }
 
-fn saved(page: &mut TestPage) -> String {
+pub(super) fn saved(page: &mut TestPage) -> String {
     page.send(BackupMsg::Save);
     page.download().1
 }
 
-fn drop_file(page: &mut TestPage, text: &str) {
+pub(super) fn drop_file(page: &mut TestPage, text: &str) {
     page.send(FilesMsg::Read(Ok(vec![File { name: "a.txt".into(), bytes: text.into() }])));
 }
 
@@ -40,7 +41,7 @@ fn kinds(work: &Work) -> String {
     kinds.join(" ")
 }
 
-fn file_with(pieces: &[(&str, &str)]) -> String {
+pub(super) fn file_with(pieces: &[(&str, &str)]) -> String {
     file::write(&pieces.iter().map(|(name, text)| (name.to_string(), text.to_string())).collect())
 }
 
@@ -156,22 +157,22 @@ fn an_open_task_keeps_its_run_and_name_and_the_run_behind_it() {
 #[test]
 fn only_the_work_that_the_user_selects_is_replaced() {
     let text = file_with(&[
-        ("progress.a", "a 1"),
-        ("progress.b", "b 1"),
-        ("progress.c", "c 1"),
-        ("progress.new", "new 1"),
+        ("progress.a", "a 1 done"),
+        ("progress.b", "b 1 done"),
+        ("progress.c", "c 3 done"),
+        ("progress.new", "new 1 done"),
     ]);
     let after = |decision: crate::screens::AppMsg| {
         let mut page = other_browser("learn");
-        page.model.merge_records("a 2\nb 2\nc 2 done\nown 2");
+        storage::testing::plant(PROGRESS, "a 2 done\nb 2 done\nc 2 done\nold 2 done");
         drop_file(&mut page, &text);
         page.send(BackupMsg::Toggle("progress.b".into()));
         page.send(decision);
-        work_of(&page).into_values().collect::<Vec<_>>().join(", ")
+        work_of(&page).into_values().collect::<Vec<_>>().join(", ").replace(" done", "")
     };
-    assert_eq!(after(PageMsg::Close.into()), "a 2, b 2, c 2 done, own 2");
-    assert_eq!(after(BackupMsg::Keep.into()), "a 2, b 2, c 2 done, new 1, own 2");
-    assert_eq!(after(BackupMsg::Replace.into()), "a 1, b 2, c 2 done, new 1, own 2");
+    assert_eq!(after(PageMsg::Close.into()), "a 2, b 2, c 2, old 2");
+    assert_eq!(after(BackupMsg::Keep.into()), "a 2, b 2, c 2, new 1, old 2");
+    assert_eq!(after(BackupMsg::Replace.into()), "a 1, b 2, c 2, new 1, old 2");
 }
 
 #[test]
@@ -202,7 +203,7 @@ fn a_drawing_moves_to_another_browser_and_replaces_one_only_on_request() {
     let place = page.model.place();
     page.go("learn");
     let text = saved(&mut page);
-    assert!(text.starts_with("kraftscope work 4\n"), "{text}");
+    assert!(text.starts_with("kraftscope work 5\n"), "{text}");
     let mut other = other_browser("learn");
     drop_file(&mut other, &text);
     other.go("whiteboard");
@@ -269,8 +270,11 @@ fn work_in_a_newer_format_is_neither_replaced_nor_loaded() {
 }
 
 #[test]
-fn a_file_in_format_1_is_read() {
-    assert_eq!(file::read(FORMAT_1), Ok([("progress.04-isr".into(), "04-isr v2 2 0,1,-".into())].into()));
+fn a_file_in_any_earlier_format_is_read() {
+    for format in 1..=4 {
+        let text = FORMAT_1.replace("work 1", &format!("work {format}"));
+        assert_eq!(file::read(&text), Ok([("progress.04-isr".into(), "04-isr v2 2 0,1,-".into())].into()));
+    }
 }
 
 #[test]
@@ -284,7 +288,7 @@ fn a_wrong_damaged_or_newer_file_changes_nothing() {
         (&FORMAT_1[..60], FileError::Damaged),
         (&FORMAT_1.replace("0,1", "0,2"), FileError::Damaged),
         (&FORMAT_1.replace("work 1", "work one"), FileError::Damaged),
-        (&FORMAT_1.replace("work 1", "work 5"), FileError::Newer),
+        (&FORMAT_1.replace("work 1", "work 6"), FileError::Newer),
         (&file_with(&[("progress.a", "a 1"), ("quiz.a", "1")]), FileError::Newer),
     ] {
         drop_file(&mut page, text);
@@ -306,7 +310,7 @@ fn a_lecturers_own_plan_moves_to_another_browser_in_format_3() {
     page.send(PlanEditorMsg::Title("Week 3".into()));
     let plans = crate::screens::plan::edited_plans();
     let text = saved(&mut TestPage::open("teach"));
-    assert!(text.starts_with("kraftscope work 4\n") && text.contains("title Week 3"), "{text}");
+    assert!(text.starts_with("kraftscope work 5\n") && text.contains("title Week 3"), "{text}");
     drop_file(&mut other_browser("teach"), &text);
     assert_eq!(storage::testing::Tab::default().enter(crate::screens::plan::edited_plans), plans);
 }

@@ -1,14 +1,13 @@
 //! The dialog, and the line that leads to it.
 
 use super::file::{self, FileError};
-use super::{Backup, BackupMsg, Choice, Stage, is_available, is_stored, work};
+use super::{Backup, BackupMsg, Choice, Stage, is_available, is_stored, title};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{Model, Overlay, PageMsg};
 use crate::platform::retention;
+use crate::screens::Link;
 use crate::screens::files::{Accept, chooser};
-use crate::screens::{Link, assign};
 use crate::widgets::{button, dialog, message, note, parent, row, tagged, text};
-use kraftscope_grading::Task;
 use yew::prelude::*;
 
 /// Says whether the browser keeps the user's work, and offers the dialog.
@@ -71,12 +70,11 @@ fn actions(outcome: Html, lang: Lang, link: &Link) -> Vec<Html> {
 fn conflicts(choice: &Choice, model: &Model, link: &Link) -> Vec<Html> {
     let lang = model.lang;
     let line = |(name, is_selected): (&String, &bool)| {
-        let (kind, subject) = work::split(name);
-        let kind = tr(lang, &format!("backup.kind.{kind}"));
+        let (kind, title) = title::describe(name, model);
         html! {
             <label class="inline">
                 <input type="checkbox" data-testid={format!("backup-{name}")} checked={*is_selected} onchange={link.on(BackupMsg::Toggle(name.clone()).into())} />
-                if subject.is_empty() { <span>{ kind }</span> } else { <span>{ title(subject, model) }{ text("span", "note", kind) }</span> }
+                if let Some(title) = title { <span>{ title }{ text("span", "note", kind) }</span> } else { <span>{ kind }</span> }
             </label>
         }
     };
@@ -94,22 +92,4 @@ fn conflicts(choice: &Choice, model: &Model, link: &Link) -> Vec<Html> {
             button("backup-keep", "", tr(lang, "backup.keep"), link.on_click(BackupMsg::Keep)),
         ]),
     ]
-}
-
-/// The title of the material or the task that a piece is about.
-fn title(subject: &str, model: &Model) -> String {
-    if let Some(title) = crate::screens::plan::kept_title(subject) {
-        return title;
-    }
-    // An incident in homework is named `task-ID-INCIDENT`.
-    let name =
-        subject.strip_prefix("task-").and_then(|rest| rest.split_once('-')).map_or(subject, |(_, name)| name);
-    if let Some(entry) = model.coursework.catalog.entries.iter().find(|entry| entry.item.name == name) {
-        return entry.title.clone();
-    }
-    let open = model.coursework.homework.iter().map(|homework| homework.text.to_string());
-    let mut tasks = open.chain(assign::remembered()).filter_map(|text| Task::read(&text).ok());
-    tasks
-        .find(|task| task.id() == name && !task.title.is_empty())
-        .map_or_else(|| name.to_owned(), |task| task.title)
 }

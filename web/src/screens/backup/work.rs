@@ -1,12 +1,13 @@
 //! All of a user's work, as named pieces that can be loaded separately.
 
+use super::kinds::Kind;
 use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::PROGRESS;
 use crate::platform::storage;
 use crate::run::session::{Session, has_actions};
 use crate::screens::whiteboard::Whiteboard;
-use crate::screens::{Screens, assign, drill, editor, plan};
+use crate::screens::{Screens, assign, editor, plan};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_grading::Task;
 use serde_json::Value;
@@ -35,16 +36,15 @@ pub(super) fn split(name: &str) -> (&str, &str) {
     name.split_once('.').unwrap_or((name, ""))
 }
 
-/// Whether the piece is the value that is stored under the same name.
+/// Whether a value that is stored under this name is a piece.
 pub(super) fn is_entry(name: &str) -> bool {
-    matches!(name.split_once('.'), Some(("homework" | "lab" | "oncall" | "grades", _)))
-        || [assign::DRAFT, editor::DRAFT, drill::STORAGE_KEY].contains(&name)
+    Kind::find(name).is_some() || [assign::DRAFT, editor::DRAFT].contains(&name)
 }
 
 /// Whether this release can load the piece.
 pub(super) fn is_known(name: &str) -> bool {
     is_entry(name)
-        || matches!(name.split_once('.'), Some((PROGRESS | TASK | PLAN, _)))
+        || matches!(name.split_once('.'), Some((TASK | PLAN, _)))
         || [RUN, EARLIER_RUN, ATTEMPT, PLAN, OPEN_HOMEWORK, WHITEBOARD].contains(&name)
 }
 
@@ -52,7 +52,7 @@ pub(super) fn is_known(name: &str) -> bool {
 pub(super) fn collect(screens: &Screens, model: &Model) -> Work {
     let mut work = Work::new();
     for name in storage::names().into_iter().filter(|name| is_entry(name)) {
-        work.extend(storage::load(&name).map(|text| (name, text)));
+        work.extend(storage::load(&name).filter(|text| !text.is_empty()).map(|text| (name, text)));
     }
     for record in &model.coursework.records {
         let subject = record.split(' ').next().unwrap_or_default();

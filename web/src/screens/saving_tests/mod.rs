@@ -8,7 +8,7 @@ use super::homework::{FormMsg, HomeworkMsg, Student};
 use super::incident::{IncidentMsg, Logbook};
 use super::lab::{LabMsg, Notebook};
 use super::test_page::TestPage;
-use super::{Command, backup, json};
+use super::{Command, backup};
 use crate::activities::challenge::task::TaskMsg;
 use crate::activities::lesson::LessonMsg;
 use crate::address::Place;
@@ -44,8 +44,12 @@ fn homework_key() -> String {
     format!("homework.{}", task().id())
 }
 
+fn parse(text: Option<String>) -> Value {
+    serde_json::from_str(&text.unwrap_or_default()).unwrap_or_default()
+}
+
 fn stored_homework() -> Value {
-    json::parse(testing::stored(&homework_key()))["state"].take()
+    parse(testing::stored(&homework_key()))["state"].take()
 }
 
 fn save_backup(page: &mut TestPage) -> String {

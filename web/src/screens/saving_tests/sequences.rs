@@ -1,6 +1,7 @@
 //! Seeded random sequences of events in two tabs of one browser. A tab hears of the other's writes late, or never.
 //!
-//! - Stored work never disappears or changes, except the homework after *Start over*.
+//! - Stored work never disappears or changes, except the homework after *Start over*, and its drill if a backup has
+//!   more answers to other questions.
 //! - A verdict is about the first answer, and that answer is stored unless the page says that it cannot save.
 //! - While a tab says that it saves, a new tab would find all of its work.
 //!
@@ -56,9 +57,9 @@ fn facts(load: fn(&str) -> Option<String>) -> Facts {
         }
     };
     let present = &Value::from("");
-    let homework = &json::parse(load(&homework_key()))["state"];
+    let homework = &parse(load(&homework_key()))["state"];
     let drill = &homework["work"]["drill vote-1"];
-    let incident = json::parse(load(&format!("oncall.{INCIDENT}")));
+    let incident = parse(load(&format!("oncall.{INCIDENT}")));
     for index in 0..EVENTS_PER_SEED {
         add(format!("homework question {index}"), &homework["replies"][index][0]);
         add(format!("homework drill {} {index}", drill["seed"]), &drill["decided"][index][0]);
@@ -66,7 +67,12 @@ fn facts(load: fn(&str) -> Option<String>) -> Facts {
             format!("homework card {index}"),
             &homework["work"]["lesson 04-isr"]["chose"][CardNames::of("04-isr").label(index)],
         );
-        add(format!("command {index}"), &incident["progress"]["commands"][index]);
+    }
+    for attempt in incident["set-aside"].as_array().into_iter().flatten().chain([&incident]) {
+        let commands = attempt["progress"]["commands"].as_array().map_or(&[][..], Vec::as_slice);
+        for count in 1..=commands.len() {
+            add(format!("commands {} {:?}", attempt["progress"]["seed"], &commands[..count]), present);
+        }
     }
     for (kind, text) in [
         ("homework text", Some(homework["replies"][ESSAY].to_string())),
@@ -264,8 +270,11 @@ impl Sequence {
 
     fn check_storage(&mut self, before: Facts, event: Event) {
         let stored = facts(testing::stored);
+        let answered = |facts: &Facts| facts.keys().filter(|name| name.starts_with("homework drill")).count();
+        let is_overtaken = event == LoadBackup && answered(&stored) > answered(&before);
         for (name, value) in before {
-            let is_discarded = event == StartOver && name.starts_with("homework");
+            let is_discarded = (event == StartOver && name.starts_with("homework"))
+                || (is_overtaken && name.starts_with("homework drill") && !stored.contains_key(&name));
             self.check(is_discarded || stored.get(&name) == Some(&value), || format!("{name} is lost"));
         }
         self.check(!backup::is_stored() || facts(storage::load) == stored, || "\"saved\" is false".into());
@@ -278,8 +287,9 @@ impl Sequence {
     }
 }
 
-/// A backup with other commands in an incident, a *Start over* that waits for room, and one that a tab misses.
-const REGRESSIONS: [u64; 3] = [25, 56, 112];
+/// A backup with other commands in an incident, a *Start over* that waits for room, one that a tab misses, and
+/// a backup with a longer drill that waits for room.
+const REGRESSIONS: [u64; 4] = [25, 56, 112, 200];
 
 #[test]
 fn stored_work_survives_any_order_of_events() {
