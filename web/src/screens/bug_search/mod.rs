@@ -4,7 +4,7 @@ mod view;
 
 pub(crate) use view::view;
 
-use super::{Client, Context};
+use super::{Client, Context, json};
 use crate::model::mode::releases;
 use crate::model::{RunMsg, Tab};
 use kraftscope_core::config::Acks;
@@ -15,6 +15,9 @@ use kraftscope_messages::bug_search::{
     FAULTS, Finding, SearchProgress, SearchQuery, SearchReport, ShrinkProgress,
 };
 use kraftscope_messages::{Reply, Request, Response};
+use serde::{Deserialize, Serialize};
+
+const VIEW: &str = "view.bug-search";
 
 /// Messages for the counterexample search.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,7 +47,7 @@ pub enum BugSearchMsg {
 }
 
 /// The progress of the search.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub enum SearchStatus {
     /// No search is running.
     #[default]
@@ -64,7 +67,7 @@ pub enum SearchStatus {
 }
 
 /// The page's state for the counterexample search.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BugSearch {
     /// The search parameters.
     pub query: SearchQuery,
@@ -72,6 +75,9 @@ pub struct BugSearch {
     pub status: SearchStatus,
     /// The mode of the displayed run, which the query follows when it changes.
     run_mode: Mode,
+    /// The stored state has been read.
+    #[serde(skip)]
+    is_loaded: bool,
 }
 
 impl Default for BugSearch {
@@ -89,7 +95,7 @@ impl Default for BugSearch {
             switch: None,
             seed: 1,
         };
-        BugSearch { query, status: SearchStatus::Idle, run_mode: Mode::KRaft }
+        BugSearch { query, status: SearchStatus::Idle, run_mode: Mode::KRaft, is_loaded: false }
     }
 }
 
@@ -163,11 +169,23 @@ fn inverted(name: &str, release: Release) -> Option<(String, String)> {
 }
 
 impl BugSearch {
-    pub(super) fn sync(&mut self, cx: &Context<'_>) {
+    pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        if !self.is_loaded {
+            *self = BugSearch { is_loaded: true, ..json::load_view(VIEW) };
+            // A search that a reload has interrupted starts again only where the user can see it.
+            if self.is_running() {
+                self.update(if is_shown(cx) { BugSearchMsg::Start } else { BugSearchMsg::Stop }, cx);
+            }
+        }
         let mode = cx.model.session.genesis().mode;
         if std::mem::replace(&mut self.run_mode, mode) != mode && !self.is_running() {
             self.change(BugSearchMsg::Mode(mode));
+            self.save();
         }
+    }
+
+    fn save(&self) {
+        json::save_view(VIEW, &BugSearch { is_loaded: false, ..self.clone() });
     }
 
     pub(super) fn update(&mut self, msg: BugSearchMsg, cx: &mut Context<'_>) {
@@ -187,6 +205,7 @@ impl BugSearch {
             (_, _) if self.is_running() => {}
             (change, _) => self.change(change),
         }
+        self.save();
     }
 
     pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
@@ -196,11 +215,16 @@ impl BugSearch {
         }
         if !self.is_running() {
             cx.cancel(Client::BugSearch);
-            if cx.model.shows_dock() && cx.model.panels.tab == Tab::BugSearch && cx.model.page.is_none() {
+            self.save();
+            if is_shown(cx) {
                 self.update(BugSearchMsg::Open, cx);
             }
         }
     }
+}
+
+fn is_shown(cx: &Context<'_>) -> bool {
+    cx.model.shows_dock() && cx.model.panels.tab == Tab::BugSearch && cx.model.page.is_none()
 }
 
 #[cfg(test)]
@@ -237,6 +261,16 @@ mod tests {
             panic!("{:?}", page.screens.bug_search.status)
         };
         assert_eq!(page.model.playback.end(), Some(StepId(found.event)));
+    }
+
+    #[test]
+    fn a_reload_keeps_the_parameters_and_the_counterexample() {
+        let open = || crate::screens::test_page::TestPage::open("sandbox");
+        let mut page = open();
+        page.send(BugSearchMsg::Acks(Acks::One));
+        page.send(BugSearchMsg::Start);
+        assert!(matches!(page.screens.bug_search.status, SearchStatus::Found(_)));
+        assert_eq!(open().screens.bug_search, page.screens.bug_search);
     }
 
     #[test]

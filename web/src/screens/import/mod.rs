@@ -2,16 +2,21 @@
 //! would stop.
 
 mod advice;
+mod view;
 
-use super::files::{Accept, chooser};
-use super::{Client, Context, Link};
+pub(crate) use view::view;
+
+use super::{Client, Context, json};
 use crate::activities::open::OpenMsg;
-use crate::i18n::{Lang, tr};
-use crate::model::{Overlay, PageMsg};
-use crate::widgets::{self, button, message, note, parent, row, tagged, text};
+use crate::model::Overlay;
+use crate::platform::storage;
 use kraftscope_messages::files::{Advice, File};
 use kraftscope_messages::{Reply, Request, Response};
-use yew::prelude::*;
+use serde::{Deserialize, Serialize};
+
+const VIEW: &str = "view.import";
+/// The browser's storage also has to hold the run.
+const MAX_KEPT_BYTES: usize = 200_000;
 
 /// Messages for the dialog.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,6 +25,8 @@ pub enum ImportMsg {
     Type(String),
     /// Switch between importing racks as sites and as racks only.
     ToggleSites,
+    /// Open or close the remarks of this kind.
+    ToggleRemarks(&'static str),
     /// Import the pasted text.
     Submit,
     /// Import these files.
@@ -27,7 +34,7 @@ pub enum ImportMsg {
 }
 
 /// The dialog's state.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Import {
     pasted: String,
     /// Whether each rack becomes a site.
@@ -35,35 +42,79 @@ pub struct Import {
     error: String,
     /// The kind and text of each remark, once a cluster is imported.
     remarks: Option<Vec<(String, String)>>,
+    /// The kinds of remarks that the user has opened or closed.
+    toggled: Vec<String>,
+    /// The imported run, from which a reload computes the advice again.
+    run: String,
+    #[serde(skip)]
     advice: Option<Advice>,
+    /// The dialog was open in the last update.
+    #[serde(skip)]
+    is_open: bool,
+    /// The stored state has been read.
+    #[serde(skip)]
+    is_loaded: bool,
 }
 
 impl Import {
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        if cx.model.overlay != Some(Overlay::Import) {
-            *self = Import::default();
+        let is_open = cx.model.overlay == Some(Overlay::Import);
+        if is_open && !self.is_loaded {
+            *self = Import { is_loaded: true, ..json::load_view(VIEW) };
+            self.request_advice(cx);
+        }
+        if std::mem::replace(&mut self.is_open, is_open) && !is_open {
+            self.start_again();
+            self.save();
             cx.cancel(Client::Import);
         }
     }
 
     pub(super) fn update(&mut self, msg: ImportMsg, cx: &mut Context<'_>) {
-        let files = match msg {
-            ImportMsg::Type(pasted) => {
-                self.pasted = pasted;
-                return;
+        // Dropped files arrive in the update that opens the dialog.
+        self.sync(cx);
+        match msg {
+            ImportMsg::Type(pasted) => self.pasted = pasted,
+            ImportMsg::ToggleSites => self.with_sites = !self.with_sites,
+            ImportMsg::ToggleRemarks(kind) if self.toggled.iter().any(|toggled| toggled == kind) => {
+                self.toggled.retain(|toggled| toggled != kind)
             }
-            ImportMsg::ToggleSites => {
-                self.with_sites = !self.with_sites;
-                return;
+            ImportMsg::ToggleRemarks(kind) => self.toggled.push(kind.to_owned()),
+            ImportMsg::Submit => {
+                self.read(vec![File { name: String::new(), bytes: self.pasted.clone().into_bytes() }], cx)
             }
-            ImportMsg::Submit => vec![File { name: String::new(), bytes: self.pasted.clone().into_bytes() }],
-            ImportMsg::Read(files) => files,
-        };
-        let pasted = std::mem::take(&mut self.pasted);
-        let with_sites = self.with_sites;
-        *self = Import { pasted, with_sites, ..Import::default() };
-        let request = if with_sites { Request::ImportSites } else { Request::Import };
+            ImportMsg::Read(files) => self.read(files, cx),
+        }
+        self.save();
+    }
+
+    fn read(&mut self, files: Vec<File>, cx: &mut Context<'_>) {
+        self.start_again();
+        let request = if self.with_sites { Request::ImportSites } else { Request::Import };
         cx.ask(Client::Import, request(files, cx.model.lang));
+    }
+
+    /// Returns to the form, with any text that has not been imported.
+    fn start_again(&mut self) {
+        let Import { pasted, with_sites, is_open, is_loaded, .. } = std::mem::take(self);
+        *self = Import { pasted, with_sites, is_open, is_loaded, ..Import::default() };
+    }
+
+    fn request_advice(&self, cx: &mut Context<'_>) {
+        if self.remarks.is_some() {
+            cx.ask(Client::Import, Request::Advise(self.run.clone(), cx.model.lang));
+        }
+    }
+
+    /// Whether the state is small enough to store.
+    const fn fits(&self) -> bool {
+        self.pasted.len() + self.run.len() <= MAX_KEPT_BYTES
+    }
+
+    fn save(&self) {
+        let is_blank =
+            self.pasted.is_empty() && self.error.is_empty() && self.remarks.is_none() && !self.with_sites;
+        if is_blank || !self.fits() { storage::forget(VIEW) } else { json::save_view(VIEW, self) }
     }
 
     pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
@@ -76,7 +127,9 @@ impl Import {
                     Some(why) => self.error = why,
                     None => {
                         self.remarks = Some(imported.remarks);
-                        cx.ask(Client::Import, Request::Advise(imported.text, cx.model.lang));
+                        self.run = imported.text;
+                        self.pasted.clear();
+                        self.request_advice(cx);
                         cx.run(super::Command::Focus("overlay-close".into()));
                     }
                 }
@@ -84,60 +137,57 @@ impl Import {
             Ok(Reply::Advice(advice)) => self.advice = Some(*advice),
             other => self.error = other.err().unwrap_or_default(),
         }
+        self.save();
     }
 }
 
-/// The dialog.
-pub(crate) fn view(import: &Import, lang: Lang, link: &Link) -> Html {
-    let error = message("alert", "error", "own-wrong", import.error.clone());
-    let body = match &import.remarks {
-        Some(remarks) => result(import, remarks, error, lang, link),
-        None => {
-            let label = tr(lang, "own.paste");
-            let paste = html! {
-                <textarea class="field mono" rows="9" id="own-paste" data-testid="own-paste" spellcheck="false" aria-label={label.clone()} placeholder={label}
-                    value={import.pasted.clone()} oninput={link.on_input(ImportMsg::Type)} />
-            };
-            let files =
-                chooser("own-choose", "own-files", tr(lang, "own.files"), Accept::Many, link, |files| {
-                    ImportMsg::Read(files).into()
-                });
-            let toggle = link.on_click(ImportMsg::ToggleSites);
-            let sites = widgets::toggle("own-sites", "", tr(lang, "own.sites"), import.with_sites, toggle);
-            let buttons =
-                row(vec![widgets::submit("own-show", "primary", tr(lang, "own.show")), files, sites]);
-            widgets::form(
-                "own-form",
-                "stack",
-                link.on(ImportMsg::Submit.into()),
-                vec![note(tr(lang, "own.what")), paste, error, buttons],
-            )
-        }
-    };
-    widgets::dialog(lang, "own", tr(lang, "own"), link.on_click(PageMsg::Close), body)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::{PageMsg, RunMsg};
+    use crate::screens::Input;
+    use crate::screens::test_page::TestPage;
 
-fn result(import: &Import, remarks: &[(String, String)], error: Html, lang: Lang, link: &Link) -> Html {
-    let has = |kind: &str| remarks.iter().any(|(of, _)| of == kind);
-    let list = |kind: &'static str| {
-        let lines = remarks.iter().filter(|(of, _)| of == kind).map(|(_, line)| text("li", "", line));
-        html! {
-            <details open={kind != "left"} data-testid={format!("own-{kind}")}>
-                { text("summary", "", tr(lang, &format!("own.{kind}"))) }{ parent("ul", "bullets", lines.collect()) }
-            </details>
-        }
-    };
-    let advice = match &import.advice {
-        Some(advice) => advice::view(advice, lang),
-        None if import.error.is_empty() => note(tr(lang, "own.playing")),
-        None => error,
-    };
-    let parts = [
-        text("p", "", tr(lang, if has("wrong") || has("differs") { "own.nearly" } else { "own.exact" })),
-        row(vec![button("own-look", "primary", tr(lang, "own.look"), link.on_click(PageMsg::Close))]),
-        text("h3", "", tr(lang, "own.next")),
-        tagged("div", "stack", "own-advice", advice),
-    ];
-    let lists = ["wrong", "differs", "assumed", "left"].into_iter().filter(|kind| has(kind)).map(list);
-    tagged("div", "stack", "own-found", parts.into_iter().chain(lists).collect())
+    const TOPICS: &str = "Topic: orders\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\n";
+
+    fn with_text(text: &str) -> TestPage {
+        let mut page = TestPage::open("sandbox");
+        page.send(RunMsg::ImportCluster);
+        page.send(ImportMsg::Type(text.into()));
+        page
+    }
+
+    /// Returns the dialog's earlier state.
+    fn reload_screens(page: &mut TestPage) -> Import {
+        let before = std::mem::take(&mut page.screens).import;
+        page.feed(Input::Frame(0.0));
+        before
+    }
+
+    #[test]
+    fn pasted_text_stays_after_closing_the_dialog_and_a_reload() {
+        let mut page = with_text(TOPICS);
+        page.send(PageMsg::Close);
+        reload_screens(&mut page);
+        page.send(RunMsg::ImportCluster);
+        assert_eq!(page.screens.import.pasted, TOPICS);
+    }
+
+    #[test]
+    fn the_result_stays_after_a_reload_until_the_dialog_is_closed() {
+        let mut page = with_text(TOPICS);
+        page.send(ImportMsg::Submit);
+        page.send(ImportMsg::ToggleRemarks("assumed"));
+        let before = reload_screens(&mut page);
+        assert!(before.advice.is_some() && page.screens.import == before);
+        page.send(PageMsg::Close);
+        assert_eq!(storage::load(VIEW), None);
+    }
+
+    #[test]
+    fn text_that_is_too_long_is_not_stored() {
+        let mut page = with_text(TOPICS);
+        page.send(ImportMsg::Type("x".repeat(MAX_KEPT_BYTES + 1)));
+        assert!(!page.screens.import.fits() && storage::load(VIEW).is_none());
+    }
 }

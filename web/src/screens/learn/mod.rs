@@ -7,15 +7,17 @@ mod view;
 pub(crate) use claims::claims;
 pub(crate) use view::view;
 
-use super::{Command, Context};
+use super::{Command, Context, json};
 use crate::address::Page;
 use crate::i18n::Lang;
 use crate::i18n::words::Words;
 use crate::model::{Model, coursework};
 use kraftscope_scenes::{Snapshot, Stage, svg};
 use kraftscope_tutorials::{Block, Card, Chapter, Lesson, TRACKS, Track, verb};
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
+const VIEW: &str = "view.learn";
 /// The area that a thumbnail's scene is laid out for.
 const THUMBNAIL_SIZE: (f64, f64) = (1020.0, 520.0);
 /// The verbs of the faults that show in a picture.
@@ -38,6 +40,13 @@ struct Preview {
 pub struct Learn {
     previews: Vec<Preview>,
     /// The track that the address last named. It returns when the search box is emptied.
+    track: String,
+    /// The stored track has been read.
+    is_loaded: bool,
+}
+
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredTrack {
     track: String,
 }
 
@@ -74,10 +83,16 @@ impl Learn {
 
     /// Draws one missing preview, so that the page stays responsive.
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
+        if !std::mem::replace(&mut self.is_loaded, true) {
+            self.track = json::load_view::<StoredTrack>(VIEW).track;
+        }
         let lang = cx.model.lang;
         let track = match &cx.model.page {
             Some(Page::Learn(name)) => {
-                self.track.clone_from(name);
+                if self.track != *name {
+                    self.track.clone_from(name);
+                    json::save_view(VIEW, &StoredTrack { track: name.clone() });
+                }
                 track_of(name, cx.model)
             }
             Some(Page::Search(words)) if words.trim().is_empty() => track_of(&self.track, cx.model),
@@ -127,6 +142,12 @@ mod tests {
             assert!(has_shapes && picture.contains("<text") == is_sketched, "{name}");
         }
         assert_eq!(pictures.len(), kraftscope_tutorials::CHAPTERS.len());
+    }
+
+    #[test]
+    fn the_track_behind_a_search_survives_a_reload() {
+        TestPage::open("learn=storage");
+        assert_eq!(TestPage::open("search=leader").screens.learn.track, "storage");
     }
 
     #[test]

@@ -7,7 +7,7 @@ mod alternatives;
 mod tests;
 mod view;
 
-use super::{Client, Context};
+use super::{Client, Context, json};
 use crate::activities::open::OpenMsg;
 use crate::address::Place;
 use crate::model::{Model, WhyMsg};
@@ -15,9 +15,11 @@ use kraftscope_core::decision::Decision;
 use kraftscope_core::rule;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Question};
+use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::rc::Rc;
 
+const VIEW: &str = "view.override";
 /// The element id of the text below the buttons.
 const RESULT: &str = "override-result";
 
@@ -45,17 +47,41 @@ impl Attempt {
     }
 }
 
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 enum Status {
     Searching,
     Harmless,
     Failed(String),
 }
 
+/// An attempt that was made, without its run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+struct Trial {
+    event: u64,
+    rule_override: rule::Override,
+    is_in_drill: bool,
+    status: Status,
+}
+
+impl Trial {
+    fn is_of(&self, attempt: &Attempt) -> bool {
+        (self.event, self.rule_override, self.is_in_drill)
+            == (attempt.decision.event.0, attempt.rule_override, attempt.run.is_some())
+    }
+}
+
+/// The latest trial, once its search is over.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredTrial {
+    trial: Option<Trial>,
+}
+
 /// The latest attempt, for as long as its decision is on the screen.
 #[derive(Debug, Default)]
 pub struct Overrides {
-    latest: Option<(Attempt, Status)>,
+    latest: Option<Trial>,
+    /// The stored trial has been read.
+    is_loaded: bool,
     /// Where it was made.
     place: Option<Place>,
     /// The cue at which it was made, in a class.
@@ -77,28 +103,40 @@ impl Overrides {
         );
         self.place = cx.model.place();
         self.cue = cx.model.cue_index();
-        self.latest = Some((attempt, Status::Searching));
+        self.latest = Some(Trial {
+            event: attempt.decision.event.0,
+            rule_override: attempt.rule_override,
+            is_in_drill: attempt.run.is_some(),
+            status: Status::Searching,
+        });
     }
 
     pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
         self.sync(cx);
-        let Some((attempt, _)) = self.latest.take() else { return };
-        match response {
-            Ok(Reply::Consequence(Some(run))) => cx.send(OpenMsg::Text(run)),
-            Ok(_) => self.latest = Some((attempt, Status::Harmless)),
-            Err(why) => self.latest = Some((attempt, Status::Failed(why))),
-        }
-        if self.latest.is_some() {
-            // This scrolls the text into view.
-            cx.focus(RESULT);
-        }
+        let Some(trial) = self.latest.take() else { return };
+        let status = match response {
+            Ok(Reply::Consequence(Some(run))) => return cx.send(OpenMsg::Text(run)),
+            Ok(_) => Status::Harmless,
+            Err(why) => Status::Failed(why),
+        };
+        self.latest = Some(Trial { status, ..trial });
+        json::save_view(VIEW, &StoredTrial { trial: self.latest.clone() });
+        // This scrolls the text into view.
+        cx.focus(RESULT);
     }
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        let Some((attempt, _)) = &self.latest else { return };
+        // A Why card has its decision only once the run has loaded.
+        if !self.is_loaded && cx.model.job.is_none() && !cx.model.assets.is_waiting() {
+            self.is_loaded = true;
+            self.latest = json::load_view::<StoredTrial>(VIEW).trial;
+            self.place = cx.model.place();
+            self.cue = cx.model.cue_index();
+        }
+        let Some(trial) = &self.latest else { return };
         if self.place != cx.model.place()
             || self.cue != cx.model.cue_index()
-            || (attempt.run.is_none() && !self.on_offer(cx.model).contains(attempt))
+            || (!trial.is_in_drill && !self.on_offer(cx.model).iter().any(|attempt| trial.is_of(attempt)))
         {
             self.dismiss(cx);
         }
@@ -118,8 +156,10 @@ impl Overrides {
 
     /// Forgets the attempt, so that its result cannot interrupt what the user does next.
     pub(super) fn dismiss(&mut self, cx: &mut Context<'_>) {
-        if let Some((_, Status::Searching)) = self.latest.take() {
-            cx.cancel(Client::Override);
+        match self.latest.take().map(|trial| trial.status) {
+            Some(Status::Searching) => cx.cancel(Client::Override),
+            Some(Status::Harmless | Status::Failed(_)) => json::save_view(VIEW, &StoredTrial::default()),
+            None => {}
         }
     }
 }

@@ -121,8 +121,18 @@ fn a_harmless_answer_leaves_the_card_open() {
     let mut page = at_election();
     let tried = attempt(&page, "broker-4");
     page.send(tried.clone());
-    assert_eq!(page.screens.overrides.latest, Some((tried, Status::Harmless)));
+    let trial = page.screens.overrides.latest.expect("a trial");
+    assert!(trial.is_of(&tried) && trial.status == Status::Harmless);
     assert!(page.model.why_contents().is_some());
+}
+
+#[test]
+fn a_reload_keeps_the_result_of_a_harmless_answer() {
+    let mut page = at_election();
+    page.send(attempt(&page, "broker-4"));
+    let before = std::mem::take(&mut page.screens).overrides.latest;
+    page.feed(Input::Frame(0.0));
+    assert!(before.is_some() && page.screens.overrides.latest == before);
 }
 
 #[test]

@@ -46,7 +46,11 @@ impl Overrides {
 
     /// The element is always there, so that screen readers announce its changes.
     fn result(&self, lang: Lang, offered: &[Attempt]) -> Html {
-        let (status, text) = match self.latest.as_ref().filter(|(attempt, _)| offered.contains(attempt)) {
+        let tried = self
+            .latest
+            .as_ref()
+            .and_then(|trial| Some((offered.iter().find(|it| trial.is_of(it))?, &trial.status)));
+        let (status, text) = match tried {
             None => ("none", Html::default()),
             Some((_, Status::Searching)) => ("searching", tr(lang, "override.searching").into()),
             Some((_, Status::Failed(why))) => {

@@ -18,7 +18,7 @@ mod view;
 
 pub(crate) use view::{dialog, on_page};
 
-use super::{Client, Command, Context};
+use super::{Client, Command, Context, json};
 use crate::address::Page;
 use crate::i18n::Lang;
 use crate::model::{Effect, Model, Msg, Overlay, PageMsg};
@@ -27,8 +27,11 @@ use kraftscope_messages::catalog::PassageRun;
 use library::Loader;
 use picture::Pictures;
 use results::{Results, Row, Sources};
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
+const PAGE_VIEW: &str = "view.search.page";
+const DIALOG_VIEW: &str = "view.search.dialog";
 /// A picture needs a simulation, so it waits for a pause between the keys.
 const PICTURE_DELAY_MS: u32 = 300;
 
@@ -72,9 +75,27 @@ struct SearchBox {
     selected: Option<usize>,
     /// The row that is shown with its picture: a clear winner, or the passage that was selected last.
     expanded: Option<usize>,
+    /// The selected and the expanded row after the user last moved. They return when the results are listed again.
+    moved_to: Option<(usize, Option<usize>)>,
+}
+
+/// What the user has entered in a box.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredBox {
+    text: String,
+    moved_to: Option<(usize, Option<usize>)>,
 }
 
 impl SearchBox {
+    fn load(name: &str) -> SearchBox {
+        let StoredBox { text, moved_to } = json::load_view(name);
+        SearchBox { text, moved_to, ..SearchBox::default() }
+    }
+
+    fn save(&self, name: &str) {
+        json::save_view(name, &StoredBox { text: self.text.clone(), moved_to: self.moved_to });
+    }
+
     fn rows(&self) -> &[Row] {
         self.results.as_ref().map_or(&[], |results| &results.rows)
     }
@@ -89,6 +110,7 @@ impl SearchBox {
         if self.selected.is_some_and(|row| self.rows()[row].run.is_some()) {
             self.expanded = self.selected;
         }
+        self.moved_to = self.selected.map(|row| (row, self.expanded));
     }
 
     fn set_text(&mut self, text: &str) {
@@ -96,6 +118,7 @@ impl SearchBox {
             text.clone_into(&mut self.text);
             self.results = None;
             self.selected = None;
+            self.moved_to = None;
         }
     }
 }
@@ -110,7 +133,10 @@ impl Search {
         let is_dialog = self.dialog.is_some();
         match (msg, self.dialog.as_mut().or(self.page.as_mut())) {
             (SearchMsg::Prepare, _) => self.loader.request(cx),
-            (SearchMsg::Type(text), Some(open)) if is_dialog => open.set_text(&text),
+            (SearchMsg::Type(text), Some(open)) if is_dialog => {
+                open.set_text(&text);
+                open.save(DIALOG_VIEW);
+            }
             (SearchMsg::Type(text), _) => {
                 if matches!(cx.model.page, Some(Page::Learn(_) | Page::Search(_))) {
                     cx.model.page = Some(Page::search(&text));
@@ -119,6 +145,7 @@ impl Search {
             }
             (SearchMsg::Move(by), Some(open)) => {
                 open.move_selection(by);
+                open.save(if is_dialog { DIALOG_VIEW } else { PAGE_VIEW });
                 cx.run(Command::Reveal(row_id(is_dialog, open.selected.unwrap_or_default())));
                 self.delay_picture(cx);
             }
@@ -171,13 +198,19 @@ impl Search {
     /// Opens and closes the boxes as the model does.
     fn follow(&mut self, model: &Model) {
         match &model.page {
-            Some(Page::Search(text)) => self.page.get_or_insert_default().set_text(text),
+            Some(Page::Search(text)) => {
+                let open = self.page.get_or_insert_with(|| SearchBox::load(PAGE_VIEW));
+                if open.text != *text {
+                    open.set_text(text);
+                    open.save(PAGE_VIEW);
+                }
+            }
             _ => self.page = None,
         }
-        if model.overlay != Some(Overlay::Search) {
-            self.dialog = None;
-        } else if self.dialog.is_none() {
-            self.dialog = Some(SearchBox::default());
+        if model.overlay == Some(Overlay::Search) {
+            self.dialog.get_or_insert_with(|| SearchBox::load(DIALOG_VIEW));
+        } else if self.dialog.take().is_some() {
+            SearchBox::default().save(DIALOG_VIEW);
         }
     }
 
@@ -197,6 +230,10 @@ impl Search {
             open.selected =
                 open.selected.filter(|row| *row < results.rows.len()).or(opens_first.then_some(0));
             open.expanded = results.answer;
+            if let Some((row, expanded)) = open.moved_to.filter(|(row, _)| *row < results.rows.len()) {
+                open.selected = Some(row);
+                open.expanded = expanded;
+            }
             open.results = Some(Rc::new(results));
             has_searched = true;
         }

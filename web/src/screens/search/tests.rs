@@ -337,3 +337,20 @@ fn the_card_on_the_screen_is_found_only_once_its_question_is_answered() {
         page.send(LessonMsg::Answer(0));
     }
 }
+
+#[test]
+fn a_reload_keeps_the_dialogs_text_and_selection_and_closing_it_does_not() {
+    let mut page = TestPage::open("sandbox");
+    page.send(PageMsg::Open(Overlay::Search));
+    page.send(SearchMsg::Type("leader election".into()));
+    page.send(SearchMsg::Move(2));
+    let shown =
+        |page: &TestPage| page.screens.search.dialog.clone().map(|it| (it.text, it.selected, it.expanded));
+    let before = shown(&page);
+    page.screens = crate::screens::Screens::default();
+    page.feed(crate::screens::Input::Frame(0.0));
+    assert!(shown(&page) == before && matches!(before, Some((_, Some(2), _))));
+    page.send(PageMsg::Close);
+    page.send(PageMsg::Open(Overlay::Search));
+    assert_eq!(shown(&page).map(|(text, ..)| text), Some(String::new()));
+}

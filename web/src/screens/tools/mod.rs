@@ -1,14 +1,16 @@
 //! The tab for Kafka's command-line tools: their output at the cursor, and the run's actions as commands.
 
-use super::{Client, Context, Link};
+use super::{Client, Context, Link, json};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{PageMsg, Tab};
 use crate::widgets::{self, button, note, parent, tagged, text};
 use kraftscope_core::id::StepId;
 use kraftscope_messages::files::{Tool, ToolCommand, ToolOutput};
 use kraftscope_messages::{Reply, Request, Response};
+use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
+const VIEW: &str = "view.tools";
 /// The minimum interval between requests, in milliseconds.
 const MIN_INTERVAL_MS: f64 = 250.0;
 
@@ -33,6 +35,8 @@ pub struct ChooseTool(pub Tool);
 #[derive(Debug, Default)]
 pub struct Tools {
     tool: Tool,
+    /// The stored choice has been read.
+    is_loaded: bool,
     /// The subject of the last request, and its time.
     asked: Option<(Tool, StepId, String)>,
     checked_at: f64,
@@ -41,15 +45,27 @@ pub struct Tools {
     output: Option<(Tool, Option<Box<ToolOutput>>)>,
 }
 
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+struct StoredChoice {
+    tool: Tool,
+}
+
 impl Tools {
-    pub(super) const fn choose(&mut self, tool: Tool) {
+    pub(super) fn sync(&mut self) {
+        if !std::mem::replace(&mut self.is_loaded, true) {
+            self.tool = json::load_view::<StoredChoice>(VIEW).tool;
+        }
+    }
+
+    pub(super) fn choose(&mut self, tool: Tool) {
+        json::save_view(VIEW, &StoredChoice { tool });
         self.tool = tool;
         self.checked_at = f64::MIN;
     }
 
     pub(super) fn tick(&mut self, wall: f64, cx: &mut Context<'_>) {
         if !(cx.model.shows_dock() && cx.model.panels.tab == Tab::Tools) {
-            *self = Tools { tool: self.tool, ..Tools::default() };
+            *self = Tools { tool: self.tool, is_loaded: self.is_loaded, ..Tools::default() };
             return cx.cancel(Client::Tools);
         }
         if self.is_waiting || wall - self.checked_at < MIN_INTERVAL_MS {
@@ -167,6 +183,12 @@ mod tests {
     use crate::model::{ActMsg, PageMsg, TimeMsg};
     use crate::screens::Input;
     use crate::screens::test_page::TestPage;
+
+    #[test]
+    fn a_reload_keeps_the_chosen_tool() {
+        TestPage::open("sandbox").send(ChooseTool(Tool::Groups));
+        assert_eq!(TestPage::open("sandbox").screens.tools.tool, Tool::Groups);
+    }
 
     #[test]
     fn the_output_follows_the_cursor_and_the_chosen_tool() {
