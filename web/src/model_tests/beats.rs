@@ -123,7 +123,7 @@ fn looking_ahead_computes_no_future_that_an_action_would_fork() {
     (0..50).for_each(|_| _ = model.pass(FRAME, || true));
     assert!(model.reel.is_moving() && model.session.end() == model.session.event());
     act(&mut model, "pause broker-2");
-    assert_eq!(model.session.branches().len(), 1);
+    assert_eq!(model.session.branch_count(), 1);
 }
 
 #[test]

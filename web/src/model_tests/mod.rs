@@ -3,6 +3,7 @@
 mod activity;
 mod assets;
 mod beats;
+mod branches;
 mod experiment;
 mod export;
 mod homework;

@@ -383,7 +383,7 @@ impl App {
             ),
             names: session.names(),
             stuck: Rc::clone(warnings),
-            branches: Rc::new(session.branches()),
+            branches: Rc::new(session.branches(model.lang)),
             send: self.send.clone(),
         };
         memo(panel, props)

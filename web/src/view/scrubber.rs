@@ -1,10 +1,12 @@
-//! The scrubber: the run's time as a slider, with marks for faults and their consequences.
+//! The scrubber: the run's time as a slider, with marks for faults and their consequences, and the menu of its branches.
 
+use super::overlay::branch_button;
 use super::props::Dispatcher;
-use crate::i18n::caption::ActionGroup;
-use crate::i18n::{actions, capital, tr};
+use crate::i18n::{Lang, tr};
 use crate::model::{Model, TimeMsg};
 use crate::platform::{dom, focus};
+use crate::run::sending::is_send;
+use crate::run::session::is_external;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::action::Action;
 use std::cell::Cell;
@@ -40,35 +42,23 @@ fn reached(model: &Model) -> Time {
 }
 
 fn flags(model: &Model) -> Vec<Flag> {
-    let is_clients = |action: &Action| matches!(action, Action::Call(_, command) if command.is_external());
     let mut flags = Vec::new();
     for together in model.session.shown_interventions().chunk_by(|one, next| one.time == next.time).rev() {
         let time = together[0].time;
-        let mut done: Vec<Action> =
-            together.iter().map(|done| done.action).filter(|it| !is_clients(it)).collect();
+        let done: Vec<Action> =
+            together.iter().map(|done| done.action).filter(|it| !is_external(it)).collect();
         if done.is_empty() {
             continue;
         }
-        // One instant has room for one label, and a fault matters most.
         let is_fault = done.iter().any(Action::is_fault);
-        done.retain(|action| action.is_fault() == is_fault);
-        let labels = model.words(|words| match model.session.joint_sentence(words, time, &done) {
-            Some(sentence) => vec![sentence],
-            // The name of a send would take the room of the fault that follows it.
-            None if done.iter().all(|action| crate::run::sending::is_send(*action)) => vec![String::new()],
-            None if done.len() == 1 => vec![actions::label(words, &done[0])],
-            None => {
-                let groups = ActionGroup::all(&done).into_iter().rev().take(MAX_FAULTS - flags.len());
-                groups.map(|group| capital(&group.phrase(words))).collect()
-            }
-        });
-        for label in labels {
-            flags.push(Flag {
-                time,
-                label: label.trim_end_matches(['.', '。']).to_owned(),
-                is_action: true,
-                is_fault,
-            });
+        // The name of a send would take the room of the fault that follows it.
+        let labels = if done.iter().copied().all(is_send) {
+            vec![String::new()]
+        } else {
+            model.words(|words| model.session.labels(words, time, &done))
+        };
+        for label in labels.into_iter().rev().take(MAX_FAULTS - flags.len()) {
+            flags.push(Flag { time, label, is_action: true, is_fault });
         }
         if flags.len() >= MAX_FAULTS {
             break;
@@ -93,20 +83,22 @@ fn flags(model: &Model) -> Vec<Flag> {
 /// The scrubber of the displayed run.
 pub(super) fn scrubber(model: &Model, send: &Dispatcher) -> Html {
     let extent = extent(reached(model));
-    html! { <Scrubber label={tr(model.lang, "transport.label")} {extent} flags={flags(model)} send={send.clone()} /> }
+    let branch_count = model.session.branch_count();
+    html! { <Scrubber lang={model.lang} {extent} flags={flags(model)} {branch_count} send={send.clone()} /> }
 }
 
 #[derive(Clone, Debug, PartialEq, Properties)]
 struct ScrubberProps {
-    label: String,
+    lang: Lang,
     extent: Time,
     flags: Vec<Flag>,
+    branch_count: usize,
     send: Dispatcher,
 }
 
 /// The thumb moves every frame, outside the virtual DOM.
 #[component]
-fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Html {
+fn Scrubber(ScrubberProps { lang, extent, flags, branch_count, send }: &ScrubberProps) -> Html {
     let node = use_node_ref();
     let extent = *extent;
     let percent = move |time: Time| time.0 as f64 / extent.0 as f64 * 100.0;
@@ -151,9 +143,10 @@ fn Scrubber(ScrubberProps { label, extent, flags, send }: &ScrubberProps) -> Htm
     };
     html! {
         <div class="scrubber" ref={frame}>
-            <input type="range" data-testid="scrubber" ref={node} aria-label={label.clone()}
+            <input type="range" data-testid="scrubber" ref={node} aria-label={tr(*lang, "transport.label")}
                 min="0" max={(extent.0 / 1000).to_string()} {oninput} {onfocus} />
             <div class="scrubber-flags" aria-hidden="true">{ flags.iter().map(flag).collect::<Html>() }</div>
+            if *branch_count > 1 { { branch_button(*lang, "branch-menu", *branch_count, send) } }
         </div>
     }
 }

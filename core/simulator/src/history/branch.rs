@@ -3,10 +3,12 @@
 use super::chunk::{CHUNK_EVENTS, Chunk};
 use super::event_log::EventLog;
 use super::snapshots::{Distance, MAX_TOTAL_BYTES, MAX_UNCHECKED_BYTES, SnapshotStage, Snapshots};
+use crate::scenario::moment::Moment;
 use crate::sim::Sim;
 use crate::world::action::Action;
 use crate::world::message_description::MessageDescription;
 use crate::world::step::{Delivered, Step};
+use crate::world::words::Names;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use kraftscope_protocol::id::{NodeId, StepId};
@@ -63,6 +65,8 @@ pub struct NoteLog {
 #[derive(Clone, Debug)]
 pub(super) struct Branch {
     pub(super) script: Vec<Intervention>,
+    /// The topics at the latest intervention. A cursor before it may not have them all.
+    pub(super) names: Names,
     pub(super) event_log: EventLog,
     pub(super) snapshots: Snapshots,
     pub(super) forked_at: StepId,
@@ -73,21 +77,6 @@ pub(super) struct Branch {
 
 /// The number of complete chunks and snapshots that an inactive branch keeps.
 const MAX_INACTIVE_ITEMS: usize = 12;
-
-/// A summary of a branch.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct BranchInfo {
-    /// The event after which it diverges, or 0 for the first branch.
-    pub forked_at: StepId,
-    /// Its last event.
-    pub end: StepId,
-    /// When its last event happened.
-    pub end_time: Time,
-    /// The number of interventions.
-    pub interventions: u32,
-    /// Whether it is the current branch.
-    pub current: bool,
-}
 
 /// The log entry and notes for a step, or `None` if it has no action.
 pub(super) fn log(step: &Step) -> Option<(StepLog, impl ExactSizeIterator<Item = NoteLog> + '_)> {
@@ -101,6 +90,7 @@ impl Branch {
     pub(super) fn of(sim: &Sim) -> Branch {
         Branch {
             script: Vec::new(),
+            names: Names::default(),
             event_log: EventLog::default(),
             snapshots: Snapshots::of(sim),
             forked_at: StepId(0),
@@ -244,13 +234,8 @@ impl Branch {
         self.snapshots.thin(self.forked_at, MAX_INACTIVE_ITEMS);
     }
 
-    pub(super) fn info(&self, current: bool) -> BranchInfo {
-        BranchInfo {
-            forked_at: self.forked_at,
-            end: self.end(),
-            end_time: self.event_log.time_of(self.end()).unwrap_or_default(),
-            interventions: self.script.len() as u32,
-            current,
-        }
+    pub(super) fn end_moment(&self) -> Moment {
+        let time = self.event_log.time_of(self.end()).unwrap_or_default();
+        Moment { time, nth: self.end().0 - self.event_log.events_before(time, false).0 }
     }
 }

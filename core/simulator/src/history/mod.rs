@@ -16,6 +16,7 @@ mod caveats;
 mod chunk;
 mod effective;
 mod event_log;
+mod inactive;
 mod migrate;
 mod mismatch;
 mod play;
@@ -28,11 +29,12 @@ mod retention;
 mod snapshots;
 
 pub use crate::world::gaps::Gap;
-pub use branch::{BranchInfo, Intervention, NoteLog, StepLog};
+pub use branch::{Intervention, NoteLog, StepLog};
+pub use inactive::InactiveBranch;
 pub use play::{MAX_EVENTS_PER_LINE, ScriptRunner, ScriptTiming, play_line, read};
 pub use position::Position;
 pub use recheck::Recheck;
-pub use recording::{is_whole, seal, write};
+pub use recording::{is_whole, lacks_checksum, read_recorded, seal, write};
 pub use replay::{EventReport, Replay};
 pub use retention::Retention;
 pub(crate) use retention::is_routine;
@@ -68,15 +70,11 @@ const CONTEXT_CHUNKS: usize = 6;
 pub struct ActionResult {
     /// The resulting event.
     pub event: StepId,
-    /// The branch that holds the old future, if the action was in the past.
-    pub kept: Option<u32>,
 }
 
 /// The result of replaying interventions.
 #[derive(Debug)]
 struct Rewrite {
-    /// The branch that holds the original events.
-    kept: Option<u32>,
     /// The number of interventions that were no longer possible.
     impossible: u32,
     /// The resulting event of each intervention.
@@ -88,8 +86,8 @@ struct Rewrite {
 pub struct History {
     live: Sim,
     branch: Branch,
-    others: Vec<Branch>,
-    branch_index: u32,
+    /// The futures that were cut off, until the owner takes them.
+    inactive: Vec<InactiveBranch>,
     /// The last intervention that was moved, if nothing else has been done since.
     moved: Option<StepId>,
     /// Scenario lines that could not be replayed, and why.
@@ -119,15 +117,13 @@ impl History {
 
     fn of(live: Sim) -> History {
         let branch = Branch::of(&live);
-        let others = Vec::new();
         let unplayed = Vec::new();
         let scratch = Step::default();
         let requests = BTreeMap::new();
         History {
             live,
             branch,
-            others,
-            branch_index: 0,
+            inactive: Vec::new(),
             moved: None,
             unplayed,
             scratch,
@@ -335,22 +331,23 @@ impl History {
         };
         self.branch.limit_checks(&mut self.live);
         // A rejected action changes nothing, so only a fork needs a copy of the cluster.
-        let (step, kept) = if self.event() == self.end() {
-            (self.live.apply_at(at, action)?, None)
+        let step = if self.event() == self.end() {
+            self.live.apply_at(at, action)?
         } else {
             let mut trial = self.live.clone();
             let step = trial.apply_at(at, action)?;
-            let kept = self.branch_off();
+            self.branch_off();
             self.live = trial;
-            (step, kept)
+            step
         };
         self.requests.extend(request);
         self.moved = None;
         self.branch.script.push(Intervention { event: step.event, time: at, nth, action, message });
+        self.branch.names = self.names();
         self.branch.record(&step);
         self.branch.pass(&mut self.live, Distance::Near);
         self.scratch = step;
-        Ok(ActionResult { event: self.scratch.event, kept })
+        Ok(ActionResult { event: self.scratch.event })
     }
 
     /// The evaluations of a student's rule in the event that has just run. Like replies, they are not stored.
@@ -368,8 +365,7 @@ impl History {
     #[must_use]
     pub fn fork(&self, event: StepId) -> History {
         let mut copy = self.clone();
-        copy.others.clear();
-        copy.branch_index = 0;
+        copy.inactive.clear();
         copy.branch.forked_at = StepId(0);
         copy.moved = None;
         copy.seek(event);
@@ -380,18 +376,13 @@ impl History {
     }
 
     /// Ends the current branch at the cursor, and keeps any later events as another branch.
-    fn branch_off(&mut self) -> Option<u32> {
+    fn branch_off(&mut self) {
         if self.event() == self.end() {
-            return None;
+            return;
         }
-        let mut old = self.branch.clone();
-        old.deactivate();
+        self.inactive.push(InactiveBranch::new(self.branch.clone()));
         self.branch.truncate(self.event());
         self.branch.forked_at = self.event();
-        self.others.insert(self.branch_index as usize, old);
-        let kept = self.branch_index;
-        self.branch_index = self.others.len() as u32;
-        Some(kept)
     }
 
     /// Undoes the last intervention before the cursor and moves there. The events that followed are kept as a branch.
@@ -436,10 +427,10 @@ impl History {
         let index = later.partition_point(|(other, _)| *other <= time);
         later.insert(index, (time, moved.action));
         let again = self.moved == Some(moved.event);
+        let known = self.inactive.len();
         let replay = self.replay_from(from, later);
-        if again && let Some(old) = replay.kept {
-            self.others.remove(old as usize);
-            self.branch_index -= 1;
+        if again {
+            self.inactive.truncate(known);
         }
         self.moved = replay.done.get(index).copied().flatten();
         replay.impossible
@@ -447,11 +438,11 @@ impl History {
 
     /// Rewinds to just before event `from`, applies `later` at the given times, and runs to the previous end time.
     fn replay_from(&mut self, from: StepId, later: Vec<(Time, Action)>) -> Rewrite {
-        let end = self.branch.info(true).end_time;
+        let end = self.branch.end_moment().time;
         let cursor = self.now();
         let budget = self.end().0 * 2 + NEAR_EVENTS;
         self.seek(StepId(from.0 - 1));
-        let kept = self.branch_off();
+        self.branch_off();
         self.moved = None;
         let mut done = Vec::new();
         for (time, action) in later {
@@ -460,32 +451,7 @@ impl History {
         }
         self.seek_time(end, budget);
         self.run_to(cursor, budget);
-        Rewrite { kept, impossible: done.iter().filter(|done| done.is_none()).count() as u32, done }
-    }
-
-    /// All branches, in order of creation.
-    pub fn branches(&self) -> Vec<BranchInfo> {
-        let mut infos: Vec<BranchInfo> = self.others.iter().map(|branch| branch.info(false)).collect();
-        infos.insert((self.branch_index as usize).min(infos.len()), self.branch.info(true));
-        infos
-    }
-
-    /// Switches to the end of another branch. Returns whether that branch exists.
-    pub fn switch(&mut self, number: u32) -> bool {
-        let infos = self.others.len() as u32 + 1;
-        if number >= infos || number == self.branch_index {
-            return false;
-        }
-        self.branch.deactivate();
-        let mut all: Vec<Branch> = core::mem::take(&mut self.others);
-        all.insert((self.branch_index as usize).min(all.len()), self.branch.clone());
-        self.branch = all.remove(number as usize);
-        self.others = all;
-        self.branch_index = number;
-        self.moved = None;
-        self.live = self.branch.snapshots.nearest(self.end()).clone();
-        self.seek(self.end());
-        true
+        Rewrite { impossible: done.iter().filter(|done| done.is_none()).count() as u32, done }
     }
 
     /// The log entry for this event, if retained.

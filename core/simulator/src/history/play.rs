@@ -8,7 +8,7 @@ use crate::world::action;
 use crate::world::action::Action;
 use crate::world::adapt::{administrator, together};
 use crate::world::step::NotEnabled;
-use crate::world::words::{fold_line, short};
+use crate::world::words::{Names, fold_line, short};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -101,9 +101,13 @@ impl History {
 
     /// The interventions starting at index `first`, each with its event and its script line.
     pub fn written_since(&self, first: usize) -> impl Iterator<Item = (StepId, String)> + '_ {
-        let names = self.names();
         let done = self.interventions().get(first..).unwrap_or_default();
-        done.iter().map(move |done| (done.event, recording::one(done, &names)))
+        done.iter().map(|done| (done.event, recording::one(done, self.script_names())))
+    }
+
+    /// The topics that the interventions can refer to, including those that are created after the cursor.
+    pub const fn script_names(&self) -> &Names {
+        &self.branch.names
     }
 }
 
@@ -538,5 +542,5 @@ fn too_far(max: u64) -> String {
 
 /// Formats the run as a scenario.
 pub(crate) fn print(history: &History) -> String {
-    write(history.genesis(), &history.names(), history.interventions(), history.moment())
+    write(history.genesis(), history.script_names(), history.interventions(), history.moment())
 }

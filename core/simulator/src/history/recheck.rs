@@ -77,6 +77,7 @@ impl Recheck {
         let cursor = run.event();
         let now = run.now();
         branch.forked_at = run.branch.forked_at;
+        branch.names = core::mem::take(&mut run.branch.names);
         run.branch = branch;
         run.live = live;
         run.seek(cursor);

@@ -21,16 +21,18 @@
 
 use super::Intervention;
 use crate::scenario::moment::Moment;
-use crate::scenario::{FORMAT, print_genesis};
+use crate::scenario::{FORMAT, Line, print_genesis};
 use crate::world::action;
 use crate::world::action::Action;
 use crate::world::genesis::Genesis;
-use crate::world::message_description::MessageDescription;
+use crate::world::message_description::{MessageDescription, with_number};
 use crate::world::words::Names;
 use alloc::format;
 use alloc::string::String;
 use core::hash::Hasher;
 use kraftscope_protocol::digest::Digest;
+use kraftscope_protocol::id::{NodeId, PacketId};
+use kraftscope_protocol::time::Time;
 
 /// Formats a run as text.
 pub fn write<'a>(
@@ -51,6 +53,15 @@ pub fn write<'a>(
 pub(super) fn one(done: &Intervention, names: &Names) -> String {
     let &Intervention { time, nth, action, message, .. } = done;
     format!("@{} {}", Moment { time, nth }, line(&action, message, names))
+}
+
+/// The time and the action of a recorded line, without a replay. An action on a message gets the packet id 0. `None` if
+/// the line is not a recorded action.
+pub fn read_recorded(line: &str, names: &Names) -> Option<(Time, Action)> {
+    let Line::At(place, text) = Line::parse(line, names).ok()? else { return None };
+    let text = with_number(&text, |_| Some(PacketId(0))).ok()?;
+    let actions = action::parse(&text, names, NodeId::controller(1)).ok()?;
+    Some((place.time()?, *actions.first()?))
 }
 
 /// Appends the checksum line to the text.
@@ -81,10 +92,23 @@ pub fn is_whole(text: &str) -> Option<bool> {
     Some(checksum(before) == format!("end {end}"))
 }
 
+/// Whether the text begins like a recording, but does not end with a complete checksum line. A scenario that a person has
+/// written usually has no format line, or has lines such as `run` and `until`.
+pub fn lacks_checksum(text: &str) -> bool {
+    let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+    let has_format = lines.next().is_some_and(|line| line.starts_with("format "));
+    let mut script = lines.skip_while(|line| *line != "----");
+    let is_recorded = |line: &str| {
+        let is_cut_keyword = "seek".starts_with(line) || "end".starts_with(line);
+        let is_cut_checksum = line.starts_with("end ") && line.len() < checksum("").trim_end().len();
+        line.starts_with('@') || line.starts_with("seek ") || is_cut_keyword || is_cut_checksum
+    };
+    has_format && script.next().is_some() && script.all(is_recorded)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kraftscope_protocol::time::Time;
 
     #[test]
     fn the_checksum_detects_an_edit_and_is_optional() {

@@ -45,9 +45,7 @@ impl Retention {
 impl History {
     /// From now on, keeps only this much of old events. The details are replayed when the cursor returns to them.
     pub fn set_retention(&mut self, retention: Retention) {
-        for branch in self.others.iter_mut().chain([&mut self.branch]) {
-            branch.event_log.set_retention(retention, &branch.script);
-        }
+        self.branch.event_log.set_retention(retention, &self.branch.script);
     }
 
     /// Calls `visit` with each event up to the cursor and all of its notes. It replays what has not been kept.

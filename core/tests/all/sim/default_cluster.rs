@@ -61,12 +61,11 @@ fn acting_in_the_past_keeps_the_old_future() {
     history.seek(StepId(fork.0 + 500));
     let old = history.digest();
     history.seek(fork);
-    let acted = history.act(history.now(), Action::Pause(NodeId::broker(2))).expect("broker 2 runs");
-    assert_eq!(acted.kept, Some(0));
-    assert_eq!(history.branches().len(), 2);
-    assert!(history.switch(0));
+    history.act(history.now(), Action::Pause(NodeId::broker(2))).expect("broker 2 runs");
+    let [old_future] = history.take_inactive_branches().try_into().expect("one other branch");
+    let paused = history.switch(old_future);
     assert_eq!((history.event(), history.digest()), (StepId(fork.0 + 500), old));
-    assert!(history.switch(1));
+    history.switch(paused);
     assert!(history.undo());
     assert_eq!(history.event(), fork);
 }
@@ -83,11 +82,12 @@ fn moving_an_intervention_repeatedly_keeps_only_the_original_branch() {
         assert_eq!(history.move_to(0, began + Span::millis(millis)), 0);
     }
     let moved: Vec<Time> = history.interventions().iter().map(|done| done.time).collect();
-    assert_eq!((history.branches().len(), moved), (2, vec![began + Span::millis(10)]));
-    assert!(history.switch(0));
+    assert_eq!(moved, [began + Span::millis(10)]);
+    let [original] = history.take_inactive_branches().try_into().expect("one other branch");
+    history.switch(original);
     assert_eq!(history.digest(), first);
     assert_eq!(history.move_to(0, began + Span::millis(30)), 0);
-    assert_eq!(history.branches().len(), 3);
+    assert_eq!(history.take_inactive_branches().len(), 1);
 }
 
 /// KIP-392: showing the racks in the picture explains which replica each consumer reads from.

@@ -45,7 +45,7 @@ fn has_violation(run: &History) -> bool {
 #[track_caller]
 fn assert_same(run: &History, expected: &History) {
     assert_eq!((run.digest(), run.to_text()), (expected.digest(), expected.to_text()));
-    assert_eq!((notes(run), run.branches()), (notes(expected), expected.branches()));
+    assert_eq!((notes(run), run.end_moment()), (notes(expected), expected.end_moment()));
     assert_eq!(run.sim().view(8), expected.sim().view(8));
     assert_eq!(run.checked_until(), None);
 }
@@ -83,7 +83,10 @@ fn each_branch_is_checked_when_it_is_current() {
         assert!(!early.follows(&deferred));
         check(&mut deferred);
         assert_same(&deferred, &checked);
-        assert!(checked.switch(0) && deferred.switch(0));
+        for run in [&mut checked, &mut deferred] {
+            let [original] = run.take_inactive_branches().try_into().expect("one other branch");
+            run.switch(original);
+        }
         check(&mut deferred);
         assert_same(&deferred, &checked);
     }

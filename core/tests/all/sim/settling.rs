@@ -89,7 +89,7 @@ fn a_group_has_not_settled_before_the_successor_has_read() {
 fn a_fork_has_neither_later_actions_nor_other_branches() {
     let history = run("", "crash broker-3; run 1s; crash broker-1; run 1s; start broker-1");
     let mut fork = history.fork(StepId(history.interventions()[0].event.0 + 1));
-    assert_eq!((fork.interventions().len(), fork.branches().len()), (1, 1));
+    assert_eq!((fork.interventions().len(), fork.take_inactive_branches().len()), (1, 0));
     fork.run_to(history.now(), u64::MAX);
     assert_eq!(fork.digest(), run("", "crash broker-3; run 2s").digest());
 }

@@ -11,7 +11,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "the timeline zooms in and out", run: zooms },
     Case { name: "a flag is moved by arrow keys and removed by the Delete key", run: flags_by_keys },
     Case { name: "dragging a flag repeatedly creates only one branch", run: flags_by_mouse },
-    Case { name: "an action in the past keeps the old branch, one click away", run: branches },
+    Case { name: "an action in the past keeps the old branch, in the menu of the scrubber", run: branches },
     Case { name: "a click on an event goes there", run: event_by_click },
     Case { name: "arrow keys choose an event and enter goes there", run: event_by_keys },
     Case { name: "the event list can be filtered or show every event", run: filters },
@@ -114,15 +114,17 @@ fn flags_by_mouse(page: &mut Page) -> Result<()> {
         page.drag(Pointer::Mouse, &[(x, y), (x + by, y), (x + 2 * by, y)])?;
         page.wait_until(&format!("kraftscope.text() !== {}", json!(before)))?;
     }
-    page.wait_until("document.querySelectorAll('.button[data-testid^=branch-]').length === 2")
+    page.click("dock-branches")?;
+    page.wait_until("document.querySelectorAll('[data-testid^=to-branch-]').length === 2")
 }
 
 fn branches(page: &mut Page) -> Result<()> {
     past(page)?;
     let old = page.js_text("kraftscope.digest()")?;
     page.run("kraftscope.seek(400); kraftscope.act('pause 2')", &[])?;
-    page.wait_until("document.querySelector('[data-testid=branch-1]')")?;
-    page.click("branch-0")?;
+    page.wait_until("document.querySelector('[data-testid=current-branch]')?.textContent.includes('2')")?;
+    page.click("branch-menu")?;
+    page.click("to-branch-0")?;
     page.wait_until(&format!("kraftscope.digest() === {}", json!(old)))
 }
 

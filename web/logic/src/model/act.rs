@@ -8,6 +8,7 @@ use crate::i18n::{actions, capital};
 use crate::run::roles::Roles;
 use crate::run::select::{Selection, WindowPoint};
 use crate::run::sending;
+use crate::run::session::MAX_BRANCHES;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::{NodeId, TopicPartition};
@@ -73,6 +74,7 @@ impl Model {
         let is_first_screen = self.welcome;
         let past = self.session.past();
         self.apply(msg);
+        self.report_dropped_branch();
         if is_first_screen && self.session.past() != past {
             experiment::end_steady_writes(self);
         }
@@ -124,11 +126,7 @@ impl Model {
                 let impossible = self.session.move_to(number, time);
                 self.changed_past(impossible);
             }
-            ActMsg::Switch(number) => {
-                self.session.switch(number);
-                self.notice = None;
-                self.follow();
-            }
+            ActMsg::Switch(number) => self.switch_branch(number),
             ActMsg::Kill => self.act_on_selected(|node, _| Action::Crash(node, Loss::Nothing)),
             ActMsg::Restart => self.act_on_selected(|node, health| match health {
                 Health::Paused => Action::Resume(node),
@@ -273,19 +271,33 @@ impl Model {
     }
 
     fn undo(&mut self) {
-        let before = self.session.branches().len();
         if !self.session.undo() {
             self.notify(Notice::good("notice.nothing-to-undo", Vec::new()));
             return;
         }
-        let branches = self.session.branches();
-        let kept = branches.iter().position(|branch| !branch.current && branches.len() > before);
         let notice = Notice::good("notice.undone", Vec::new());
-        self.notify(match kept {
-            Some(branch) => notice.with_button("notice.forked.back", ActMsg::Switch(branch as u32)),
+        self.notify(match self.session.latest_kept_branch() {
+            Some(branch) => notice.with_button("notice.forked.back", ActMsg::Switch(branch)),
             None => notice,
         });
         self.follow();
+    }
+
+    fn switch_branch(&mut self, number: u32) {
+        self.notice = None;
+        match self.session.switch(number) {
+            Some(replay) => self.begin_job(Job::Branch(Box::new(replay))),
+            None => self.follow(),
+        }
+    }
+
+    /// Names the branch that has made room for a new one. The button of the current notice stays.
+    fn report_dropped_branch(&mut self) {
+        if let Some(name) = self.session.take_dropped_branch(self.lang) {
+            let args = vec![("max", MAX_BRANCHES.to_string()), ("name", name)];
+            let back = self.notice.take().and_then(|notice| notice.back);
+            self.notify(Notice { back, ..Notice::good("notice.branch-dropped", args) });
+        }
     }
 
     fn changed_past(&mut self, impossible: u32) {

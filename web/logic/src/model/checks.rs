@@ -48,7 +48,8 @@ impl Model {
             && match &self.job {
                 Some(Job::Line(reading, _)) => reading.needs_checker(),
                 Some(Job::Wait(text, _)) => self.session.condition(text).is_ok_and(|it| it.needs_checker()),
-                Some(Job::Read(..) | Job::Follow(..) | Job::Stage(_) | Job::FindOut(_)) | None => false,
+                Some(Job::Read(..) | Job::Follow(..) | Job::Branch(_) | Job::Stage(_) | Job::FindOut(_))
+                | None => false,
             }
     }
 }

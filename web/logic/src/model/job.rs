@@ -8,8 +8,8 @@ use super::mode::Conversion;
 use super::viewpoint::{Lookahead, ViewpointMsg};
 use super::{Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
 use crate::i18n::Lang;
-use crate::run::session::{Plan, Session};
-use kraftscope_core::history::ScriptRunner;
+use crate::run::session::{BranchReplay, Plan, Session};
+use kraftscope_core::history::{ScriptRunner, lacks_checksum};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::time::Time;
 use std::ops::Range;
@@ -27,6 +27,8 @@ pub enum Job {
     Line(Box<ScriptRunner>, String),
     /// Applying another run's actions to this run.
     Follow(Plan, PlanReport),
+    /// Replaying a stored branch, to switch to it.
+    Branch(Box<BranchReplay>),
     /// Running until the condition holds. The range leads from the number of events so far to their limit.
     Wait(String, Range<u64>),
     /// Preparing the variants of a comparison, with the progress in percent.
@@ -142,7 +144,10 @@ impl Model {
             Some(Job::Read(mut reading, text)) => {
                 match self.session.continue_reading(&mut reading, slice_events) {
                     Ok(false) => self.job = Some(Job::Read(reading, text)),
-                    Ok(true) => (self.activity.hooks().on_loaded)(self, true),
+                    Ok(true) => {
+                        (self.activity.hooks().on_loaded)(self, true);
+                        self.report_missing_checksum(&text);
+                    }
                     Err(what) => {
                         (self.activity.hooks().on_loaded)(self, false);
                         let _ = self.not_loaded(what);
@@ -169,6 +174,7 @@ impl Model {
                     self.job = Some(Job::Follow(plan, then));
                 }
             }
+            Some(Job::Branch(replay)) => self.continue_branch(replay, slice_events),
             Some(Job::Wait(condition, left)) => self.continue_wait(condition, left, slice_events),
             Some(Job::FindOut(search)) => self.continue_lookahead(search, slice_events),
             Some(Job::Stage(_)) => {
@@ -190,6 +196,26 @@ impl Model {
             self.notify(Notice::good("notice.loaded", Vec::new()).with_way_back());
         }
         self.report_unplayed();
+    }
+
+    /// Warns that the run which has just loaded may have been cut off. Any other warning stays.
+    fn report_missing_checksum(&mut self, text: &str) {
+        if lacks_checksum(text) && self.notice.as_ref().is_some_and(|notice| notice.key == "notice.loaded") {
+            self.notify(Notice::good("notice.no-checksum", Vec::new()).with_way_back());
+        }
+    }
+
+    fn continue_branch(&mut self, mut replay: Box<BranchReplay>, slice_events: u64) {
+        if !replay.advance(slice_events) {
+            self.job = Some(Job::Branch(replay));
+            return;
+        }
+        let unplayed = self.session.unplayed().len();
+        self.session.finish_replay(*replay);
+        self.follow();
+        if self.session.unplayed().len() > unplayed {
+            self.report_unplayed();
+        }
     }
 
     fn continue_wait(&mut self, condition: String, events: Range<u64>, slice_events: u64) {
@@ -232,7 +258,7 @@ impl Model {
     pub(super) fn stop_job(&mut self) -> Vec<Effect> {
         let at = vec![("now", self.session.now().to_string())];
         match self.job.take() {
-            None | Some(Job::Stage(_)) => return Vec::new(),
+            None | Some(Job::Stage(_) | Job::Branch(_)) => return Vec::new(),
             Some(Job::Read(_, text)) => {
                 self.notify(
                     Notice::good("notice.stopped", at).with_button("notice.stopped.on", RunMsg::Load(text)),
@@ -266,6 +292,10 @@ impl Model {
             Job::Read(..) | Job::Line(..) => Progress { key: "busy.script", args: args(now), percent: None },
             Job::Follow(plan, _) => {
                 Progress { key: "busy.follow", args: args(plan.until), percent: share(plan.until) }
+            }
+            Job::Branch(replay) => {
+                let args = vec![("now", replay.now().to_string()), ("end", replay.end.to_string())];
+                Progress { key: "busy.branch", args, percent: None }
             }
             Job::FindOut(search) => {
                 Progress { key: "belief.busy", args: vec![("now", search.now().to_string())], percent: None }

@@ -186,6 +186,8 @@ pub enum Popup {
     Faults,
     /// The speed and the size of a step.
     Speed,
+    /// The branches of the run.
+    Branches,
     /// The values of a setting in the picture.
     Setting(Setting),
     /// A menu of the whiteboard.

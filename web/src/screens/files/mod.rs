@@ -199,6 +199,7 @@ pub(super) fn chooser(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::ActMsg;
     use crate::screens::test_page::TestPage;
 
     fn drop_file(bytes: &[u8]) -> TestPage {
@@ -211,6 +212,22 @@ mod tests {
     fn the_start_of_a_file_that_is_too_large_is_not_opened() {
         let page = drop_file(&vec![b' '; MAX_FILE_BYTES + 1]);
         assert_eq!(page.model.notice().map(|it| it.key), Some("files.too-large"));
+    }
+
+    #[test]
+    fn a_run_file_that_was_cut_off_gets_a_remark_and_a_written_scenario_does_not() {
+        let mut page = TestPage::open("sandbox");
+        page.send(ActMsg::Line("crash broker-1".into()));
+        let whole = page.model.text();
+        let notice = |text: &str| drop_file(text.as_bytes()).model.notice().map(|it| it.key);
+        for last_line in ["\nend ", "\nseek ", "\n@"] {
+            let end = whole.rfind(last_line).expect(last_line);
+            assert_eq!(notice(&whole[..=end]), Some("notice.no-checksum"), "{last_line}");
+        }
+        assert_eq!(notice(&whole[..whole.len() - 4]), Some("notice.no-checksum"));
+        for text in [&whole, &whole.replace('\n', "\r\n"), "format 5\nbrokers 3\n----\nrun 1s\n"] {
+            assert_eq!(notice(text), Some("notice.loaded"), "{text}");
+        }
     }
 
     #[test]

@@ -6,13 +6,13 @@ use super::axis;
 use crate::model::filter::Row;
 use crate::model::{Model, Tab};
 use crate::run::same::Same;
+use crate::run::session::{BranchInfo, is_external};
 use kraftscope_core::check::{INVARIANTS, State};
-use kraftscope_core::history::{BranchInfo, Intervention};
+use kraftscope_core::history::Intervention;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::mode::Mode;
 use kraftscope_core::note::NoteLane;
 use kraftscope_core::time::Time;
-use kraftscope_core::world::action::Action;
 use std::rc::Rc;
 use yew::Html;
 
@@ -61,7 +61,7 @@ pub(crate) struct TimelineView {
     pub loop_range: Option<(Time, Time)>,
     /// The user's interventions, with their indexes.
     pub done: Vec<(u32, Intervention)>,
-    /// The run's branches, which are only worth showing if there is more than one.
+    /// The run's branches, if it has more than one.
     pub branches: Vec<BranchInfo>,
     /// Whether nothing has happened yet.
     pub empty: bool,
@@ -121,12 +121,6 @@ pub(super) fn end_time(model: &Model) -> Time {
 }
 
 fn timeline(model: &Model) -> TimelineView {
-    let mut branches = model.session.branches();
-    for branch in branches.iter_mut().filter(|branch| branch.current) {
-        // The current branch grows every frame, and its extent is already visible.
-        branch.end = StepId(0);
-        branch.end_time = Time::ZERO;
-    }
     TimelineView {
         tab: model.panels.tab,
         more: model.more,
@@ -134,18 +128,16 @@ fn timeline(model: &Model) -> TimelineView {
         zoomed: model.zoom.is_some(),
         loop_range: model.player.loop_range,
         done: flags(model),
-        branches,
+        branches: model.session.branches(model.lang),
         empty: model.session.end() == StepId(0),
     }
 }
 
 /// The user's interventions, with their indexes. Requests from external clients get no flag.
 fn flags(model: &Model) -> Vec<(u32, Intervention)> {
-    let is_clients =
-        |done: &Intervention| matches!(done.action, Action::Call(_, command) if command.is_external());
     let first = model.session.first_event();
     let all = (0..).zip(model.session.interventions()).skip_while(|(_, done)| done.event <= first);
-    all.filter(|(_, done)| !is_clients(done)).map(|(number, done)| (number, *done)).collect()
+    all.filter(|(_, done)| !is_external(&done.action)).map(|(number, done)| (number, *done)).collect()
 }
 
 fn events(model: &Model) -> EventsView {

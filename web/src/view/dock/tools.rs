@@ -5,10 +5,11 @@ use super::events::{self, LANES};
 use super::state::{EventsView, Panel, TimelineView, end_time};
 use crate::i18n::{Lang, t, tr};
 use crate::model::filter::FilterMsg;
-use crate::model::{ActMsg, PageMsg, Tab, TimeMsg};
+use crate::model::{PageMsg, Tab, TimeMsg};
 use crate::run::marks::{Scale, lane_name};
+use crate::run::session::BranchInfo;
+use crate::view::overlay::branch_button;
 use crate::view::props::Dispatcher;
-use kraftscope_core::history::BranchInfo;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::NoteLane;
 use kraftscope_core::time::Time;
@@ -77,32 +78,13 @@ fn circling(lang: Lang, (from, to): (Time, Time), send: &Dispatcher) -> Html {
     }
 }
 
+/// The menu of the branches, and the name of the one that the timeline shows.
 fn branches(lang: Lang, branches: &[BranchInfo], send: &Dispatcher) -> Html {
-    let button = |(place, branch): (usize, &BranchInfo)| {
-        let number = (place + 1).to_string();
-        let title = if branch.current {
-            t(lang, "dock.branch.current", &[("n", number.clone())])
-        } else {
-            let args = [
-                ("n", number.clone()),
-                ("event", branch.forked_at.0.to_string()),
-                ("end", branch.end_time.to_string()),
-                ("acts", branch.interventions.to_string()),
-            ];
-            t(lang, "dock.branch.title", &args)
-        };
-        html! {
-            <button key={place} class="button" data-testid={format!("branch-{place}")} aria-pressed={branch.current.to_string()}
-                title={title.clone()} aria-label={title}
-                onclick={send.on_click(ActMsg::Switch(place as u32))}>
-                { number }
-            </button>
-        }
-    };
+    let current = branches.iter().find(|branch| branch.end.is_none()).map(|branch| branch.name.clone());
     html! {
-        <div class="dock-branches" role="group" aria-label={tr(lang, "dock.branches")}>
-            <span class="note">{ tr(lang, "dock.branches") }</span>
-            { for branches.iter().enumerate().map(button) }
+        <div class="dock-branches">
+            { branch_button(lang, "dock-branches", branches.len(), send) }
+            <span class="note" data-testid="current-branch" title={current.clone()}>{ current.unwrap_or_default() }</span>
         </div>
     }
 }

@@ -2,14 +2,15 @@
 
 use super::stored::StoredMetadata;
 use super::{InspectorProps, inspector};
-use crate::i18n::{Lang, t, tr};
+use crate::i18n::{Lang, tr};
 use crate::model::{ActMsg, PageMsg};
 use crate::run::same::Same;
 use crate::run::select::Selection;
+use crate::run::session::BranchInfo;
+use crate::view::overlay::branch_label;
 use crate::view::props::Dispatcher;
 use crate::widgets::icon::icon;
 use kraftscope_core::config::Settings;
-use kraftscope_core::history::BranchInfo;
 use kraftscope_core::view::ClusterView;
 use kraftscope_core::world::words::Names;
 use std::rc::Rc;
@@ -64,25 +65,20 @@ fn waits(lang: Lang, stuck: &[String]) -> Html {
 
 fn branch_list(lang: Lang, branches: &[BranchInfo], send: &Dispatcher) -> Html {
     let lines = branches.iter().enumerate().map(|(i, branch)| {
-        let args = [
-            ("n", (i + 1).to_string()),
-            ("from", branch.forked_at.0.to_string()),
-            ("end", branch.end_time.to_string()),
-            ("actions", branch.interventions.to_string()),
-        ];
+        let is_current = branch.end.is_none();
         html! {
             <li key={i}>
                 <button class="course" data-testid={format!("branch-{i}")}
-                    aria-current={branch.current.to_string()} disabled={branch.current}
+                    aria-current={is_current.to_string()} disabled={is_current}
                     onclick={send.on_click(ActMsg::Switch(i as u32))}>
-                    { t(lang, "right.branch", &args) }
+                    { branch_label(lang, branch) }
                 </button>
             </li>
         }
     });
     html! {
         <section class="group" data-testid="branches">
-            <h3 class="caps">{ tr(lang, "right.branches") }</h3>
+            <h3 class="caps">{ tr(lang, "branch.title") }</h3>
             <ul>{ for lines }</ul>
         </section>
     }

@@ -1,5 +1,6 @@
 //! Overlays: menus, search, conditions, shortcuts and sharing. Escape or a click outside closes them.
 
+mod branches;
 mod copy;
 mod help;
 mod menu;
@@ -8,6 +9,7 @@ mod popup;
 mod share;
 mod until;
 
+pub(crate) use branches::{branch_button, branch_label};
 pub(crate) use popup::popup_button;
 
 use super::props::Dispatcher;

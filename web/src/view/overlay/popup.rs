@@ -1,5 +1,6 @@
 //! The menus of the shell's buttons.
 
+use super::branches::{branch_label, limit_note};
 use super::menu::{Popover, entry, line};
 use crate::activities::compare::CompareMsg;
 use crate::activities::drawn::{DrawnMsg, may_edit_moment};
@@ -11,7 +12,8 @@ use crate::input::menu;
 use crate::model::activity::Seek;
 use crate::model::mode::releases;
 use crate::model::{
-    LinkMsg, Model, Overlay, PageMsg, Popup, PresentMsg, RunMsg, SequenceMsg, Theme, TimeMsg, WidthClass,
+    ActMsg, LinkMsg, Model, Overlay, PageMsg, Popup, PresentMsg, RunMsg, SequenceMsg, Theme, TimeMsg,
+    WidthClass,
 };
 use crate::platform::{about, dom};
 use crate::run::select::WindowPoint;
@@ -55,6 +57,7 @@ pub(super) fn popup(
         Popup::Mode => ("modes", list.modes(model)),
         Popup::Faults => ("faults", list.faults(model)),
         Popup::Speed => ("speed", list.speed(model)),
+        Popup::Branches => ("branch-list", list.branches(model)),
         Popup::Setting(Setting::Sending(producer)) => {
             list.items(menu::sending::items(producer, model));
             ("sending", "scene.send")
@@ -170,6 +173,17 @@ impl List<'_> {
             ));
         }
         "menu.setting"
+    }
+
+    fn branches(&mut self, model: &Model) -> &'static str {
+        for (number, branch) in (0..).zip(model.session.branches(model.lang)) {
+            let label = branch_label(self.lang, &branch);
+            let is_current = branch.end.is_none();
+            let msg = if is_current { PageMsg::Close.into() } else { ActMsg::Switch(number).into() };
+            self.choice(&format!("to-branch-{number}"), label, Some(is_current), msg);
+        }
+        self.entries.extend(limit_note(model).map(|note| text("li", "note", note)));
+        "branch.title"
     }
 
     fn faults(&mut self, model: &Model) -> &'static str {

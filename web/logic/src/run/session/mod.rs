@@ -4,9 +4,14 @@
 //! with it. Invariant: after every public call the view matches the cursor, except for the calls that document
 //! otherwise.
 
+mod branches;
+mod counterpart;
 mod drawn;
+mod extras;
 mod feed;
+mod grouping;
 mod key_records;
+mod labels;
 mod notable;
 mod opening;
 mod plan;
@@ -15,7 +20,10 @@ mod sites;
 mod story;
 mod view;
 
+pub use branches::{BranchReplay, MAX_BRANCHES};
+pub use extras::SessionExtras;
 pub use feed::{Feed, FeedUpdate};
+pub use labels::{BranchInfo, is_external};
 pub(crate) use opening::COMMIT_SPAN;
 pub use opening::has_actions;
 pub use plan::Plan;
@@ -27,7 +35,7 @@ use super::same::Same;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::explain;
 use kraftscope_core::history::{
-    self, BranchInfo, History, Intervention, MAX_EVENTS_PER_LINE, NoteLog, ScriptRunner, StepLog,
+    self, History, Intervention, MAX_EVENTS_PER_LINE, NoteLog, ScriptRunner, StepLog,
 };
 use kraftscope_core::id::StepId;
 use kraftscope_core::scenario::{Condition, ScenarioError};
@@ -56,6 +64,7 @@ pub(crate) struct ActOutcome {
 #[derive(Debug)]
 pub struct Session {
     history: History,
+    branches: branches::Branches,
     view: RefCell<Same<ClusterView>>,
     /// Whether a beat has moved the cursor since `view` was built.
     is_view_stale: Cell<bool>,
@@ -106,6 +115,7 @@ impl Session {
         let timing = self.history.set_script_timing(history::ScriptTiming::Exact);
         let result = reading.go_on(&mut self.history, events);
         self.history.set_script_timing(timing);
+        self.keep_branches();
         result.map_err(|error| error.to_string())
     }
 
@@ -139,6 +149,7 @@ impl Session {
             told: RefCell::default(),
             names: Rc::new(history.names()),
             history,
+            branches: branches::Branches::default(),
             marks: Marks::default(),
             user_actions: Vec::new(),
             by_role: Vec::new(),
@@ -148,6 +159,7 @@ impl Session {
             recheck: None,
             key_records: None,
         };
+        session.keep_branches();
         session.marks.extend(&session.history);
         session
     }
@@ -355,7 +367,6 @@ impl Session {
     /// Performs actions at the cursor, at time `at`. Returns an error message if the first action is rejected; later
     /// rejections are ignored.
     pub(crate) fn act(&mut self, at: Time, actions: &[Action]) -> Result<ActOutcome, String> {
-        let mut done = ActOutcome { kept: None };
         let mut count = 0;
         let before = self.event();
         let actions = together(actions.to_vec(), self.history.sim().world());
@@ -366,7 +377,6 @@ impl Session {
             match self.history.act(at, action) {
                 Ok(acted) => {
                     count += 1;
-                    done.kept = done.kept.or(acted.kept);
                     let notes = self.history.first_note(acted.event);
                     self.marks.truncate(StepId(acted.event.0.saturating_sub(1)), notes);
                 }
@@ -375,12 +385,13 @@ impl Session {
                 Err(_) => {}
             }
         }
-        self.forget_roles_after(before);
+        self.keep_branches();
+        self.forget_actions_after(StepId(self.event().0 - u64::from(count)));
         self.user_actions.push((self.event(), count));
         self.past += 1;
         self.same_until = before;
         self.refresh();
-        Ok(done)
+        Ok(ActOutcome { kept: self.latest_kept_branch() })
     }
 
     /// Makes the last two user actions one, so that they are undone together.
@@ -418,14 +429,17 @@ impl Session {
         // The cursor can be between the interventions of one action, which are consecutive events.
         let action = self.user_actions.iter().rev().find_map(|&(end, count)| {
             let done = u64::from(count).checked_sub(end.0.checked_sub(last?.0)?)?;
-            (done > 0 && self.interventions().iter().any(|it| it.event == end)).then_some((Some(end), done))
+            (done > 0 && self.interventions().iter().any(|it| it.event == end)).then_some(done)
         });
-        let (last, count) = action.unwrap_or((last, 1));
+        let count = action.unwrap_or(1);
         let mut undone = false;
         for _ in 0..count {
             undone |= self.history.undo();
         }
-        self.user_actions.retain(|(event, _)| Some(*event) != last);
+        self.keep_branches();
+        if undone {
+            self.forget_actions_after(self.event());
+        }
         self.marks.truncate(self.event(), self.history.note_count());
         self.past += 1;
         self.same_until = self.event();
@@ -473,22 +487,11 @@ impl Session {
     }
 
     fn rebuild(&mut self) {
+        self.keep_branches();
         self.marks = Marks::default();
         self.past += 1;
         self.same_until = StepId(0);
         self.refresh();
-    }
-
-    /// All branches of the run.
-    pub fn branches(&self) -> Vec<BranchInfo> {
-        self.history.branches()
-    }
-
-    /// Switches to another branch and seeks to its end.
-    pub(crate) fn switch(&mut self, number: u32) -> bool {
-        let switched = self.history.switch(number);
-        self.rebuild();
-        switched
     }
 
     /// The log entry of the event at the cursor.

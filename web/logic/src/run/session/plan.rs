@@ -1,6 +1,7 @@
 //! Replays one run's actions in another run, with a different configuration, release, mode or seed.
 
 use super::Session;
+use super::counterpart::LEEWAY;
 use crate::run::roles::{Cast, Roles, targets};
 use kraftscope_core::account::is_repair;
 use kraftscope_core::compare::Inapplicable;
@@ -10,6 +11,7 @@ use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::time::Time;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
+use kraftscope_core::world::message_description::MessageDescription;
 use std::collections::VecDeque;
 
 /// Another run's actions, to be applied to this run.
@@ -36,6 +38,8 @@ pub struct Plan {
 struct Planned {
     time: Time,
     action: Action,
+    /// The message that it acts on, which has another id in this run.
+    message: Option<MessageDescription<'static>>,
     /// Whether it belongs to the same user action as the previous one.
     is_joined: bool,
     /// The fault by role that it belongs to.
@@ -46,10 +50,10 @@ struct Planned {
 #[derive(Clone, Debug)]
 pub(super) struct FaultByRole {
     /// Its first intervention. The entry is void if the run no longer has that.
-    first: (StepId, Action),
-    roles: Roles,
+    pub(super) first: (StepId, Action),
+    pub(super) roles: Roles,
     /// The nodes that had those roles.
-    cast: Cast,
+    pub(super) cast: Cast,
 }
 
 impl Session {
@@ -58,11 +62,6 @@ impl Session {
         let first = self.user_actions.last().and_then(|(end, _)| self.first_of_user_action(*end));
         let first = first.map(|done| (done.event, done.action));
         self.by_role.extend(first.map(|first| FaultByRole { first, roles, cast }));
-    }
-
-    /// Forgets the faults by role after this event, where the run is about to change.
-    pub(super) fn forget_roles_after(&mut self, event: StepId) {
-        self.by_role.retain(|fault| fault.first.0 <= event);
     }
 
     /// Whether any fault was chosen by role.
@@ -102,7 +101,13 @@ impl Session {
         let planned = |done: &Intervention| {
             let first = self.first_of_user_action(done.event).unwrap_or(done);
             let by_role = if adapts { self.fault_by_role(first).cloned() } else { None };
-            Planned { time: done.time, action: done.action, is_joined: first.event != done.event, by_role }
+            Planned {
+                time: done.time,
+                action: done.action,
+                message: done.message,
+                is_joined: first.event != done.event,
+                by_role,
+            }
         };
         Plan {
             left: self.interventions().iter().map(planned).collect(),
@@ -119,8 +124,8 @@ impl Session {
     /// Applies a plan for about `events` events, and returns whether it is complete. Actions from another mode are
     /// mapped to their equivalents.
     pub(crate) fn follow_plan(&mut self, plan: &mut Plan, events: u64) -> bool {
-        while let Some(time) = plan.left.front().map(|planned| planned.time) {
-            if !self.history.seek_time(time, events) {
+        while let Some(time) = plan.left.front().map(Planned::earliest_time) {
+            if !self.history.seek_time(time.max(self.now()), events) {
                 return false;
             }
             if let Some(planned) = plan.left.pop_front()
@@ -149,8 +154,17 @@ impl Session {
             plan.cast = pairs.map(|(old, new)| (*old, *new)).collect();
         }
         let action = plan.recast(planned);
-        let action = if plan.adapts { here(action, self.history.sim().world())? } else { action };
-        let done = self.history.act(planned.time.max(self.now()), action);
+        let counterpart = planned.message.and_then(|it| self.seek_counterpart(action, &it, planned.time));
+        let action = match counterpart {
+            Some(action) => action,
+            None if plan.adapts || planned.message.is_some() => here(action, self.history.sim().world())?,
+            None => action,
+        };
+        let time = self.next_due().map_or(planned.time, |due| due.min(planned.time)).max(self.now());
+        if plan.resume_time == Some(planned.time) {
+            plan.resume_time = Some(time.min(planned.time));
+        }
+        let done = self.history.act(time, action);
         let event = done.map_err(|refused| Inapplicable::NotNow(refused.to_string()))?.event;
         match plan.user_actions.last_mut() {
             Some(last) if planned.is_joined => *last = (event, last.1 + 1),
@@ -159,6 +173,12 @@ impl Session {
         let first = (event, action);
         self.by_role.extend(opened.map(|(fault, cast)| FaultByRole { first, roles: fault.roles, cast }));
         Ok(())
+    }
+}
+
+impl Planned {
+    const fn earliest_time(&self) -> Time {
+        if self.message.is_some() { Time(self.time.0.saturating_sub(LEEWAY.0)) } else { self.time }
     }
 }
 
