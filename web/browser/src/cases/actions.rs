@@ -168,14 +168,12 @@ fn reshapes(page: &mut Page) -> Result<()> {
     let set = "const field = document.querySelector('[data-testid=field-brokers]'); field.value = ''; field.focus()";
     page.run(set, &[])?;
     page.type_into("field-brokers", "5")?;
-    page.press(&["Tab"])?;
     page.click("apply")?;
     page.wait_until("kraftscope.view().brokers.length === 5")?;
     // Earlier actions are replayed on the new cluster configuration.
     page.run("kraftscope.act('crash broker-1')", &[])?;
     page.run(set, &[])?;
     page.type_into("field-brokers", "4")?;
-    page.press(&["Tab"])?;
     page.click("apply-again")?;
     page.wait_until("kraftscope.view().brokers.length === 4 && kraftscope.text().includes('crash broker-1')")
 }

@@ -36,7 +36,8 @@ fn shows(text: &str) -> String {
 
 fn choose(page: &Page, id: &str, value: &str) -> Result<()> {
     let body = "const field = document.querySelector(`[data-testid=${arguments[0]}]`); field.value = arguments[1]; \
-                field.dispatchEvent(new Event('change', { bubbles: true })); return field.value";
+                for (const name of ['input', 'change']) field.dispatchEvent(new Event(name, { bubbles: true })); \
+                return field.value";
     let now = page.run(body, &[json!(id), json!(value)])?;
     ensure!(now == json!(value), "{id} offers no {value}, but {now}");
     Ok(())

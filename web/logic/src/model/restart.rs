@@ -83,15 +83,16 @@ impl Model {
     }
 
     /// The cluster with the partitions, `acks`, rates and topic settings that it has at the cursor.
-    pub(super) fn current_genesis(&self) -> Genesis {
+    pub fn current_genesis(&self) -> Genesis {
         let mut genesis = self.session.genesis().clone();
         genesis.settings.set_semantics(Semantics::Current);
         let view = self.session.view();
         for topic in &mut genesis.topics {
             let Some(last) = view.partitions.iter().rfind(|row| row.topic == topic.name) else { continue };
             topic.partitions = last.partition.partition + 1;
-            // A Raft group has no ISR.
-            if last.min_isr > 0 {
+            // A Raft group has no ISR. A value that has not changed keeps following the setting.
+            let configured = topic.min_insync_replicas.unwrap_or(genesis.settings.min_insync_replicas);
+            if last.min_isr > 0 && last.min_isr != configured {
                 topic.min_insync_replicas = Some(last.min_isr);
             }
             if last.unclean_election || topic.unclean_leader_election_enable.is_some() {
@@ -100,7 +101,9 @@ impl Model {
         }
         for (spec, producer) in genesis.producers.iter_mut().zip(&view.producers) {
             if producer.health != Health::Down {
-                spec.acks = Some(producer.acks);
+                if producer.acks != spec.acks_with(&genesis.settings) {
+                    spec.acks = Some(producer.acks);
+                }
                 spec.interval = producer.interval;
             }
         }

@@ -31,6 +31,8 @@ pub(super) struct Draft {
     wrong: Vec<InvalidField>,
     /// Why the last choice could not be applied.
     choice_error: Option<String>,
+    /// The field that was typed in last, and its text. It is shown as typed, or the next keystroke would land in other text.
+    pub(super) typing: Option<(Field, String)>,
     /// The search query for the list of settings.
     pub(super) search: String,
 }
@@ -43,6 +45,7 @@ impl Draft {
             next: genesis.clone(),
             wrong: Vec::new(),
             choice_error: None,
+            typing: None,
             search: String::new(),
         }
     }
@@ -88,7 +91,9 @@ impl Draft {
 
     /// The text to show in a field.
     pub(super) fn text(&self, field: Field, legal: impl ToString) -> String {
-        self.wrong(field).map_or_else(|| legal.to_string(), |wrong| wrong.text.clone())
+        let typed = self.typing.as_ref().filter(|(typing, _)| *typing == field).map(|(_, text)| text);
+        let text = typed.or_else(|| Some(&self.wrong(field)?.text));
+        text.cloned().unwrap_or_else(|| legal.to_string())
     }
 
     /// A field's validation error.
@@ -188,13 +193,15 @@ impl Draft {
                 // A transactional id belongs to a single producer.
                 let like =
                     ProducerSpec { transactional: Default::default(), reads: Default::default(), ..like };
-                next.producers.resize(number(text)?, like);
+                next.producers.resize(number::<u8>(text)?.into(), like);
             }
             Field::Consumers => {
                 let topics = next.topics.iter().map(|topic| topic.name).collect();
                 let group = next.consumers.first().and_then(|like| like.group);
-                next.consumers
-                    .resize(number(text)?, ConsumerSpec { topics, group, ..ConsumerSpec::default() });
+                next.consumers.resize(
+                    number::<u8>(text)?.into(),
+                    ConsumerSpec { topics, group, ..ConsumerSpec::default() },
+                );
             }
             Field::Group => {
                 let name = Text::new(text).ok_or_else(|| format!("{text}?"))?;

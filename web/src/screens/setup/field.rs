@@ -1,12 +1,17 @@
 //! The form's text fields and choices.
 
 use super::presets::SiteLayout;
-use kraftscope_core::config::{Acks, CleanupPolicy};
+use kraftscope_core::config::{self, Acks, CleanupPolicy};
 use kraftscope_core::time::Span;
 use kraftscope_core::world::net::Latency;
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+/// A key of the table of settings. Serde would try to borrow a plain `&str` from its input.
+type SettingKey = &'static str;
 
 /// A field whose text has to be parsed. Topics and producers are identified by their index.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Field {
     /// The seed of the run.
     Seed,
@@ -29,11 +34,11 @@ pub enum Field {
     /// The milliseconds between a producer's records.
     Interval(usize),
     /// The setting with this Kafka key.
-    Setting(&'static str),
+    Setting(#[serde(deserialize_with = "read_key")] SettingKey),
 }
 
 /// A text field that each topic has.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TopicField {
     /// The topic's name.
     Name,
@@ -46,7 +51,7 @@ pub enum TopicField {
 }
 
 /// A value chosen from a list or with a button. Topics and producers are identified by their index.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Choice {
     /// The number of racks.
     Racks(usize),
@@ -61,7 +66,7 @@ pub enum Choice {
     /// How long a process takes to start.
     StartTime(Span),
     /// The latency of the network.
-    Latency(Latency),
+    Latency(#[serde(serialize_with = "write_latency", deserialize_with = "read_latency")] Latency),
     /// A topic's `unclean.leader.election.enable`.
     Unclean(usize, bool),
     /// A topic's `cleanup.policy`.
@@ -77,6 +82,22 @@ pub enum Choice {
 }
 
 impl Field {
+    /// The `inputmode` of the field's input. A setting can be a word or a negative number.
+    pub(super) const fn input_mode(self) -> &'static str {
+        match self {
+            Field::Group | Field::Topic(_, TopicField::Name) | Field::Setting(_) => "text",
+            Field::Seed
+            | Field::Brokers
+            | Field::Controllers
+            | Field::SpareControllers
+            | Field::ZooKeepers
+            | Field::Producers
+            | Field::Consumers
+            | Field::Topic(_, TopicField::Partitions | TopicField::Replicas | TopicField::MinIsr)
+            | Field::Interval(_) => "numeric",
+        }
+    }
+
     /// The `data-testid` of the field's input.
     pub(super) fn test_id(self) -> String {
         let name: &str = match self {
@@ -97,4 +118,20 @@ impl Field {
         };
         format!("field-{name}")
     }
+}
+
+fn read_key<'de, D: Deserializer<'de>>(input: D) -> Result<SettingKey, D::Error> {
+    let key = String::deserialize(input)?;
+    let setting = config::settings().iter().find(|setting| setting.key == key);
+    setting.map(|setting| setting.key).ok_or_else(|| D::Error::custom("unknown setting"))
+}
+
+fn write_latency<S: Serializer>(latency: &Latency, output: S) -> Result<S::Ok, S::Error> {
+    output.serialize_str(latency.name())
+}
+
+fn read_latency<'de, D: Deserializer<'de>>(input: D) -> Result<Latency, D::Error> {
+    let name = String::deserialize(input)?;
+    let latency = Latency::ALL.into_iter().find(|latency| latency.name() == name);
+    latency.ok_or_else(|| D::Error::custom("unknown latency"))
 }

@@ -24,13 +24,13 @@ use yew::prelude::*;
 
 /// A form field for a number or a name.
 pub(super) fn field(lang: Lang, draft: &Draft, field: Field, label: &str, value: &str, send: &Link) -> Html {
-    let onchange = send.on_change(move |text| SetupMsg::Set(field, text));
+    let oninput = send.on_input(move |text| SetupMsg::Set(field, text));
     let error = draft.error(field).map(str::to_owned);
     html! {
         <label class="pair">
             <span>{ tr(lang, label) }</span>
-            <input class="field number" data-testid={field.test_id()} value={draft.text(field, value)} {onchange} inputmode="numeric"
-                aria-invalid={error.is_some().to_string()} autocomplete="off" />
+            <input class="field number" data-testid={field.test_id()} value={draft.text(field, value)} {oninput} inputmode={field.input_mode()}
+                aria-invalid={error.is_some().to_string()} autocomplete="off" autocapitalize="off" />
             if let Some(error) = error { <span class="error">{ error }</span> }
         </label>
     }
@@ -205,7 +205,7 @@ pub(super) fn details(lang: Lang, draft: &Draft, send: &Link) -> Html {
             <p class="note">{ tr(lang, "left.seed.what") }</p>
             <div class="row">
                 <button class="button" data-testid="luck" onclick={send.on_click(RunMsg::Reseed)}>{ tr(lang, "left.luck") }</button>
-                <button class="button" data-testid="fresh" onclick={send.on_click(RunMsg::Fresh)}>{ tr(lang, "left.fresh") }</button>
+                <button class="button" data-testid="fresh" onclick={send.on_click(SetupMsg::Fresh)}>{ tr(lang, "left.fresh") }</button>
             </div>
             </div>
         </details>
@@ -275,7 +275,7 @@ fn warning(lang: Lang, warning: &Warning) -> String {
     tr(lang, warning.key())
 }
 
-/// The errors and warnings, and the buttons that apply the form.
+/// The errors and warnings, and the buttons that apply the form. They are always there, so that none moves under the pointer.
 pub(super) fn verdict(lang: Lang, draft: &Draft, send: &Link) -> Html {
     let error = if draft.is_changed() { draft.genesis().err() } else { None };
     html! {
@@ -287,11 +287,10 @@ pub(super) fn verdict(lang: Lang, draft: &Draft, send: &Link) -> Html {
             <div class="row">
                 <button class="button primary" data-testid="apply" disabled={!draft.is_changed() || error.is_some()}
                     onclick={send.on_click(SetupMsg::Apply)}>{ tr(lang, "left.apply") }</button>
-                if draft.is_changed() {
-                    <button class="button" data-testid="apply-again" disabled={error.is_some()}
-                        onclick={send.on_click(SetupMsg::ApplyAgain)}>{ tr(lang, "left.apply-again") }</button>
-                    <button class="button quiet" data-testid="reset" onclick={send.on_click(SetupMsg::Reset)}>{ tr(lang, "left.reset") }</button>
-                }
+                <button class="button" data-testid="apply-again" disabled={!draft.is_changed() || error.is_some()}
+                    onclick={send.on_click(SetupMsg::ApplyAgain)}>{ tr(lang, "left.apply-again") }</button>
+                <button class="button quiet" data-testid="reset" disabled={!draft.is_changed()}
+                    onclick={send.on_click(SetupMsg::Reset)}>{ tr(lang, "left.reset") }</button>
             </div>
         </div>
     }

@@ -1,6 +1,7 @@
 //! *Set up*: the form for the next cluster, random faults, and the list of settings.
 
 mod draft;
+mod edits;
 mod field;
 mod form;
 mod network;
@@ -11,7 +12,9 @@ use super::{Context, Link};
 use crate::model::{Model, PageMsg, RunMsg};
 use crate::widgets::memo::memo;
 use draft::Draft;
+use edits::{Edit, Edits};
 use field::{Choice, Field};
+use kraftscope_core::world::genesis::Genesis;
 use network::NetworkConditions;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -31,47 +34,81 @@ pub enum SetupMsg {
     RemoveTopic(usize),
     /// Reset the form to match the run.
     Reset,
+    /// Reset the form and the run to a new visitor's cluster.
+    Fresh,
     /// Start a new run from the form.
     Apply,
     /// Replay the run's actions on the cluster in the form.
     ApplyAgain,
 }
 
-/// The form, once it has been shown.
+/// The form.
 #[derive(Debug, Default)]
-pub struct Setup(Option<Rc<Draft>>);
+pub struct Setup {
+    /// `None` until the form is first shown.
+    edits: Option<Edits>,
+    /// The running cluster with those edits.
+    draft: Option<Rc<Draft>>,
+}
 
 impl Setup {
     pub(super) fn sync(&mut self, cx: &Context<'_>) {
-        let genesis = cx.model.session.genesis();
-        if cx.model.shows_left() && self.0.as_ref().is_none_or(|draft| !draft.is_based_on(genesis)) {
-            self.0 = Some(Rc::new(Draft::of(genesis)));
+        if !cx.model.shows_left() {
+            return;
+        }
+        let base = cx.model.current_genesis();
+        if self.draft.as_ref().is_none_or(|draft| !draft.is_based_on(&base)) {
+            self.draft = Some(Rc::new(self.edits.get_or_insert_with(Edits::load).draft(&base)));
         }
     }
 
     pub(super) fn update(&mut self, msg: SetupMsg, cx: &mut Context<'_>) {
-        let Some(draft) = self.0.as_mut().map(Rc::make_mut) else { return };
-        match (&msg, draft.genesis().map(Box::new)) {
-            (SetupMsg::Set(field, text), _) => draft.set(*field, text),
-            (SetupMsg::Choose(choice), _) => draft.choose(*choice),
-            (SetupMsg::Search(query), _) => draft.search.clone_from(query),
-            (SetupMsg::AddTopic, _) => draft.add_topic(),
-            (SetupMsg::RemoveTopic(number), _) => draft.remove_topic(*number),
-            (SetupMsg::Reset, _) => self.0 = None,
-            (SetupMsg::Apply, Ok(genesis)) => {
-                // Only a close-up shows the remote tier.
-                let is_new = presets::tiered_topic(cx.model.session.genesis()).is_none();
-                let topic =
-                    if is_new { presets::tiered_topic(&genesis).map(|topic| topic.name) } else { None };
-                cx.send(RunMsg::Begin(genesis));
-                if let Some(topic) = topic {
-                    cx.send(PageMsg::Scene(format!("partition {topic}-0")));
+        let edits = self.edits.get_or_insert_with(Edits::load);
+        match msg {
+            SetupMsg::Set(field, text) => edits.add(Edit::Set(field, text)),
+            SetupMsg::Choose(choice) => edits.add(Edit::Choose(choice)),
+            SetupMsg::Search(query) => edits.search = query,
+            SetupMsg::AddTopic => edits.add(Edit::AddTopic),
+            SetupMsg::RemoveTopic(number) => edits.add(Edit::RemoveTopic(number)),
+            SetupMsg::Reset => *edits = Edits::default(),
+            SetupMsg::Fresh => {
+                *edits = Edits::default();
+                cx.send(RunMsg::Fresh);
+            }
+            SetupMsg::Apply => {
+                if let Some(genesis) = take_cluster(edits, &cx.model.current_genesis()) {
+                    begin(genesis, cx);
                 }
             }
-            (SetupMsg::ApplyAgain, Ok(genesis)) => cx.send(RunMsg::Again(genesis)),
-            // The form shows the error.
-            (_, Err(_)) => {}
+            // The repeated actions include the changes that were made in the picture.
+            SetupMsg::ApplyAgain => {
+                if let Some(genesis) = take_cluster(edits, cx.model.session.genesis()) {
+                    cx.send(RunMsg::Again(Box::new(genesis)));
+                }
+            }
         }
+        edits.save();
+        self.draft = None;
+        self.sync(cx);
+    }
+}
+
+/// The edited cluster, unless the form shows an error. The edits stay if the model is going to refuse that cluster.
+fn take_cluster(edits: &mut Edits, base: &Genesis) -> Option<Genesis> {
+    let genesis = edits.draft(base).genesis().ok()?;
+    if genesis.refusal().is_none() {
+        *edits = Edits::default();
+    }
+    Some(genesis)
+}
+
+fn begin(genesis: Genesis, cx: &mut Context<'_>) {
+    // Only a close-up shows the remote tier.
+    let is_new = presets::tiered_topic(cx.model.session.genesis()).is_none();
+    let topic = if is_new { presets::tiered_topic(&genesis).map(|topic| topic.name) } else { None };
+    cx.send(RunMsg::Begin(Box::new(genesis)));
+    if let Some(topic) = topic {
+        cx.send(PageMsg::Scene(format!("partition {topic}-0")));
     }
 }
 
@@ -85,7 +122,9 @@ struct Props {
 
 /// The panel's contents.
 pub(crate) fn view(setup: &Setup, model: &Model, link: &Link) -> Html {
-    let (Some(draft), sim) = (setup.0.clone(), model.session.history().sim()) else { return Html::default() };
+    let (Some(draft), sim) = (setup.draft.clone(), model.session.history().sim()) else {
+        return Html::default();
+    };
     let rates = sim.rates().iter().map(|(rate, parts)| (*rate, *parts)).collect();
     let conditions = NetworkConditions { latency: sim.net().latency, rates };
     let panel = |Props { lang, draft, conditions, link }: &Props| {
@@ -102,13 +141,14 @@ pub(crate) fn view(setup: &Setup, model: &Model, link: &Link) -> Html {
 mod tests {
     use super::field::TopicField;
     use super::*;
-    use crate::model::PageMsg;
+    use crate::model::ActMsg;
     use crate::run::select::Selection;
     use crate::screens::test_page::TestPage;
     use kraftscope_core::config::CleanupPolicy;
     use kraftscope_core::id::NodeId;
     use kraftscope_core::time::Span;
     use kraftscope_core::view::{BrokerPhase, Health};
+    use kraftscope_core::world::net::Latency;
 
     fn apply(edits: impl IntoIterator<Item = SetupMsg>) -> TestPage {
         let mut page = TestPage::open("sandbox");
@@ -116,6 +156,76 @@ mod tests {
         edits.into_iter().for_each(|edit| page.send(edit));
         page.send(SetupMsg::Apply);
         page
+    }
+
+    fn opened() -> TestPage {
+        let mut page = TestPage::open("sandbox");
+        if !page.model.shows_left() {
+            page.send(PageMsg::ToggleLeft);
+        }
+        page
+    }
+
+    fn type_into(page: &mut TestPage, field: Field, text: &str) {
+        for end in 0..=text.len() {
+            page.send(SetupMsg::Set(field, text[..end].into()));
+        }
+    }
+
+    fn draft(page: &TestPage) -> &Draft {
+        page.screens.setup.draft.as_deref().expect("the form is shown")
+    }
+
+    #[test]
+    fn a_value_can_be_applied_as_soon_as_it_is_typed() {
+        let mut page = opened();
+        type_into(&mut page, Field::Brokers, "5");
+        assert!(draft(&page).is_changed() && draft(&page).genesis().is_ok());
+        page.send(SetupMsg::Apply);
+        assert_eq!(page.model.session.view().brokers.len(), 5);
+        assert!(!draft(&page).is_changed());
+    }
+
+    #[test]
+    fn a_half_typed_value_leaves_no_trace() {
+        let mut page = opened();
+        type_into(&mut page, Field::Topic(1, TopicField::Name), "orders-eu");
+        let topics = &draft(&page).shape().producers[0].topics;
+        assert_eq!(Vec::from_iter(topics.iter().map(|name| name.as_str())), ["orders", "orders-eu"]);
+        type_into(&mut page, Field::Brokers, "1 ");
+        assert_eq!(draft(&page).text(Field::Brokers, 1), "1 ");
+    }
+
+    #[test]
+    fn the_form_has_the_values_that_were_set_in_the_picture_and_keeps_its_own() {
+        let mut page = opened();
+        type_into(&mut page, Field::Brokers, "5");
+        for line in ["min-isr orders 3", "run 1s"] {
+            page.send(ActMsg::Line(line.into()));
+        }
+        assert_eq!(draft(&page).shape().topics[0].min_insync_replicas, Some(3));
+        page.send(SetupMsg::Apply);
+        let view = page.model.session.view();
+        assert_eq!((view.brokers.len(), view.partitions[0].min_isr), (5, 3));
+    }
+
+    #[test]
+    fn a_reload_keeps_the_form_until_it_is_discarded() {
+        let mut page = opened();
+        page.send(SetupMsg::Choose(Choice::Latency(Latency::ALL[2])));
+        page.send(SetupMsg::Search("lag".into()));
+        type_into(&mut page, Field::Setting("replica.lag.time.max.ms"), "9000");
+        type_into(&mut page, Field::Brokers, "1001-");
+        assert_eq!(draft(&opened()), draft(&page));
+        page.send(SetupMsg::Reset);
+        assert!(!draft(&opened()).is_changed());
+    }
+
+    #[test]
+    fn names_get_a_keyboard_with_letters() {
+        let fields =
+            [Field::Group, Field::Topic(0, TopicField::Name), Field::Setting("acks"), Field::Producers];
+        assert_eq!(fields.map(Field::input_mode), ["text", "text", "text", "numeric"]);
     }
 
     #[test]

@@ -9,6 +9,7 @@ use kraftscope_core::world::genesis::{
     Genesis, MAX_BROKERS, MAX_CLIENTS, MAX_CONTROLLERS, MAX_ZOOKEEPERS, TopicSpec,
 };
 use kraftscope_core::world::sites::Sites;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
 const NAMES: [&str; 3] = ["east", "west", "north"];
@@ -16,7 +17,7 @@ const NAMES: [&str; 3] = ["east", "west", "north"];
 const DISTANCES: [(usize, usize, u64); 3] = [(0, 1, 6), (0, 2, 15), (1, 2, 17)];
 
 /// The number of sites, in which those without brokers count as one half: `0`, `2` or `2.5`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SiteLayout {
     /// The number of sites that have brokers.
     whole: usize,
