@@ -3,20 +3,23 @@
 use super::{Item, clients, item, page, task};
 use crate::model::{Model, Overlay, PageMsg};
 use crate::run::select::Selection;
+use crate::run::sending::record;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, Text};
 use kraftscope_core::node::Command;
 use kraftscope_core::time::Span;
-use kraftscope_core::view::Health;
+use kraftscope_core::view::{Health, PartitionView};
 use kraftscope_core::world::action::Action;
 
 /// In a topic with three partitions, each of these keys has its own, and its own colour.
 const KEYS: [&str; 3] = ["bob", "cy", "eve"];
 const SEVERAL_RECORDS: u32 = 3;
+/// The most other topics that get an item. Any topic has the whole menu in its close-up.
+const MAX_OTHER_TOPICS: usize = 6;
 /// The interval of *Keep sending*. Each write is over before the next begins.
 const STEADY_INTERVAL: Span = Span::secs(2);
 
-/// The items for the scene's first topic. A lesson has its own menus, and a transaction needs more than a send.
+/// The items for the scene's first topic, and one for each other topic. A lesson has its own menus, and a transaction needs more than a send.
 pub(crate) fn items(node: NodeId, model: &Model) -> Vec<Item> {
     let view = model.session.view();
     let mut running = view.producers.iter().filter(|it| it.health == Health::Up);
@@ -42,6 +45,10 @@ pub(crate) fn items(node: NodeId, model: &Model) -> Vec<Item> {
     let keys = KEYS.into_iter().filter_map(Text::new);
     items.extend(keys.clone().map(|key| item("send-with-key", vec![send(None, key, 1)]).with("key", key)));
     items.push(item("send-each-key", keys.map(|key| send(None, key, 1)).collect()));
+    let is_other_topic = |it: &&PartitionView| it.partition.partition == 0 && it.partition.topic != topic;
+    for other in Subject::Logs.partitions(&view).filter(is_other_topic).take(MAX_OTHER_TOPICS) {
+        items.push(item("send-to", vec![record(producer, other)]).with("topic", other.topic));
+    }
     let set_rate = |interval| vec![Action::Call(node, Command::SetRate { interval })];
     items.push(if producer.interval == Span::ZERO {
         item("keep-sending", set_rate(STEADY_INTERVAL))
@@ -69,8 +76,23 @@ pub(crate) fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::ActMsg;
+    use crate::model::{ActMsg, RunMsg};
     use crate::run::session::Session;
+
+    #[test]
+    fn with_two_topics_the_menu_offers_both() {
+        let mut model = Model::sample();
+        model.send(RunMsg::Load(
+            "topic orders\ntopic audit partitions 2\nproducer topics orders\n----\nuntil ready\n".into(),
+        ));
+        let mut sends = items(NodeId::producer(1), &model);
+        sends.retain(|item| item.name == "send-to");
+        let [item] = &sends[..] else { panic!("one item for the other topic") };
+        assert_eq!(item.label(model.lang), "One record to audit");
+        model.send(item.msg());
+        model.send(ActMsg::Line("run 2s".into()));
+        assert!(model.session.holds("hw audit-0 >= 1"));
+    }
 
     #[test]
     fn a_typed_record_survives_a_reload_or_is_refused() {
