@@ -2,6 +2,7 @@
  * The loader: it chooses the language, downloads what the page starts with, and runs the placeholder until then.
  * The app replaces the whole body once it starts, so there is nothing to clean up.
  */
+import { guardSkip } from './double-click.js';
 import { fetchText, withTimeout } from './download/attempt.js';
 import { discard, script, singleFile, style, text, wasm } from './download/files.js';
 import { retrying } from './download/retry.js';
@@ -123,6 +124,8 @@ export function initializer() {
     if (!isTyped && pasted.trim().includes('\n')) globalThis.kraftscope?.open([new File([pasted], '')]);
   });
 
+  guardSkip(window);
+
   /** The last click on the placeholder: a control, or a point in the picture. @type {Element | number[] | null} */
   let clicked = null;
   document.getElementById('boot')?.addEventListener('click', (event) => {
@@ -161,7 +164,8 @@ export function initializer() {
       if (clicked.matches('button.is-pressed')) successor(clicked)?.click();
     } else if (clicked) {
       const [clientX, clientY] = clicked;
-      const click = new MouseEvent('click', { bubbles: true, clientX, clientY });
+      // Without a click count, the page would take it for a screen reader's click, which has no position.
+      const click = new MouseEvent('click', { bubbles: true, detail: 1, clientX, clientY });
       document.elementFromPoint(clientX, clientY)?.dispatchEvent(click);
     }
   };

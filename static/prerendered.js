@@ -3,6 +3,7 @@
  * components, or else the name of what is opening. Nothing here reacts to a click; `boot.js` keeps it for the page.
  */
 import { text } from './download/files.js';
+import { isUntouched } from './progress.js';
 
 /**
  * The markup for each size of the stage, and the text files that the page needs to show the same.
@@ -67,7 +68,7 @@ function pathOf(progress) {
   const lesson = link.get('lesson');
   const card = link.get('card');
   const track = link.get('learn');
-  if (lesson) return card || !progress.includes(lesson) ? ['lesson', lesson, card] : [];
+  if (lesson) return isUntouched(progress, lesson, card) ? ['lesson', lesson, card] : [];
   return track === null || (progress && !track) ? [] : ['learn', track];
 }
 

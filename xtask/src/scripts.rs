@@ -13,8 +13,9 @@ const BIOME: &str = "@biomejs/biome@2.6.13";
 
 /// The directories with a `tsconfig.json`. The service worker has its own, because its globals differ from a page's.
 const PROJECTS: [&str; 2] = ["static", "static/offline"];
-const TESTS: [&str; 4] = [
+const TESTS: [&str; 5] = [
     "static/tests/attempts.test.mjs",
+    "static/tests/clicks.test.mjs",
     "static/tests/course.test.mjs",
     "static/tests/download.test.mjs",
     "static/tests/mirror.test.mjs",

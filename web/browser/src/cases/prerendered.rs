@@ -8,6 +8,10 @@ use serde_json::json;
 pub(super) const CASES: &[Case] = &[
     Case { name: "a link shows its card at once, and the simulator takes over in place", run: takes_over },
     Case { name: "a lesson is chosen and answered before the module has loaded", run: keeps_clicks },
+    Case {
+        name: "an early click on a letter answers, and the question is not asked again",
+        run: keeps_letter,
+    },
     Case { name: "the page keeps what the reader has scrolled to and typed", run: keeps_place },
     Case { name: "any other link says what is opening, without an unrelated picture", run: announces },
 ];
@@ -74,6 +78,23 @@ fn keeps_clicks(page: &mut Page) -> Result<()> {
     start(page, &host)?;
     page.wait_until("!document.querySelector('[data-testid=predict][data-answered=false]')")?;
     page.wait_until(&format!("document.querySelector('.narration').textContent.includes({})", json!(option)))
+}
+
+fn keeps_letter(page: &mut Page) -> Result<()> {
+    let host = open_slowly(page, "lesson=03-leader-dies&card=successor")?;
+    let letter =
+        "[...document.querySelectorAll('.prerendered .sc-svg text')].find((it) => it.textContent === 'B')";
+    page.wait_until(letter)?;
+    let click = "const { x, y, width, height } = letter.getBoundingClientRect();
+        letter.dispatchEvent(new MouseEvent('click', { bubbles: true, clientX: x + width / 2, clientY: y + height / 2 }))";
+    page.run(&format!("const letter = {letter}; {click}"), &[])?;
+    start(page, &host)?;
+    page.wait_until("localStorage.getItem('kraftscope.progress')?.includes('chose=successor:')")?;
+    host.withhold(&[MODULE]);
+    page.visit_url(&format!("{}?again#lesson=03-leader-dies&card=successor", host.url()))?;
+    page.wait_until("document.getElementById('boot-opening')?.textContent")?;
+    ensure!(page.js("!document.querySelector('.prerendered')")? == true, "the question is asked again");
+    start(page, &host)
 }
 
 fn keeps_place(page: &mut Page) -> Result<()> {
