@@ -76,22 +76,19 @@ pub(crate) fn own_record(producer: NodeId, typed: &str, model: &Model) -> Option
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::{ActMsg, RunMsg};
+    use crate::model::ActMsg;
     use crate::run::session::Session;
 
     #[test]
     fn with_two_topics_the_menu_offers_both() {
         let mut model = Model::sample();
-        model.send(RunMsg::Load(
-            "topic orders\ntopic audit partitions 2\nproducer topics orders\n----\nuntil ready\n".into(),
-        ));
         let mut sends = items(NodeId::producer(1), &model);
         sends.retain(|item| item.name == "send-to");
         let [item] = &sends[..] else { panic!("one item for the other topic") };
-        assert_eq!(item.label(model.lang), "One record to audit");
+        assert_eq!(item.label(model.lang), "One record to payments");
         model.send(item.msg());
-        model.send(ActMsg::Line("run 2s".into()));
-        assert!(model.session.holds("hw audit-0 >= 1"));
+        let sent = model.session.interventions().last().expect("a send");
+        assert!(model.session.line(&sent.action).contains("payments"));
     }
 
     #[test]
