@@ -126,21 +126,7 @@ impl Lab {
                 cx.run(Command::Render);
             }
             LabMsg::Turn(tab) => self.turn(tab, cx),
-            LabMsg::Edit(rule, caret) => {
-                let known = self.rule.clone();
-                let edited = rule.clone();
-                self.write(move |notebook| notebook.edit(&known, &edited));
-                self.set_rule(rule, cx);
-                let before = caret.and_then(|caret| self.rule.get(..caret)).unwrap_or_default();
-                let word = last_word(before);
-                if (!word.is_empty() || before.ends_with('.'))
-                    && !word.starts_with(|it: char| it.is_ascii_digit())
-                {
-                    self.update(LabMsg::Suggest(before.len()), cx);
-                } else {
-                    self.update(LabMsg::Dismiss, cx);
-                }
-            }
+            LabMsg::Edit(rule, caret) => self.edit(rule, caret, cx),
             LabMsg::Suggest(caret) => {
                 self.panel.caret = caret;
                 // A key that is pressed before the worker responds must not accept a word that no longer fits.
@@ -189,6 +175,20 @@ impl Lab {
             }
         }
         self.panel.save(&self.name);
+    }
+
+    fn edit(&mut self, rule: String, caret: Option<usize>, cx: &mut Context<'_>) {
+        let known = self.rule.clone();
+        let edited = rule.clone();
+        self.write(move |notebook| notebook.edit(&known, &edited));
+        self.set_rule(rule, cx);
+        let before = caret.and_then(|caret| self.rule.get(..caret)).unwrap_or_default();
+        let word = last_word(before);
+        if (!word.is_empty() || before.ends_with('.')) && !word.starts_with(|it: char| it.is_ascii_digit()) {
+            self.update(LabMsg::Suggest(before.len()), cx);
+        } else {
+            self.update(LabMsg::Dismiss, cx);
+        }
     }
 
     pub(super) fn receive(&mut self, client: Client, response: Response, cx: &mut Context<'_>) {
