@@ -12,8 +12,12 @@ use std::collections::BTreeSet;
 /// The number of brokers or offsets to choose from.
 const MAX_VALUES: usize = 3;
 
-/// An option's text, and whether it is right.
-type Choice = (String, bool);
+/// One of a question's options.
+struct Choice {
+    text: String,
+    /// Why it is wrong. `None` for the right option.
+    objection: Option<String>,
+}
 
 /// The part of a card before its script. `sim` is the cluster just before the decision.
 pub(super) fn write(words: &Words<'_>, candidate: &Candidate, sim: &Sim) -> String {
@@ -41,33 +45,27 @@ pub(super) fn write(words: &Words<'_>, candidate: &Candidate, sim: &Sim) -> Stri
     let values: Vec<String> =
         card.values.iter().map(|fact| format!("{}: {}", fact.label, fact.value)).collect();
     let values = (!values.is_empty()).then(|| values.join(" · "));
-    for (text, is_right) in choices(words, candidate, &replicas) {
-        let broker = replicas.iter().copied().find(|broker| text == capital(&words.node(*broker)));
-        let feedback = if is_right {
-            values.clone()
-        } else {
-            broker.and_then(|broker| objection(words, decision, sim, broker))
-        };
-        let mark = if is_right { 'x' } else { ' ' };
-        lines += &format!("\n- [{mark}] {text} :: {}", feedback.as_ref().unwrap_or(&card.rule));
+    for Choice { text, objection } in choices(words, candidate, &replicas, sim) {
+        let mark = if objection.is_none() { 'x' } else { ' ' };
+        let feedback = objection.as_ref().or(values.as_ref()).unwrap_or(&card.rule);
+        lines += &format!("\n- [{mark}] {text} :: {feedback}");
     }
     let facts: String = facts.iter().map(|fact| format!("- {fact}\n")).collect();
     format!("{facts}\n{}", fence("predict", &lines)).trim_start().to_owned()
 }
 
 /// Why this replica is not elected.
-fn objection(words: &Words<'_>, decision: &Decision, sim: &Sim, broker: NodeId) -> Option<String> {
-    let partition = sim.world().registration(decision.partition?)?;
-    let place = |node| partition.replicas.iter().position(|replica| replica == node);
+fn objection(words: &Words<'_>, decision: &Decision, sim: &Sim, broker: NodeId) -> String {
+    let partition = decision.partition.and_then(|partition| sim.world().registration(partition));
+    let place = |node| partition?.replicas.iter().position(|replica| replica == node);
+    let is_outside = partition.is_some_and(|partition| !partition.isr.contains(broker));
     let key = match decision.conclusion {
         _ if sim.world().process(broker).is_none() => "draft.wrong.down",
-        Conclusion::ElectedFromIsr | Conclusion::LeaderLost if !partition.isr.contains(broker) => {
-            "draft.wrong.outside"
-        }
-        Conclusion::ElectedFromIsr if place(broker) > place(decision.subject?) => "draft.wrong.later",
-        _ => return None,
+        Conclusion::ElectedFromIsr | Conclusion::LeaderLost if is_outside => "draft.wrong.outside",
+        Conclusion::ElectedFromIsr if place(broker) > decision.subject.and_then(place) => "draft.wrong.later",
+        _ => "draft.wrong.leader.other",
     };
-    Some(capital(&words.tell(key, &[("node", words.node(broker))])))
+    capital(&words.tell(key, &[("node", words.node(broker))]))
 }
 
 /// The decision's inputs, without what the node works out from them.
@@ -94,11 +92,12 @@ fn choices(
     words: &Words<'_>,
     Candidate { kind, decision, .. }: &Candidate,
     replicas: &[NodeId],
+    sim: &Sim,
 ) -> Vec<Choice> {
     // The right option comes first.
     let names: &[&str] = match (kind, decision.conclusion) {
-        (QuestionKind::Leader, _) => return leaders(words, decision, replicas),
-        (QuestionKind::Truncation | QuestionKind::Watermark, _) => return offsets(words, decision),
+        (QuestionKind::Leader, _) => return leaders(words, decision, replicas, sim),
+        (QuestionKind::Truncation | QuestionKind::Watermark, _) => return offsets(words, *kind, decision),
         (QuestionKind::Vote, Conclusion::VoteGranted) => &["grant", "refuse"],
         (QuestionKind::Vote, _) => &["refuse", "grant"],
         (QuestionKind::Election, _) => &["lead", "wait", "restart"],
@@ -110,26 +109,44 @@ fn choices(
         (QuestionKind::Acknowledgement, Conclusion::Acknowledged) => &["acknowledge", "wait", "fail"],
         (QuestionKind::Acknowledgement, _) => &["fail", "acknowledge", "wait"],
     };
-    let choice = |name: &&str| (words.tell(&format!("draft.option.{name}"), &[]), *name == names[0]);
+    let choice = |name: &&str| Choice {
+        text: words.tell(&format!("draft.option.{name}"), &[]),
+        objection: (*name != names[0]).then(|| mistake(words, *kind, name)),
+    };
     let mut choices: Vec<Choice> = names.iter().map(choice).collect();
     choices.rotate_right(decision.event.0 as usize % names.len());
     choices
 }
 
-fn leaders(words: &Words<'_>, decision: &Decision, replicas: &[NodeId]) -> Vec<Choice> {
+/// Why the option with this name is wrong.
+fn mistake(words: &Words<'_>, kind: QuestionKind, name: &str) -> String {
+    words.tell(&format!("draft.wrong.{}.{name}", kind.name()), &[])
+}
+
+fn leaders(words: &Words<'_>, decision: &Decision, replicas: &[NodeId], sim: &Sim) -> Vec<Choice> {
     let winner = if decision.conclusion == Conclusion::LeaderLost { None } else { decision.subject };
     let brokers = first_distinct(winner.iter().chain(replicas).copied());
-    let brokers = brokers.into_iter().map(|broker| (capital(&words.node(broker)), Some(broker) == winner));
-    brokers.chain([(words.tell("drill.choice.leader.nobody", &[]), winner.is_none())]).collect()
+    let choice = |broker| Choice {
+        text: capital(&words.node(broker)),
+        objection: (Some(broker) != winner).then(|| objection(words, decision, sim, broker)),
+    };
+    let nobody = Choice {
+        text: words.tell("drill.choice.leader.nobody", &[]),
+        objection: winner.map(|_| mistake(words, QuestionKind::Leader, "nobody")),
+    };
+    brokers.into_iter().map(choice).chain([nobody]).collect()
 }
 
 /// The result, the offset if nothing had changed, and a neighbour.
-fn offsets(words: &Words<'_>, decision: &Decision) -> Vec<Choice> {
+fn offsets(words: &Words<'_>, kind: QuestionKind, decision: &Decision) -> Vec<Choice> {
     let Value::Offset(result) = decision.result else { return Vec::new() };
     let bounds = decision.offsets.iter().flat_map(|range| [range.start.0, range.end.0]);
     let neighbours = result.0.saturating_sub(decision.event.0 % MAX_VALUES as u64)..;
-    let choice =
-        |offset: u64| (words.tell("drill.choice.offset", &[("n", offset.to_string())]), offset == result.0);
+    let choice = |offset: u64| Choice {
+        text: words.tell("drill.choice.offset", &[("n", offset.to_string())]),
+        objection: (offset != result.0)
+            .then(|| mistake(words, kind, if offset < result.0 { "low" } else { "high" })),
+    };
     first_distinct([result.0].into_iter().chain(bounds).chain(neighbours)).into_iter().map(choice).collect()
 }
 

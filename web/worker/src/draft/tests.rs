@@ -57,6 +57,10 @@ fn check(run: &str) -> usize {
             decided.partition == played.subject.partition()
                 && decision::card(&words, decided).title == card.title
         });
+        let rule = decided.as_ref().map(|decided| decision::card(&words, decided).rule.replace('`', ""));
+        for wrong in predict.answers.iter().filter(|answer| !answer.right) {
+            assert_ne!(Some(plain(wrong.explanation.iter())), rule, "card {index} of {text}");
+        }
         assert_eq!(
             right_answer(card),
             decided.map(|decided| outcome(&words, &decided)),
