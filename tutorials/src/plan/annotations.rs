@@ -235,7 +235,7 @@ fn lines(keyword: &str, text: &str) -> String {
         .collect()
 }
 
-/// The index of a choice after its list has changed. A choice that is being reworded keeps its place.
+/// The index of a choice after its list has changed. A choice keeps its place if it is the only one to be reworded.
 fn follow_choice(index: usize, old: &str, new: &str) -> Option<usize> {
     let [old, new] =
         [old, new].map(|list| Vec::from_iter(list.lines().map(str::trim).filter(|line| !line.is_empty())));
@@ -243,5 +243,7 @@ fn follow_choice(index: usize, old: &str, new: &str) -> Option<usize> {
     if new.get(index) == Some(choice) {
         return Some(index);
     }
-    new.iter().position(|other| other == choice).or((old.len() == new.len()).then_some(index))
+    let changes = old.iter().zip(&new).filter(|(old, new)| old != new).count();
+    let is_reworded = old.len() == new.len() && changes == 1;
+    new.iter().position(|other| other == choice).or(is_reworded.then_some(index))
 }
