@@ -131,8 +131,11 @@ export function initializer() {
   document.getElementById('boot')?.addEventListener('click', (event) => {
     const { clientX, clientY } = event;
     const target = /** @type {HTMLElement} */ (event.target);
+    // An option's letter in the picture stands for its button, because the running picture may not show it yet.
+    const answers = document.querySelectorAll('#boot button.answer');
+    const option = target.dataset.option && answers[Number(target.dataset.option)];
     // A link changes the URL, which the page reads when it starts.
-    const control = target.closest('a, button');
+    const control = option || target.closest('a, button');
     if (!control && !target.closest('.stage')) return;
     document.querySelector('.is-pressed')?.classList.remove('is-pressed');
     control?.classList.add('is-pressed');

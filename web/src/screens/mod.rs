@@ -9,8 +9,10 @@ pub mod assign;
 pub mod audience;
 pub mod backup;
 pub mod bug_search;
+pub mod challenge_draft;
 pub mod clients;
 mod context;
+pub mod drafts;
 #[cfg(test)]
 mod drawing_tests;
 pub mod drill;
@@ -42,6 +44,7 @@ pub mod teach;
 #[cfg(test)]
 mod test_page;
 pub mod tools;
+mod view_state;
 pub mod whiteboard;
 
 pub use context::{Client, Command, Context, Requests};
@@ -77,6 +80,7 @@ messages! {
     Assign(assign::AssignMsg),
     Audience(audience::AudienceMsg),
     Backup(backup::BackupMsg),
+    ChallengeDraft(challenge_draft::ChallengeDraftMsg),
     Clients(crate::platform::live::Signal),
     Drill(drill::DrillMsg),
     Editor(editor::EditorMsg),
@@ -111,6 +115,7 @@ pub(crate) struct Screens {
     pub assign: assign::Assign,
     pub audience: audience::Audience,
     pub backup: backup::Backup,
+    pub challenge_draft: challenge_draft::ChallengeDraft,
     pub clients: clients::Clients,
     pub drill: drill::Drills,
     pub editor: editor::Editor,
@@ -131,6 +136,8 @@ pub(crate) struct Screens {
     pub overrides: overrides::Overrides,
     pub whiteboard: whiteboard::Whiteboard,
     requests: Requests,
+    /// The drafts that an earlier release left in this tab have been moved.
+    has_adopted_tab: bool,
 }
 
 /// What a screen reacts to.
@@ -153,6 +160,9 @@ impl Screens {
     pub(crate) fn update(&mut self, model: &mut Model, input: Input) -> Vec<Command> {
         let mut requests = std::mem::take(&mut self.requests);
         let cx = &mut Context::new(model, &mut requests);
+        if !std::mem::replace(&mut self.has_adopted_tab, true) {
+            drafts::adopt_tab(self, cx);
+        }
         match input {
             Input::Message(msg) => {
                 self.handle(msg, cx);
@@ -186,8 +196,9 @@ impl Screens {
             self.overrides.dismiss(cx);
         }
         if matches!(msg, AppMsg::Plan(plan::PlanEditorMsg::Present(plan::Entry::Title(_)))) {
-            self.audience = audience::Audience::default();
+            self.audience.reset();
         }
+        self.plan.reopen_notes(&msg, cx);
         match msg {
             AppMsg::Model(Msg::Present(msg)) if cx.model.shows_whiteboard() => {
                 self.whiteboard.present(msg, cx)
@@ -206,6 +217,7 @@ impl Screens {
             AppMsg::Assign(msg) => self.assign.update(msg, cx),
             AppMsg::Audience(msg) => audience::update(self, msg, cx),
             AppMsg::Backup(msg) => backup::update(self, msg, cx),
+            AppMsg::ChallengeDraft(msg) => self.challenge_draft.update(msg),
             AppMsg::Clients(signal) => self.clients.update(signal, cx),
             AppMsg::Drill(msg) => {
                 if let Some(answer) = self.drill.update(msg, cx) {
@@ -263,7 +275,7 @@ impl Screens {
         while let Some(next) = cx.forwarded.pop() {
             match next {
                 Forwarded::Message(msg) => self.handle(msg, cx),
-                Forwarded::Handover(Handover::Assign(start)) => self.assign.open(start),
+                Forwarded::Handover(Handover::Assign(start)) => self.assign.open(start, cx),
                 Forwarded::Handover(Handover::Grade { answer, task }) => self.grading.open(answer, task, cx),
                 Forwarded::Handover(Handover::Export("lesson.edit")) => self.editor.open(cx),
                 Forwarded::Handover(Handover::Export("lesson.draft")) => self.editor.draft(cx),
@@ -284,6 +296,8 @@ impl Screens {
         self.assign.sync(cx);
         self.grading.sync(cx);
         self.plan.sync(cx);
+        audience::sync(self, cx);
+        self.challenge_draft.sync(cx);
         self.learn.sync(cx);
         self.search.sync(cx);
         self.editor.sync(cx);

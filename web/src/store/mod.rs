@@ -22,16 +22,15 @@ use crate::i18n::{Lang, tr};
 use crate::input::keys::{self, Press};
 use crate::model::activity::Intent;
 use crate::model::job::SYNC_SLICES;
-use crate::model::{Effect, Model, Msg, Overlay, PageMsg, PresentMsg, Tab, TextMsg, Theme};
+use crate::model::{Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
 use crate::platform::{self, clock, dom, files, frame_loop, keyboard, storage};
 use crate::run::announcer::Announcer;
-use crate::screens::editor::{self, EditorMsg};
 use crate::screens::{AppMsg, Input, Screens, audience};
 use gloo_timers::callback::Timeout;
 use router::Router;
-use startup::{MAKING, Opening, is_plain, width_class};
+use startup::{Opening, is_plain, width_class};
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
@@ -46,8 +45,6 @@ const BEATS_PER_FRAME: f64 = 2.5;
 const BUSY_FRAME: f64 = 2.0;
 /// The maximum delay before a user action is saved, in milliseconds.
 const MAX_SAVE_DELAY_MS: f64 = 500.0;
-/// The storage keys of the drafts of a challenge and a lesson, which only a reload restores.
-const DRAFTS: [&str; 2] = [MAKING, editor::DRAFT];
 
 /// Runs an export that draws pictures, given its format and a handout's HTML. It needs the layers above the store.
 pub type Draw = fn(&Rc<Store>, &str, &str);
@@ -101,7 +98,6 @@ pub struct Store {
     /// Assets are fetched synchronously.
     fetch_sync: Cell<bool>,
     announcer: RefCell<Announcer>,
-    should_reopen_draft: Cell<bool>,
     /// Set until the whole language file has loaded.
     missing_words: RefCell<Option<words::MissingWords>>,
 }
@@ -152,12 +148,8 @@ impl Store {
             has_failed_download: Cell::new(false),
             fetch_sync: Cell::new(false),
             announcer: RefCell::default(),
-            should_reopen_draft: Cell::new(true),
             missing_words: RefCell::new(words.is_none().then(words::MissingWords::default)),
         };
-        if !router::is_known(&files::fragment()) {
-            DRAFTS.into_iter().for_each(storage::forget);
-        }
         store.model.borrow_mut().sync_slices = SYNC_SLICES;
         store.model.borrow_mut().plain = is_plain();
         store.model.borrow_mut().has_letter_keys =
@@ -374,7 +366,6 @@ impl Store {
     /// Whether anything changes with time alone.
     fn needs_frames(&self) -> bool {
         self.model().is_in_motion()
-            || self.should_reopen_draft.get()
             || self.router.is_behind()
             || self.speaker.borrow().is_some()
             || (self.has_unsaved_changes.get() && self.keeps_run())
@@ -382,18 +373,6 @@ impl Store {
 
     /// Advances the page to `wall` milliseconds since navigation, and draws it.
     pub fn frame(self: &Rc<Self>, wall: f64) {
-        if self.should_reopen_draft.get()
-            && self.first_render_time.get() > 0.0
-            && self.model.borrow().job.is_none()
-        {
-            self.should_reopen_draft.set(false);
-            if storage::load(MAKING).is_some() {
-                self.dispatch(PageMsg::Open(Overlay::Make).into());
-            }
-            if storage::load(editor::DRAFT).is_some() {
-                self.dispatch(EditorMsg::Restore.into());
-            }
-        }
         if self.speaker.borrow().as_ref().is_some_and(SpeakerWindow::is_closed) {
             self.dispatch(PresentMsg::NotesClosed.into());
         }

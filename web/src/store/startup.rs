@@ -20,8 +20,6 @@ pub(crate) const SCENE_FORMAT: &str = "v1 ";
 pub(crate) const DEPTH: &str = "depth";
 /// The storage key of the switch for shortcuts of one character.
 pub(crate) const LETTER_KEYS: &str = "letter-keys";
-/// The storage key of the draft of a challenge based on the user's own run.
-pub(crate) const MAKING: &str = "making";
 
 /// The page's initial state.
 #[derive(Debug)]

@@ -55,7 +55,7 @@ fn before_actions(session: &Session) -> Result<History, String> {
 }
 
 /// The candidate goals: conditions that hold now but did not hold before the first user action.
-pub(super) fn reached_since(session: &Session) -> Vec<String> {
+pub(crate) fn reached_since(session: &Session) -> Vec<String> {
     let Ok(before) = before_actions(session) else { return Vec::new() };
     let view = session.view();
     let mut all = Vec::new();

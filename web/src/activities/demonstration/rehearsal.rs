@@ -5,7 +5,7 @@
 
 use super::timeline;
 use crate::activities::what_if::{WhatIfState, what_if_title};
-use crate::address::Place;
+use crate::address::{Address, Place};
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, t};
 use crate::model::Model;
@@ -13,6 +13,7 @@ use crate::model::beats::plain;
 use crate::model::experiment::{self, Prompt};
 use crate::run::playback::Report;
 use crate::run::sending::is_steady;
+use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Kind, Position};
 use kraftscope_core::history::Intervention;
 use kraftscope_core::world::genesis::Genesis;
@@ -20,6 +21,7 @@ use kraftscope_messages::demonstration::{
     ActionRange, BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord, View,
 };
 use kraftscope_scenes::Hit;
+use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
@@ -37,6 +39,19 @@ pub(crate) struct Rehearsal {
     is_up_to_date: bool,
     /// The latest picture that was considered, whether or not it has an entry.
     latest: Option<Frame>,
+    /// Nothing has changed since [`Rehearsal::take_change`] was last called.
+    is_unchanged: bool,
+}
+
+/// What a reload keeps of a rehearsal.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct StoredRehearsal {
+    shown: Demonstration,
+    /// For each frame, `is_plain_still` and `is_invitation`.
+    marks: Vec<(bool, bool)>,
+    /// The fragment of its origin, or an empty text.
+    origin: String,
+    was_presented: bool,
 }
 
 #[derive(Debug)]
@@ -55,7 +70,8 @@ struct Entry {
 #[derive(Debug)]
 struct RunVersion {
     genesis: Genesis,
-    interventions: Vec<Intervention>,
+    /// `None` after a reload, because finding them would take a replay.
+    interventions: Option<Vec<Intervention>>,
     text: String,
 }
 
@@ -78,6 +94,43 @@ impl Rehearsal {
     pub(crate) fn clear(&mut self) {
         self.entries.clear();
         self.was_presented = false;
+        self.is_unchanged = false;
+    }
+
+    /// Whether it has changed since the last call.
+    pub(crate) const fn take_change(&mut self) -> bool {
+        !std::mem::replace(&mut self.is_unchanged, true)
+    }
+
+    /// `None` if it has no frame.
+    pub(crate) fn stored(&self) -> Option<StoredRehearsal> {
+        Some(StoredRehearsal {
+            shown: self.demonstration(String::new(), 0..=self.entries.len().checked_sub(1)?)?,
+            marks: self.entries.iter().map(|entry| (entry.is_plain_still, entry.is_invitation)).collect(),
+            origin: self.origin.as_ref().map(Place::to_string).unwrap_or_default(),
+            was_presented: self.was_presented,
+        })
+    }
+
+    /// `None` if one of its runs cannot be read.
+    pub(crate) fn restore(stored: StoredRehearsal) -> Option<Rehearsal> {
+        let mut runs = Vec::new();
+        for text in stored.shown.runs {
+            let genesis = Session::begin(&text).ok()?.0.genesis().clone();
+            runs.push(Rc::new(RunVersion { genesis, interventions: None, text }));
+        }
+        let mut entries = Vec::new();
+        for (frame, (is_plain_still, is_invitation)) in stored.shown.frames.into_iter().zip(stored.marks) {
+            let run = Rc::clone(runs.get(frame.run)?);
+            entries.push(Entry { frame, run, is_moving: false, is_plain_still, is_invitation });
+        }
+        Some(Rehearsal {
+            entries,
+            origin: Address::read(&stored.origin).and_then(Result::ok).map(|address| address.place),
+            was_presented: stored.was_presented,
+            is_up_to_date: true,
+            ..Rehearsal::default()
+        })
     }
 
     /// These frames, with the runs that they need.
@@ -113,6 +166,7 @@ impl Rehearsal {
     }
 
     fn record(&mut self, model: &Model) {
+        self.is_unchanged = false;
         let origin = model.place_of_activity();
         if origin != self.origin {
             self.entries.clear();
@@ -168,13 +222,14 @@ impl Rehearsal {
         let session = &model.session;
         match self.entries.last().map(|last| &last.run) {
             Some(run)
-                if run.interventions == session.interventions() && run.genesis == *session.genesis() =>
+                if run.interventions.as_deref() == Some(session.interventions())
+                    && run.genesis == *session.genesis() =>
             {
                 Rc::clone(run)
             }
             _ => Rc::new(RunVersion {
                 genesis: session.genesis().clone(),
-                interventions: session.interventions().to_vec(),
+                interventions: Some(session.interventions().to_vec()),
                 text: session.text(),
             }),
         }
@@ -244,7 +299,7 @@ impl Entry {
         let at = new.frame.beat.as_ref()?.from;
         let is_same_run = self.frame.what_if == new.frame.what_if && self.run.genesis == new.run.genesis;
         let has_acted = self.run.interventions != new.run.interventions
-            && new.run.interventions.last()?.event > at.position().event;
+            && new.run.interventions.as_ref()?.last()?.event > at.position().event;
         let is_cut_short = self.is_moving && start.event <= at.event && self.gives_way_to(new);
         if !is_same_run || !has_acted || !is_cut_short {
             return None;
@@ -270,8 +325,8 @@ impl Entry {
     fn gives_way_to(&self, new: &Entry) -> bool {
         let event = self.frame.at.position().event;
         let [own_past, new_past] = [self, new].map(|entry| {
-            let all = &entry.run.interventions;
-            &all[..all.partition_point(|done| done.event <= event)]
+            let all = entry.run.interventions.as_ref()?;
+            Some(&all[..all.partition_point(|done| done.event <= event)])
         });
         // A run that is resumed lacks the time since its last event.
         let is_later = if new.is_plain_still {
@@ -283,7 +338,7 @@ impl Entry {
         let has_landed =
             self.is_moving && self.frame.at == new.frame.at && (self.frame.beat == new.frame.beat || is_idle);
         let is_scrubbed = self.is_plain_still && new.is_plain_still && self.frame.view == new.frame.view;
-        is_later || own_past != new_past || has_landed || is_scrubbed
+        is_later || (own_past.is_some() && own_past != new_past) || has_landed || is_scrubbed
     }
 
     /// Whether a new picture of the same event adds nothing to this one.

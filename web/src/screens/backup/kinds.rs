@@ -3,6 +3,7 @@
 
 use crate::model::coursework::PROGRESS;
 use crate::platform::storage::{self, ReadError, Work};
+use crate::screens::drafts::Drafts;
 use crate::screens::grading::Decisions;
 use crate::screens::incident::Logbook;
 use crate::screens::lab::Notebook;
@@ -10,6 +11,7 @@ use crate::screens::records::Records;
 use crate::screens::{Context, Screens, drill, homework, incident};
 
 const KINDS: &[Kind] = &[
+    Kind::of::<Drafts>("drafts.", |_, _| {}),
     Kind::of::<drill::Progress>(drill::STORAGE_KEY, |screens, _| screens.drill = drill::Drills::default()),
     Kind::of::<Decisions>("grades.", |screens, cx| screens.grading.reload_decisions(cx)),
     Kind {

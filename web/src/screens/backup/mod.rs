@@ -2,7 +2,7 @@
 //!
 //! Loading adds the pieces that this browser lacks. If a piece differs, nothing is loaded until the user has chosen
 //! whether to take it. Stored work is then merged: first answers and the attempt that is further on stay, and a notice
-//! names what did not. Only runs and drafts are replaced.
+//! names what did not. Only runs are replaced.
 //!
 //! A new kind of work needs a row in `kinds.rs`, and an event in `screens/saving_tests/sequences.rs`.
 //!
@@ -22,7 +22,7 @@ mod work;
 pub(crate) use file::is_backup;
 pub(crate) use view::{reminder, view};
 
-use super::{Command, Context, Screens, drill, files, homework, json};
+use super::{Command, Context, Screens, drafts, drill, files, homework, json, plan};
 use crate::model::{Model, Notice, Overlay, PageMsg};
 use crate::platform::{dom, storage};
 use file::FileError;
@@ -156,7 +156,7 @@ pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>
     // A tab that the browser had frozen has missed the other tabs' progress.
     screens.records.load(cx.model);
     let stage = match (msg, std::mem::take(&mut screens.backup.stage)) {
-        (BackupMsg::Save, _) => save(screens, cx),
+        (BackupMsg::Save, _) => save(cx),
         (BackupMsg::Read(files), _) => match file::read(&files::text_of(&files).unwrap_or_default()) {
             Ok(pieces) => compare(screens, pieces, cx),
             Err(error) => Stage::Failed(error),
@@ -178,8 +178,8 @@ pub(super) fn update(screens: &mut Screens, msg: BackupMsg, cx: &mut Context<'_>
     screens.backup.show(stage);
 }
 
-fn save(screens: &Screens, cx: &mut Context<'_>) -> Stage {
-    let work = work::collect(screens, cx.model);
+fn save(cx: &mut Context<'_>) -> Stage {
+    let work = work::collect(cx.model);
     // An empty file could overwrite the one that the user meant to load.
     if work.is_empty() {
         return Stage::NothingToSave;
@@ -190,7 +190,7 @@ fn save(screens: &Screens, cx: &mut Context<'_>) -> Stage {
 
 /// Loads a file's pieces, unless that would replace any work.
 fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Stage {
-    let here = work::collect(screens, cx.model);
+    let here = work::collect(cx.model);
     pieces.retain(|name, text| here.get(name) != Some(text));
     let kind_of_included = |name: &str, text: &str| {
         Kind::find(name).filter(|kind| here.get(name).is_some_and(|own| (kind.includes)(own, text)))
@@ -201,16 +201,15 @@ fn compare(screens: &mut Screens, mut pieces: Work, cx: &mut Context<'_>) -> Sta
     if here.contains_key(work::OPEN_HOMEWORK) {
         pieces.remove(work::OPEN_HOMEWORK);
     }
-    // The open plan is also a piece under its name, and the user decides about it only once.
-    let has_own_edits = |open: &String| {
-        pieces.iter().any(|(name, text)| name != work::PLAN && text == open && here.contains_key(name))
-    };
-    if pieces.get(work::PLAN).is_some_and(has_own_edits) {
-        pieces.remove(work::PLAN);
-    }
+    pieces.retain(|name, text| match work::split(name) {
+        (work::PLAN, plan) if !plan.is_empty() => !plan::is_imported(plan, text),
+        _ => drafts::kind_of_old_piece(name).is_none_or(|kind| !kind.drafts().contains(text)),
+    });
     let mut conflicts = BTreeMap::new();
     for (name, text) in &pieces {
+        // Drafts and plans are added beside those that are here.
         if let Some(own) = here.get(name)
+            && !matches!(work::split(name).0, "drafts" | work::PLAN)
             && kind_of_included(name, text).is_none()
         {
             let is_anothers = work::split(name).0 == "homework" && homework::names_differ([own, text]);

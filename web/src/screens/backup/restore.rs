@@ -2,16 +2,15 @@
 
 use super::kinds::Kind;
 use super::title;
-use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, WHITEBOARD, Work};
+use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, Work};
 use crate::activities::compare::CompareMsg;
 use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
 use crate::address::{Page, Place};
 use crate::model::coursework::homework::Homework;
 use crate::model::{Model, Msg, Notice, PageMsg};
-use crate::platform::storage::{self, ReadError};
-use crate::screens::editor::{self, EditorMsg};
-use crate::screens::{Command, Context, Screens, assign, plan};
+use crate::platform::storage::ReadError;
+use crate::screens::{Command, Context, Screens, assign, drafts, plan};
 use kraftscope_core::compare::Dimension;
 use std::collections::VecDeque;
 
@@ -42,7 +41,7 @@ enum Step {
 impl Restore {
     /// Stores the pieces in `loaded`.
     pub(super) fn begin(screens: &mut Screens, loaded: &Work, cx: &mut Context<'_>) -> Restore {
-        let before = work::collect(screens, cx.model);
+        let before = work::collect(cx.model);
         let mut all = before.clone();
         all.extend(loaded.clone());
         let steps = steps(loaded, &all, cx.model).into();
@@ -50,7 +49,7 @@ impl Restore {
         for (name, text) in loaded {
             has_newer |= put(screens, name, text, cx) == Err(ReadError::Newer);
         }
-        let left_out = left_out(&before, loaded, &work::collect(screens, cx.model));
+        let left_out = left_out(&before, loaded, &work::collect(cx.model));
         cx.model.overlay = None;
         cx.model.dismiss_notice();
         let outcome = if has_newer {
@@ -119,17 +118,9 @@ fn put(screens: &mut Screens, name: &str, text: &str, cx: &mut Context<'_>) -> R
     }
     let (kind, subject) = work::split(name);
     match kind {
-        TASK => assign::remember(text),
+        TASK => assign::import_task(text)?,
         OPEN_HOMEWORK => cx.model.coursework.homework = Homework::read(text),
-        assign::DRAFT => {
-            storage::save(name, text);
-            screens.assign = assign::Assign::default();
-        }
-        editor::DRAFT => {
-            storage::save(name, text);
-            cx.forward(EditorMsg::Restore);
-        }
-        WHITEBOARD => screens.whiteboard.import(text, cx)?,
+        _ if let Some(kind) = drafts::kind_of_old_piece(name) => kind.import(text)?,
         PLAN if !subject.is_empty() => plan::import(subject, text)?,
         _ => {}
     }
@@ -162,23 +153,10 @@ fn steps(loaded: &Work, all: &Work, model: &Model) -> Vec<Step> {
     let page = match loaded.get(PLAN) {
         Some(address) => Some(Page::Plan(address.clone())),
         None if opens_activity => None,
-        None => model.page.clone().map(|page| with_loaded_work(page, loaded)),
+        None => model.page.clone(),
     };
     steps.extend(page.map(|page| Step::Send(PageMsg::Show(page).into())));
     steps
-}
-
-/// The page to return to. Its address must not bring back what has just been replaced.
-fn with_loaded_work(page: Page, loaded: &Work) -> Page {
-    match page {
-        Page::Whiteboard(_) => Page::Whiteboard(String::new()),
-        Page::Plan(address) => {
-            let edited = plan::edited_plans().into_iter().find(|(_, own)| *own == address);
-            let replacement = edited.and_then(|(name, _)| loaded.get(&format!("{PLAN}.{name}")));
-            Page::Plan(replacement.cloned().unwrap_or(address))
-        }
-        other => other,
-    }
 }
 
 fn replay(all: &Work) -> Vec<Step> {

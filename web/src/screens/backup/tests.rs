@@ -6,13 +6,14 @@ use crate::address::Place;
 use crate::model::ActMsg;
 use crate::model::coursework::PROGRESS;
 use crate::screens::assign::{self, AssignMsg};
+use crate::screens::drafts::Kind;
 use crate::screens::editor::EditorMsg;
 use crate::screens::files::FilesMsg;
 use crate::screens::homework::{FormMsg, HomeworkMsg};
 use crate::screens::lab::{LabMsg, Notebook};
 use crate::screens::plan::PlanEditorMsg;
 use crate::screens::test_page::TestPage;
-use crate::screens::whiteboard::{BoardMsg, Whiteboard};
+use crate::screens::whiteboard::BoardMsg;
 
 const HOMEWORK: &str = "task 3\ntitle Replication\nenter name\nitem lesson 04-isr\n";
 const FORMAT_1: &str = "kraftscope work 1\n{\"checksum\": \"c0af01cc\",\n\"pieces\": {\"progress.04-isr\": \"04-isr v2 2 0,1,-\"}}\n";
@@ -32,7 +33,7 @@ pub(super) fn drop_file(page: &mut TestPage, text: &str) {
 }
 
 fn work_of(page: &TestPage) -> Work {
-    work::collect(&page.screens, &page.model)
+    work::collect(&page.model)
 }
 
 fn kinds(work: &Work) -> String {
@@ -129,12 +130,12 @@ fn a_teachers_drafts_move_to_another_browser() {
     assign::remember(HOMEWORK);
     crate::screens::grading::Decisions::decide("grades.00000000", "a reply", 50.into());
     let work = work_of(&page);
-    assert_eq!(kinds(&work), "editing grades plan setting task");
+    assert_eq!(kinds(&work), "drafts grades task");
     let text = saved(&mut page);
     let mut other = other_browser("teach");
     drop_file(&mut other, &text);
     assert_eq!(work_of(&other), work);
-    assert!(other.screens.editor.is_open());
+    assert_eq!(Kind::Lesson.drafts(), ["# Half a lesson"]);
 }
 
 #[test]
@@ -198,7 +199,7 @@ fn drawn(text: &str) -> TestPage {
 }
 
 #[test]
-fn a_drawing_moves_to_another_browser_and_replaces_one_only_on_request() {
+fn a_drawing_moves_to_another_browser_and_replaces_none() {
     let mut page = drawn("partition\nB1: 1 1 2\nB2: 1");
     let place = page.model.place();
     page.go("learn");
@@ -208,29 +209,25 @@ fn a_drawing_moves_to_another_browser_and_replaces_one_only_on_request() {
     drop_file(&mut other, &text);
     other.go("whiteboard");
     assert_eq!(other.model.place(), place);
-    for (decision, is_replaced) in [(BackupMsg::Keep, false), (BackupMsg::Replace, true)] {
-        let mut other = drawn("half a drawing");
-        drop_file(&mut other, &text);
-        other.send(decision);
-        assert_eq!(other.model.place() == place, is_replaced);
-    }
+    let mut other = drawn("half a drawing");
+    let own = other.model.place();
+    drop_file(&mut other, &text);
+    assert_eq!((other.model.place(), Kind::Drawing.drafts().len()), (own, 2));
 }
 
 #[test]
-fn every_edited_plan_is_saved_and_each_is_one_choice() {
+fn every_edited_plan_is_saved_and_loaded_beside_the_others() {
     let mut page = TestPage::open("plan=elections");
     page.send(PlanEditorMsg::Toggle(1));
     page.go("plan=replication");
     page.send(PlanEditorMsg::Toggle(1));
-    let work = work_of(&page);
-    assert!(work.contains_key("plan.elections"), "{work:?}");
+    let plans = Kind::Plan.drafts();
     let text = saved(&mut page);
     let mut other = other_browser("plan=replication");
     other.send(PlanEditorMsg::Toggle(2));
     drop_file(&mut other, &text);
-    assert!(matches!(&other.screens.backup.stage, Stage::Choosing(choice) if choice.conflicts.len() == 1));
-    other.send(BackupMsg::Replace);
-    assert_eq!(work_of(&other), work);
+    assert_eq!(Kind::Plan.drafts().len(), 3);
+    assert_eq!(Kind::Plan.drafts()[..2], plans);
 }
 
 /// Loads one piece, and returns the key of the notice.
@@ -250,6 +247,7 @@ fn work_in_a_newer_format_is_neither_replaced_nor_loaded() {
         ("oncall.09-flapping", "oncall.09-flapping", json),
         ("homework.0", "homework.0", json),
         ("grades.0", "grades.0", json),
+        ("drafts.drawing", "drafts.drawing", [r#"{"format":1,"texts":["1"]}"#, json[1]]),
         ("drills", "drills", ["drills 1\nrule vote 4 0\n", "drills 3\n"]),
         ("progress.04-isr", PROGRESS, ["04-isr v2 2 0,1,-", "04-isr v4 7"]),
     ] {
@@ -260,13 +258,6 @@ fn work_in_a_newer_format_is_neither_replaced_nor_loaded() {
             assert_eq!(storage::testing::stored(key).as_deref(), Some(stored));
         }
     }
-    let mut page = other_browser("teach");
-    storage::save("whiteboard", "drawing 2\n");
-    assert_eq!(load_piece(&mut page, "whiteboard", "drawing 1\n"), Some("backup.loaded.newer"));
-    assert_eq!(Whiteboard::own_drawing().as_deref(), Some("drawing 2\n"));
-    storage::save("plans", json[1]);
-    assert_eq!(load_piece(&mut page, "plan.elections", "plan 1\n"), Some("backup.loaded.newer"));
-    assert_eq!(storage::load("plans").as_deref(), Some(json[1]));
 }
 
 #[test]
@@ -308,9 +299,9 @@ fn a_run_that_does_not_load_is_reported() {
 fn a_lecturers_own_plan_moves_to_another_browser_in_format_3() {
     let mut page = TestPage::open("plan=blank");
     page.send(PlanEditorMsg::Title("Week 3".into()));
-    let plans = crate::screens::plan::edited_plans();
+    let plans = crate::screens::plan::own_plans();
     let text = saved(&mut TestPage::open("teach"));
     assert!(text.starts_with("kraftscope work 5\n") && text.contains("title Week 3"), "{text}");
     drop_file(&mut other_browser("teach"), &text);
-    assert_eq!(storage::testing::Tab::default().enter(crate::screens::plan::edited_plans), plans);
+    assert_eq!(storage::testing::Tab::default().enter(crate::screens::plan::own_plans), plans);
 }

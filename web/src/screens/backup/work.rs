@@ -6,8 +6,7 @@ use crate::model::Model;
 use crate::model::coursework::PROGRESS;
 use crate::platform::storage;
 use crate::run::session::{Session, has_actions};
-use crate::screens::whiteboard::Whiteboard;
-use crate::screens::{Screens, assign, editor, plan};
+use crate::screens::{assign, drafts, plan};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_grading::Task;
 use serde_json::Value;
@@ -22,14 +21,13 @@ pub(super) const RUN: &str = "run";
 pub(super) const EARLIER_RUN: &str = "earlier-run";
 /// The open challenge: a JSON array of its run and its bookmark.
 pub(super) const ATTEMPT: &str = "attempt";
-/// The address of the open teaching plan, if it is edited. With a subject, the edits of the plan of that name.
+/// With a subject, the lecturer's plan of that name. Before format 5 also an edited built-in plan, and without a subject
+/// the address of the open one.
 pub(super) const PLAN: &str = "plan";
 /// The task of the current homework. The work on it is another piece.
 pub(super) const OPEN_HOMEWORK: &str = "open-homework";
 /// A task that the user has set.
 pub(super) const TASK: &str = "task";
-/// The text of the drawing on the whiteboard.
-pub(super) const WHITEBOARD: &str = "whiteboard";
 
 /// The kind and the subject of a piece.
 pub(super) fn split(name: &str) -> (&str, &str) {
@@ -38,18 +36,19 @@ pub(super) fn split(name: &str) -> (&str, &str) {
 
 /// Whether a value that is stored under this name is a piece.
 pub(super) fn is_entry(name: &str) -> bool {
-    Kind::find(name).is_some() || [assign::DRAFT, editor::DRAFT].contains(&name)
+    Kind::find(name).is_some()
 }
 
 /// Whether this release can load the piece.
 pub(super) fn is_known(name: &str) -> bool {
     is_entry(name)
+        || drafts::kind_of_old_piece(name).is_some()
         || matches!(name.split_once('.'), Some((TASK | PLAN, _)))
-        || [RUN, EARLIER_RUN, ATTEMPT, PLAN, OPEN_HOMEWORK, WHITEBOARD].contains(&name)
+        || [RUN, EARLIER_RUN, ATTEMPT, PLAN, OPEN_HOMEWORK].contains(&name)
 }
 
 /// The work in this tab, including what the browser has refused to store.
-pub(super) fn collect(screens: &Screens, model: &Model) -> Work {
+pub(super) fn collect(model: &Model) -> Work {
     let mut work = Work::new();
     for name in storage::names().into_iter().filter(|name| is_entry(name)) {
         work.extend(storage::load(&name).filter(|text| !text.is_empty()).map(|text| (name, text)));
@@ -61,11 +60,9 @@ pub(super) fn collect(screens: &Screens, model: &Model) -> Work {
     for text in assign::remembered() {
         work.extend(Task::read(&text).ok().map(|task| (format!("{TASK}.{}", task.id()), text)));
     }
-    work.extend(screens.plan.edited().map(|address| (PLAN.to_owned(), address.to_owned())));
-    for (name, address) in plan::edited_plans() {
+    for (name, address) in plan::own_plans() {
         work.insert(format!("{PLAN}.{name}"), address);
     }
-    work.extend(Whiteboard::own_drawing().map(|text| (WHITEBOARD.to_owned(), text)));
     work.extend(
         model
             .coursework

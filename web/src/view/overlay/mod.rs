@@ -13,7 +13,7 @@ pub(crate) use branches::{branch_button, branch_label};
 pub(crate) use popup::popup_button;
 
 use super::props::Dispatcher;
-use crate::activities::challenge::view::authoring::Make;
+use crate::activities::challenge::view::authoring;
 use crate::i18n::Lang;
 use crate::model::{Model, Overlay, PageMsg};
 use crate::screens::{Screens, audience, backup, import, search, whiteboard};
@@ -41,7 +41,7 @@ pub(crate) fn over(model: &Model, screens: &Screens, send: &Dispatcher) -> Html 
         Overlay::Backup => backup::view(&screens.backup, model, &send),
         Overlay::Code => audience::code_view(&screens.audience, lang, &send),
         Overlay::Hands => audience::hands_view(&screens.audience, lang, &send),
-        Overlay::Make => html! { <Make {lang} {send} /> },
+        Overlay::Make => authoring::view(&screens.challenge_draft, model, &send),
         Overlay::WhatIfs => crate::activities::what_if::view::list(model, &send),
         Overlay::Help => help::help(lang, &send),
         Overlay::Copy(text) => copy::by_hand(lang, text, &send),

@@ -5,7 +5,8 @@ use crate::platform::prerender;
 use crate::view::scene::viewport::{StageSize, Viewport};
 use crate::view::scene::{Fit, SceneProps};
 use kraftscope_scenes::clip::visible_markup;
-use kraftscope_scenes::{SIDE_BY_SIDE, svg};
+use kraftscope_scenes::geometry::Rect;
+use kraftscope_scenes::{Picture, SIDE_BY_SIDE, svg};
 use yew::prelude::*;
 
 /// About how much of the stage's height a pane's title takes, and the bars below a scene.
@@ -63,6 +64,21 @@ pub(in crate::view::scene) fn prerendered(props: &SceneProps) -> Option<Html> {
         <svg class="sc-svg" width={size(picture.width)} height={size(picture.height)} viewBox={svg::view_box(picture)}
             data-area={format!("{width} {height}")} aria-hidden="true">
             { Html::from_html_unchecked(format!("{}{shapes}", svg::DEFS).into()) }
+            if props.on_guess.is_some() { { option_areas(picture) } }
         </svg>
     })
+}
+
+/// The invisible areas in which the loader takes a click for an option. Of nested ones, the inner is on top.
+fn option_areas(picture: &Picture) -> Html {
+    let mut areas: Vec<_> =
+        picture.guesses().flat_map(|(option, areas)| areas.map(|area| (option, area))).collect();
+    let mut markup = String::new();
+    while let Some(widest) = (0..areas.len()).max_by(|a, b| areas[*a].1.w.total_cmp(&areas[*b].1.w)) {
+        let (option, Rect { x, y, w, h }) = areas.remove(widest);
+        markup += &format!(
+            r#"<rect data-option="{option}" x="{x:.0}" y="{y:.0}" width="{w:.0}" height="{h:.0}" fill="none" pointer-events="all"/>"#
+        );
+    }
+    Html::from_html_unchecked(markup.into())
 }
