@@ -1,7 +1,8 @@
 //! A drawing as a run, as the start of a lesson, and as a step of a plan.
 
 use super::Command;
-use super::editor::{DRAFT, EditorMsg};
+use super::drafts::Kind;
+use super::editor::EditorMsg;
 use super::plan::{Entry, PickerMsg, PlanEditorMsg, Source};
 use super::test_page::TestPage;
 use crate::activities::States;
@@ -10,7 +11,6 @@ use crate::activities::open::OpenMsg;
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::{ActMsg, Model, PresentMsg, Theme, TimeMsg};
-use crate::platform::storage;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
 
@@ -76,7 +76,7 @@ fn the_editor_previews_a_drawing_and_selects_the_line_of_an_error() {
     let mut page = TestPage::open("teach");
     page.send(EditorMsg::Drawing(PARTITION.into()));
     assert_at_drawing(&page.model);
-    let text = storage::load(DRAFT).expect("a draft");
+    let text = Kind::Lesson.drafts().pop().expect("a draft");
     assert!(text.contains(&format!("```drawing\n{PARTITION}```")), "{text}");
 
     let mut student = TestPage::open(&format!("{}&card=2", Place::Run(text.clone())));

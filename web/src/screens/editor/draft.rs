@@ -1,10 +1,11 @@
 //! Decides what the editor starts with, and has the worker draft a lesson from a run or a drawing.
 
-use super::{Editor, EditorMsg, FIELD};
-use crate::activities::lesson::{LessonMsg, LessonState};
+use super::{Editor, EditorMsg, FIELD, Opening, fingerprint};
+use crate::activities::lesson::{self, LessonMsg, LessonState};
 use crate::address::Place;
 use crate::i18n::t;
 use crate::model::Notice;
+use crate::screens::drafts::Kind;
 use crate::screens::{Client, Command, Context};
 use kraftscope_messages::{Reply, Request, Response};
 
@@ -18,29 +19,34 @@ pub(super) struct Pending {
 }
 
 impl Editor {
-    /// Starts with the sandbox's run if the user has acted in it, and otherwise with a copy of a lesson.
+    /// Starts with a copy of the lesson on the screen. Without one, the latest draft comes first, and then the
+    /// sandbox's run if the user has acted in it.
     pub(in crate::screens) fn open(&mut self, cx: &mut Context<'_>) {
+        if self.panel.draft.text().is_empty() {
+            let latest = Kind::Lesson.drafts().into_iter().next();
+            self.panel.draft.open(Kind::Lesson, latest.unwrap_or_default());
+            self.on_switch();
+        }
+        let shown = lesson::lesson_text(cx.model).filter(|_| cx.model.page.is_none());
+        let shows_other = shown.is_some_and(|text| fingerprint(&text) != self.panel.previewed);
         let has_acted = cx.model.is_private_run() && !cx.model.session.shown_interventions().is_empty();
-        if has_acted && !self.is_open() {
+        let has_draft = Kind::Lesson.drafts().iter().any(|text| text == self.panel.draft.text());
+        if !shows_other && (has_draft || self.panel.is_open) {
+            self.opening = Some(Opening::Draft);
+        } else if has_acted {
             self.request_draft(true, cx);
         } else {
-            self.is_opening = true;
+            self.opening = Some(Opening::Copy);
         }
     }
 
-    /// Starts with the run on the stage, unless that would replace the user's text.
+    /// Starts with the run on the stage.
     pub(in crate::screens) fn draft(&mut self, cx: &mut Context<'_>) {
-        if self.is_open() {
-            return refuse("draft.occupied", Vec::new(), cx);
-        }
         self.request_draft(false, cx);
     }
 
-    /// Starts with a drawing, unless that would replace the user's text.
+    /// Starts with a drawing.
     pub(super) fn draft_drawing(&mut self, drawing: String, cx: &mut Context<'_>) {
-        if self.is_open() {
-            return refuse("draft.occupied", Vec::new(), cx);
-        }
         self.pending = Some(Pending { place: cx.model.place(), is_optional: false });
         cx.ask(Client::Draft, Request::DraftDrawing { drawing, title: String::new(), texts: cx.texts() });
     }
@@ -55,9 +61,10 @@ impl Editor {
         cx.cancel(Client::Draft);
         let Some(pending) = self.pending.take() else { return };
         match response {
-            _ if self.is_open() || pending.place != cx.model.place() => {}
+            _ if pending.place != cx.model.place() => {}
             Ok(Reply::Draft(text)) => {
-                self.update(EditorMsg::Type(text), cx);
+                self.reopen(text);
+                self.panel.draft.keep(Kind::Lesson);
                 self.update(EditorMsg::Play, cx);
                 // All drafts have the same title, so the preview would stay on the card of an earlier one.
                 if cx.model.activity.get::<LessonState>().is_some_and(|open| open.own.is_some()) {
@@ -67,43 +74,14 @@ impl Editor {
             }
             Ok(_) => {}
             Err(why) if pending.is_optional => {
-                self.is_opening = true;
+                self.opening = Some(Opening::Copy);
                 self.sync(cx);
-                self.error = t(cx.model.lang, "draft.failed", &[("why", why)]);
+                self.panel.error = t(cx.model.lang, "draft.failed", &[("why", why)]);
             }
-            Err(why) => refuse("draft.failed", vec![("why", why)], cx),
-        }
-    }
-}
-
-fn refuse(key: &'static str, arguments: Vec<(&'static str, String)>, cx: &mut Context<'_>) {
-    cx.model.overlay = None;
-    cx.model.notify(Notice::bad(key, arguments));
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::activities::States;
-    use crate::model::{ActMsg, RunMsg};
-    use crate::screens::test_page::TestPage;
-
-    #[test]
-    fn both_buttons_draft_the_sandboxs_run_and_neither_loses_the_run_or_an_edited_text() {
-        for button in ["lesson.draft", "lesson.edit"] {
-            let mut page = TestPage::open("sandbox");
-            let before_crash = page.model.session.history().digest();
-            page.send(ActMsg::Line("crash controller".into()));
-            let run = page.model.session.text();
-            page.go("teach");
-            page.send(RunMsg::ExportAs(button));
-            let lesson = &page.model.activity.lesson().expect("the preview").lesson;
-            assert!(lesson.correct_options().len() >= 3);
-            assert_eq!(page.model.session.history().digest(), before_crash);
-            assert_eq!(page.model.sandbox_run().0, run);
-            page.send(EditorMsg::Type("# Mine".into()));
-            page.send(RunMsg::ExportAs(button));
-            assert_eq!(page.screens.editor.text.as_deref(), Some("# Mine"));
+            Err(why) => {
+                cx.model.overlay = None;
+                cx.model.notify(Notice::bad("draft.failed", vec![("why", why)]));
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ impl Editor {
 
     pub(in crate::screens) fn receive_histories(&mut self, response: Response, cx: &mut Context<'_>) {
         cx.cancel(Client::Drawings);
+        let solving = self.solving.take();
         let solved = match response {
             Ok(Reply::Draft(lesson)) => Ok(lesson),
             Ok(_) => return,
@@ -22,7 +23,7 @@ impl Editor {
         };
         let Some(effects) = cx.model.receive_histories(solved) else { return };
         cx.perform(effects);
-        if let Some(text) = self.solving.take().filter(|lesson| self.text.as_ref() == Some(lesson)) {
+        if let Some(text) = solving.filter(|lesson| self.panel.draft.text() == lesson) {
             self.show_error(&text, cx);
         }
     }

@@ -3,29 +3,33 @@
 
 mod draft;
 mod histories;
+#[cfg(test)]
+mod tests;
+mod view;
 
-use super::{Command, Context, Link};
+pub(crate) use view::view;
+
+use super::drafts::{DraftMsg, Kind, OpenDraft};
+use super::view_state::{View, ViewState};
+use super::{Command, Context};
 use crate::activities::lesson;
 use crate::activities::open::OpenMsg;
-use crate::i18n::{Lang, tr};
 use crate::model::RunMsg;
-use crate::platform::storage;
-use crate::widgets::{self, button, message, row};
+use kraftscope_core::digest::Digest;
 use kraftscope_tutorials::drawing::without_histories;
 use kraftscope_tutorials::rename::{declared_topics, rename_in_lesson, topics};
 use kraftscope_tutorials::{CHAPTERS, FileFormat, Lesson};
+use serde::{Deserialize, Serialize};
+use std::hash::Hasher;
 use std::rc::Rc;
-use yew::prelude::*;
 
-/// The storage key of the text, which survives a reload.
-pub(crate) const DRAFT: &str = "editing";
 const FIELD: &str = "editor-text";
 
 /// Messages for the editor.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum EditorMsg {
-    /// Reopen the text from before a reload.
-    Restore,
+    /// Choose or delete a draft.
+    Drafts(DraftMsg),
     /// The text so far.
     Type(String),
     /// Start with a lesson about the drawing that has this text.
@@ -34,9 +38,9 @@ pub enum EditorMsg {
     Play,
     /// Save it as a file.
     Save,
-    /// Create a link to it.
+    /// Preview it and, if it has no error, create a link to it.
     Link,
-    /// Close the editor and discard the text.
+    /// Close the editor. The text stays among the drafts.
     Close,
     /// Choose the topic to rename.
     Topic(String),
@@ -49,20 +53,52 @@ pub enum EditorMsg {
 /// The editor's state.
 #[derive(Debug, Default)]
 pub struct Editor {
-    /// `None` while the editor is closed.
-    text: Option<String>,
-    is_opening: bool,
-    /// Whether the text began as a lesson of an earlier release, which keeps its format.
-    is_old_lesson: bool,
+    panel: ViewState<Panel>,
+    /// What the editor starts with, once that has been fetched.
+    opening: Option<Opening>,
     /// The draft that the worker is writing.
     pending: Option<draft::Pending>,
     /// The lesson whose drawings the worker is solving.
     solving: Option<String>,
+    /// A link is created as soon as the preview has opened.
+    is_linking: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Opening {
+    /// The text that this tab had last.
+    Draft,
+    /// A copy of the open lesson.
+    Copy,
+    /// A copy of the first lesson.
+    New,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Panel {
+    is_open: bool,
+    draft: OpenDraft,
+    /// Whether the text began as a lesson of an earlier release, which keeps its format.
+    is_old_lesson: bool,
+    /// The [`fingerprint`] of the draft's latest preview.
+    previewed: u64,
     error: String,
     topic: String,
     name: String,
     /// The key of the outcome of renaming.
-    renamed: Option<&'static str>,
+    renamed: Option<String>,
+}
+
+impl View for Panel {
+    const KEY: &str = "view.editor";
+}
+
+/// Identifies a lesson's text, with or without the histories of its drawings.
+fn fingerprint(text: &str) -> u64 {
+    let mut digest = Digest::default();
+    digest.write(without_histories(text).as_bytes());
+    digest.finish()
 }
 
 /// The open lesson's text, or the first lesson as a starting point. `None` while that is being fetched.
@@ -72,63 +108,110 @@ pub(super) fn source(cx: &mut Context<'_>) -> Option<Rc<str>> {
 }
 
 impl Editor {
-    /// Whether the editor is shown.
-    pub(crate) const fn is_open(&self) -> bool {
-        self.text.is_some()
-    }
-
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        if self.is_opening
-            && let Some(text) = self.text.clone().or_else(|| Some(source(cx)?.to_string()))
-        {
-            self.is_opening = false;
-            self.is_old_lesson = Lesson::format_of(&text) != FileFormat::Current;
-            self.update(EditorMsg::Type(text), cx);
-            cx.model.taken(Ok(String::new()));
-            if cx.model.page.is_some() {
-                self.update(EditorMsg::Play, cx);
-            }
-            cx.run(Command::Select(FIELD, 0, 0));
+        if let Some(opening) = self.opening {
+            self.try_opening(opening, cx);
         }
         self.request_histories(cx);
+        if self.is_linking && self.solving.is_none() && cx.model.job.is_none() {
+            self.is_linking = false;
+            self.link(cx);
+        }
+        self.panel.save();
+    }
+
+    fn try_opening(&mut self, opening: Opening, cx: &mut Context<'_>) {
+        let text = match opening {
+            Opening::Draft => Some(self.panel.draft.text().into()),
+            Opening::Copy => source(cx),
+            Opening::New => cx.text(&CHAPTERS[0].file(cx.model.lang)),
+        };
+        let Some(text) = text else { return };
+        self.opening = None;
+        self.reopen(text.to_string());
+        cx.model.taken(Ok(String::new()));
+        if cx.model.page.is_some() || opening != Opening::Copy {
+            self.update(EditorMsg::Play, cx);
+        }
+        if self.panel.error.is_empty() {
+            cx.run(Command::Select(FIELD, 0, 0));
+        }
+    }
+
+    /// Shows this text. The previous one stays among the drafts.
+    pub(super) fn reopen(&mut self, text: String) {
+        if self.panel.draft.text() != text {
+            self.add_format();
+            self.panel.draft.open(Kind::Lesson, text);
+            self.on_switch();
+        }
+        self.panel.is_open = true;
+    }
+
+    fn on_switch(&mut self) {
+        let draft = std::mem::take(&mut self.panel.draft);
+        let is_old_lesson = Lesson::format_of(draft.text()) != FileFormat::Current;
+        *self.panel = Panel { is_open: self.panel.is_open, draft, is_old_lesson, ..Panel::default() };
     }
 
     pub(super) fn update(&mut self, msg: EditorMsg, cx: &mut Context<'_>) {
-        if matches!(msg, EditorMsg::Play | EditorMsg::Save | EditorMsg::Link) {
-            self.add_format(cx);
+        if matches!(msg, EditorMsg::Play | EditorMsg::Save | EditorMsg::Link | EditorMsg::Close) {
+            self.add_format();
         }
-        let text = self.text.clone().unwrap_or_default();
+        self.is_linking = msg == EditorMsg::Link;
+        let text = self.panel.draft.text().to_owned();
         match msg {
-            EditorMsg::Restore => {
-                self.text = storage::load(DRAFT);
-                self.is_old_lesson =
-                    self.text.as_deref().is_some_and(|text| Lesson::format_of(text) != FileFormat::Current);
+            EditorMsg::Drafts(msg) => self.choose(msg),
+            EditorMsg::Type(text) => {
+                self.panel.is_open = true;
+                self.panel.draft.edit(Kind::Lesson, text);
             }
-            EditorMsg::Type(text) => storage::save(DRAFT, self.text.insert(text)),
             EditorMsg::Drawing(drawing) => self.draft_drawing(drawing, cx),
-            EditorMsg::Play => self.play(&text, cx),
+            EditorMsg::Link if self.preview(cx).is_some() => {}
+            EditorMsg::Play | EditorMsg::Link => self.play(&text, cx),
             EditorMsg::Save => cx.run(Command::Download("lesson.md".into(), text.into_bytes())),
-            EditorMsg::Link => {
-                // The preview has the histories that the author has checked.
-                let preview = lesson::lesson_text(cx.model).filter(|open| without_histories(open) == text);
-                cx.send(RunMsg::LinkTo(preview.map_or(text, |open| open.to_string())));
-            }
-            EditorMsg::Close => {
-                storage::forget(DRAFT);
-                *self = Editor::default();
-            }
-            EditorMsg::Topic(topic) => self.topic = topic,
-            EditorMsg::Name(name) => self.name = name,
-            EditorMsg::Rename => self.renamed = Some(self.rename(&text, cx)),
+            EditorMsg::Close => self.panel.is_open = false,
+            EditorMsg::Topic(topic) => self.panel.topic = topic,
+            EditorMsg::Name(name) => self.panel.name = name,
+            EditorMsg::Rename => self.panel.renamed = Some(self.rename(&text, cx).to_owned()),
+        }
+    }
+
+    fn choose(&mut self, msg: DraftMsg) {
+        if matches!(msg, DraftMsg::Open(_) | DraftMsg::New) {
+            self.add_format();
+        }
+        let previous = self.panel.draft.text().to_owned();
+        self.panel.draft.update(Kind::Lesson, msg);
+        if self.panel.draft.text().is_empty() {
+            self.opening = Some(Opening::New);
+        } else if self.panel.draft.text() != previous {
+            self.on_switch();
+            self.opening = Some(Opening::Draft);
         }
     }
 
     /// Gives a new lesson its `format` block, without which it would play by the rules of kraftscope 0.1.
-    fn add_format(&mut self, cx: &mut Context<'_>) {
-        if !self.is_old_lesson
-            && let Some(text) = self.text.as_deref()
-        {
-            self.update(EditorMsg::Type(Lesson::with_format(text)), cx);
+    fn add_format(&mut self) {
+        if !self.panel.is_old_lesson {
+            let text = Lesson::with_format(self.panel.draft.text());
+            self.panel.draft.edit(Kind::Lesson, text);
+        }
+    }
+
+    /// The open lesson's text, if that is the draft's. It has the histories that the author has checked.
+    fn preview(&self, cx: &Context<'_>) -> Option<Rc<str>> {
+        lesson::lesson_text(cx.model).filter(|open| fingerprint(open) == fingerprint(self.panel.draft.text()))
+    }
+
+    fn link(&self, cx: &mut Context<'_>) {
+        let text = self.panel.draft.text();
+        match self.preview(cx) {
+            Some(preview) => cx.send(RunMsg::LinkTo(preview.to_string())),
+            None if self.panel.error.is_empty() && !Lesson::is_lesson(text) => {
+                cx.send(RunMsg::LinkTo(text.to_owned()))
+            }
+            None => {}
         }
     }
 
@@ -140,9 +223,12 @@ impl Editor {
 
     /// Shows why the text did not open, if it did not, and selects the line.
     fn show_error(&mut self, text: &str, cx: &mut Context<'_>) {
-        self.error = cx.model.refusal().unwrap_or_default();
+        self.panel.error = cx.model.refusal().unwrap_or_default();
+        if self.preview(cx).is_some() {
+            self.panel.previewed = fingerprint(text);
+        }
         let number = |rest: &str| rest.split(|it: char| !it.is_ascii_digit()).next()?.parse::<usize>().ok();
-        if let Some(line) = self.error.split("line ").skip(1).find_map(number) {
+        if let Some(line) = self.panel.error.split("line ").skip(1).find_map(number) {
             let mut lines = text.split('\n').map(str::len);
             let start = lines.by_ref().take(line.saturating_sub(1)).map(|length| length + 1).sum();
             cx.run(Command::Select(FIELD, start, start + lines.next().unwrap_or(0)));
@@ -151,12 +237,12 @@ impl Editor {
 
     fn chosen_topic<'a>(&self, text: &'a str) -> &'a str {
         let all = topics(text);
-        all.iter().find(|topic| **topic == self.topic).or(all.first()).copied().unwrap_or_default()
+        all.iter().find(|topic| **topic == self.panel.topic).or(all.first()).copied().unwrap_or_default()
     }
 
     fn rename(&mut self, text: &str, cx: &mut Context<'_>) -> &'static str {
         let from = self.chosen_topic(text);
-        let to = self.name.trim();
+        let to = self.panel.name.trim();
         if from.is_empty()
             || to.is_empty()
             || !to.bytes().all(|it| it.is_ascii_alphanumeric() || b"._-".contains(&it))
@@ -170,97 +256,7 @@ impl Editor {
         }
         self.update(EditorMsg::Type(rename_in_lesson(text, from, to)), cx);
         self.update(EditorMsg::Play, cx);
-        self.name.clear();
+        self.panel.name.clear();
         "editor.rename.done"
-    }
-}
-
-/// The panel, if it is open.
-pub(crate) fn view(editor: &Editor, lang: Lang, link: &Link) -> Html {
-    let Some(text) = &editor.text else { return Html::default() };
-    let own = link.clone();
-    let onkeydown = move |event: KeyboardEvent| {
-        if event.key() == "Enter" && (event.ctrl_key() || event.meta_key()) {
-            own.now(EditorMsg::Play);
-        }
-        // The page's shortcuts do not apply here.
-        event.stop_propagation();
-    };
-    let options = topics(text).iter().map(|it| (it.to_string(), it.to_string())).collect();
-    let label = tr(lang, "editor.rename.name");
-    let rename = vec![
-        widgets::select(
-            "editor-topic",
-            tr(lang, "editor.rename.topic"),
-            options,
-            editor.chosen_topic(text),
-            link.on_change(EditorMsg::Topic),
-        ),
-        html! { <input class="field" data-testid="editor-name" required=true spellcheck="false" aria-label={label.clone()} placeholder={label} value={editor.name.clone()} oninput={link.on_input(EditorMsg::Name)} /> },
-        widgets::submit("editor-rename", "", tr(lang, "editor.rename")),
-        message(
-            "status",
-            "note",
-            "editor-renamed",
-            editor.renamed.map(|key| tr(lang, key)).unwrap_or_default(),
-        ),
-    ];
-    let buttons = [
-        ("editor-play", "primary", "editor.play", EditorMsg::Play),
-        ("editor-save", "", "editor.save", EditorMsg::Save),
-        ("editor-link", "", "editor.link", EditorMsg::Link),
-        ("editor-close", "", "close", EditorMsg::Close),
-    ];
-    html! {
-        <section class="editor" id="lesson-editor" aria-label={tr(lang, "export.lesson.edit")} {onkeydown}>
-            <textarea class="field mono" id={FIELD} data-testid={FIELD} spellcheck="false" aria-label={tr(lang, "export.lesson")} value={text.clone()} oninput={link.on_input(EditorMsg::Type)} />
-            <button type="button" class="link-like error" data-testid="editor-wrong" hidden={editor.error.is_empty()} onclick={link.on_click(EditorMsg::Play)}>{ &editor.error }</button>
-            { widgets::form("editor-renaming", "row", link.on(EditorMsg::Rename.into()), rename) }
-            { row(buttons.map(|(id, look, key, msg)| button(id, look, tr(lang, key), link.on_click(msg))).into()) }
-        </section>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::screens::test_page::TestPage;
-
-    fn editing() -> TestPage {
-        let mut page = TestPage::open("lesson=04-isr");
-        page.send(RunMsg::ExportAs("lesson.edit"));
-        page
-    }
-
-    #[test]
-    fn a_renamed_topic_reaches_the_run_and_the_text_survives_a_reload() {
-        let mut page = editing();
-        page.send(EditorMsg::Name("grades".into()));
-        page.send(EditorMsg::Rename);
-        assert_eq!(
-            (page.model.session.genesis().topics[0].name.as_str(), &*page.screens.editor.error),
-            ("grades", "")
-        );
-        let mut reloaded = TestPage::open("sandbox");
-        reloaded.send(EditorMsg::Restore);
-        assert_eq!(reloaded.screens.editor.text, page.screens.editor.text);
-    }
-
-    #[test]
-    fn an_error_selects_its_line() {
-        let mut page = editing();
-        let text =
-            page.screens.editor.text.clone().expect("the lesson").replacen("\nbrokers ", "\nbrokerz ", 1);
-        page.send(EditorMsg::Type(text.clone()));
-        page.send(EditorMsg::Play);
-        let selected =
-            page.commands.iter().rev().find_map(|it| {
-                if let Command::Select(_, from, to) = it { text.get(*from..*to) } else { None }
-            });
-        assert!(
-            selected.is_some_and(|line| line.starts_with("brokerz")),
-            "{selected:?}: {}",
-            page.screens.editor.error
-        );
     }
 }
