@@ -3,84 +3,63 @@
 use crate::activities::challenge::ChallengeMsg;
 use crate::activities::challenge::authoring::Draft;
 use crate::activities::challenge::task::TaskMsg;
-use crate::i18n::{Lang, capital, goal, tr};
-use crate::model::Msg;
-use crate::platform::storage;
-use crate::store::startup::MAKING;
-use crate::view::overlay::dialogue;
-use crate::view::props::Dispatcher;
+use crate::i18n::{capital, goal, tr};
+use crate::model::{Model, Msg, PageMsg};
+use crate::screens::Link;
+use crate::screens::challenge_draft::{ChallengeDraft, ChallengeDraftMsg};
+use crate::screens::drafts::{Chooser, Kind};
+use crate::widgets::dialog;
 use yew::prelude::*;
 
-#[derive(Clone, Debug, PartialEq, Properties)]
-pub(crate) struct MakeProps {
-    pub(crate) lang: Lang,
-    pub(crate) send: Dispatcher,
+/// The dialog.
+pub(crate) fn view(state: &ChallengeDraft, model: &Model, link: &Link) -> Html {
+    let lang = model.lang;
+    let body = match state.reached() {
+        None => Html::default(),
+        Some([]) => html! { <p data-testid="make-nothing">{ tr(lang, "make.nothing") }</p> },
+        Some(reached) => form(state, reached, model, link),
+    };
+    dialog(lang, "make", tr(lang, "make.title"), link.on_click(PageMsg::Close), body)
 }
 
-#[component]
-pub(crate) fn Make(props: &MakeProps) -> Html {
-    let MakeProps { lang, send } = props.clone();
-    let draft = use_state(|| Draft::read(&storage::load(MAKING).unwrap_or_default()));
-    // Reopen this dialog after a reload.
-    use_effect_with((*draft).clone(), |draft| storage::save(MAKING, &draft.text()));
-    use_effect_with((), |()| || storage::forget(MAKING));
-    // The run's outcome cannot change while this dialog is open.
-    let reached = use_memo((), |()| {
-        let store = send.store();
-        let model = store.model();
-        let all = crate::activities::challenge::authoring::reached_since(&model.session);
-        model.words(|words| {
-            all.into_iter().map(|text| (capital(&goal::condition(words, &text)), text)).collect::<Vec<_>>()
-        })
-    });
-    let edit = |change: fn(&mut Draft, String)| {
-        let draft = draft.clone();
-        Callback::from(move |event: InputEvent| {
-            let mut next = (*draft).clone();
-            change(&mut next, crate::platform::dom::typed(&event));
-            draft.set(next);
-        })
-    };
-    let choice = |(words, text): &(String, String)| {
-        let draft = draft.clone();
-        let text = text.clone();
-        let checked = draft.goals.contains(&text);
-        let onchange = Callback::from(move |_: Event| {
-            let mut next = (*draft).clone();
-            if !checked {
-                next.goals.push(text.clone());
-            }
-            next.goals.retain(|goal| !checked || *goal != text);
-            draft.set(next);
-        });
+fn form(state: &ChallengeDraft, reached: &[String], model: &Model, link: &Link) -> Html {
+    let lang = model.lang;
+    let draft = state.draft();
+    let choice = |condition: &String| {
+        let label = model.words(|words| capital(&goal::condition(words, condition)));
+        let onchange = link.on(ChallengeDraftMsg::Toggle(condition.clone()).into());
         html! {
-            <li><label class="inline"><input type="checkbox" data-testid="make-goal" {checked} {onchange} />{ words }</label></li>
+            <li><label class="inline"><input type="checkbox" data-testid="make-goal" checked={draft.goals.contains(condition)} {onchange} />{ label }</label></li>
         }
     };
     let button = |id: &'static str, key: &str, primary: bool, msg: Msg| {
         html! {
             <button class={classes!("button", primary.then_some("primary"))} data-testid={id} disabled={draft.goals.is_empty()}
-                onclick={send.on_click(msg)}>{ tr(lang, key) }</button>
+                onclick={link.on_click(msg)}>{ tr(lang, key) }</button>
         }
     };
-    let body = if reached.is_empty() {
-        html! { <p data-testid="make-nothing">{ tr(lang, "make.nothing") }</p> }
-    } else {
-        html! {
-            <div class="group">
-                <p class="note">{ tr(lang, "make.what") }</p>
-                <ul class="challenge-goals">{ for reached.iter().map(choice) }</ul>
-                <input class="field wide-field" data-testid="make-title" placeholder={tr(lang, "make.title-field")} aria-label={tr(lang, "make.title-field")}
-                    value={draft.title.clone()} oninput={edit(|draft, text| draft.title = text)} />
-                <input class="field wide-field" data-testid="make-task" placeholder={tr(lang, "make.task")} aria-label={tr(lang, "make.task")}
-                    value={draft.task.clone()} oninput={edit(|draft, text| draft.task = text)} />
-                <div class="row">
-                    { button("make-try", "make.try", false, ChallengeMsg::Make((*draft).clone(), true).into()) }
-                    { button("make-task-set", "task.set", false, TaskMsg::SetMade((*draft).clone()).into()) }
-                    { button("make-share", "make.share", true, ChallengeMsg::Make((*draft).clone(), false).into()) }
-                </div>
+    let chooser = Chooser {
+        kind: Kind::Challenge,
+        open: state.open_draft(),
+        title: &|text| Draft::read(text).title,
+        wrap: |msg| ChallengeDraftMsg::Drafts(msg).into(),
+        lang,
+        link,
+    };
+    html! {
+        <div class="group">
+            { chooser.view() }
+            <p class="note">{ tr(lang, "make.what") }</p>
+            <ul class="challenge-goals">{ for reached.iter().map(choice) }</ul>
+            <input class="field wide-field" data-testid="make-title" placeholder={tr(lang, "make.title-field")} aria-label={tr(lang, "make.title-field")}
+                value={draft.title.clone()} oninput={link.on_input(ChallengeDraftMsg::Title)} />
+            <input class="field wide-field" data-testid="make-task" placeholder={tr(lang, "make.task")} aria-label={tr(lang, "make.task")}
+                value={draft.task.clone()} oninput={link.on_input(ChallengeDraftMsg::Task)} />
+            <div class="row">
+                { button("make-try", "make.try", false, ChallengeMsg::Make(draft.clone(), true).into()) }
+                { button("make-task-set", "task.set", false, TaskMsg::SetMade(draft.clone()).into()) }
+                { button("make-share", "make.share", true, ChallengeMsg::Make(draft.clone(), false).into()) }
             </div>
-        }
-    };
-    dialogue(lang, "make", tr(lang, "make.title"), &send, body)
+        </div>
+    }
 }
