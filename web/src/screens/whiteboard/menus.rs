@@ -1,4 +1,4 @@
-//! The menus of the examples, of a broker, and of the two settings.
+//! The menus of the drawings, of a broker, and of the two settings.
 
 use super::edit::{Edit, RowEdit};
 use super::{BoardMsg, Whiteboard};
@@ -7,6 +7,7 @@ use crate::model::{BoardMenu, Overlay, PageMsg, Popup};
 use crate::platform::dom;
 use crate::run::select::WindowPoint;
 use crate::screens::Link;
+use crate::screens::drafts::{self, DraftMsg};
 use crate::widgets::text;
 use kraftscope_whiteboard::{Cell, Drawing, EXAMPLES, Example, Kind, Row};
 use yew::prelude::*;
@@ -49,7 +50,11 @@ pub(crate) fn menu(menu: BoardMenu, board: &Whiteboard, lang: Lang) -> (&'static
     let choice =
         |label: String, is_chosen, edit| entry("value", label, Some(is_chosen), BoardMsg::Edit(edit));
     match menu {
-        BoardMenu::Examples => ("board.examples", examples(drawing.kind, lang)),
+        BoardMenu::Examples => {
+            let mut entries = own_drawings(board, lang);
+            entries.extend(examples(drawing.kind, lang));
+            (list_key(board), entries)
+        }
         BoardMenu::Row(row) => ("board.role", roles(&board.state(), row, lang)),
         BoardMenu::HighWatermark => {
             let longest = drawing.rows.iter().map(Row::end).max().unwrap_or(0);
@@ -77,6 +82,36 @@ pub(super) fn watermark_label(stated: Option<usize>, lang: Lang) -> String {
 
 pub(super) fn example_title(example: &Example, lang: Lang) -> String {
     tr(lang, &format!("board.example.{}", example.id))
+}
+
+/// The key of the name of the menu with the examples, which says whether the user's other drawings are there too.
+pub(super) fn list_key(board: &Whiteboard) -> &'static str {
+    let has_others = drafts::Kind::Drawing.drafts().iter().any(|text| *text != board.address);
+    if has_others { "board.drawings" } else { "board.examples" }
+}
+
+/// A drawing's text in one line.
+pub(super) fn summary(address: &str) -> String {
+    let rows = address.lines().skip(1).map(|line| Vec::from_iter(line.split_whitespace()).join(" "));
+    drafts::shorten(&Vec::from_iter(rows).join(" / "))
+}
+
+fn own_drawings(board: &Whiteboard, lang: Lang) -> Vec<Entry> {
+    let drawing = |address: String| {
+        if address == board.address {
+            return entry("delete", tr(lang, "board.delete"), None, BoardMsg::Drafts(DraftMsg::Delete));
+        }
+        let content = [text("b", "", tr(lang, "board.own")), text("span", "note", summary(&address))];
+        Entry {
+            id: "board-own".to_owned(),
+            content: content.into_iter().collect(),
+            is_chosen: None,
+            msg: BoardMsg::Load(address),
+        }
+    };
+    let (open, others): (Vec<_>, Vec<_>) =
+        drafts::Kind::Drawing.drafts().into_iter().partition(|address| *address == board.address);
+    others.into_iter().chain(open).map(drawing).collect()
 }
 
 fn examples(kind: Kind, lang: Lang) -> Vec<Entry> {

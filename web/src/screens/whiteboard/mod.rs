@@ -3,7 +3,6 @@
 //! The page's address always names the current `Contents`. The `Solver` has the worker's verdict on it, and
 //! `activities/drawn` plays the runs that continue it.
 
-mod backup;
 mod contents;
 mod edit;
 mod figure;
@@ -15,6 +14,7 @@ mod pen;
 mod questions;
 mod sentences;
 mod share;
+mod snapshot;
 mod solver;
 #[cfg(test)]
 mod tests;
@@ -27,12 +27,13 @@ pub(crate) use paper::key as answer_key;
 pub(crate) use share::view as share_view;
 pub(crate) use view::view;
 
+use super::drafts::{self, DraftMsg};
+use super::view_state::ViewState;
 use super::{Command, Context};
 use crate::activities::drawn::{DrawnMsg, DrawnState};
 use crate::address::{Continuation, Page};
 use crate::i18n::words::Words;
 use crate::model::{Effect, Notice};
-use crate::platform::storage;
 use contents::Contents;
 use edit::Edit;
 use kraftscope_messages::Response;
@@ -40,12 +41,11 @@ use kraftscope_scenes::Palette;
 use kraftscope_whiteboard::{Drawing, Kind, Limit, Step, Verdict};
 use pen::{Pen, PenMsg};
 use questions::{Answer, Question};
+use snapshot::Snapshot;
 use solver::Solver;
 use tour::{Tour, TourMsg};
-use undo::{Gesture, UndoStack};
+use undo::{Gesture, Transition, UndoStack};
 
-/// The storage key of this tab's latest drawing.
-const STORED: &str = "whiteboard";
 /// The element id of the text box.
 const FIELD: &str = "board-text";
 
@@ -68,6 +68,8 @@ pub enum BoardMsg {
     Kind(Kind),
     /// Open the example or the text with this address.
     Load(String),
+    /// Delete or restore a drawing.
+    Drafts(DraftMsg),
     /// Undo the last change.
     Undo,
     /// Repeat the change that was undone.
@@ -108,10 +110,14 @@ pub struct Whiteboard {
     errand: Option<Errand>,
     /// A printout shows the questions and their key instead of the screen.
     has_paper: bool,
+    snapshot: ViewState<Snapshot>,
+    /// The snapshot lacks a change.
+    is_changed: bool,
 }
 
 impl Whiteboard {
     pub(super) fn update(&mut self, msg: BoardMsg, cx: &mut Context<'_>) {
+        self.is_changed = true;
         match msg {
             BoardMsg::Pen(msg) => self.draw(msg, cx),
             BoardMsg::Edit(edit) => self.edit(edit, None, cx),
@@ -127,13 +133,20 @@ impl Whiteboard {
             }
             BoardMsg::Kind(kind) => self.switch_kind(kind, cx),
             BoardMsg::Load(address) => self.load(&address, cx),
+            BoardMsg::Drafts(msg) => {
+                self.snapshot.draft.update(drafts::Kind::Drawing, msg);
+                let contents = Contents::of_address(self.snapshot.draft.text());
+                self.switch_to(contents.unwrap_or_default(), cx);
+            }
             BoardMsg::Undo => {
-                self.undo.undo(&mut self.contents);
-                self.publish(cx);
+                if let Some(transition) = self.undo.undo(&mut self.contents) {
+                    self.on_change(transition, cx);
+                }
             }
             BoardMsg::Redo => {
-                self.undo.redo(&mut self.contents);
-                self.publish(cx);
+                if let Some(transition) = self.undo.redo(&mut self.contents) {
+                    self.on_change(transition, cx);
+                }
             }
             BoardMsg::Tour(msg) => self.tour.update(msg, self.steps().len(), cx),
             BoardMsg::Request(errand) => {
@@ -153,23 +166,34 @@ impl Whiteboard {
     }
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        if !cx.model.shows_whiteboard() {
+        if cx.model.shows_whiteboard() {
+            self.follow_address(cx);
+            self.follow_solver(cx);
+        } else {
             self.errand = None;
-            self.tour.step = None;
+            self.tour.is_playing = false;
             if cx.model.activity.get::<DrawnState>().is_none() {
                 self.solver.stop(cx);
             }
-            return;
         }
-        self.follow_address(cx);
+        if std::mem::take(&mut self.is_changed) && !self.address.is_empty() {
+            self.take_snapshot();
+        }
+        self.snapshot.save();
+    }
+
+    /// Requests what is missing, and runs the errand once nothing is.
+    fn follow_solver(&mut self, cx: &mut Context<'_>) {
         let errand_needs_answers = self.errand.is_some_and(|errand| match errand {
             Errand::Run(continuation) => continuation.is_answer(),
             Errand::History => false,
             Errand::Print => true,
         });
-        self.solver
-            .ask(errand_needs_answers || !self.tour.open.is_empty() || cx.model.presentation.is_on, cx);
-        match self.errand.take_if(|_| !self.solver.lacks_result(errand_needs_answers)) {
+        let shows_answers = self.has_paper || !self.tour.open.is_empty() || cx.model.presentation.is_on;
+        self.solver.ask(errand_needs_answers || shows_answers, cx);
+        let errand = self.errand.take_if(|_| !self.solver.lacks_result(errand_needs_answers));
+        self.is_changed |= errand.is_some();
+        match errand {
             Some(Errand::Run(continuation)) => self.run(continuation, cx),
             Some(Errand::History) => self.tour.update(TourMsg::Begin, self.steps().len(), cx),
             Some(Errand::Print) if self.solver.failure.is_none() => {
@@ -218,8 +242,14 @@ impl Whiteboard {
     fn follow_address(&mut self, cx: &mut Context<'_>) {
         let Some(Page::Whiteboard(address)) = cx.model.page.clone() else { return };
         if self.address.is_empty() {
-            let stored = storage::load(STORED).and_then(|stored| Contents::of_address(&stored));
-            self.contents = stored.or_else(|| Contents::of_address(&address)).unwrap_or_default();
+            if !self.maybe_restore() {
+                self.contents = Contents::of_address(&address).unwrap_or_default();
+                self.pen = Pen::suiting(&self.contents.drawing);
+            }
+            self.publish(Transition::Switch, cx);
+            if address.is_empty() || address == self.address {
+                return;
+            }
         } else if address == self.address {
             return;
         }
@@ -231,8 +261,16 @@ impl Whiteboard {
         if contents.is_none() && !address.is_empty() {
             cx.model.report_unknown(address);
         }
+        self.switch_to(contents.unwrap_or_else(|| self.contents.clone()), cx);
+    }
+
+    /// Shows another drawing. The previous one stays among the drafts.
+    fn switch_to(&mut self, contents: Contents, cx: &mut Context<'_>) {
         self.tour.close();
-        self.replace(contents.unwrap_or_else(|| self.contents.clone()), None, cx);
+        if contents.address() != self.address {
+            self.undo.record(std::mem::replace(&mut self.contents, contents), Transition::Switch, None);
+        }
+        self.on_change(Transition::Switch, cx);
         self.pen = Pen::suiting(&self.contents.drawing);
     }
 
@@ -261,19 +299,31 @@ impl Whiteboard {
 
     fn replace(&mut self, contents: Contents, gesture: Option<Gesture>, cx: &mut Context<'_>) {
         if contents != self.contents {
-            self.undo.record(std::mem::replace(&mut self.contents, contents), gesture);
+            self.undo.record(std::mem::replace(&mut self.contents, contents), Transition::Edit, gesture);
         }
-        self.publish(cx);
+        self.on_change(Transition::Edit, cx);
     }
 
     /// Stores the contents, and drops everything that was about the previous ones.
-    fn publish(&mut self, cx: &mut Context<'_>) {
+    fn on_change(&mut self, transition: Transition, cx: &mut Context<'_>) {
         self.errand = None;
         self.has_paper = false;
         self.tour.step = None;
+        self.publish(transition, cx);
+    }
+
+    /// Passes the contents on to the solver, the drafts and the page's address.
+    fn publish(&mut self, transition: Transition, cx: &mut Context<'_>) {
+        self.is_changed = true;
         self.solver.set_drawing(self.contents.error.is_none().then_some(&self.contents.drawing), cx);
         self.address = self.contents.address();
-        storage::save(STORED, &self.address);
+        let draft = &mut self.snapshot.draft;
+        if transition == Transition::Edit && draft.text() != self.address {
+            // Undoing all changes leaves nothing of the user's own to keep.
+            let is_own = self.contents.example.is_none() && self.contents != Contents::default();
+            draft.edit(drafts::Kind::Drawing, if is_own { self.address.clone() } else { String::new() });
+        }
+        draft.open(drafts::Kind::Drawing, self.address.clone());
         if let Some(Page::Whiteboard(address)) = &mut cx.model.page {
             address.clone_from(&self.address);
         }

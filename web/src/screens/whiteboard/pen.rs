@@ -6,6 +6,7 @@ use super::figure::{cell_id, columns};
 use super::undo::Gesture;
 use crate::screens::Context;
 use kraftscope_whiteboard::{Cell, Drawing, Epoch, Row};
+use serde::{Deserialize, Serialize};
 
 /// The palette has every epoch up to the newest one, within these bounds.
 const MIN_LISTED_EPOCH: Epoch = 4;
@@ -30,15 +31,18 @@ pub enum PenMsg {
     Delete(Cell),
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Pen {
     /// `None` is the eraser.
     pub(super) epoch: Option<Epoch>,
     /// The cell that was used last, which is the picture's tab stop.
     cursor: Option<Cell>,
     /// The latest cell of the stroke.
+    #[serde(skip)]
     stroke: Option<Cell>,
     /// The stroke has left its first cell, so its end is no click.
+    #[serde(skip)]
     has_moved: bool,
 }
 

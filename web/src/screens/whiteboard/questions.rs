@@ -5,9 +5,10 @@ use crate::address::Continuation;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, tr};
 use kraftscope_whiteboard::{Answers, Ballot, Commitment, Drawing, Kind, SettledRun};
+use serde::{Deserialize, Serialize};
 
 /// A question about a state that can happen.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
     Committed,
     Crash,

@@ -353,3 +353,40 @@ fn numbered_boxes_become_one_epoch_on_request() {
     page.send(BoardMsg::Edit(Edit::SingleEpoch));
     assert_eq!(board(&page).contents.text, "partition\n1 1 1  leader\n1");
 }
+
+#[test]
+fn the_whiteboard_looks_the_same_after_a_reload() {
+    let mut page = TestPage::open("whiteboard=raft-figure-8");
+    for msg in [
+        BoardMsg::Tour(TourMsg::Toggle(Question::Committed)),
+        BoardMsg::Type("partition\n1 1 1  leader\n1 1\n\n".into()),
+        BoardMsg::Pen(PenMsg::Choose(Some(3))),
+        BoardMsg::Pen(PenMsg::Click(Cell { row: 0, offset: 3 })),
+        BoardMsg::Undo,
+        BoardMsg::Request(Errand::History),
+        BoardMsg::Tour(TourMsg::End),
+        BoardMsg::Request(Errand::Print),
+        BoardMsg::Type("partition\n1 1 1  leader\n1 1 oops".into()),
+        BoardMsg::Drafts(DraftMsg::Delete),
+    ] {
+        page.send(msg);
+        page.assert_restarts(|page, link| view(board(page), &page.model, link));
+    }
+}
+
+#[test]
+fn a_drawing_outlives_its_tab_and_no_link_example_or_undo_replaces_it() {
+    let mut page = typed("raft\n1 2\n1\n1");
+    let mine = board(&page).address.clone();
+    let mut tab = crate::platform::storage::testing::Tab::default();
+    assert_eq!(tab.enter(|| board(&TestPage::open("whiteboard")).address.clone()), mine);
+    page.go("whiteboard=raft-figure-8");
+    page.go(&Page::Whiteboard("drawing 1\npartition\n1\n1\n".into()).to_string());
+    click(&mut page, 0, 1);
+    let adapted = board(&page).address.clone();
+    let (_, entries) = menu(crate::model::BoardMenu::Examples, board(&page), Lang::English);
+    page.send(entries[0].msg.clone());
+    assert_eq!(board(&page).address, mine);
+    page.send(BoardMsg::Undo);
+    assert_eq!(drafts::Kind::Drawing.drafts(), [adapted, mine]);
+}

@@ -6,6 +6,7 @@ use super::questions::Question;
 use super::{BoardMsg, Whiteboard};
 use crate::model::PresentMsg;
 use crate::screens::{Command, Context};
+use serde::{Deserialize, Serialize};
 
 /// The element ids of the button that opens the history, and of its heading.
 pub(super) const HISTORY_BUTTON: &str = "board-history";
@@ -30,15 +31,18 @@ pub enum TourMsg {
     End,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Tour {
     pub(super) open: Vec<Question>,
     /// The question that a presentation has reached.
     question: Option<Question>,
     /// The step of the history that replaces the drawing in the picture.
     pub(super) step: Option<usize>,
+    #[serde(skip)]
     pub(super) is_playing: bool,
     /// The number of the only timer that counts.
+    #[serde(skip)]
     timer: u32,
 }
 
@@ -127,6 +131,7 @@ impl Whiteboard {
     pub(in crate::screens) fn present(&mut self, msg: PresentMsg, cx: &mut Context<'_>) {
         let questions = self.questions();
         self.tour.is_playing = false;
+        self.is_changed = true;
         match msg {
             PresentMsg::Toggle
             | PresentMsg::Black

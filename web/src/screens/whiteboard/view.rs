@@ -9,6 +9,7 @@ use super::{BoardMsg, FIELD, Whiteboard, menus, panel, paper};
 use crate::i18n::{Lang, tr};
 use crate::model::{BoardMenu, LinkMsg, Model, PresentMsg};
 use crate::screens::Link;
+use crate::screens::drafts::{self, Chooser};
 use crate::widgets::icon::icon;
 use crate::widgets::{button, count, heading, parent, sign_button, text, toggle};
 use kraftscope_scenes::Palette;
@@ -31,7 +32,7 @@ pub(crate) fn view(board: &Whiteboard, model: &Model, link: &Link) -> Html {
             { toolbar(board, lang, link) }
             { palette(board, lang, link) }
             { parent("div", "board-picture", vec![picture]) }
-            { settings(&board.contents.drawing, lang, link) }
+            { settings(board, lang, link) }
             { words }
             <label class="board-text">
                 { tr(lang, "board.text") }
@@ -63,7 +64,12 @@ fn toolbar(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
     };
     let choices = vec![
         group("board-switch", tr(lang, "board.kind"), [Kind::Partition, Kind::Raft].map(kind).into()),
-        menus::opener(BoardMenu::Examples, "button board-menu", tr(lang, "board.examples").into(), link),
+        menus::opener(
+            BoardMenu::Examples,
+            "button board-menu",
+            tr(lang, menus::list_key(board)).into(),
+            link,
+        ),
         frames(board, lang, link).unwrap_or_default(),
     ];
     let actions = vec![
@@ -119,7 +125,8 @@ fn palette(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
     group("board-palette", tr(lang, "board.palette"), parts)
 }
 
-fn settings(drawing: &Drawing, lang: Lang, link: &Link) -> Html {
+fn settings(board: &Whiteboard, lang: Lang, link: &Link) -> Html {
+    let drawing = &board.contents.drawing;
     let setting = |menu, label: String| menus::opener(menu, "button quiet board-menu", label.into(), link);
     let mut parts = vec![
         button("board-add", "board-link", tr(lang, "board.add"), link.on_click(BoardMsg::Edit(Edit::AddRow))),
@@ -138,6 +145,15 @@ fn settings(drawing: &Drawing, lang: Lang, link: &Link) -> Html {
             format!("min.insync.replicas = {}", drawing.min_insync_replicas.unwrap_or(1)),
         ));
     }
+    let chooser = Chooser {
+        kind: drafts::Kind::Drawing,
+        open: &board.snapshot.draft,
+        title: &menus::summary,
+        wrap: |msg| BoardMsg::Drafts(msg).into(),
+        lang,
+        link,
+    };
+    parts.push(chooser.status());
     parent("div", "board-settings", parts)
 }
 
