@@ -1,7 +1,9 @@
 //! An exam on paper: drill questions in several versions, and their key.
 //!
-//! Each message generates one question, so the page stays responsive. Nothing is stored: the key lists the settings.
+//! Each message generates one question, so the page stays responsive. Only the form is stored, and the
+//! questions are generated again from it.
 
+mod form;
 mod paper;
 mod reprint;
 mod sheets;
@@ -11,14 +13,15 @@ mod view;
 
 pub(crate) use view::view;
 
+use super::drafts::{DraftMsg, Kind, OpenDraft};
+use super::view_state::{View, ViewState};
 use super::{Command, Context};
 use crate::address::Page;
 use crate::i18n::{Lang, t, tr};
-use crate::platform;
-use crate::widgets::count;
-use kraftscope_core::normalise::fold;
+use form::Form;
 use kraftscope_tutorials::drill::{LEVELS, Rule};
-use paper::{Paper, PaperError, Settings};
+use paper::{Paper, PaperError};
+use serde::{Deserialize, Serialize};
 
 const MAX_QUESTIONS: u32 = 40;
 const MAX_VERSIONS: u32 = 8;
@@ -43,6 +46,8 @@ pub enum ExamMsg {
     Show(String),
     /// Print the sheets that are shown.
     Print,
+    /// Choose or delete an exam.
+    Drafts(DraftMsg),
 }
 
 /// A field for a whole number from 1 up.
@@ -81,99 +86,104 @@ impl Field {
 }
 
 /// The page's state.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Exam {
-    title: String,
-    rules: Vec<Rule>,
-    /// The text of each [`Field`].
-    fields: [String; 4],
-    is_reprint: bool,
-    error: String,
+    page: ViewState<ExamPage>,
+    /// What the open draft says.
+    form: Form,
+    is_loaded: bool,
     /// The exam for the form's current contents.
     paper: Option<Paper>,
-    shown: String,
     /// An [`ExamMsg::Advance`] is on its way.
     is_scheduled: bool,
 }
 
-impl Default for Exam {
-    fn default() -> Exam {
-        Exam {
-            title: String::new(),
-            rules: Rule::ALL.into(),
-            fields: [1, 12, 2, 1 + platform::random(MAX_SEED)].map(|number| number.to_string()),
-            is_reprint: false,
-            error: String::new(),
-            paper: None,
-            shown: String::new(),
-            is_scheduled: false,
-        }
-    }
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct ExamPage {
+    draft: OpenDraft,
+    error: String,
+    /// The name of the only sheet that is shown, if any.
+    shown: String,
+}
+
+impl View for ExamPage {
+    const KEY: &str = "view.exam";
 }
 
 impl Exam {
-    /// Continues an unfinished exam while its page is open.
+    /// Loads the form, and continues an unfinished exam, while its page is open.
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
-        let is_unfinished = self.paper.as_ref().is_some_and(|paper| !paper.is_complete());
-        if is_unfinished && !self.is_scheduled && cx.model.page == Some(Page::Exam) {
-            self.is_scheduled = true;
-            cx.run(Command::After(0, ExamMsg::Advance.into()));
+        if cx.model.page == Some(Page::Exam) {
+            if !std::mem::replace(&mut self.is_loaded, true) {
+                self.page.draft.resume(Kind::Exam);
+                self.load(cx.model.lang);
+            }
+            if !self.is_scheduled && self.paper.as_ref().is_some_and(|paper| !paper.is_complete()) {
+                self.is_scheduled = true;
+                cx.run(Command::After(0, ExamMsg::Advance.into()));
+            }
+        }
+        self.page.save();
+    }
+
+    fn load(&mut self, lang: Lang) {
+        self.form = Form::read(self.page.draft.text()).unwrap_or_else(|| {
+            let form = Form::new();
+            self.page.draft.open(Kind::Exam, form.text());
+            form
+        });
+        self.paper = None;
+        if self.form.is_created {
+            self.create(lang);
         }
     }
 
     pub(super) fn update(&mut self, msg: ExamMsg, cx: &mut Context<'_>) {
-        if matches!(msg, ExamMsg::Toggle(_) | ExamMsg::ToggleReprint | ExamMsg::Type(..) | ExamMsg::Create) {
+        let lang = cx.model.lang;
+        let is_setting = matches!(msg, ExamMsg::Toggle(_) | ExamMsg::ToggleReprint | ExamMsg::Type(..));
+        if is_setting || matches!(msg, ExamMsg::Create | ExamMsg::Drafts(_)) {
             self.paper = None;
-            self.error.clear();
-            self.shown.clear();
+            self.page.error.clear();
+            self.page.shown.clear();
         }
+        // Other settings give another exam, and the key of this one may still be needed.
+        if is_setting && std::mem::take(&mut self.form.is_created) {
+            self.page.draft.detach();
+        }
+        let form = &mut self.form;
         match msg {
-            ExamMsg::Title(title) => self.title = title,
-            ExamMsg::Toggle(rule) if self.rules.contains(&rule) => self.rules.retain(|it| *it != rule),
-            ExamMsg::Toggle(rule) => self.rules.insert(self.rules.partition_point(|it| *it < rule), rule),
-            ExamMsg::ToggleReprint => self.is_reprint = !self.is_reprint,
-            ExamMsg::Type(field, text) => self.fields[field as usize] = text,
-            ExamMsg::Create => match self.settings(cx.model.lang).and_then(Paper::new) {
-                Ok(paper) => self.paper = Some(paper),
-                Err(error) => self.error = error,
-            },
-            ExamMsg::Advance => self.advance(cx.model.lang),
-            ExamMsg::Show(name) => self.shown = name,
+            ExamMsg::Title(title) => form.title = title,
+            ExamMsg::Toggle(rule) if form.rules.contains(&rule) => form.rules.retain(|it| *it != rule),
+            ExamMsg::Toggle(rule) => form.rules.insert(form.rules.partition_point(|it| *it < rule), rule),
+            ExamMsg::ToggleReprint => form.is_reprint = !form.is_reprint,
+            ExamMsg::Type(field, text) => form.fields[field as usize] = text,
+            ExamMsg::Create => self.create(lang),
+            ExamMsg::Advance => self.advance(lang),
+            ExamMsg::Show(name) => self.page.shown = name,
             ExamMsg::Print => cx.run(Command::Print),
+            ExamMsg::Drafts(msg) => {
+                self.page.draft.update(Kind::Exam, msg);
+                return self.load(lang);
+            }
         }
+        self.page.draft.edit(Kind::Exam, self.form.text());
     }
 
-    fn settings(&self, lang: Lang) -> Result<Settings, String> {
-        let number = |field: Field| match fold(self.fields[field as usize].trim()).parse::<u32>() {
-            Ok(number) if (1..=field.max()).contains(&number) => Ok(number),
-            _ => Err(t(
-                lang,
-                "exam.error.number",
-                &[("field", field.label(lang)), ("n", field.max().to_string())],
-            )),
-        };
-        if self.rules.is_empty() {
-            return Err(tr(lang, "exam.error.no-rule"));
+    fn create(&mut self, lang: Lang) {
+        match self.form.settings(lang).and_then(Paper::new) {
+            Ok(paper) => self.paper = Some(paper),
+            Err(error) => self.page.error = error,
         }
-        let questions = number(Field::Questions)? as usize;
-        if questions < self.rules.len() {
-            return Err(count(lang, "exam.error.short", self.rules.len()));
-        }
-        Ok(Settings {
-            rules: self.rules.clone(),
-            level: number(Field::Level)? as u8,
-            questions,
-            versions: number(Field::Versions)? as usize,
-            seed: number(Field::Seed)?,
-            is_reprint: self.is_reprint,
-        })
+        self.form.is_created = self.paper.is_some();
     }
 
     fn advance(&mut self, lang: Lang) {
         self.is_scheduled = false;
         let Some(Err(error)) = self.paper.as_mut().map(Paper::advance) else { return };
         self.paper = None;
-        self.error = match error {
+        self.form.is_created = false;
+        self.page.error = match error {
             PaperError::TooFewQuestions => tr(lang, "exam.error.exhausted"),
             PaperError::Simulation(why) => t(lang, "exam.error.failed", &[("why", why)]),
         };

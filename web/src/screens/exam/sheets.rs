@@ -20,7 +20,7 @@ pub(super) fn versions(paper: &Paper) -> impl Iterator<Item = (char, &[Question]
 }
 
 pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
-    let title = if exam.title.trim().is_empty() { tr(lang, "exam.title") } else { exam.title.clone() };
+    let title = exam.form.title(lang);
     let heading = |label: String| parent("h3", "", vec![text("span", "", &title), text("span", "", label)]);
     let mut sheets = Vec::new();
     let mut keys = Vec::new();
@@ -34,7 +34,7 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
         };
         // The letter in each label identifies a loose page.
         let labelled = || (1_u32..).map(|number| format!("{letter}{number}")).zip(questions);
-        if exam.shown.is_empty() || exam.shown.starts_with(letter) {
+        if exam.page.shown.is_empty() || exam.page.shown.starts_with(letter) {
             let blanks =
                 ["grade.name", "exam.student-id", "grade.points"].map(|key| text("p", "", tr(lang, key)));
             let mut parts =
@@ -45,7 +45,7 @@ pub(super) fn view(exam: &Exam, paper: &Paper, lang: Lang) -> Html {
                 <section class="exam-sheet" data-testid="exam-version" {style}>{ for parts }</section>
             });
         }
-        if exam.shown.is_empty() || exam.shown == KEY {
+        if exam.page.shown.is_empty() || exam.page.shown == KEY {
             let head =
                 ["task.set.asked", "exam.answer", "exam.reason"].map(|key| text("th", "", tr(lang, key)));
             let rows = labelled().map(|(label, it)| solution(&label, it, lang));

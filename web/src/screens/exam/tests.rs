@@ -4,6 +4,7 @@ use crate::screens::test_page::TestPage;
 use std::collections::BTreeSet;
 
 fn create(edits: impl IntoIterator<Item = ExamMsg>) -> Exam {
+    crate::platform::storage::testing::clear();
     let mut page = TestPage::open("exam");
     edits.into_iter().chain([ExamMsg::Create]).for_each(|msg| page.send(msg));
     page.screens.exam
@@ -48,9 +49,9 @@ fn an_error_names_the_field_and_its_limits() {
         (Field::Seed, "1.5", "Seed: enter a whole number from 1 to 999999999."),
     ] {
         let exam = create(typed(field, text));
-        assert_eq!((exam.error.as_str(), exam.paper.is_none()), (error, true));
+        assert_eq!((exam.page.error.as_str(), exam.paper.is_none()), (error, true));
     }
-    assert_eq!(create(Rule::ALL.map(ExamMsg::Toggle)).error, "Choose at least one rule.");
+    assert_eq!(create(Rule::ALL.map(ExamMsg::Toggle)).page.error, "Choose at least one rule.");
 }
 
 #[test]
@@ -64,4 +65,25 @@ fn each_tick_generates_one_question_and_an_edit_discards_them() {
         (ticks, page.screens.exam.paper.as_ref().map(|paper| paper.questions.len()))
     });
     assert_eq!(states, [(1, Some(0)), (0, Some(0)), (1, Some(1)), (0, None), (0, None)]);
+}
+
+#[test]
+fn an_exam_and_its_key_outlive_a_reload_their_tab_and_the_next_exam() {
+    crate::platform::TEST_RNG.set(Some(kraftscope_core::rng::Rng::new(1)));
+    let code = |page: &TestPage| page.screens.exam.paper.as_ref().map(|it| paper::check_code(&it.questions));
+    let mut page = TestPage::open("exam");
+    let [questions] = typed(Field::Questions, "6");
+    for msg in [ExamMsg::Show(String::new()), questions, ExamMsg::Create, ExamMsg::Show("A".into())] {
+        page.send(msg);
+        page.assert_restarts(|page, link| view(&page.screens.exam, Lang::English, link));
+    }
+    let printed = code(&page).expect("an exam");
+    let mut tab = crate::platform::storage::testing::Tab::default();
+    assert_eq!(tab.enter(|| code(&TestPage::open("exam"))).as_ref(), Some(&printed));
+    for seed in ["4", "42"] {
+        page.send(ExamMsg::Type(Field::Seed, seed.into()));
+    }
+    let [_, first] = &Kind::Exam.drafts()[..] else { panic!("expected two exams") };
+    page.send(ExamMsg::Drafts(DraftMsg::Open(first.clone())));
+    assert_eq!(code(&page), Some(printed));
 }

@@ -1,10 +1,12 @@
 //! The form, with the sheets below it.
 
+use super::form::Form;
 use super::paper::Paper;
 use super::{Exam, ExamMsg, Field, sheets};
 use crate::address::round::rule_title;
-use crate::i18n::{Lang, tr};
+use crate::i18n::{Lang, t, tr};
 use crate::model::coursework::catalog::level_title;
+use crate::screens::drafts::{Chooser, Kind};
 use crate::screens::{Link, teach};
 use crate::widgets::{self, button, labelled, message, note, parent, row, share, text};
 use kraftscope_tutorials::drill::{LEVELS, Rule};
@@ -37,7 +39,7 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
         widgets::checkbox(
             id,
             rule_title(lang, rule),
-            exam.rules.contains(&rule),
+            exam.form.rules.contains(&rule),
             link.on(ExamMsg::Toggle(rule).into()),
         )
     };
@@ -50,26 +52,35 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
         "exam-level",
         Field::Level.label(lang),
         (1..=LEVELS).map(|level| (level.to_string(), level_title(lang, level))).collect(),
-        &exam.fields[Field::Level as usize],
+        &exam.form.fields[Field::Level as usize],
         link.on_change(|level| ExamMsg::Type(Field::Level, level)),
     );
     let number = |field: Field| {
         let oninput = link.on_input(move |text| ExamMsg::Type(field, text));
         let label = format!("{} (1–{})", field.label(lang), field.max());
-        labelled(label, input(field.name(), "numeric", &exam.fields[field as usize], oninput))
+        labelled(label, input(field.name(), "numeric", &exam.form.fields[field as usize], oninput))
     };
     let reprint = widgets::checkbox(
         "exam-reprint".to_owned(),
         tr(lang, "exam.reprint"),
-        exam.is_reprint,
+        exam.form.is_reprint,
         link.on(ExamMsg::ToggleReprint.into()),
     );
+    let chooser = Chooser {
+        kind: Kind::Exam,
+        open: &exam.page.draft,
+        title: &|text| Form::read(text).map(|form| draft_title(&form, lang)).unwrap_or_default(),
+        wrap: |msg| ExamMsg::Drafts(msg).into(),
+        lang,
+        link,
+    };
     let progress = exam.paper.as_ref().map(|it| share(lang, "exam.progress", it.questions.len(), it.total()));
     let parts = vec![
         text("p", "lead", tr(lang, "exam.what")),
+        chooser.view(),
         labelled(
             tr(lang, "task.set.title"),
-            input("title", "text", &exam.title, link.on_input(ExamMsg::Title)),
+            input("title", "text", &exam.form.title, link.on_input(ExamMsg::Title)),
         ),
         parent("fieldset", "stack", rules),
         labelled(Field::Level.label(lang), level),
@@ -88,9 +99,15 @@ fn form(exam: &Exam, lang: Lang, link: &Link) -> Html {
             ),
             message("status", "note", "exam-status", progress.unwrap_or_default()),
         ]),
-        message("alert", "error", "exam-error", exam.error.clone()),
+        message("alert", "error", "exam-error", exam.page.error.clone()),
     ];
     widgets::form("exam-form", "stack", link.on(ExamMsg::Create.into()), parts)
+}
+
+/// The title with the seed, and a tick if the exam has been created.
+fn draft_title(form: &Form, lang: Lang) -> String {
+    let values = [("title", form.title(lang)), ("n", form.fields[Field::Seed as usize].clone())];
+    format!("{}{}", if form.is_created { "✓ " } else { "" }, t(lang, "exam.draft", &values))
 }
 
 fn print_controls(exam: &Exam, paper: &Paper, lang: Lang, link: &Link) -> Html {
@@ -105,7 +122,7 @@ fn print_controls(exam: &Exam, paper: &Paper, lang: Lang, link: &Link) -> Html {
             "exam-show",
             tr(lang, "exam.show"),
             options,
-            &exam.shown,
+            &exam.page.shown,
             link.on_change(ExamMsg::Show),
         ),
         note(tr(lang, "exam.duplex")),
