@@ -1,14 +1,11 @@
 //! The form's contents, and their conversion to and from a task.
 
 use super::question::{DraftQuestion, lines};
-use crate::platform::{self, storage};
-use crate::screens::json::{self, object};
+use crate::model::Model;
+use crate::platform;
 use kraftscope_grading::{Enter, Origin, Question, Task};
 use kraftscope_tutorials::{Challenge, Item};
-use serde_json::Value;
-
-/// The storage key of the form's contents.
-pub(in crate::screens) const KEY: &str = "setting";
+use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Draft {
@@ -26,6 +23,21 @@ pub(super) struct Draft {
     pub(super) earlier: Option<Task>,
     /// Whether the instructor wants to keep its answers; `None` until they choose.
     pub(super) keeps_answers: Option<bool>,
+}
+
+/// A [`Draft`] in storage, where items and tasks are texts.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct StoredDraft {
+    from: String,
+    own: String,
+    items: Vec<String>,
+    title: Option<String>,
+    say: String,
+    enter: String,
+    questions: Vec<DraftQuestion>,
+    earlier: Option<String>,
+    keeps_answers: Option<bool>,
 }
 
 /// How the draft relates to the task that it came from.
@@ -103,6 +115,14 @@ impl Draft {
         format!("origin {origin}\n{}", self.text(title))
     }
 
+    pub(super) fn title(&self, model: &Model) -> String {
+        match (&self.title, self.items.first()) {
+            (Some(title), _) => title.clone(),
+            (None, Some(item)) => model.coursework.catalog.title(item),
+            (None, None) => self.own_title(),
+        }
+    }
+
     pub(super) fn own_title(&self) -> String {
         Challenge::read(&self.own).map(|level| level.title).unwrap_or_default()
     }
@@ -124,50 +144,39 @@ impl Draft {
         text
     }
 
-    /// The draft from before a reload of this tab.
-    pub(super) fn load() -> Draft {
-        let stored = json::parse(storage::load(KEY));
-        let text = |name: &str| json::text(&stored[name]);
-        let question = |it: &Value| DraftQuestion {
-            asked: json::text(&it["asked"]),
-            answers: json::text(&it["answers"]),
-            source: json::text(&it["source"]),
-        };
-        let items: Vec<Item> =
-            json::items(&stored["items"]).iter().filter_map(|item| Item::read(item.as_str()?).ok()).collect();
+    /// Parses a stored draft. Any other text gives an empty form.
+    pub(super) fn read(text: &str) -> Draft {
+        let stored: StoredDraft = serde_json::from_str(text).unwrap_or_default();
+        let items: Vec<Item> = stored.items.iter().filter_map(|item| Item::read(item).ok()).collect();
         Draft {
-            from: text("from"),
-            own: if items.is_empty() { text("own") } else { String::new() },
+            from: stored.from,
+            own: if items.is_empty() { stored.own } else { String::new() },
             items,
-            title: Some(text("title")).filter(|title| !title.is_empty()),
-            instructions: text("say"),
-            enter: super::enter_named(&text("enter")),
-            questions: json::items(&stored["questions"]).iter().map(question).collect(),
-            earlier: Task::read(&text("earlier")).ok(),
-            keeps_answers: stored["keepsAnswers"].as_bool(),
+            title: stored.title,
+            instructions: stored.say,
+            enter: super::enter_named(&stored.enter),
+            questions: stored.questions,
+            earlier: stored.earlier.and_then(|text| Task::read(&text).ok()),
+            keeps_answers: stored.keeps_answers,
         }
     }
 
-    pub(super) fn save(&self) {
-        let text = |text: &str| Value::from(text);
-        let question = |it: &DraftQuestion| {
-            object(vec![
-                ("asked", text(&it.asked)),
-                ("answers", text(&it.answers)),
-                ("source", text(&it.source)),
-            ])
+    /// The text that [`Draft::read`] parses. It is empty for an empty form.
+    pub(super) fn stored_text(&self) -> String {
+        if *self == Draft::new() {
+            return String::new();
+        }
+        let stored = StoredDraft {
+            from: self.from.clone(),
+            own: self.own.clone(),
+            items: self.items.iter().map(Item::to_string).collect(),
+            title: self.title.clone(),
+            say: self.instructions.clone(),
+            enter: self.enter.name().to_owned(),
+            questions: self.questions.clone(),
+            earlier: self.earlier.as_ref().map(Task::text),
+            keeps_answers: self.keeps_answers,
         };
-        let fields = vec![
-            ("from", text(&self.from)),
-            ("own", text(&self.own)),
-            ("items", self.items.iter().map(|item| text(&item.to_string())).collect()),
-            ("title", self.title.clone().into()),
-            ("say", text(&self.instructions)),
-            ("enter", text(self.enter.name())),
-            ("questions", self.questions.iter().map(question).collect()),
-            ("earlier", self.earlier.as_ref().map(Task::text).into()),
-            ("keepsAnswers", self.keeps_answers.into()),
-        ];
-        storage::save(KEY, &object(fields).to_string());
+        serde_json::to_string(&stored).unwrap_or_default()
     }
 }

@@ -7,14 +7,14 @@ mod tasks;
 mod tests;
 mod view;
 
-pub(super) use draft::KEY as DRAFT;
-pub(super) use tasks::{remember, remembered};
+pub(super) use tasks::{import_task, remember, remembered};
 pub(crate) use view::view;
 
+use super::drafts::{DraftMsg, Kind, OpenDraft};
+use super::view_state::{View, ViewState};
 use super::{Client, Context};
 use crate::address::Page;
 use crate::i18n::tr;
-use crate::model::Model;
 use crate::model::coursework::homework::Start;
 use crate::platform::files;
 use draft::{Draft, Relation};
@@ -23,6 +23,7 @@ use kraftscope_messages::grading::Published;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::{Item, ItemKind};
 use question::DraftQuestion;
+use serde::{Deserialize, Serialize};
 
 /// Messages for the form.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,6 +52,8 @@ pub enum AssignMsg {
     Lesson(String),
     /// Whether the new link accepts the answers to the earlier one.
     KeepAnswers(bool),
+    /// Choose or delete a draft.
+    Drafts(DraftMsg),
     /// Empty the form.
     Clear,
     /// Create the link.
@@ -68,14 +71,30 @@ pub enum AssignMsg {
 /// The page's state.
 #[derive(Debug, Default)]
 pub struct Assign {
+    page: ViewState<AssignPage>,
+    /// What the open draft says.
     draft: Draft,
     is_loaded: bool,
-    kind: Option<ItemKind>,
-    /// The lesson whose questions are offered, and those questions with their answers.
-    offers: (String, Vec<(String, Vec<String>)>),
-    error: String,
+    /// The questions of the chosen lesson, with their answers.
+    offers: Vec<(String, Vec<String>)>,
     published: Option<Box<Published>>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct AssignPage {
+    draft: OpenDraft,
+    kind: Option<ItemKind>,
+    /// The name of the lesson whose questions are offered, if any.
+    lesson: String,
+    error: String,
+    /// The link to the draft's latest task takes the place of the form.
+    shows_link: bool,
     is_enlarged: bool,
+}
+
+impl View for AssignPage {
+    const KEY: &str = "view.assign";
 }
 
 fn enter_named(name: &str) -> Enter {
@@ -83,30 +102,40 @@ fn enter_named(name: &str) -> Enter {
 }
 
 impl Assign {
-    fn load(&mut self) {
-        if !std::mem::replace(&mut self.is_loaded, true) {
-            self.draft = Draft::load();
+    /// Reads the open draft, and requests again what the worker had given for it.
+    fn load(&mut self, cx: &mut Context<'_>) {
+        if std::mem::replace(&mut self.is_loaded, true) {
+            return;
+        }
+        self.page.draft.resume(Kind::Homework);
+        self.draft = Draft::read(self.page.draft.text());
+        self.request_offers(cx);
+        match self.draft.earlier.as_ref().filter(|_| self.page.shows_link) {
+            Some(task) => request_link(task.text(), None, cx),
+            None => self.page.shows_link = false,
         }
     }
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         if cx.model.page == Some(Page::Assign) {
-            self.load();
+            self.load(cx);
             cx.load_catalog();
-        } else {
-            self.published = None;
-            self.is_enlarged = false;
         }
+        self.page.save();
     }
 
-    /// Adds what was open to the draft, unless the draft was already based on it.
-    pub(super) fn open(&mut self, start: Start) {
-        self.load();
+    /// Adds what was open to the draft, unless the draft was already based on it. If that takes anything out of the
+    /// form, the result is another draft.
+    pub(super) fn open(&mut self, start: Start, cx: &mut Context<'_>) {
+        self.load(cx);
+        self.show_form(cx);
         let from = match &start {
             Start::Item(item) => item.to_string(),
             Start::Own(text) | Start::Task(text) => text.clone(),
         };
         let draft = &mut self.draft;
+        let is_same_draft = from == draft.from || (matches!(start, Start::Item(_)) && draft.items.len() > 1);
+        let is_authored = matches!(start, Start::Own(_));
         match start {
             _ if from == draft.from => {}
             Start::Task(text) => *draft = Draft::of(&Task::read(&text).unwrap_or_default()),
@@ -115,7 +144,7 @@ impl Assign {
                 draft.items = Vec::new();
                 draft.title = None;
             }
-            Start::Item(item) if draft.items.len() > 1 => {
+            Start::Item(item) if is_same_draft => {
                 draft.items.extend((!draft.items.contains(&item)).then_some(item))
             }
             Start::Item(item) => {
@@ -125,21 +154,45 @@ impl Assign {
             }
         }
         draft.from = from;
-        self.kind = draft.items.first().map(|item| item.kind);
-        draft.save();
+        self.page.kind = draft.items.first().map(|item| item.kind);
+        if is_same_draft {
+            self.save();
+        } else {
+            self.page.draft.open(Kind::Homework, self.draft.stored_text());
+        }
+        if is_authored {
+            self.page.draft.keep(Kind::Homework);
+        }
     }
 
-    fn title(&self, model: &Model) -> String {
-        let first = || {
-            self.draft
-                .items
-                .first()
-                .map_or_else(|| self.draft.own_title(), |item| model.coursework.catalog.title(item))
-        };
-        self.draft.title.clone().unwrap_or_else(first)
+    fn save(&mut self) {
+        self.page.draft.edit(Kind::Homework, self.draft.stored_text());
+    }
+
+    fn show_form(&mut self, cx: &mut Context<'_>) {
+        cx.cancel(Client::Publish);
+        self.published = None;
+        self.page.shows_link = false;
+        self.page.is_enlarged = false;
+        self.page.error.clear();
+    }
+
+    fn choose(&mut self, msg: DraftMsg, cx: &mut Context<'_>) {
+        self.page.draft.update(Kind::Homework, msg);
+        self.draft = Draft::read(self.page.draft.text());
+        self.show_form(cx);
+    }
+
+    fn request_offers(&mut self, cx: &mut Context<'_>) {
+        self.offers.clear();
+        cx.cancel(Client::Questions);
+        if !self.page.lesson.is_empty() {
+            cx.ask(Client::Questions, Request::Questions(self.page.lesson.clone(), cx.model.lang));
+        }
     }
 
     pub(super) fn update(&mut self, msg: AssignMsg, cx: &mut Context<'_>) {
+        self.load(cx);
         let draft = &mut self.draft;
         let mut edit_question = |index: usize, edit: &dyn Fn(&mut DraftQuestion)| {
             draft.questions.get_mut(index).into_iter().for_each(edit)
@@ -147,7 +200,7 @@ impl Assign {
         match msg {
             AssignMsg::Asked(index, text) => edit_question(index, &|it| it.asked.clone_from(&text)),
             AssignMsg::Answers(index, text) => edit_question(index, &|it| it.answers.clone_from(&text)),
-            AssignMsg::Kind(kind) => self.kind = Some(kind),
+            AssignMsg::Kind(kind) => self.page.kind = Some(kind),
             AssignMsg::Toggle(item) if draft.items.contains(&item) => {
                 draft.items.retain(|other| *other != item)
             }
@@ -164,18 +217,18 @@ impl Assign {
             }
             AssignMsg::DropQuestion(index) => draft.remove_question(index),
             AssignMsg::KeepAnswers(keeps) => draft.keeps_answers = Some(keeps),
-            AssignMsg::Lesson(name) if name.is_empty() => self.offers = Default::default(),
             AssignMsg::Lesson(name) => {
-                cx.ask(Client::Questions, Request::Questions(name.clone(), cx.model.lang));
-                self.offers = (name, Vec::new());
+                self.page.lesson = name;
+                self.request_offers(cx);
             }
+            AssignMsg::Drafts(msg) => return self.choose(msg, cx),
             AssignMsg::Clear => {
-                *draft = Draft::new();
+                self.choose(DraftMsg::Delete, cx);
                 cx.focus("set-kind-lesson");
             }
             AssignMsg::Publish => self.publish(cx),
             AssignMsg::Change => {
-                self.published = None;
+                self.show_form(cx);
                 cx.focus("set-title");
             }
             AssignMsg::Copy => {
@@ -189,11 +242,11 @@ impl Assign {
                     .map(|it| super::Command::Download("task.txt".into(), it.text.clone().into_bytes())),
             ),
             AssignMsg::Enlarge(is_enlarged) => {
-                self.is_enlarged = is_enlarged;
+                self.page.is_enlarged = is_enlarged;
                 cx.focus(if is_enlarged { "set-code-large" } else { "set-code" });
             }
         }
-        self.draft.save();
+        self.save();
     }
 
     fn move_item(&mut self, from: usize, to: Option<usize>, cx: &mut Context<'_>) {
@@ -218,32 +271,38 @@ impl Assign {
 
     fn publish(&mut self, cx: &mut Context<'_>) {
         if self.draft.items.is_empty() && self.draft.own.is_empty() {
-            self.error = tr(cx.model.lang, "task.set.no-items");
+            self.page.error = tr(cx.model.lang, "task.set.no-items");
             return;
         }
-        self.error.clear();
-        let base = files::shared_link("").trim_end_matches('#').to_owned();
-        let title = self.title(cx.model);
+        self.show_form(cx);
+        let title = self.draft.title(cx.model);
         let is_correction = self.draft.relation(&title) == Relation::Correction;
         let corrects = if is_correction { self.draft.earlier.as_ref().map(Task::text) } else { None };
-        cx.ask(
-            Client::Publish,
-            Request::Publish { task: self.draft.text_with_new_origin(&title), corrects, base },
-        );
+        request_link(self.draft.text_with_new_origin(&title), corrects, cx);
     }
 
     pub(super) fn receive(&mut self, response: Response, cx: &mut Context<'_>) {
         match response {
-            Ok(Reply::Questions(questions)) => self.offers.1 = questions,
+            Ok(Reply::Questions(questions)) => self.offers = questions,
+            Ok(Reply::Published(published)) if self.page.shows_link => self.published = Some(published),
             Ok(Reply::Published(published)) => {
                 remember(&published.text);
                 self.draft.on_published(Task::read(&published.text).unwrap_or_default());
-                self.draft.save();
+                self.save();
+                self.page.shows_link = true;
                 self.published = Some(published);
                 cx.run(super::Command::Scroll("main", false));
                 cx.focus("set-copy");
             }
-            other => self.error = other.err().unwrap_or_default(),
+            other => {
+                self.page.shows_link = self.published.is_some();
+                self.page.error = other.err().unwrap_or_default();
+            }
         }
     }
+}
+
+fn request_link(task: String, corrects: Option<String>, cx: &mut Context<'_>) {
+    let base = files::shared_link("").trim_end_matches('#').to_owned();
+    cx.ask(Client::Publish, Request::Publish { task, corrects, base });
 }

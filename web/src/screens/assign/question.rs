@@ -1,9 +1,11 @@
 //! A question in the form, and the order in which students see its answers.
 
 use kraftscope_grading::{Choice, Question};
+use serde::{Deserialize, Serialize};
 
 /// A question as it is entered.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct DraftQuestion {
     pub(super) asked: String,
     /// One answer per line, the correct one first.

@@ -9,7 +9,7 @@ fn item(text: &str) -> Item {
 fn publish(page: &mut TestPage) -> Task {
     page.send(AssignMsg::Publish);
     let assign = &page.screens.assign;
-    Task::read(&assign.published.as_ref().expect(&assign.error).text).expect("a task")
+    Task::read(&assign.published.as_ref().expect(&assign.page.error).text).expect("a task")
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn homework_has_the_chosen_items_in_order_and_survives_a_reload() {
 fn nothing_is_published_without_an_item() {
     let mut page = TestPage::open("assign");
     page.send(AssignMsg::Publish);
-    assert!(page.screens.assign.published.is_none() && !page.screens.assign.error.is_empty());
+    assert!(page.screens.assign.published.is_none() && !page.screens.assign.page.error.is_empty());
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn a_task_of_an_earlier_release_keeps_its_id_when_it_is_corrected() {
 fn a_resit_or_another_question_accepts_no_earlier_answers_unless_the_instructor_says_so() {
     crate::platform::TEST_RNG.set(Some(kraftscope_core::rng::Rng::new(1)));
     let keeps_id = |edits: Vec<AssignMsg>| {
-        crate::platform::storage::forget(DRAFT);
+        crate::platform::storage::testing::clear();
         let (mut page, first) = published();
         edits.into_iter().for_each(|edit| page.send(edit));
         publish(&mut page).id() == first.id()
@@ -117,4 +117,76 @@ fn a_resit_or_another_question_accepts_no_earlier_answers_unless_the_instructor_
         AssignMsg::AddQuestion("Who elcts?".into(), other())
     ]));
     assert!(!keeps_id(vec![AssignMsg::KeepAnswers(true), AssignMsg::Answers(0, "a\nb".into())]));
+}
+
+fn screen(page: &TestPage, link: &crate::screens::Link) -> yew::Html {
+    view(&page.screens, &page.model, link)
+}
+
+#[test]
+fn the_form_and_its_link_look_the_same_after_a_reload() {
+    crate::platform::TEST_RNG.set(Some(kraftscope_core::rng::Rng::new(1)));
+    let mut page = TestPage::open("assign");
+    for msg in [
+        AssignMsg::Publish,
+        AssignMsg::Kind(ItemKind::Challenge),
+        AssignMsg::Toggle(item("challenge 02-another-leader")),
+        AssignMsg::Lesson("04-isr".into()),
+        AssignMsg::Title(String::new()),
+        AssignMsg::Title("Week 2".into()),
+        AssignMsg::Publish,
+        AssignMsg::Change,
+        AssignMsg::Toggle(item("lab vote")),
+        AssignMsg::Publish,
+    ] {
+        page.send(msg);
+        page.assert_restarts(screen);
+    }
+}
+
+#[test]
+fn the_form_outlives_its_tab_and_someones_task_does_not_replace_it() {
+    let mut page = TestPage::open("assign");
+    page.send(AssignMsg::AddQuestion("Mine?".into(), String::new()));
+    let mine = page.screens.assign.draft.clone();
+    let mut tab = crate::platform::storage::testing::Tab::default();
+    assert_eq!(tab.enter(|| TestPage::open("assign").screens.assign.draft), mine);
+    page.go(&crate::address::Place::Task("task 3\ntitle Theirs\nitem lab vote\n".into()).to_string());
+    page.send(TaskMsg::Set);
+    page.send(AssignMsg::Title("Adapted".into()));
+    let [_, first] = &Kind::Homework.drafts()[..] else { panic!("expected two drafts") };
+    page.send(AssignMsg::Drafts(DraftMsg::Open(first.clone())));
+    assert_eq!(page.screens.assign.draft, mine);
+}
+
+#[test]
+fn an_error_names_no_line_of_the_tasks_text() {
+    let mut page = TestPage::open("assign");
+    page.send(AssignMsg::Toggle(item("lab vote")));
+    page.send(AssignMsg::AddQuestion("Who?".into(), "Only one".into()));
+    page.send(AssignMsg::Publish);
+    let error = &page.screens.assign.page.error;
+    assert!(error.starts_with("'Who?' needs at least two answers"), "{error}");
+}
+
+#[test]
+fn students_see_the_asterisks_of_a_question() {
+    const QUESTION: &str = "Is 2*3*4 bytes enough?";
+    let mut page = TestPage::open("assign");
+    page.send(AssignMsg::Toggle(item("lab vote")));
+    page.send(AssignMsg::AddQuestion(QUESTION.into(), "Yes: 1*2*3\nNo".into()));
+    let student = TestPage::open(&crate::address::Place::Task(publish(&mut page).text()).to_string());
+    let shown = student
+        .markup(|page, link| crate::screens::homework::view(&page.screens.homework, &page.model, link));
+    assert!(shown.contains(QUESTION) && shown.contains("Yes: 1*2*3"));
+}
+
+#[test]
+fn no_task_is_forgotten_to_make_room_for_another() {
+    let tasks = Vec::from_iter((0..50).map(|week| format!("task 3\ntitle Week {week}\nitem lab vote\n")));
+    tasks.iter().for_each(|task| remember(task));
+    remember(&"#".repeat(300_000));
+    let (page, _) = published();
+    assert!(tasks.iter().all(|task| remembered().contains(task)));
+    assert!(page.markup(screen).contains("no room to remember"));
 }

@@ -1,12 +1,13 @@
 //! The form, and the task that it produces.
 
-use super::draft::Relation;
+use super::draft::{Draft, Relation};
 use super::question::DraftQuestion;
-use super::{Assign, AssignMsg, enter_named};
+use super::{Assign, AssignMsg, enter_named, remembered};
 use crate::i18n::{Lang, t, tr};
 use crate::model::Model;
 use crate::model::coursework::catalog::level_title;
 use crate::platform::files::is_local;
+use crate::screens::drafts::{Chooser, Kind};
 use crate::screens::export::ExportMsg;
 use crate::screens::{Link, Screens, practice, teach};
 use crate::widgets::{
@@ -24,9 +25,18 @@ pub(crate) fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
     let body = match &assign.published {
         Some(published) => result(screens, published, lang, link),
+        None if assign.page.shows_link => widgets::busy(tr(lang, "labs.loading")),
         None => practice::waiting_for_catalog(model, link).unwrap_or_else(|| form(assign, model, link)),
     };
-    teach::subpage("task-set", "is-narrow", tr(lang, "task.set"), vec![body], lang, link)
+    let chooser = Chooser {
+        kind: Kind::Homework,
+        open: &assign.page.draft,
+        title: &|text| Draft::read(text).title(model),
+        wrap: |msg| AssignMsg::Drafts(msg).into(),
+        lang,
+        link,
+    };
+    teach::subpage("task-set", "is-narrow", tr(lang, "task.set"), vec![chooser.view(), body], lang, link)
 }
 
 fn area(id: &'static str, number: Option<usize>, value: &str, oninput: Callback<InputEvent>) -> Html {
@@ -37,7 +47,7 @@ fn form(assign: &Assign, model: &Model, link: &Link) -> Html {
     let draft = &assign.draft;
     let lang = model.lang;
     let has_items = !(draft.items.is_empty() && draft.own.is_empty());
-    let title = html! { <input class="field" id="set-title" data-testid="set-title" required={has_items} value={assign.title(model)} oninput={link.on_input(AssignMsg::Title)} /> };
+    let title = html! { <input class="field" id="set-title" data-testid="set-title" required={has_items} value={draft.title(model)} oninput={link.on_input(AssignMsg::Title)} /> };
     let identifiers = [Enter::Name, Enter::Number, Enter::Nothing]
         .map(|it| (it.name().to_owned(), tr(lang, &format!("task.set.enter.{}", it.name()))));
     let enter = widgets::select(
@@ -65,14 +75,14 @@ fn form(assign: &Assign, model: &Model, link: &Link) -> Html {
         labelled(tr(lang, "task.set.enter"), enter),
         questions.collect(),
         offers(assign, model, link),
-        earlier_answers(draft.relation(&assign.title(model)), lang, link),
+        earlier_answers(draft.relation(&draft.title(model)), lang, link),
         parent(
             "div",
             "row page-actions",
             vec![
                 widgets::submit("set-make", "primary", tr(lang, "task.set.make")),
                 clear,
-                message("alert", "error", "set-wrong", assign.error.clone()),
+                message("alert", "error", "set-wrong", assign.page.error.clone()),
             ],
         ),
     ];
@@ -98,7 +108,7 @@ fn earlier_answers(relation: Relation, lang: Lang, link: &Link) -> Html {
 /// A checkbox for every built-in item of one kind.
 fn catalog(assign: &Assign, model: &Model, link: &Link) -> Html {
     let lang = model.lang;
-    let shown = assign.kind.unwrap_or(ItemKind::Lesson);
+    let shown = assign.page.kind.unwrap_or(ItemKind::Lesson);
     let tab = |kind: ItemKind| {
         toggle(
             &format!("set-kind-{}", kind.name()),
@@ -202,7 +212,8 @@ fn question(question: &DraftQuestion, index: usize, of: usize, lang: Lang, link:
 
 /// The button that adds a question, and a lesson's questions as starting points.
 fn offers(assign: &Assign, model: &Model, link: &Link) -> Html {
-    let (lesson, questions) = &assign.offers;
+    let lesson = &assign.page.lesson;
+    let questions = &assign.offers;
     let lang = model.lang;
     let lessons = model.coursework.catalog.entries.iter().filter(|entry| entry.item.kind == ItemKind::Lesson);
     let options = [(String::new(), tr(lang, "task.set.from"))]
@@ -268,7 +279,7 @@ fn result(screens: &Screens, published: &Published, lang: Lang, link: &Link) -> 
         _ if !is_public => Html::default(),
         None => text("p", "warning", tr(lang, "task.set.long")),
         Some(code) => {
-            let (id, class, key) = if assign.is_enlarged {
+            let (id, class, key) = if assign.page.is_enlarged {
                 ("set-code-large", "code is-large", "close")
             } else {
                 ("set-code", "code", "task.set.large")
@@ -281,18 +292,21 @@ fn result(screens: &Screens, published: &Published, lang: Lang, link: &Link) -> 
             };
             html! {
                 <button type="button" {class} {id} data-testid={id} aria-label={format!("{}: {}", tr(lang, "task.set.code"), tr(lang, key))} title={tr(lang, key)}
-                    onclick={link.on_click(AssignMsg::Enlarge(!assign.is_enlarged))} {onkeydown}>
+                    onclick={link.on_click(AssignMsg::Enlarge(!assign.page.is_enlarged))} {onkeydown}>
                     { qr_code(code) }
                 </button>
             }
         }
     };
+    let forgotten = (!remembered().contains(&published.text))
+        .then(|| text("p", "warning", tr(lang, "task.set.not-kept")));
     let (class, key) = if is_public { ("note", "task.set.done") } else { ("warning", "task.set.nowhere") };
     let parts = vec![
         row(vec![tagged("strong", "", "set-has", t(lang, "task.set.has", &counts).into()), change]),
         tagged("p", class, "set-opens", tr(lang, key).into()),
         widgets::text_area("set-link", tr(lang, "task.set.link"), &published.link, None),
         row(actions),
+        forgotten.unwrap_or_default(),
         code,
     ];
     parent("div", "stack", parts)
