@@ -1,6 +1,6 @@
 //! The QR code for the card, the question or the moment on the screen, or what to do if there can be none.
 
-use super::{Audience, AudienceMsg, open_question};
+use super::{Audience, AudienceMsg, Room, open_question};
 use crate::activities::consequence::ConsequenceState;
 use crate::address::{Address, Place};
 use crate::i18n::{Lang, tr};
@@ -22,10 +22,10 @@ pub(in crate::screens) struct Invitation {
     /// Each link's name in text keys, and its URL.
     pub(super) links: Vec<(&'static str, String)>,
     pub(super) selected: usize,
+    /// The link that was selected before a reload.
+    chosen: Option<usize>,
     /// The code of each link that is short enough. `None` until the worker replies.
     codes: Option<Result<Vec<Option<QrCode>>, String>>,
-    /// An address that was entered, but cannot be used.
-    pub(super) rejected_address: Option<String>,
 }
 
 impl Invitation {
@@ -37,7 +37,7 @@ impl Invitation {
         for code in &mut codes {
             code.take_if(|code| code.size > MAX_MODULES);
         }
-        self.selected = codes.iter().position(Option::is_some).unwrap_or(0);
+        self.selected = self.chosen.or_else(|| codes.iter().position(Option::is_some)).unwrap_or(0);
         self.codes = Some(Ok(codes));
     }
 
@@ -57,14 +57,25 @@ impl Invitation {
 pub(super) fn open(screens: &mut Screens, cx: &mut Context<'_>) {
     cx.send(PresentMsg::Light);
     cx.model.playback.pause();
-    let url = |address| files::shared_link(&Address { lang: Some(cx.model.lang), ..address }.to_string());
-    let links: Vec<_> =
-        targets(screens, cx.model).into_iter().map(|(name, address)| (name, url(address))).collect();
-    cx.ask(Client::Invitation, Request::Codes(links.iter().map(|(_, url)| url.clone()).collect()));
-    screens.audience.invitation = Invitation { links, ..Invitation::default() };
+    screens.audience.room.link = None;
+    invite(screens, cx);
     // Opening an overlay that is open would close it.
     cx.model.overlay = None;
     cx.send(PageMsg::Open(Overlay::Code));
+}
+
+/// Finds the links, and requests their codes.
+pub(super) fn invite(screens: &mut Screens, cx: &mut Context<'_>) {
+    let url = |address| files::shared_link(&Address { lang: Some(cx.model.lang), ..address }.to_string());
+    let links: Vec<_> =
+        targets(screens, cx.model).into_iter().map(|(name, address)| (name, url(address))).collect();
+    if links.is_empty() {
+        screens.audience.invitation = Invitation::default();
+        return;
+    }
+    cx.ask(Client::Invitation, Request::Codes(links.iter().map(|(_, url)| url.clone()).collect()));
+    let chosen = screens.audience.room.link.filter(|index| *index < links.len());
+    screens.audience.invitation = Invitation { links, chosen, ..Invitation::default() };
 }
 
 /// What students can open, starting with the best match for the screen.
@@ -100,8 +111,10 @@ fn targets(screens: &Screens, model: &Model) -> Vec<(&'static str, Address)> {
 }
 
 pub(super) fn set_address(screens: &mut Screens, address: &str, cx: &mut Context<'_>) {
-    if !files::set_hosted_address(address) {
-        screens.audience.invitation.rejected_address = Some(address.to_owned());
+    let room = &mut *screens.audience.room;
+    room.is_address_rejected = !files::set_hosted_address(address);
+    room.address = room.is_address_rejected.then(|| address.to_owned());
+    if room.is_address_rejected {
         return cx.run(Command::Render);
     }
     screens.plan.request_codes(cx);
@@ -141,7 +154,7 @@ pub(crate) fn view(audience: &Audience, lang: Lang, link: &Link) -> Html {
     }
     side.push(row(buttons));
     let address = if files::is_local(&files::link("")) {
-        address_field(invitation, lang, link)
+        address_field(&audience.room, lang, link)
     } else {
         Html::default()
     };
@@ -168,19 +181,16 @@ fn switch(invitation: &Invitation, lang: Lang, link: &Link) -> Html {
     parent("div", "segments", invitation.links.iter().enumerate().map(segment).collect())
 }
 
-fn address_field(invitation: &Invitation, lang: Lang, link: &Link) -> Html {
-    let rejected = invitation.rejected_address.clone();
-    let error = if rejected.is_some() { tr(lang, "code.address.invalid") } else { String::new() };
-    let value = rejected.or_else(files::hosted_address).unwrap_or_default();
-    // Rendering the field again would discard what is being typed.
-    let field = widgets::memo::memo(
-        |(value, link): &(String, Link)| {
-            html! {
-                <input class="field" type="url" data-testid="code-address" placeholder="https://" value={value.clone()} onchange={link.on_change(AudienceMsg::SetAddress)} />
-            }
-        },
-        (value, link.clone()),
-    );
+fn address_field(room: &Room, lang: Lang, link: &Link) -> Html {
+    let error = if room.is_address_rejected { tr(lang, "code.address.invalid") } else { String::new() };
+    let value = room.address.clone().or_else(files::hosted_address).unwrap_or_default();
+    // After a reload, the field reports no change for what had been typed.
+    let typed = room.address.clone().filter(|_| !room.is_address_rejected);
+    let onblur = typed.map(|address| link.on(AudienceMsg::SetAddress(address).into()));
+    let field = html! {
+        <input class="field" type="url" data-testid="code-address" placeholder="https://" {value} {onblur}
+            oninput={link.on_input(AudienceMsg::TypeAddress)} onchange={link.on_change(AudienceMsg::SetAddress)} />
+    };
     [
         widgets::labelled(tr(lang, "code.address"), field),
         message("alert", "error", "code-address-wrong", error),

@@ -17,7 +17,7 @@ const ROUNDS: [(&str, &str); 2] = [("hands.first", "is-first"), ("hands.second",
 
 impl Audience {
     pub(super) fn counted(&self) -> Option<(&Ballot, &Tally)> {
-        Some((self.ballot.as_ref()?, &self.tallies.last()?.1))
+        Some((self.ballot.as_ref()?, &self.room.tallies.last()?.1))
     }
 }
 
@@ -26,7 +26,7 @@ pub(super) fn open(screens: &mut Screens, cx: &mut Context<'_>) {
     let Some(ballot) = Ballot::on_screen(screens, cx.model) else {
         return cx.model.notify(Notice::good("hands.no-question", Vec::new()));
     };
-    let tallies = &mut screens.audience.tallies;
+    let tallies = &mut screens.audience.room.tallies;
     let known = tallies.iter().position(|(id, _)| *id == ballot.id);
     let mut tally = known.map_or_else(|| Tally::new(ballot.options.len()), |index| tallies.remove(index).1);
     tally.move_to(Field { option: 0, ..tally.cursor });
@@ -41,7 +41,7 @@ pub(super) fn open(screens: &mut Screens, cx: &mut Context<'_>) {
 }
 
 pub(super) fn count(screens: &mut Screens, msg: TallyMsg, cx: &mut Context<'_>) {
-    let Some((_, tally)) = screens.audience.tallies.last_mut() else { return };
+    let Some((_, tally)) = screens.audience.room.tallies.last_mut() else { return };
     let winner = tally.winner();
     let has_focus = matches!(msg, TallyMsg::Select(_));
     tally.update(msg);

@@ -14,10 +14,12 @@ pub(crate) use hands::view as hands_view;
 pub(crate) use keys::key_message;
 
 use super::drill::OpenQuestion;
+use super::view_state::{View, ViewState};
 use super::{Context, Screens};
-use crate::model::Model;
+use crate::model::{Model, Overlay};
 use ballot::Ballot;
 use code::Invitation;
+use serde::{Deserialize, Serialize};
 use tally::{Tally, TallyMsg};
 
 /// Messages for the QR code and the show of hands.
@@ -27,6 +29,8 @@ pub enum AudienceMsg {
     ShowCode,
     /// Show the code of the link with this index.
     SelectLink(usize),
+    /// The address of a hosted copy so far.
+    TypeAddress(String),
     /// Use this address of a hosted copy in links. An empty one is forgotten.
     SetAddress(String),
     /// Show the counts for the current question.
@@ -41,15 +45,60 @@ pub enum AudienceMsg {
 #[derive(Debug, Default)]
 pub struct Audience {
     pub(super) invitation: Invitation,
+    ballot: Option<Ballot>,
+    room: ViewState<Room>,
+}
+
+/// What the lecturer has entered.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Room {
     /// The counts of this class, by [`Ballot::id`]. The question that was opened last comes last.
     tallies: Vec<(String, Tally)>,
-    ballot: Option<Ballot>,
+    /// The index of the link that the lecturer has chosen for the code.
+    link: Option<usize>,
+    /// The address of a hosted copy as it has been typed, until it is accepted.
+    address: Option<String>,
+    is_address_rejected: bool,
+}
+
+impl View for Room {
+    const KEY: &str = "view.audience";
+}
+
+impl Audience {
+    /// Forgets the previous class.
+    pub(super) fn reset(&mut self) {
+        *self.room = Room::default();
+        self.ballot = None;
+    }
+}
+
+/// Fills an overlay that was open before a reload, once the screen below it is back.
+pub(super) fn sync(screens: &mut Screens, cx: &mut Context<'_>) {
+    let is_ready = cx.model.job.is_none() && !screens.plan.is_resuming(cx.model);
+    match cx.model.overlay {
+        Some(Overlay::Hands) if is_ready && screens.audience.ballot.is_none() => {
+            let counted = screens.audience.room.tallies.last().map(|(id, _)| id);
+            let ballot = Ballot::on_screen(screens, cx.model).filter(|ballot| Some(&ballot.id) == counted);
+            screens.audience.ballot = ballot;
+        }
+        Some(Overlay::Code) if is_ready && screens.audience.invitation.links.is_empty() => {
+            code::invite(screens, cx)
+        }
+        _ => {}
+    }
+    screens.audience.room.save();
 }
 
 pub(super) fn update(screens: &mut Screens, msg: AudienceMsg, cx: &mut Context<'_>) {
     match msg {
         AudienceMsg::ShowCode => code::open(screens, cx),
-        AudienceMsg::SelectLink(index) => screens.audience.invitation.selected = index,
+        AudienceMsg::SelectLink(index) => {
+            screens.audience.invitation.selected = index;
+            screens.audience.room.link = Some(index);
+        }
+        AudienceMsg::TypeAddress(address) => screens.audience.room.address = Some(address),
         AudienceMsg::SetAddress(address) => code::set_address(screens, &address, cx),
         AudienceMsg::ShowHands => hands::open(screens, cx),
         AudienceMsg::Count(msg) => hands::count(screens, msg, cx),

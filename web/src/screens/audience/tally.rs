@@ -1,11 +1,12 @@
 //! The counts for one question: a first vote, and a second one after discussion.
 
 use kraftscope_core::normalise::fold;
+use serde::{Deserialize, Serialize};
 
 const MAX_COUNT: u32 = 999;
 
 /// One count.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Field {
     /// 0 for the first vote, and 1 for the second.
     pub(super) round: usize,
@@ -33,7 +34,7 @@ pub enum TallyMsg {
     Clear,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Tally {
     /// One or two votes, each with a count per option.
     pub(super) rounds: Vec<Vec<u32>>,

@@ -87,7 +87,9 @@ fn there_is_no_code_without_an_address_that_phones_can_reach() {
         page.send(AudienceMsg::SetAddress(address.into()));
         let invitation = &page.screens.audience.invitation;
         assert_eq!(invitation.code(), Err("code.unreachable"));
-        assert_eq!(invitation.rejected_address.as_deref().unwrap_or_default(), address);
+        let room = &page.screens.audience.room;
+        assert_eq!(room.address.as_deref().unwrap_or_default(), address);
+        assert_eq!(room.is_address_rejected, !address.is_empty());
     }
 }
 

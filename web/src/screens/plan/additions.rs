@@ -22,10 +22,10 @@ pub(super) fn text_step(steps: &[PlanStep]) -> PlanStep {
 
 impl Plans {
     pub(super) fn pick(&mut self, msg: PickerMsg, cx: &mut Context<'_>) {
-        match self.picker.update(msg, cx.model, &self.rehearsal) {
+        match self.memory.picker.update(msg, cx.model, &self.rehearsal) {
             Some(Picked::Rehearsal(shown)) => cx.ask(Client::PlanStep, Request::RehearsedStep(shown)),
             Some(Picked::Plan(text)) => {
-                self.picker.clear();
+                self.memory.picker.clear();
                 cx.send(PageMsg::Show(Page::Plan(text)));
             }
             Some(Picked::Addition(addition)) => self.check_step(addition, cx),
@@ -45,7 +45,8 @@ impl Plans {
     pub(super) fn latest_address(&self) -> String {
         match (&self.key, self.opened()) {
             (Some((address, _)), Some(_)) => address.clone(),
-            _ => memory::address(FIRST_CLASS),
+            _ if self.memory.draft.text().is_empty() => memory::address(FIRST_CLASS),
+            _ => self.memory.draft.text().to_owned(),
         }
     }
 
@@ -69,20 +70,20 @@ impl Plans {
         cx.send(CompareMsg::Close);
         cx.model.playback.pause();
         self.rehearsal.restart();
-        self.is_rehearsing = true;
+        self.memory.is_rehearsing = true;
     }
 
     pub(in crate::screens) fn receive_step(&mut self, response: Response, cx: &mut Context<'_>) {
         if let Ok(Reply::Draft(lesson)) = response {
             return self.check_step(Addition::Custom(lesson), cx);
         }
-        self.picker.is_busy = false;
+        self.memory.picker.is_busy = false;
         match response.and_then(|reply| self.add_step(reply, cx)) {
-            Ok(()) => self.picker.clear(),
-            Err(why) => self.picker.error = Some(why),
+            Ok(()) => self.memory.picker.clear(),
+            Err(why) => self.memory.picker.error = Some(why),
         }
         if let Some(entry) = self.waiting.take()
-            && self.picker.error.is_none()
+            && self.memory.picker.error.is_none()
         {
             self.present(entry, cx);
         }
@@ -99,10 +100,10 @@ impl Plans {
             return Err(tr(cx.model.lang, "plan.add.duplicate"));
         }
         // A lecturer who comes from the whiteboard has yet to see the end of the list.
-        let mut focused = self.picker.is_from_whiteboard.then(|| element_id("up", &step));
+        let mut focused = self.memory.picker.is_from_whiteboard.then(|| element_id("up", &step));
         if step.name.starts_with("shown:") {
             self.rehearsal.clear();
-            self.new_step.clone_from(&step.name);
+            self.memory.fields.sections.push(element_id("step", &step));
             focused = Some(element_id("heading", &step));
         }
         plan.steps.insert(plan.steps.len() - 1, *step);
@@ -154,7 +155,7 @@ mod tests {
             file("# Mine\n```genesis\nbrokers 2\n```\n## A\nText.\n"),
         ] {
             editor.send(msg);
-            assert_eq!(editor.screens.plan.picker.error, None);
+            assert_eq!(editor.screens.plan.memory.picker.error, None);
         }
         let mut page = TestPage::open(&address(&editor));
         assert_eq!(
@@ -194,7 +195,7 @@ mod tests {
             file(&format!("# compare releases 3.9 4.1\n{RUN}run 3s\n")),
         ] {
             editor.send(msg);
-            assert_eq!(editor.screens.plan.picker.error, None);
+            assert_eq!(editor.screens.plan.memory.picker.error, None);
         }
         let mut page = TestPage::open(&address(&editor));
         page.send(PlanEditorMsg::Present(Entry::Step(first)));
@@ -221,7 +222,7 @@ mod tests {
             (vec![PickerMsg::Cards("40".into()), PickerMsg::Add(Source::Lesson)], "choose cards from 1"),
         ] {
             messages.into_iter().for_each(|msg| page.send(msg));
-            let error = page.screens.plan.picker.error.clone().unwrap_or_default();
+            let error = page.screens.plan.memory.picker.error.clone().unwrap_or_default();
             assert!(error.contains(reason), "{error}");
             assert_eq!(address(&page), before);
         }

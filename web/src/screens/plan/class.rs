@@ -1,24 +1,22 @@
 //! One run through a plan: what the audience sees in order, and the clock.
 
+use super::bookmark::{Bookmark, Vote};
 use super::own_question::OwnQuestion;
 use super::poll::{Poll, question_count};
-use super::{link_to, minutes_before, outline, pictures};
+use super::{link_to, outline, pictures};
 use crate::activities::compare;
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::presentation::Cue;
-use crate::platform::{self, date, storage};
-use crate::screens::json::{self, object};
+use crate::platform::date;
+use crate::screens::view_state::View;
 use kraftscope_messages::QrCode;
 use kraftscope_messages::plan::{Material, OpenPlan};
 use kraftscope_tutorials::drill::Question;
-use kraftscope_tutorials::plan::{Field, Plan, PlanStep, StepKind};
+use kraftscope_tutorials::plan::{Field, PlanStep, StepKind};
 use std::rc::Rc;
 
 pub(super) const MINUTE_MS: f64 = 60_000.0;
-/// A class that began longer ago than this cannot be continued.
-const MAX_CLASS_MS: f64 = 12.0 * 60.0 * MINUTE_MS;
-const BOOKMARK_KEY: &str = "teaching";
 
 /// What the audience sees of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,40 +42,6 @@ pub(super) enum Part {
     Summary,
 }
 
-/// Where a class stopped.
-#[derive(Debug)]
-pub(super) struct Bookmark {
-    pub(super) step: usize,
-    /// The index of the part within the step.
-    offset: usize,
-    /// When the clock started.
-    began: f64,
-    /// The seed of the incidents and drills.
-    pub(super) seed: u32,
-}
-
-impl Bookmark {
-    pub(super) fn at_step(plan: &Plan, step: usize) -> Option<Bookmark> {
-        let began = date() - f64::from(minutes_before(plan, step)) * MINUTE_MS;
-        plan.steps.get(step).map(|_| Bookmark { step, offset: 0, began, seed: platform::random(1000) })
-    }
-
-    /// The bookmark of this plan's last class in this tab, if its step is still taught.
-    pub(super) fn load(plan: &Plan) -> Option<Bookmark> {
-        let stored = json::parse(storage::load(BOOKMARK_KEY));
-        let step = plan.steps.iter().position(|step| !step.skipped && stored["step"] == *step.name)?;
-        let began = stored["began"]
-            .as_f64()
-            .filter(|began| date() - began < MAX_CLASS_MS && stored["plan"] == *plan.name)?;
-        Some(Bookmark {
-            step,
-            offset: json::index(&stored["offset"])?,
-            began,
-            seed: json::index(&stored["seed"])? as u32,
-        })
-    }
-}
-
 #[derive(Debug)]
 pub(super) struct Class {
     /// Its plan is the [outline](outline::of).
@@ -96,8 +60,9 @@ pub(super) struct Class {
     pub(super) codes: Vec<Option<QrCode>>,
     /// The latest question of a drill.
     pub(super) poll: Option<Poll>,
-    /// The room's choice in each of the lecturer's questions, by the indexes of its step and its picture.
-    pub(super) votes: Vec<((usize, Option<usize>), usize)>,
+    pub(super) votes: Vec<Vote>,
+    /// The bookmark that was stored last.
+    stored: Bookmark,
 }
 
 pub(super) fn material<'a>(open: &'a OpenPlan, step: &PlanStep) -> Option<&'a Material> {
@@ -149,10 +114,12 @@ impl Class {
             pause: (usize::MAX, 0.0),
             codes: Vec::new(),
             poll: None,
-            votes: Vec::new(),
+            votes: start.map(|it| it.votes.clone()).unwrap_or_default(),
+            stored: Bookmark::default(),
         };
-        let first =
-            start.map_or(0, |start| (class.first_cue(start.step) + start.offset).min(class.parts.len() - 1));
+        let cue =
+            start.and_then(|start| Some(class.first_cue(start.index_in(&class.open.plan)?) + start.offset));
+        let first = cue.unwrap_or(0).min(class.parts.len() - 1);
         (class, first)
     }
 
@@ -201,7 +168,7 @@ impl Class {
             return;
         }
         let step = &self.open.plan.steps[index];
-        let began = *self.began.get_or_insert_with(date);
+        self.began.get_or_insert_with(date);
         if step.kind == StepKind::Break && (self.pause.0 != index || self.pause.1 < date()) {
             self.pause = (index, date() + f64::from(step.minutes) * MINUTE_MS);
         }
@@ -213,15 +180,39 @@ impl Class {
                 self.poll = Some(Poll { position, question, chosen: None, is_carried_out: false });
             }
         }
-        let fields = vec![
-            ("plan", self.open.plan.name.clone().into()),
-            ("step", step.name.clone().into()),
-            ("offset", (cue - self.first_cue(index)).into()),
-            ("began", began.into()),
-            ("seed", self.seed.into()),
-        ];
-        storage::save(BOOKMARK_KEY, &object(fields).to_string());
         self.tick();
+    }
+
+    /// Goes to the cue of a bookmark, with the room's answer and the end of the break as they were.
+    pub(super) fn resume(&mut self, cue: usize, bookmark: &Bookmark) {
+        self.reach(cue);
+        if let Some(poll) = &mut self.poll {
+            poll.chosen = bookmark.chosen;
+            poll.is_carried_out = bookmark.is_carried_out;
+        }
+        self.pause.1 = bookmark.break_end.unwrap_or(self.pause.1);
+    }
+
+    /// Stores where the class is, unless that is its title.
+    pub(super) fn store_bookmark(&mut self) {
+        let Some((cue, began)) = self.cue.filter(|cue| *cue > 0).zip(self.began) else { return };
+        let (index, part) = self.parts[cue];
+        let poll = self.poll.as_ref().filter(|_| matches!(part, Part::Drill { .. }));
+        let bookmark = Bookmark {
+            plan: self.open.plan.name.clone(),
+            step: self.open.plan.steps[index].name.clone(),
+            offset: cue - self.first_cue(index),
+            began,
+            seed: self.seed,
+            break_end: (self.pause.0 == index).then_some(self.pause.1),
+            votes: self.votes.clone(),
+            chosen: poll.and_then(|poll| poll.chosen),
+            is_carried_out: poll.is_some_and(|poll| poll.is_carried_out),
+        };
+        if bookmark != self.stored {
+            bookmark.store();
+            self.stored = bookmark;
+        }
     }
 
     /// Updates the clock. Returns whether it has changed.

@@ -1,12 +1,13 @@
 //! The page on which a lecturer builds or adapts a plan, and starts the class.
 
-use super::class::Bookmark;
+use super::bookmark::Bookmark;
 use super::list::{failure, list};
-use super::{Entry, PlanEditorMsg, Plans, handout, link_to, outline, shelf, step};
+use super::{Entry, PlanEditorMsg, Plans, handout, link_to, memory, outline, shelf, step};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::model::{Model, PageMsg};
 use crate::platform::files;
+use crate::screens::drafts::{Chooser, Kind};
 use crate::screens::export::ExportMsg;
 use crate::screens::{Link, Screens, teach};
 use crate::widgets::prose::blocks;
@@ -14,6 +15,9 @@ use crate::widgets::{self, button, checkbox, count, labelled, message, note, par
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::Plan;
 use yew::prelude::*;
+
+/// The element id of the button that brings back a removed step.
+pub(super) const UNDO_BUTTON: &str = "plan-undo";
 
 /// The editor's page.
 pub(crate) fn view(screens: &Screens, model: &Model, link: &Link) -> Html {
@@ -38,9 +42,10 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
         <input class="field" data-testid="plan-title" placeholder={open.plan.title.clone()} value={open.annotations.title.clone()} oninput={link.on_input(PlanEditorMsg::Title)} />
     };
     let topic = html! {
-        <input class="field mono" id="plan-topic" data-testid="plan-topic" spellcheck="false" autocapitalize="none" aria-invalid={plans.topic_error.is_some().to_string()}
-            value={plans.topic.clone()} oninput={link.on_input(PlanEditorMsg::TypeTopic)}
-            onchange={link.on(PlanEditorMsg::RenameTopic.into())} />
+        <input class="field mono" id="plan-topic" data-testid="plan-topic" spellcheck="false" autocapitalize="none" aria-invalid={plans.memory.fields.topic_error.is_some().to_string()}
+            value={plans.topic_name().to_owned()} oninput={link.on_input(PlanEditorMsg::TypeTopic)}
+            onchange={link.on(PlanEditorMsg::RenameTopic.into())}
+            onblur={plans.has_unchecked_topic().then(|| link.on(PlanEditorMsg::RenameTopic.into()))} />
     };
     let topic = vec![
         parent("label", "", vec![tr(lang, "plan.topic").into(), topic]),
@@ -49,19 +54,29 @@ fn editor(screens: &Screens, open: &OpenPlan, plan: &Plan, model: &Model, link: 
             "alert",
             "error",
             "plan-topic-wrong",
-            plans.topic_error.map(|key| tr(lang, key)).unwrap_or_default(),
+            plans.memory.fields.topic_error.as_ref().map(|key| tr(lang, key)).unwrap_or_default(),
         ),
     ];
     let steps = (0..plan.steps.len()).map(|index| step::view(plans, open, plan, index, lang, link));
+    let chooser = Chooser {
+        kind: Kind::Plan,
+        open: &plans.memory.draft,
+        title: &|address| format!("{}: {}", tr(lang, "backup.kind.plan"), memory::base_of(address)),
+        wrap: |msg| PlanEditorMsg::Drafts(msg).into(),
+        lang,
+        link,
+    };
     let parts = vec![
+        chooser.status(),
         plans.later_version().map(|latest| outdated(latest, lang, link)).unwrap_or_default(),
         tagged("div", "lead", "", blocks(&plan.summary)),
         labelled(tr(lang, "plan.field.title"), title),
         parent("div", "row plan-topic", topic),
         note(tr(lang, "plan.how")),
         parent("ol", "plan-steps", steps.collect()),
+        plans.memory.fields.removal.iter().map(|removal| removed(&removal.title, lang, link)).collect(),
         ending(open, model, link),
-        plans.picker.view(&plans.rehearsal, lang, link),
+        plans.memory.picker.view(&plans.rehearsal, lang, link),
         sharing(screens, open, plan, lang, link),
         address_warning(lang),
         actions(plans, plan, lang, link),
@@ -77,6 +92,15 @@ fn outdated(latest: String, lang: Lang, link: &Link) -> Html {
         button("plan-latest", "small", tr(lang, "plan.latest"), open),
     ];
     parent("div", "row warning", parts)
+}
+
+/// Says which step has been removed, with a way to bring it back.
+fn removed(title: &str, lang: Lang, link: &Link) -> Html {
+    let undo = html! {
+        <button type="button" class="button small" id={UNDO_BUTTON} data-testid={UNDO_BUTTON} onclick={link.on_click(PlanEditorMsg::UndoRemove)}>{ tr(lang, "notice.undo") }</button>
+    };
+    let words = t(lang, "plan.removed", &[("title", title.to_owned())]);
+    row(vec![message("status", "", "plan-removed", words), undo])
 }
 
 /// What the lecturer should know before sharing or leaving the plan.
@@ -142,8 +166,9 @@ fn sharing(screens: &Screens, open: &OpenPlan, plan: &Plan, lang: Lang, link: &L
 fn actions(plans: &Plans, plan: &Plan, lang: Lang, link: &Link) -> Html {
     let present =
         |id, look, label, entry| button(id, look, label, link.on_click(PlanEditorMsg::Present(entry)));
-    let stopped = Bookmark::load(plan)
-        .map(|bookmark| t(lang, "plan.continue", &[("title", plan.steps[bookmark.step].title.clone())]));
+    let stopped = Bookmark::of(plan)
+        .and_then(|bookmark| bookmark.index_in(plan))
+        .map(|index| t(lang, "plan.continue", &[("title", plan.steps[index].title.clone())]));
     let is_edited = plans.key.as_ref().is_some_and(|(address, _)| *address != plan.name);
     let discard = if shelf::is_own(&plan.name) { "plan.delete" } else { "plan.reset" };
     let (look, status) = match warning(plans, lang) {

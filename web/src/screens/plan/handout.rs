@@ -132,6 +132,8 @@ fn section(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     }
     if body.is_empty() {
         body
+    } else if outline::is_named_by_question(open, step) {
+        format!("<section>{body}</section>")
     } else {
         format!("<section><h2>{}</h2>{body}</section>", html_text(&step.title))
     }

@@ -4,12 +4,13 @@ use super::{Plans, memory, shelf};
 use crate::address::{Page, Place};
 use crate::i18n::{Lang, t, tr};
 use crate::screens::Link;
+use crate::screens::drafts::Kind;
 use crate::widgets::prose::blocks;
 use crate::widgets::{self, count, message, parent, tagged, text};
-use kraftscope_tutorials::plan::{BLANK, Plan};
+use kraftscope_tutorials::plan::{BLANK, Edits, Plan};
 use yew::prelude::*;
 
-/// The earlier plan for a first class. Its links work, but it has a tile only if this tab has edited it.
+/// The earlier plan for a first class. Its links work, but it has a tile only if it has been edited.
 const REPLACED_PLAN: &str = "replication";
 
 /// A tile for each plan.
@@ -40,7 +41,7 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
     };
     for (name, address) in shelf::plans() {
         let base = built_in.iter().find(|plan| name.starts_with(&plan.name)).map(|plan| plan.title.clone());
-        let title = shelf::kept_title(&name).or(base).unwrap_or_else(|| tr(lang, "backup.kind.plan"));
+        let title = shelf::kept_title(&name).or(base).unwrap_or_else(|| tr(lang, "plan.untitled"));
         let what = if shelf::is_stored(&name) {
             tr(lang, "plan.kept").into()
         } else {
@@ -49,17 +50,19 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
         let note = if shelf::is_copy(&name) { tr(lang, "plan.is-copy") } else { String::new() };
         add(&name, address, title, what, note);
     }
+    let drafts = Kind::Plan.drafts();
     for plan in built_in {
-        let address = memory::address(&plan.name);
-        if address == REPLACED_PLAN {
-            continue;
+        let versions = Vec::from_iter(drafts.iter().filter(|address| memory::base_of(address) == plan.name));
+        if versions.is_empty() && plan.name != REPLACED_PLAN {
+            let length = count(lang, "course.minutes", plan.minutes());
+            add(&plan.name, plan.name.clone(), plan.title.clone(), blocks(&plan.summary), length);
         }
-        let length = if address == plan.name {
-            count(lang, "course.minutes", plan.minutes())
-        } else {
-            tr(lang, "plan.edited")
-        };
-        add(&plan.name, address, plan.title.clone(), blocks(&plan.summary), length);
+        for (index, address) in versions.iter().enumerate() {
+            let name = if index == 0 { plan.name.clone() } else { format!("{}.{index}", plan.name) };
+            let mut note = vec![tr(lang, "plan.edited")];
+            note.extend(particulars(address, lang).filter(|_| versions.len() > 1));
+            add(&name, address.to_string(), plan.title.clone(), blocks(&plan.summary), note.join(" · "));
+        }
     }
     add(
         BLANK,
@@ -69,4 +72,12 @@ fn tiles(built_in: &[Plan], lang: Lang, link: &Link) -> Vec<Html> {
         String::new(),
     );
     tiles
+}
+
+/// The length and the topic of an edited plan, which tell its versions apart.
+fn particulars(address: &str, lang: Lang) -> Option<String> {
+    let (edits, _) = Edits::read(address).ok()?;
+    let minutes: u32 = edits.steps.iter().filter(|step| !step.skipped).map(|step| step.minutes).sum();
+    let length = count(lang, "course.minutes", minutes);
+    Some(Vec::from_iter([length].into_iter().chain(edits.topic)).join(" · "))
 }

@@ -4,17 +4,21 @@
 //! such as a range of cards or a slide, and `activities/present/plan` opens each in turn.
 
 mod additions;
+mod bookmark;
 mod class;
 mod editor;
 mod handout;
 mod list;
 mod memory;
+mod migrate;
 mod outline;
 mod own_question;
 mod participation;
 mod picker;
 mod pictures;
 mod poll;
+mod presenting;
+mod rehearsal_store;
 mod rehearsing;
 mod saving;
 mod shelf;
@@ -26,29 +30,33 @@ mod tests;
 pub(super) use editor::address_warning;
 pub(crate) use editor::view;
 pub(crate) use list::list;
-pub(super) use memory::{edited_plans, import};
+pub(super) use memory::{import, is_imported};
+pub(super) use migrate::adopt_tab;
 pub(super) use outline::plain;
 pub(crate) use own_question::AskedQuestion;
 pub use picker::{PickerMsg, Source};
 pub(crate) use rehearsing::{rehearsal_bar, rehearsal_button};
-pub(super) use shelf::kept_title;
+pub(super) use shelf::{kept_title, plans as own_plans};
 pub(crate) use slides::{has_headlines, notes, slide, step_title, takeaway};
 
+use super::drafts::{DraftMsg, Kind};
+use super::view_state::ViewState;
 use super::{AppMsg, Client, Command, Context, assign};
 use crate::activities::demonstration::{DemonstrationState, Rehearsal};
-use crate::activities::present::place::{self, CuePlace};
-use crate::activities::present::plan::PlanMsg;
+use crate::activities::present::place::CuePlace;
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
 use crate::input::keys::Press;
-use crate::model::{Model, Msg, PageMsg, PresentMsg, TimeMsg};
-use crate::platform::{self, files};
-use class::{Bookmark, Class, Part};
+use crate::model::{Model, PageMsg, PresentMsg, TimeMsg};
+use crate::platform::files;
+use bookmark::Bookmark;
+use class::{Class, Part};
 use kraftscope_core::normalise::fold;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_messages::{Reply, Request, Response};
 use kraftscope_tutorials::drill::{Choice, Drill};
 use kraftscope_tutorials::plan::{Addition, Edits, FIRST_CLASS, Field, Plan, PlanStep, TOPIC, is_topic};
+use memory::{Fields, Memory, Removal, TypedMinutes};
 
 /// The pause in typing after which the text is saved, in milliseconds.
 const SAVE_DELAY_MS: u32 = 700;
@@ -68,6 +76,12 @@ pub enum PlanEditorMsg {
     Picker(PickerMsg),
     /// Remove a step that the lecturer has added.
     Remove(usize),
+    /// Bring back the step that was just removed.
+    UndoRemove,
+    /// The section with this test id has been opened or closed.
+    Section(String, bool),
+    /// Delete or restore the edits of a built-in plan.
+    Drafts(DraftMsg),
     /// Go to the plan that was last open, and add the drawing with this text.
     AddDrawing(String),
     /// Go to the sandbox, and start a new rehearsal.
@@ -114,7 +128,8 @@ pub enum PlanEditorMsg {
 
 impl PlanEditorMsg {
     const fn is_keystroke(&self) -> bool {
-        matches!(self, PlanEditorMsg::Title(_) | PlanEditorMsg::Write(..) | PlanEditorMsg::WriteOnPicture(..))
+        use PlanEditorMsg::*;
+        matches!(self, Title(_) | Write(..) | WriteOnPicture(..) | TypeMinutes(..))
     }
 }
 
@@ -138,32 +153,24 @@ pub struct Plans {
     /// The address and the language of `open`.
     key: Option<(String, Lang)>,
     open: Option<Result<Box<OpenPlan>, String>>,
-    topic: String,
-    picker: picker::Picker,
+    memory: ViewState<Memory>,
     /// The message to handle as soon as the plan is open.
     deferred: Option<PlanEditorMsg>,
     rehearsal: Rehearsal,
-    /// The lecturer has left the editor to rehearse.
-    is_rehearsing: bool,
+    rehearsal_status: rehearsal_store::Status,
     /// The address lacks the latest keystrokes.
     has_unsaved_text: bool,
-    /// The index of the step whose duration is being typed, and the text so far.
-    typed_minutes: Option<(usize, String)>,
     /// The length of the address in a link.
     fragment_len: usize,
     /// The plan that is opening has a new id, because the browser has another version of it.
     is_new_copy: bool,
-    /// The name of the text step or the rehearsal that was just added, whose fields are open.
-    new_step: String,
     /// The address with a new topic, while the worker checks it.
     checking: Option<String>,
-    /// The key of what is wrong with the topic's name.
-    topic_error: Option<&'static str>,
     /// The class that starts once the name is checked.
     waiting: Option<Entry>,
     class: Option<Class>,
-    /// Whether the last class used the speaker window, which then reopens.
-    had_notes: bool,
+    /// A reload has closed the speaker window, and the browser may not have let it reopen.
+    awaits_notes: bool,
     /// The cue and the place within it that were stored last.
     stored_place: Option<(usize, CuePlace)>,
 }
@@ -186,10 +193,15 @@ impl Plans {
         self.open.as_ref()?.as_deref().ok()
     }
 
-    /// The address of the plan that was last open, if it was edited.
-    pub(super) fn edited(&self) -> Option<&str> {
-        let (address, _) = self.key.as_ref()?;
-        (*address != self.opened()?.plan.name).then_some(address.as_str())
+    fn topic_name(&self) -> &str {
+        let saved = self.opened().and_then(|open| open.plan.topic.as_deref());
+        self.memory.fields.topic.as_deref().or(saved).unwrap_or(TOPIC)
+    }
+
+    /// Whether a typed name has yet to be checked. After a reload, its field reports no change.
+    fn has_unchecked_topic(&self) -> bool {
+        let fields = &self.memory.fields;
+        fields.topic.is_some() && fields.topic_error.is_none() && self.checking.is_none()
     }
 
     /// Lets F5 continue an interrupted class or presentation, because a remote's start button alternates it with Escape.
@@ -198,11 +210,11 @@ impl Plans {
             return None;
         }
         if let Some(Page::Plan(_)) = model.page {
-            let entry = match Bookmark::load(&outline::of(self.opened()?, model.lang)) {
+            let entry = match Bookmark::of(&outline::of(self.opened()?, model.lang)) {
                 _ if model.is_interrupted()
                     && self.class.as_ref().is_some_and(|class| class.began.is_none()) =>
                 {
-                    Entry::Title(self.had_notes)
+                    Entry::Title(self.memory.had_notes)
                 }
                 Some(_) => Entry::Bookmark,
                 None => return None,
@@ -236,25 +248,18 @@ impl Plans {
                 }
             }
             let address = self.resolve(address, cx);
-            self.fragment_len = saving::fragment_len(&address);
-            self.new_step.clear();
-            self.typed_minutes = None;
-            self.key = Some((address.clone(), lang));
-            self.open = None;
-            self.checking = None;
-            cx.cancel(Client::Topic);
-            cx.cancel(Client::PlanStep);
-            self.picker.clear();
-            cx.ask(Client::Plan, Request::Plan { address, texts: cx.texts(), rehearse: false });
-            cx.load_catalog();
+            self.request_plan(address, cx);
         }
+        self.restore_rehearsal();
         let reports = cx.model.take_reports();
         self.rehearsal.on_reports(&reports, cx.model);
-        if matches!(cx.model.page, Some(Page::Plan(_))) {
-            self.is_rehearsing = false;
-        } else {
-            self.picker.range = None;
+        let is_editing = matches!(cx.model.page, Some(Page::Plan(_)));
+        if is_editing && self.memory.is_rehearsing {
+            self.memory.is_rehearsing = false;
+        } else if !is_editing && self.memory.picker.range.is_some() {
+            self.memory.picker.range = None;
         }
+        self.store_rehearsal(is_editing || self.memory.is_rehearsing);
         // A demonstration has no controls outside its class.
         if cx.model.cue_index().is_none() && cx.model.activity.get::<DemonstrationState>().is_some() {
             let page = cx.model.page.take();
@@ -262,65 +267,29 @@ impl Plans {
             cx.model.page = page;
         }
         self.handle_deferred(cx);
-        if let Some((class, cue)) = self.class.as_mut().zip(cx.model.cue_index()) {
-            class.reach(cue);
-            self.had_notes = cx.model.presentation.lecture.notes;
+        self.follow_class(cx);
+        self.memory.save();
+    }
+
+    fn request_plan(&mut self, address: String, cx: &mut Context<'_>) {
+        if address != self.memory.draft.text() {
+            self.memory.fields = Fields::default();
+            self.memory.picker.clear();
         }
-        self.store_place(cx);
+        self.memory.picker.is_busy = false;
+        self.fragment_len = saving::fragment_len(&address);
+        self.key = Some((address.clone(), cx.model.lang));
+        self.open = None;
+        self.checking = None;
+        cx.cancel(Client::Topic);
+        cx.cancel(Client::PlanStep);
+        cx.ask(Client::Plan, Request::Plan { address, texts: cx.texts(), rehearse: false });
+        cx.load_catalog();
     }
 
     #[cfg(test)]
     pub(super) fn rehearsed_frames(&self) -> Vec<&kraftscope_messages::demonstration::Frame> {
         self.rehearsal.frames().collect()
-    }
-
-    fn store_place(&mut self, cx: &Context<'_>) {
-        let Some(current) = cx.model.cue_index().zip(place::cue_place(cx.model)) else { return };
-        if self.stored_place.as_ref() != Some(&current)
-            && let Some(step) = self.step_name(current.0)
-        {
-            memory::save_place(step, &current.1, cx.model);
-            self.stored_place = Some(current);
-        }
-    }
-
-    /// Returns to the class from what the lecturer has opened during it. Returns whether the message has done that.
-    pub(super) fn maybe_return(&self, msg: &Msg, cx: &mut Context<'_>) -> bool {
-        let model = &mut *cx.model;
-        let Some(cue) = model.cue_index() else { return false };
-        let returns = match msg {
-            Msg::Page(PageMsg::Return) => true,
-            // A remote leaves an answer that has played.
-            Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_)) => {
-                model.cue().is_none() && model.playback.end().is_none()
-            }
-            _ => false,
-        };
-        if !returns || model.presentation.lecture.black || !place::has_left_cue(model) {
-            return false;
-        }
-        model.show_cue(cue, false);
-        if let Some((_, place)) = self.stored_place.clone().filter(|(stored, _)| *stored == cue) {
-            place::go_to_cue_place(model, place);
-        }
-        true
-    }
-
-    fn step_name(&self, cue: usize) -> Option<&str> {
-        let class = self.class.as_ref()?;
-        let (step, _) = class.parts.get(cue)?;
-        Some(&class.open.plan.steps[*step].name)
-    }
-
-    /// Keeps the speaker's clock running, and the stored beat current.
-    pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
-        self.store_place(cx);
-        if cx.model.presentation.lecture.notes
-            && let Some(class) = self.class.as_mut()
-            && class.tick()
-        {
-            cx.run(Command::Render);
-        }
     }
 
     pub(super) fn update(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
@@ -334,12 +303,20 @@ impl Plans {
                 self.deferred = Some(PlanEditorMsg::Present(Entry::Title(false)));
                 cx.send(PageMsg::Show(Page::Plan(memory::address(FIRST_CLASS))));
             }
-            PlanEditorMsg::Save => Plans::update_url(cx),
+            PlanEditorMsg::Save => self.update_url(cx),
             PlanEditorMsg::Rehearse => self.rehearse(cx),
             PlanEditorMsg::Picker(msg) => self.pick(msg, cx),
             PlanEditorMsg::Choose(choice) => self.choose(choice, cx),
-            PlanEditorMsg::TypeMinutes(index, text) => self.typed_minutes = Some((index, text)),
-            PlanEditorMsg::TypeTopic(name) => self.topic = name,
+            PlanEditorMsg::UndoRemove => self.undo_removal(cx),
+            PlanEditorMsg::Drafts(msg) => self.update_drafts(msg, cx),
+            PlanEditorMsg::Section(id, is_open) => {
+                self.memory.fields.sections.retain(|other| *other != id);
+                self.memory.fields.sections.extend(is_open.then_some(id));
+            }
+            PlanEditorMsg::TypeTopic(name) => {
+                self.memory.fields.topic = Some(name);
+                self.memory.fields.topic_error = None;
+            }
             PlanEditorMsg::RenameTopic => self.check_topic(cx),
             PlanEditorMsg::Copy(is_homework) => self.copy_link(is_homework, cx),
             PlanEditorMsg::Download => self.download(cx),
@@ -354,30 +331,43 @@ impl Plans {
     }
 
     fn edit(&mut self, msg: PlanEditorMsg, cx: &mut Context<'_>) {
-        let Some(Ok(open)) = &mut self.open else { return };
+        let (Some(Ok(open)), Some((address, _))) = (&mut self.open, &self.key) else { return };
         let is_keystroke = msg.is_keystroke();
+        let fields = &mut self.memory.fields;
+        let removal = match msg {
+            PlanEditorMsg::Remove(index) if let Some(step) = open.plan.steps.get(index) => {
+                Some(Removal { title: outline::heading(open, step, cx.model.lang), address: address.clone() })
+            }
+            _ => None,
+        };
         let annotations = &mut open.annotations;
         annotations.adapts_homework |= matches!(msg, PlanEditorMsg::Toggle(_) | PlanEditorMsg::AddDrill(_));
         let steps = &mut open.plan.steps;
-        let mut edit =
-            |index: usize, edit: &dyn Fn(&mut PlanStep)| steps.get_mut(index).into_iter().for_each(edit);
         match msg {
-            PlanEditorMsg::Toggle(index) => edit(index, &|step| step.skipped = !step.skipped),
-            PlanEditorMsg::Minutes(index, text) => {
-                self.typed_minutes = None;
-                edit(index, &|step| step::set_minutes(step, &text));
+            PlanEditorMsg::Toggle(index) if let Some(step) = steps.get_mut(index) => {
+                step.skipped = !step.skipped
+            }
+            PlanEditorMsg::TypeMinutes(index, text) | PlanEditorMsg::Minutes(index, text)
+                if index < steps.len() =>
+            {
+                let step = &mut steps[index];
+                let typed = fields.minutes.take().filter(|typed| typed.step == step.name);
+                let before = typed.map_or(step.minutes, |typed| typed.before);
+                step.minutes = step::parse_minutes(&text).unwrap_or(before);
+                fields.minutes = is_keystroke.then(|| TypedMinutes { step: step.name.clone(), text, before });
             }
             PlanEditorMsg::Swap(from, to) if from.max(to) < steps.len() => {
                 cx.focus(&format!("plan-{}-{}", if to < from { "up" } else { "down" }, steps[from].name));
                 steps.swap(from, to);
             }
             PlanEditorMsg::Remove(index) if steps.get(index).is_some_and(is_added) => {
-                annotations.remove(&steps.remove(index).name)
+                annotations.remove(&steps.remove(index).name);
+                cx.focus(editor::UNDO_BUTTON);
             }
             PlanEditorMsg::AddText => {
                 let step = additions::text_step(steps);
                 cx.focus(&step::element_id(Field::Heading.keyword(), &step));
-                self.new_step.clone_from(&step.name);
+                fields.sections.push(step::element_id("step", &step));
                 steps.insert(steps.len() - 1, step);
             }
             PlanEditorMsg::Title(title) => annotations.title = title,
@@ -405,9 +395,11 @@ impl Plans {
         }
         if is_keystroke {
             self.has_unsaved_text = true;
+            fields.removal = None;
             return cx.run(Command::Debounce(SAVE_DELAY_MS, PlanEditorMsg::Save.into()));
         }
         self.save_edits(cx);
+        self.memory.fields.removal = removal;
     }
 
     fn choose(&mut self, choice: Choice, cx: &mut Context<'_>) {
@@ -422,62 +414,18 @@ impl Plans {
 
     fn check_topic(&mut self, cx: &mut Context<'_>) {
         let Some(open @ OpenPlan { plan, .. }) = self.opened() else { return };
-        let topic =
-            Some(fold(self.topic.trim()).into_owned()).filter(|name| !name.is_empty() && name != TOPIC);
+        let topic = Some(fold(self.topic_name().trim()).into_owned())
+            .filter(|name| !name.is_empty() && name != TOPIC);
         let is_new = topic != plan.topic;
         let is_valid = topic.as_deref().is_none_or(is_topic);
         let address = saving::text_of(open, &Edits { topic, ..Edits::of(plan) });
-        self.topic_error = (!is_valid).then_some("plan.topic.invalid");
+        self.memory.fields.topic_error = (!is_valid).then(|| "plan.topic.invalid".to_owned());
+        self.memory.fields.topic.take_if(|_| !is_new);
         self.checking = None;
         cx.cancel(Client::Topic);
         if is_new && is_valid {
             self.checking = Some(address.clone());
             cx.ask(Client::Topic, Request::Plan { address, texts: cx.texts(), rehearse: true });
-        }
-    }
-
-    fn present(&mut self, entry: Entry, cx: &mut Context<'_>) {
-        if self.checking.is_some() || self.picker.is_busy {
-            self.waiting = Some(entry);
-            return;
-        }
-        if self.topic_error.is_some() {
-            return cx.focus("plan-topic");
-        }
-        let (Some(open), Some((address, _))) = (self.opened(), self.key.clone()) else { return };
-        if open.annotations.id.is_none() {
-            memory::save_address(&open.plan.name, &address);
-        }
-        self.set_homework();
-        let open = OpenPlan { plan: outline::of(open, cx.model.lang), ..open.clone() };
-        let start = match entry {
-            Entry::Title(_) => None,
-            Entry::Step(index) => Bookmark::at_step(&open.plan, index),
-            Entry::Bookmark => Bookmark::load(&open.plan),
-        };
-        let seed = start.as_ref().map_or_else(|| platform::random(1000), |start| start.seed);
-        let (class, first) = Class::begin(open, start.as_ref(), seed, cx.model.lang);
-        cx.send(PlanMsg::Start(address, class.cues(), first));
-        self.class = Some(class);
-        self.stored_place = None;
-        if entry == Entry::Bookmark
-            && let Some(place) = self.step_name(first).and_then(|step| memory::place(step, cx.model))
-        {
-            place::go_to_cue_place(cx.model, place);
-        }
-        self.request_codes(cx);
-        let opens_notes = match entry {
-            Entry::Title(notes) => notes,
-            _ => self.had_notes,
-        };
-        if opens_notes {
-            cx.send(PresentMsg::Notes);
-        }
-    }
-
-    pub(super) fn request_codes(&self, cx: &mut Context<'_>) {
-        if let Some(class) = &self.class {
-            cx.ask(Client::Codes, Request::Codes(class.links()));
         }
     }
 
@@ -496,22 +444,27 @@ impl Plans {
                     open.annotations.clone_from(&edited.annotations);
                 }
                 self.adopt(&open, cx);
-                self.topic = open.plan.topic.clone().unwrap_or_else(|| TOPIC.to_owned());
-                self.topic_error = None;
                 if !open.plan.homework.is_empty() {
                     assign::remember(&outline::built_in_task(&open).text());
                 }
                 self.open = Some(Ok(open));
                 match self.checking.take() {
-                    Some(_) => self.save_edits(cx),
-                    None => cx.focus(crate::widgets::HEADING),
+                    Some(_) => {
+                        self.memory.fields.topic = None;
+                        self.save_edits(cx);
+                    }
+                    None => {
+                        let address = self.latest_address();
+                        self.memory.draft.open(Kind::Plan, address);
+                        cx.focus(crate::widgets::HEADING);
+                    }
                 }
             }
             (Client::Plans, Err(why)) => self.all = Some(Err(why)),
             (Client::Plan, Err(why)) => self.open = Some(Err(why)),
             (Client::Topic, _) => {
                 self.checking = None;
-                self.topic_error = Some("plan.topic.taken");
+                self.memory.fields.topic_error = Some("plan.topic.taken".to_owned());
             }
             // Without codes, the slides still show the links.
             _ => {}

@@ -114,12 +114,19 @@ fn title(open: &OpenPlan) -> &str {
     Some(open.annotations.title.trim()).filter(|title| !title.is_empty()).unwrap_or(&open.plan.title)
 }
 
-fn heading(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
+pub(super) fn heading(open: &OpenPlan, step: &PlanStep, lang: Lang) -> String {
     match own(open, step, Field::Heading) {
         Some(heading) => heading.to_owned(),
-        None if step.is_text() => tr(lang, "plan.kind.text"),
+        None if step.is_text() => {
+            own(open, step, Field::Question).map_or_else(|| tr(lang, "plan.kind.text"), str::to_owned)
+        }
         None => step.title.clone(),
     }
+}
+
+/// Whether a step has no heading, and is listed under its question. Its slides then have no heading either.
+pub(super) fn is_named_by_question(open: &OpenPlan, step: &PlanStep) -> bool {
+    step.is_text() && own(open, step, Field::Heading).is_none() && own(open, step, Field::Question).is_some()
 }
 
 fn verdict(open: &OpenPlan, step: &PlanStep, lang: Lang) -> Option<String> {

@@ -1,5 +1,6 @@
 //! A lecturer's own question, after a step or on a picture. If it has choices, the room votes on them.
 
+use super::bookmark::Vote;
 use super::class::Part;
 use super::slides::current;
 use super::{Plans, pictures};
@@ -72,7 +73,8 @@ impl Plans {
             _ => return None,
         };
         let place = (index, picture);
-        let vote = class.votes.iter().find(|(other, _)| *other == place).map(|(_, choice)| *choice);
+        let vote =
+            class.votes.iter().find(|it| it.step == step.name && it.picture == picture).map(|it| it.choice);
         Some(AskedQuestion { own: OwnQuestion::of(&class.open, step, picture)?, place, vote, is_revealed })
     }
 
@@ -83,8 +85,10 @@ impl Plans {
             && !asked.is_revealed
             && choice.is_none_or(|index| index < asked.own.choices.len())
         {
-            class.votes.retain(|(place, _)| *place != asked.place);
-            class.votes.extend(choice.map(|index| (asked.place, index)));
+            let (index, picture) = asked.place;
+            let step = class.open.plan.steps[index].name.clone();
+            class.votes.retain(|vote| vote.step != step || vote.picture != picture);
+            class.votes.extend(choice.map(|choice| Vote { step, picture, choice }));
         }
         true
     }

@@ -17,6 +17,7 @@ use kraftscope_messages::files::File;
 use kraftscope_tutorials::drill::{Drill, LEVELS, Rule};
 use kraftscope_tutorials::plan::{Addition, Edits};
 use kraftscope_tutorials::{CHAPTERS, Chapter, Lesson};
+use serde::{Deserialize, Serialize};
 use yew::prelude::*;
 
 /// Messages for adding a step.
@@ -83,18 +84,22 @@ impl From<PickerMsg> for AppMsg {
 }
 
 /// The contents of the fields.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
 pub(super) struct Picker {
     drill: Option<Drill>,
-    lesson: Option<&'static Chapter>,
+    /// The name of the selected lesson.
+    lesson: String,
     cards: String,
     title: String,
     link: String,
     /// `None` for the whole rehearsal, without its idle end.
     pub(super) range: Option<(usize, usize)>,
     /// The worker is checking a step.
+    #[serde(skip)]
     pub(super) is_busy: bool,
     /// That step was added on the whiteboard.
+    #[serde(skip)]
     pub(super) is_from_whiteboard: bool,
     /// Why the last step was not added.
     pub(super) error: Option<String>,
@@ -104,7 +109,7 @@ impl Picker {
     pub(super) fn update(&mut self, msg: PickerMsg, model: &Model, rehearsal: &Rehearsal) -> Option<Picked> {
         match msg {
             PickerMsg::Drill(name) => self.drill = name.parse().ok(),
-            PickerMsg::Lesson(name) => self.lesson = Chapter::named(&name),
+            PickerMsg::Lesson(name) => self.lesson = name,
             PickerMsg::Cards(text) => self.cards = text,
             PickerMsg::Title(text) => self.title = text,
             PickerMsg::Link(text) => self.link = text,
@@ -122,11 +127,11 @@ impl Picker {
 
     /// Empties the text fields for the next step.
     pub(super) fn clear(&mut self) {
-        *self = Picker { drill: self.drill, lesson: self.lesson, ..Picker::default() };
+        *self = Picker { drill: self.drill, lesson: std::mem::take(&mut self.lesson), ..Picker::default() };
     }
 
     fn lesson_name(&self) -> &'static str {
-        self.lesson.unwrap_or(&CHAPTERS[0]).name
+        Chapter::named(&self.lesson).unwrap_or(&CHAPTERS[0]).name
     }
 
     /// The error is a text key.

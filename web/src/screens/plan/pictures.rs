@@ -1,9 +1,9 @@
 //! The pictures of a demonstration as the lecturer has edited them: without the deleted ones, and with their questions.
 
-use super::PlanEditorMsg;
 use super::class::material;
 use super::own_question::OwnQuestion;
-use super::step::{element_id, fields};
+use super::step::{element_id, fields, section};
+use super::{PlanEditorMsg, Plans};
 use crate::i18n::{Lang, tr};
 use crate::screens::Link;
 use crate::widgets::{button, parent, text};
@@ -77,7 +77,7 @@ fn with_frames(shown: &Demonstration, frames: Vec<Frame>) -> Demonstration {
 }
 
 /// The editor's list of the pictures of the step with this index.
-pub(super) fn view(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
+pub(super) fn view(plans: &Plans, open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Html {
     let step = &open.plan.steps[index];
     let Some(shown) = rehearsed(open, step) else { return Html::default() };
     let left = indexes(open, step);
@@ -87,14 +87,15 @@ pub(super) fn view(open: &OpenPlan, index: usize, lang: Lang, link: &Link) -> Ht
         let label = tr(lang, if is_kept { "plan.picture.delete" } else { "plan.picture.restore" });
         let toggle = link.on_click(PlanEditorMsg::TogglePicture(index, picture));
         let asked = OwnQuestion::of(open, step, Some(picture)).map(|asked| asked.question);
+        let question = [
+            text("summary", "", asked.unwrap_or_else(|| tr(lang, "plan.picture.ask"))),
+            fields(open, index, Some(picture), lang, link),
+        ];
         html! {
             <li data-skipped={(!is_kept).to_string()}>
                 { text("span", "", frame.sentence()) }
                 if left != [picture] { { button(&id("delete"), "small quiet", label, toggle) } }
-                <details data-testid={id("ask")} hidden={!is_kept}>
-                    <summary>{ asked.unwrap_or_else(|| tr(lang, "plan.picture.ask")) }</summary>
-                    { fields(open, index, Some(picture), lang, link) }
-                </details>
+                { section(plans, id("ask"), !is_kept, question.into_iter().collect(), link) }
             </li>
         }
     };

@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 /// The bar above the sandbox.
 pub(crate) fn rehearsal_bar(plans: &Plans, model: &Model, link: &Link) -> Html {
-    if !plans.is_rehearsing || model.is_guided() {
+    if !plans.memory.is_rehearsing || model.is_guided() {
         return Html::default();
     }
     let lang = model.lang;
@@ -32,7 +32,7 @@ pub(crate) fn rehearsal_bar(plans: &Plans, model: &Model, link: &Link) -> Html {
 
 /// The button that ends the rehearsal.
 pub(crate) fn rehearsal_button(plans: &Plans, model: &Model, link: &Link) -> Html {
-    if !plans.is_rehearsing {
+    if !plans.memory.is_rehearsing {
         return Html::default();
     }
     let look = if model.presentation.is_on { "" } else { "small primary" };

@@ -1,9 +1,10 @@
 //! Puts the open plan into the address and into storage, and hands it out as a link or a file.
 
 use super::shelf::Version;
-use super::{Plans, link_to, memory, outline, shelf, step};
+use super::{Plans, link_to, outline, shelf};
 use crate::address::{MAX_FRAGMENT_LEN, Page, Place};
 use crate::model::{Effect, Notice, PageMsg};
+use crate::screens::drafts::{DraftMsg, Kind, OpenDraft};
 use crate::screens::{Command, Context, assign};
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::Edits;
@@ -29,12 +30,23 @@ fn report_copy(name: &str, key: &'static str, cx: &mut Context<'_>) {
     }
 }
 
+/// Stores an edit: on the shelf if the plan has a name there, and otherwise among the drafts.
+fn keep(draft: &mut OpenDraft, own_name: Option<String>, address: &str, is_copy: bool) {
+    let Some(name) = own_name else { return draft.edit(Kind::Plan, address.to_owned()) };
+    shelf::store(name, address.to_owned(), is_copy);
+    // The plan may have been a draft until this edit.
+    draft.edit(Kind::Plan, String::new());
+    draft.open(Kind::Plan, address.to_owned());
+}
+
 impl Plans {
     /// Chooses the text that this address opens, and puts it in the address. That happens in the update that opens the
     /// address, so both share a history entry.
     pub(super) fn resolve(&mut self, address: String, cx: &mut Context<'_>) -> String {
-        let typed = if self.key.is_none() { memory::take_typed(&address) } else { None };
-        let text = typed.unwrap_or(address);
+        // Only the first plan that opens after a reload can have an outdated URL.
+        let is_outdated =
+            self.memory.outdated_url.take().is_some_and(|url| url == address && self.key.is_none());
+        let text = if is_outdated { self.memory.draft.text().to_owned() } else { address };
         let (text, is_new_copy) = Self::with_free_id(&text).unwrap_or((text, false));
         self.is_new_copy = is_new_copy;
         cx.model.page = Some(Page::Plan(text.clone()));
@@ -97,11 +109,9 @@ impl Plans {
             open.annotations.id = shelf::unused_id(&edits.plan);
         }
         let address = text_of(open, &edits);
-        if open.annotations.id.is_some() {
-            shelf::store(shelf::name_of(open), address.clone(), is_outdated);
-        } else {
-            memory::save_address(&edits.plan, &address);
-        }
+        let own_name = open.annotations.id.map(|_| shelf::name_of(open));
+        keep(&mut self.memory.draft, own_name, &address, is_outdated);
+        self.memory.fields.removal = None;
         if cx.model.page == Some(Page::Plan(previous.clone())) {
             cx.model.page = Some(Page::Plan(address.clone()));
         }
@@ -119,23 +129,17 @@ impl Plans {
 
     /// Stores the latest keystrokes. A reload still has the previous address, so the tab records where that leads.
     pub(in crate::screens) fn leave(&mut self, cx: &mut Context<'_>) {
-        if let (Some((index, text)), Some(Ok(open))) = (&self.typed_minutes, &mut self.open)
-            && let Some(typed) = open.plan.steps.get_mut(*index)
-        {
-            step::set_minutes(typed, text);
-            self.has_unsaved_text = true;
-        }
         if !self.has_unsaved_text {
             return;
         }
         let previous = self.latest_address();
         self.store_edits(cx);
-        memory::save_typed(&previous, &self.latest_address());
+        self.memory.outdated_url = Some(previous);
     }
 
     /// Ends a pause in typing. The page may have been left and shown again meanwhile.
-    pub(super) fn update_url(cx: &mut Context<'_>) {
-        memory::forget_typed();
+    pub(super) fn update_url(&mut self, cx: &mut Context<'_>) {
+        self.memory.outdated_url = None;
         cx.run(Command::Effect(Effect::Save));
     }
 
@@ -168,17 +172,34 @@ impl Plans {
         }
     }
 
+    pub(super) fn undo_removal(&mut self, cx: &mut Context<'_>) {
+        let is_outdated = self.later_version().is_some();
+        let (Some(removal), Some(Ok(open))) = (self.memory.fields.removal.take(), &self.open) else { return };
+        // If another tab has changed the plan since, the result is a copy.
+        let id = if is_outdated { shelf::unused_id(&open.plan.name) } else { open.annotations.id };
+        let Some(address) = shelf::with_id(&removal.address, id) else { return };
+        let own_name = id.map(|_| shelf::name(&open.plan.name, id));
+        keep(&mut self.memory.draft, own_name, &address, is_outdated);
+        cx.send(PageMsg::Show(Page::Plan(address)));
+    }
+
+    pub(super) fn update_drafts(&mut self, msg: DraftMsg, cx: &mut Context<'_>) {
+        self.memory.draft.update(Kind::Plan, msg);
+        cx.send(PageMsg::Show(Page::Plan(self.memory.draft.text().to_owned())));
+    }
+
     /// Returns to the built-in plan, or deletes the lecturer's own.
     pub(super) fn discard(&mut self, cx: &mut Context<'_>) {
         let Some((name, (address, _))) = self.opened().map(shelf::name_of).zip(self.key.clone()) else {
             return;
         };
         if !shelf::is_own(&name) {
-            memory::save_address(&name, &name);
+            self.memory.draft.update(Kind::Plan, DraftMsg::Delete);
             return cx.send(PageMsg::Show(Page::Plan(name)));
         }
         let deleted = shelf::plans().remove(&name).unwrap_or(address);
         shelf::remove(name);
+        self.memory.draft.open(Kind::Plan, String::new());
         self.key = None;
         self.open = None;
         cx.send(PageMsg::Show(Page::Teach));

@@ -11,7 +11,7 @@ use crate::screens::json;
 use kraftscope_core::digest::Digest;
 use kraftscope_messages::plan::OpenPlan;
 use kraftscope_tutorials::plan::Edits;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::hash::Hasher;
 
@@ -21,17 +21,19 @@ const MAX_ID: u32 = 100_000_000;
 /// The number of replaced versions that a plan remembers. An older one is kept as a copy when it is opened.
 const MAX_REPLACED: usize = 200;
 
-/// The plans by their names.
-#[derive(Debug, Default)]
-struct Shelf(BTreeMap<String, StoredPlan>);
-
-#[derive(Debug, Default)]
-struct StoredPlan {
-    text: String,
+/// Each map's keys are the plans' names.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+struct Shelf {
+    /// Each plan's text.
+    #[serde(deserialize_with = "json::lenient_map")]
+    plans: BTreeMap<String, String>,
     /// The fingerprints of its earlier versions, oldest first.
-    replaced: Vec<String>,
-    /// It began as another version of a stored plan, so the two may have the same title.
-    is_copy: bool,
+    #[serde(deserialize_with = "json::lenient_map")]
+    replaced: BTreeMap<String, Vec<String>>,
+    /// Whether it began as another version of a stored plan, so that the two may have the same title.
+    #[serde(deserialize_with = "json::lenient_map")]
+    copies: BTreeMap<String, bool>,
 }
 
 /// How a plan that is being opened relates to the stored ones.
@@ -44,47 +46,55 @@ pub(super) enum Version {
 }
 
 impl Shelf {
-    fn put(&mut self, name: &str, text: &str) -> &mut StoredPlan {
-        let plan = self.0.entry(name.to_owned()).or_default();
-        let previous = std::mem::replace(&mut plan.text, text.to_owned());
-        if previous != text {
-            plan.replaced.extend(fingerprint(&previous));
-            plan.replaced.drain(..plan.replaced.len().saturating_sub(MAX_REPLACED));
+    /// A plan that is once marked as a copy stays one.
+    fn put(&mut self, name: &str, text: &str, is_copy: bool) {
+        let previous =
+            self.plans.insert(name.to_owned(), text.to_owned()).filter(|previous| previous != text);
+        if let Some(version) = previous.as_deref().and_then(fingerprint) {
+            let replaced = self.replaced.entry(name.to_owned()).or_default();
+            replaced.push(version);
+            replaced.drain(..replaced.len().saturating_sub(MAX_REPLACED));
         }
-        plan
+        if is_copy {
+            self.copies.insert(name.to_owned(), true);
+        }
+    }
+
+    fn is_copy(&self, name: &str) -> bool {
+        self.copies.get(name) == Some(&true)
+    }
+
+    /// Whether a plan has this text, under any id.
+    fn has_text(&self, text: &str) -> bool {
+        let version = fingerprint(text);
+        self.plans.values().any(|own| own == text || (version.is_some() && fingerprint(own) == version))
+    }
+
+    /// Adds another version of a stored plan under the next free id.
+    fn put_copy(&mut self, original: &str, text: &str) {
+        let base = original.rsplit_once('-').map_or(original, |(base, _)| base);
+        let mut ids = (id_of(original).unwrap_or(0).min(MAX_ID)..u32::MAX).map(Some);
+        let id = ids.find(|id| !self.plans.contains_key(&name(base, *id))).flatten();
+        self.put(&name(base, id), &with_id(text, id).unwrap_or_else(|| text.to_owned()), true);
     }
 }
 
 impl Work for Shelf {
     fn read(text: &str) -> Result<Shelf, ReadError> {
-        let entry = storage::json_entry(text, FORMAT)?;
-        let mut shelf = Shelf::default();
-        for (name, text) in entry["plans"].as_object().into_iter().flatten() {
-            let replaced = json::texts(&entry["replaced"][name]).unwrap_or_default();
-            let is_copy = entry["copies"][name] == true;
-            shelf.0.insert(name.clone(), StoredPlan { text: json::text(text), replaced, is_copy });
-        }
-        Ok(shelf)
+        json::read(text, FORMAT)
     }
 
     fn write(&self) -> String {
-        let mut entry = Value::Null;
-        entry["format"] = FORMAT.into();
-        for (name, plan) in &self.0 {
-            entry["plans"][name] = plan.text.as_str().into();
-            if !plan.replaced.is_empty() {
-                entry["replaced"][name] = plan.replaced.clone().into();
-            }
-            if plan.is_copy {
-                entry["copies"][name] = true.into();
-            }
-        }
-        entry.to_string()
+        json::write(self, FORMAT)
     }
 
     fn merge(&mut self, copy: Shelf) {
-        for (name, plan) in copy.0 {
-            self.put(&name, &plan.text);
+        for (name, text) in &copy.plans {
+            if !self.plans.contains_key(name) {
+                self.put(name, text, copy.is_copy(name));
+            } else if !self.has_text(text) {
+                self.put_copy(name, text);
+            }
         }
     }
 }
@@ -107,18 +117,22 @@ pub(super) fn with_id(text: &str, id: Option<u32>) -> Option<String> {
 }
 
 /// The text of each plan, including those that the browser has refused to store.
-pub(super) fn plans() -> BTreeMap<String, String> {
-    storage::read::<Shelf>(KEY).0.into_iter().map(|(name, plan)| (name, plan.text)).collect()
+pub(in crate::screens) fn plans() -> BTreeMap<String, String> {
+    storage::read::<Shelf>(KEY).plans
 }
 
 /// Whether the browser has stored the latest version of this plan.
 pub(super) fn is_stored(name: &str) -> bool {
-    let text = |mut shelf: Shelf| shelf.0.remove(name).map(|plan| plan.text);
-    text(storage::read_stored(KEY)) == text(storage::read(KEY))
+    storage::read_stored::<Shelf>(KEY).plans.get(name) == plans().get(name)
 }
 
 pub(super) fn is_copy(name: &str) -> bool {
-    storage::read::<Shelf>(KEY).0.get(name).is_some_and(|plan| plan.is_copy)
+    storage::read::<Shelf>(KEY).is_copy(name)
+}
+
+/// Whether a stored plan has this text, under any id.
+pub(super) fn has_text(text: &str) -> bool {
+    storage::read::<Shelf>(KEY).has_text(text)
 }
 
 /// The stored text of a plan, if `address` is another version of it.
@@ -129,12 +143,13 @@ pub(super) fn other_version(name: &str, address: &str) -> Option<String> {
 /// How this text relates to the stored plan with this name, and to its copies. `None` if there is no such plan.
 pub(super) fn version_of(name: &str, text: &str) -> Option<Version> {
     let shelf = storage::read::<Shelf>(KEY);
-    let original = shelf.0.get_key_value(name)?;
+    let original = shelf.plans.get_key_value(name)?;
     let version = fingerprint(text)?;
-    let copies = shelf.0.iter().filter(|(_, plan)| plan.is_copy);
+    let copies = shelf.plans.iter().filter(|(name, _)| shelf.is_copy(name));
     let mut candidates = std::iter::once(original).chain(copies);
-    let latest = candidates.clone().find(|(_, plan)| fingerprint(&plan.text).as_ref() == Some(&version));
-    let found = latest.or_else(|| candidates.find(|(_, plan)| plan.replaced.contains(&version)));
+    let latest = candidates.clone().find(|(_, text)| fingerprint(text).as_ref() == Some(&version));
+    let has_had = |name: &str| shelf.replaced.get(name).is_some_and(|versions| versions.contains(&version));
+    let found = latest.or_else(|| candidates.find(|(name, _)| has_had(name)));
     Some(found.and_then(|(name, _)| id_of(name)).map_or(Version::Conflicting, Version::Known))
 }
 
@@ -168,18 +183,22 @@ pub(super) fn unused_id(base: &str) -> Option<u32> {
     (platform::random(MAX_ID)..u32::MAX).find(|id| !plans.contains_key(&name(base, Some(*id))))
 }
 
-/// Stores a version. A plan that is once marked as a copy stays one.
+/// Stores a version.
 pub(super) fn store(name: String, text: String, is_copy: bool) {
-    storage::update(KEY, move |shelf: &mut Shelf| shelf.put(&name, &text).is_copy |= is_copy);
+    storage::update(KEY, move |shelf: &mut Shelf| shelf.put(&name, &text, is_copy));
 }
 
 pub(super) fn remove(name: String) {
-    storage::update(KEY, move |shelf: &mut Shelf| drop(shelf.0.remove(&name)));
+    storage::update(KEY, move |shelf: &mut Shelf| {
+        shelf.plans.remove(&name);
+        shelf.replaced.remove(&name);
+        shelf.copies.remove(&name);
+    });
 }
 
-/// Stores a plan from a backup.
+/// Adds a plan from a backup. If the stored one differs, both are kept.
 pub(super) fn import(name: &str, text: &str) -> Result<(), ReadError> {
     let mut copy = Shelf::default();
-    copy.put(name, text);
+    copy.put(name, text, false);
     storage::import::<Shelf>(KEY, &copy.write())
 }

@@ -35,6 +35,13 @@ pub(crate) fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
     };
     let open = &class.open;
     let step = &class.open.plan.steps[index];
+    let heading = |tag, class| {
+        if outline::is_named_by_question(open, step) {
+            Html::default()
+        } else {
+            text(tag, class, &step.title)
+        }
+    };
     let (name, parts) = match (part, &step.kind) {
         (Part::Title, _) => {
             let topics =
@@ -61,17 +68,17 @@ pub(crate) fn slide(screens: &Screens, model: &Model, link: &Link) -> Html {
         (Part::Text, _) => {
             let lines =
                 outline::own_lines(open, step, Field::Lines).into_iter().map(|line| text("li", "", line));
-            ("text", vec![text("h1", "", &step.title), parent("ul", "bullets", lines.collect())])
+            ("text", vec![heading("h1", ""), parent("ul", "bullets", lines.collect())])
         }
         (Part::Question(number), _) => {
-            ("question", vec![text("p", "plan-above", &step.title), line("h1", &step.questions[number].0)])
+            ("question", vec![heading("p", "plan-above"), line("h1", &step.questions[number].0)])
         }
         (Part::Vote { .. }, _) => {
             let asked = plans.asked_question(model);
             let parts = asked
                 .iter()
                 .flat_map(|asked| [text("h1", "", &asked.own.question), asked.choices(lang, link)]);
-            ("question", [text("p", "plan-above", &step.title)].into_iter().chain(parts).collect())
+            ("question", [heading("p", "plan-above")].into_iter().chain(parts).collect())
         }
         (Part::Drill { is_revealed, .. }, _) => (
             "drill",

@@ -16,15 +16,24 @@ pub(super) fn element_id(what: &str, step: &PlanStep) -> String {
     format!("plan-{what}-{}", step.name)
 }
 
-/// Sets the duration that the lecturer has typed, unless it is not a number of minutes.
-pub(super) fn set_minutes(step: &mut PlanStep, text: &str) {
-    let whole = fold(text.trim()).split('.').next().and_then(|it| it.parse::<i64>().ok());
-    if let Some(minutes) = whole.filter(|minutes| *minutes != 0) {
-        step.minutes = minutes.clamp(1, MAX_STEP_MINUTES.into()) as u32;
-    }
+/// The duration that the lecturer has typed, unless it is not a number of minutes.
+pub(super) fn parse_minutes(text: &str) -> Option<u32> {
+    let whole: i64 = fold(text.trim()).split('.').next()?.parse().ok()?;
+    (whole != 0).then(|| whole.clamp(1, MAX_STEP_MINUTES.into()) as u32)
 }
 
-/// `taught` is the outline of `open`. A new step shows its fields.
+/// A section that stays open after a reload.
+pub(super) fn section(plans: &Plans, id: String, is_hidden: bool, content: Html, link: &Link) -> Html {
+    let open = plans.memory.fields.sections.contains(&id);
+    let name = id.clone();
+    let ontoggle = link.0.reform(move |event: Event| {
+        let is_open = event.target_dyn_into::<web_sys::Element>().is_some_and(|it| it.has_attribute("open"));
+        PlanEditorMsg::Section(name.clone(), is_open).into()
+    });
+    html! { <details data-testid={id} {open} hidden={is_hidden} {ontoggle}>{ content }</details> }
+}
+
+/// `taught` is the outline of `open`.
 pub(super) fn view(
     plans: &Plans,
     open: &OpenPlan,
@@ -34,9 +43,8 @@ pub(super) fn view(
     link: &Link,
 ) -> Html {
     let step = &open.plan.steps[index];
-    let is_new = step.name == plans.new_step;
-    let minutes = match &plans.typed_minutes {
-        Some((typed, text)) if *typed == index => text.clone(),
+    let minutes = match &plans.memory.fields.minutes {
+        Some(typed) if typed.step == step.name => typed.text.clone(),
         _ => step.minutes.to_string(),
     };
     let last = open.plan.steps.len() - 1;
@@ -65,15 +73,29 @@ pub(super) fn view(
         button(&id("remove"), "small", tr(lang, "plan.remove"), link.on_click(PlanEditorMsg::Remove(index)))
     });
     let buttons = row(vec![start, remove.unwrap_or_default()]);
+    let summary = parent(
+        "summary",
+        "",
+        vec![text("b", "", title), " ".into(), text("span", "note", kind(open, step, lang))],
+    );
+    let prose = parent(
+        "div",
+        "plan-prose",
+        vec![
+            slides::introduction(open, step, lang),
+            cards.collect(),
+            slides::questions(step, None, lang),
+            fields(open, index, None, lang, link),
+            pictures::view(plans, open, index, lang, link),
+            buttons,
+        ],
+    );
     let begins = minutes_before(&open.plan, index);
     html! {
         <li key={step.name.clone()} data-skipped={step.skipped.to_string()}>
             <input type="checkbox" data-testid={id("include")} aria-label={label("plan.include")} checked={!taught.steps[index].skipped} disabled={index == last} onchange={link.on(PlanEditorMsg::Toggle(index).into())} />
             { text("span", "note plan-time", if step.skipped { String::new() } else { format!("{}:{:02}", begins / 60, begins % 60) }) }
-            <details data-testid={id("step")} open={is_new}>
-                { parent("summary", "", vec![text("b", "", title), " ".into(), text("span", "note", kind(open, step, lang))]) }
-                { parent("div", "plan-prose", vec![slides::introduction(open, step, lang), cards.collect(), slides::questions(step, None, lang), fields(open, index, None, lang, link), pictures::view(open, index, lang, link), buttons]) }
-            </details>
+            { section(plans, id("step"), false, [summary, prose].into_iter().collect(), link) }
             <span class="plan-controls">
                 <input inputmode="numeric" class="field" data-testid={id("minutes")} aria-label={label("plan.duration")}
                     value={minutes}

@@ -1,4 +1,5 @@
 mod first_class;
+mod kept;
 mod own_plans;
 mod own_questions;
 mod rehearsals;
@@ -10,7 +11,8 @@ use crate::activities::States;
 use crate::activities::consequence::ConsequenceState;
 use crate::activities::lesson::stops::{self, Stop};
 use crate::activities::open::Open;
-use crate::model::RunMsg;
+use crate::activities::present::place;
+use crate::model::{Msg, RunMsg};
 use crate::screens::test_page::TestPage;
 use kraftscope_tutorials::plan::MAX_STEP_MINUTES;
 use kraftscope_tutorials::plan::PLANS;
@@ -134,7 +136,7 @@ fn a_class_does_not_start_with_an_invalid_topic() {
         page.send(msg);
     }
     assert_eq!(
-        (page.model.presentation.is_on, page.screens.plan.topic_error),
+        (page.model.presentation.is_on, page.screens.plan.memory.fields.topic_error.as_deref()),
         (false, Some("plan.topic.invalid"))
     );
 }

@@ -62,7 +62,7 @@ pub(super) fn rehearse(is_steady: bool, scene: &str) -> TestPage {
 
 /// The screens of the plan's first step in another tab. They must be the same backwards.
 fn presented(editor: &TestPage) -> Vec<Screen> {
-    assert_eq!(editor.screens.plan.picker.error, None);
+    assert_eq!(editor.screens.plan.memory.picker.error, None);
     let mut page = TestPage::open(&link(editor));
     settle(&mut page, PlanEditorMsg::Present(Entry::Step(0)));
     let mut screens = Vec::new();
@@ -199,7 +199,15 @@ fn what_was_taken_back_or_trimmed_is_left_out() {
     page.send(PickerMsg::Add(Source::Shown));
     assert!(presented(&page) == kept);
     page.send(PickerMsg::Add(Source::Shown));
-    assert!(page.screens.plan.picker.error.is_some_and(|why| why.contains("nothing has been rehearsed")));
+    assert!(
+        page.screens
+            .plan
+            .memory
+            .picker
+            .error
+            .as_ref()
+            .is_some_and(|why| why.contains("nothing has been rehearsed"))
+    );
 }
 
 #[test]

@@ -150,7 +150,7 @@ fn a_duration_that_is_typed_just_before_a_reload_is_kept() {
     let mut page = titled("Monday");
     page.send(PlanEditorMsg::AddText);
     let url = link(&page);
-    page.send(PlanEditorMsg::TypeMinutes(0, "17".into()));
+    page.screens.update(&mut page.model, Input::Message(PlanEditorMsg::TypeMinutes(0, "17".into()).into()));
     page.feed(Input::Leave);
     let reloaded = TestPage::open(&url);
     assert_eq!(reloaded.screens.plan.opened().expect("an open plan").plan.steps[0].minutes, 17);
