@@ -38,7 +38,9 @@ pub(super) fn open_plan(page: &mut Page, name: &str) -> Result<()> {
 }
 
 pub(super) fn present_from(page: &Page, step: &str) -> Result<()> {
-    page.click_css(&format!("[data-testid=plan-step-{step}] > summary"))?;
+    if page.count(&format!("[data-testid=plan-step-{step}][open]"))? == 0 {
+        page.click_css(&format!("[data-testid=plan-step-{step}] > summary"))?;
+    }
     page.click(&format!("plan-from-{step}"))
 }
 
@@ -151,9 +153,7 @@ fn continues(page: &mut Page) -> Result<()> {
     page.press(&["F5"])?;
     appears(page, "strip")?;
     page.reload()?;
-    appears(page, "plan-continue")?;
-    page.click("plan-continue")?;
-    page.wait_until("document.querySelector('[data-testid=strip]')")?;
+    appears(page, "strip")?;
     shows(page, "02-election:8")?;
     page.press(&["PageUp"])?;
     shows(page, "question")

@@ -148,7 +148,7 @@ fn reloads_drafts(page: &mut Page) -> Result<()> {
     page.click("make-task-set")?;
     page.click("set-add")?;
     page.type_into("set-asked", "Who chooses?")?;
-    page.wait_until("sessionStorage.getItem('kraftscope.setting')?.includes('Who chooses?')")?;
+    page.wait_until("localStorage.getItem('kraftscope.drafts.homework')?.includes('Who chooses?')")?;
     page.reload()?;
     ensure!(value(page, "set-asked")? == "Who chooses?", "the question is forgotten");
     ensure!(value(page, "set-title")? == "Mine", "the task is another one");
@@ -163,6 +163,9 @@ fn reloads_drafts(page: &mut Page) -> Result<()> {
     page.click("editor-close")?;
     page.reload()?;
     ensure!(!page.sees("editor-text")? && !page.sees("set-asked")?, "what was closed is open again");
+    page.click("nav-teach")?;
+    page.click("teach-lesson")?;
+    ensure!(value(page, "editor-text")? == text, "closing the editor has erased the lesson");
     Ok(())
 }
 
