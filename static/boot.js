@@ -235,7 +235,7 @@ export function initializer() {
       chooseAppearance();
       const { lang } = root;
       // Only a first visit without a link begins with the first screen.
-      root.dataset.boot = location.hash || kept('session') || root.dataset.embed ? '' : 'welcome';
+      root.dataset.boot = location.hash || kept('frames') || kept('session') || root.dataset.embed ? '' : 'welcome';
       // The single-file build bundles its texts; other builds serve them from a folder.
       const texts = globalThis.kraftscopeTexts;
       // In the full view, the page opens with the sandbox.

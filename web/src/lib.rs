@@ -40,7 +40,7 @@ pub mod bridge;
 mod model_tests;
 
 use i18n::Lang;
-use platform::{dom, files, keyboard, prerender, storage, texts, welcome};
+use platform::{dom, history, keyboard, prerender, storage, texts, welcome};
 use std::rc::Rc;
 use store::Store;
 
@@ -48,7 +48,7 @@ use store::Store;
 pub fn start() {
     yew::set_custom_panic_hook(Box::new(platform::panic::on_panic));
     let lang = Lang::of_tag(&dom::language());
-    let is_welcome = files::fragment().is_empty() && storage::load(storage::run::SESSION).is_none();
+    let is_welcome = history::fragment().is_empty() && !storage::run::exists();
     if is_welcome && welcome::words().is_some_and(|words| i18n::learn_part(lang, &words).is_ok()) {
         return open(lang, None);
     }

@@ -3,7 +3,7 @@
  * their next visit to the same attempt, because they are too large for the course system. Nothing else outlasts the visit.
  */
 
-const KEPT = /^kraftscope\.(unfinished|oncall|lab)\./;
+const KEPT = /^kraftscope\.(runs$|(unfinished|oncall|lab)\.)/;
 
 /**
  * @param {import('./durable.js').DurableStore} store It is loaded.

@@ -2,7 +2,7 @@
 //!
 //! Its state implements [`Activity`](crate::model::activity::Activity), and its functions drive the model's run and
 //! player. Its `view` module belongs to the view layer and its `menu` module to the input layer; the rest needs no
-//! browser. [`open`] and [`present`] are not activities: they lead to them.
+//! browser. [`open`], [`restore`] and [`present`] are not activities: they lead to them.
 
 pub mod answer_story;
 pub mod challenge;
@@ -16,6 +16,7 @@ pub mod lesson;
 pub mod live;
 pub mod open;
 pub mod present;
+pub mod restore;
 pub mod visit;
 pub mod what_if;
 

@@ -1,18 +1,16 @@
 //! Finds the activity that a link, a file or a bookmark belongs to, and opens it.
 
+use crate::activities::challenge::ChallengeMsg;
 use crate::activities::challenge::task::TaskMsg;
-use crate::activities::challenge::{self, ChallengeMsg};
-use crate::activities::claim::{self, ClaimMsg};
+use crate::activities::claim::ClaimMsg;
 use crate::activities::compare::CompareMsg;
 use crate::activities::consequence;
-use crate::activities::drawn::{self, DrawnMsg};
-use crate::activities::exercise::{self, ExerciseMsg};
-use crate::activities::lesson::passage::{self, OpenPassage, Start};
-use crate::activities::lesson::{self, LessonMsg, LessonState};
+use crate::activities::drawn::DrawnMsg;
+use crate::activities::exercise::ExerciseMsg;
+use crate::activities::lesson::passage::{OpenPassage, Start};
+use crate::activities::lesson::{LessonMsg, LessonState};
 use crate::address::{Address, Page, Place};
 use crate::model::activity::Intent;
-use crate::model::navigation::HOME;
-use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, LinkMsg, Model, Msg, PageMsg, RunMsg};
 use kraftscope_core::compare::Dimension;
 use kraftscope_core::scenario::stand_ins;
@@ -31,8 +29,6 @@ pub enum OpenMsg {
     Text(String),
     /// Play the decision with which this run ends, above the current activity.
     Decision(String),
-    /// Resume the activity with this bookmark on the displayed run.
-    Resume(String),
 }
 
 impl ActivityMsg for OpenMsg {
@@ -41,14 +37,12 @@ impl ActivityMsg for OpenMsg {
             OpenMsg::Link(address) => go(model, *address),
             OpenMsg::Text(text) => open_text(model, text),
             OpenMsg::Decision(run) => consequence::open(model, run, None),
-            OpenMsg::Resume(bookmark) => model.try_open(|model| resume(model, &bookmark)),
         }
     }
 
     fn intent(&self) -> Intent<'_> {
         match self {
             OpenMsg::Link(address) => Intent::Visit(&address.place),
-            OpenMsg::Resume(bookmark) => Intent::Resume(bookmark),
             OpenMsg::Text(_) | OpenMsg::Decision(_) => Intent::Use,
         }
     }
@@ -159,35 +153,14 @@ fn read_link(model: &mut Model, text: &str) -> Vec<Effect> {
     }
 }
 
-fn resume(model: &mut Model, bookmark: &str) -> Result<(), OpenError> {
-    let again = OpenMsg::Resume(bookmark.to_owned()).into();
-    match bookmark.split_once(' ').unwrap_or_default() {
-        _ if bookmark == HOME => model.resume_home(),
-        (claim::BOOKMARK, state) => claim::resume(model, state, again)?,
-        (passage::BOOKMARK, state) => passage::resume(model, state, again)?,
-        (exercise::BOOKMARK, state) => exercise::resume(model, state),
-        (drawn::BOOKMARK, state) => drawn::resume(model, state),
-        (consequence::BOOKMARK, state) => consequence::resume(model, state),
-        (challenge::task::BOOKMARK, state) => challenge::task::resume(model, state, again)?,
-        (challenge::BOOKMARK, state) => challenge::resume(model, state, again)?,
-        (chapter, state) => lesson::resume::resume_lesson(model, chapter, state, again)?,
-    }
-    let scene = model.stored_scene.take();
-    // The other activities choose their own scene.
-    if model.profile().sidebar.is_some() {
-        model.restore_view(scene.as_deref());
-    }
-    Ok(())
-}
-
-/// The page after a reload, which keeps only the runs and the bookmark.
+/// The page after a reload.
 #[cfg(test)]
 pub(crate) fn reloaded(model: &Model) -> Model {
-    let mut later = Model::reading(model.stored_text(), model.lang, model.theme).expect("a stored run");
-    later.work(|| true);
-    if let Some(own) = model.own_text() {
-        later.restore_own_run(own.to_string());
-    }
-    later.send(OpenMsg::Resume(model.bookmark().expect("an activity is open")));
+    let json = serde_json::to_string(&model.save()).expect("JSON");
+    let saved: crate::model::saved::SavedPage = serde_json::from_str(&json).expect("a stored page");
+    let mut later = Model::restored(&saved, model.lang, model.theme).expect("a stored run");
+    later.coursework.records.clone_from(&model.coursework.records);
+    later.send(super::restore::RestoreMsg::Place(saved.place.into()));
+    later.finish_job();
     later
 }

@@ -104,7 +104,7 @@ fn leave(model: &mut Model) {
 /// The state that must be unchanged when an activity resumes.
 fn state(model: &Model) -> impl PartialEq + std::fmt::Debug + use<> {
     let panels = (model.panels.right_open, model.panels.dock_open);
-    (kind(model), model.place(), model.session.history().digest(), model.bookmark(), panels)
+    (kind(model), model.place(), model.session.history().digest(), model.activity.save(model), panels)
 }
 
 #[test]

@@ -311,9 +311,7 @@ fn a_reloaded_challenge_keeps_its_scene_and_its_beat() {
     model.send(PageMsg::Scene("logs".into()));
     act(&mut model, "crash broker-1");
     model.send(TimeMsg::ForwardNotable);
-    let mut other = loaded(model.text());
-    other.stored_scene = model.scene_name();
-    other.send(OpenMsg::Resume(model.bookmark().expect("a challenge is open")));
+    let other = crate::activities::open::reloaded(&model);
     assert!(model.caption().is_some());
     assert_eq!((other.subject(), other.caption()), (Subject::Logs, model.caption()));
 }

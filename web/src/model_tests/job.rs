@@ -45,7 +45,7 @@ fn typed_lines_and_seeking_reach_their_exact_times_and_a_reload_keeps_them() {
     let clocks = |model: &Model| [model.session.now(), model.session.view().now, model.player.time()];
     let end = Time(start.0 + 1_200_000);
     assert_eq!(clocks(&model), [end; 3]);
-    let mut later = Model::reading(model.stored_text(), model.lang, model.theme).expect("a stored run");
+    let mut later = Model::reading(model.save().own.run, model.lang, model.theme).expect("a stored run");
     later.restore_view(None);
     assert_eq!(clocks(&later), [end; 3]);
     let earlier = Time(end.0 - 1);

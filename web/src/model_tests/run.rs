@@ -63,7 +63,7 @@ fn a_release_without_kraft_switches_to_zookeeper() {
 fn a_link_that_opens_over_the_users_run_keeps_its_warning() {
     let text = "format 4\nrelease 3.5\nlimit brokers log-dirs 2\n";
     let mut model = Model::reading(text.into(), Lang::English, Theme::Auto).expect("a run");
-    model.keep_own_run(Model::sample().text());
+    model.borrow_instead_of(Some(Model::after(ActMsg::Line("crash broker-1".into())).save().own));
     assert_eq!(model.notice().cloned(), Some(Notice::good("gap.log-dirs", Vec::new()).with_way_back()));
 }
 
@@ -86,7 +86,7 @@ fn a_run_from_a_link_offers_a_way_back_to_the_users_run() {
     let mut model = Model::sample();
     let own = model.session.history().digest();
     let mut other = Model::reading("seed 9\n".into(), Lang::English, Theme::Auto).expect("a run");
-    other.keep_own_run(model.text());
+    other.borrow_instead_of(Some(model.save().own));
     assert!(other.has_previous());
     // A lesson in between changes nothing.
     other.send(LessonMsg::Open("01".into()));

@@ -100,42 +100,10 @@ pub(crate) fn pick(chosen: impl FnOnce(JsValue) + 'static) {
     input.click();
 }
 
-/// The part of the URL after `#`.
-pub(crate) fn fragment() -> String {
-    let hash = window().and_then(|window| window.location().hash().ok()).unwrap_or_default();
-    hash.trim_start_matches('#').to_owned()
-}
-
 /// The part of the URL after `?`.
 pub(crate) fn query() -> String {
     let search = window().and_then(|window| window.location().search().ok()).unwrap_or_default();
     search.trim_start_matches('?').to_owned()
-}
-
-/// The browser's history. `None` for an embedded page, which leaves the history to its host.
-fn history() -> Option<web_sys::History> {
-    if dom::is_embedded() {
-        return None;
-    }
-    window()?.history().ok()
-}
-
-/// Sets the URL fragment without adding a history entry, and tags the entry with `mark`.
-pub(crate) fn set_fragment(fragment: &str, mark: &str) {
-    let Some(history) = history() else { return };
-    let _ = history.replace_state_with_url(&mark.into(), "", Some(&format!("#{fragment}")));
-}
-
-/// Like `set_fragment`, but adds a history entry so that the back button returns to the previous URL.
-pub(crate) fn push_fragment(fragment: &str, mark: &str) {
-    let Some(history) = history() else { return };
-    let _ = history.push_state_with_url(&mark.into(), "", Some(&format!("#{fragment}")));
-}
-
-/// Whether the current history entry is tagged with `mark`.
-pub(crate) fn is_marked(mark: &str) -> bool {
-    let state = window().and_then(|window| window.history().ok()).and_then(|history| history.state().ok());
-    state.is_some_and(|state| state.as_string().as_deref() == Some(mark))
 }
 
 /// The page's URL with another fragment.
@@ -189,11 +157,6 @@ pub(crate) fn public_link(fragment: &str) -> Option<String> {
 pub(crate) fn articles() -> Option<String> {
     let index = dom::attribute("link[rel=help]", "href")?;
     index.strip_suffix("en/index.html").map(str::to_owned)
-}
-
-/// Calls `changed` whenever the user edits the fragment or follows a link to another one.
-pub(crate) fn on_fragment(changed: impl Fn(String) + 'static) {
-    dom::listen("hashchange", move || changed(fragment()));
 }
 
 /// Calls `failed` whenever `static/download/retry.js` reports a download that it has to retry.

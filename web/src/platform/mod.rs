@@ -12,6 +12,7 @@ pub mod files;
 pub mod focus;
 pub mod frame;
 pub mod frame_loop;
+pub mod history;
 pub mod js;
 pub mod keyboard;
 pub mod later;

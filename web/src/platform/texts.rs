@@ -20,7 +20,8 @@ pub(crate) fn fetch(file: &str, is_sync: bool, on_done: impl FnOnce(Result<Strin
 
 /// The URL of a file, unless it is [`embedded`].
 pub(crate) fn address(file: &str) -> String {
-    format!("{}/{file}", global("kraftscopeTexts").as_string().unwrap_or_default())
+    let folder = super::window().and_then(|_| global("kraftscopeTexts").as_string());
+    format!("{}/{file}", folder.unwrap_or_default())
 }
 
 /// Whether texts cost no download: they are embedded, or come from the development server.

@@ -36,7 +36,7 @@ fn a_file_a_link_and_a_reload_open_at_the_drawn_state_without_a_notice() {
     for text in [PARTITION, RAFT] {
         let file = open_run(text);
         let link = TestPage::open(&Place::Run(file.text()).to_string()).model;
-        let mut reloaded = Model::reading(file.stored_text(), Lang::English, Theme::Auto).expect("a run");
+        let mut reloaded = Model::reading(file.text(), Lang::English, Theme::Auto).expect("a run");
         reloaded.restore_view(None);
         for model in [file, link, reloaded] {
             assert_at_drawing(&model);

@@ -1,6 +1,8 @@
 //! How views send messages.
 
 use super::AppMsg;
+#[cfg(test)]
+use super::test_page::screen::{Control, offer, offer_field};
 use crate::activities::open::Open;
 use crate::address::Place;
 use crate::platform::dom;
@@ -23,19 +25,28 @@ impl Link {
 
     /// Sends this message on any event.
     pub(crate) fn on<Event: 'static>(&self, msg: AppMsg) -> Callback<Event> {
+        #[cfg(test)]
+        offer(Control::Button(msg.clone()));
         self.0.reform(move |_| msg.clone())
     }
 
     /// Sends `make(text)` when a field's change is committed.
-    pub(crate) fn on_change<M: Into<AppMsg>>(&self, make: impl Fn(String) -> M + 'static) -> Callback<Event> {
+    pub(crate) fn on_change<M: Into<AppMsg> + 'static>(
+        &self,
+        make: impl Fn(String) -> M + 'static,
+    ) -> Callback<Event> {
+        #[cfg(test)]
+        let make = offer_field(make);
         self.0.reform(move |event: Event| make(dom::changed(&event)).into())
     }
 
     /// Sends `make(text)` on every keystroke in a field.
-    pub(crate) fn on_input<M: Into<AppMsg>>(
+    pub(crate) fn on_input<M: Into<AppMsg> + 'static>(
         &self,
         make: impl Fn(String) -> M + 'static,
     ) -> Callback<InputEvent> {
+        #[cfg(test)]
+        let make = offer_field(make);
         self.0.reform(move |event: InputEvent| make(dom::typed(&event)).into())
     }
 
@@ -49,6 +60,8 @@ impl Link {
         content: Html,
     ) -> Html {
         let href = format!("#{place}");
+        #[cfg(test)]
+        offer(Control::Button(place.clone().open().into()));
         let link = self.clone();
         let onclick = move |event: MouseEvent| {
             if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {

@@ -40,11 +40,14 @@ mod sandbox_tests;
 mod saving_tests;
 pub mod search;
 pub mod setup;
+pub mod shelf;
 pub mod teach;
 #[cfg(test)]
 mod test_page;
 pub mod tools;
 mod view_state;
+#[cfg(test)]
+mod walk_tests;
 pub mod whiteboard;
 
 pub use context::{Client, Command, Context, Requests};
@@ -163,8 +166,14 @@ impl Screens {
         if !std::mem::replace(&mut self.has_adopted_tab, true) {
             drafts::adopt_tab(self, cx);
         }
+        let may_change_work = !matches!(input, Input::Frame(_) | Input::Storage);
+        if may_change_work {
+            // Playback may have changed the attempt since, and this input may leave it.
+            shelf::keep_attempt(cx);
+        }
         match input {
             Input::Message(msg) => {
+                cx.model.remember_place();
                 self.handle(msg, cx);
                 // A tab that the browser had frozen has missed its storage events.
                 self.homework.reload();
@@ -176,6 +185,7 @@ impl Screens {
             Input::Storage => {
                 storage::flush();
                 self.records.load(cx.model);
+                shelf::load(cx.model);
                 self.homework.reload();
                 self.drill.reload();
             }
@@ -185,7 +195,12 @@ impl Screens {
                 self.plan.tick(cx);
             }
         }
+        if may_change_work {
+            shelf::keep_attempt(cx);
+        }
         self.sync(cx);
+        cx.model.continue_restoring();
+        shelf::store(cx.model);
         let commands = std::mem::take(&mut cx.commands);
         self.requests = requests;
         commands

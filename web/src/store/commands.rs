@@ -1,11 +1,11 @@
 //! Performs the screens' commands and the model's effects in the browser.
 
-use super::startup::{DEPTH, LETTER_KEYS};
+use super::startup::save_preferences;
 use super::{MAX_SAVE_DELAY_MS, Store};
 use crate::activities::challenge::task::TaskMsg;
 use crate::model::{Effect, Overlay, PageMsg, TextMsg};
 use crate::platform::live::{self, Signal};
-use crate::platform::{clipboard, clock, dom, field, files, focus, keyboard, later, storage, texts};
+use crate::platform::{clipboard, clock, dom, field, files, focus, keyboard, later, texts};
 use crate::screens::export::ExportMsg;
 use crate::screens::files::FilesMsg;
 use crate::screens::{Command, Input};
@@ -80,11 +80,7 @@ impl Store {
         match effect {
             Effect::ApplyAppearance => {
                 self.apply_appearance();
-                let model = self.model.borrow();
-                storage::save("lang", model.lang.tag());
-                storage::save("theme", model.theme.name());
-                storage::save(DEPTH, if model.plain { "plain" } else { "full" });
-                storage::save(LETTER_KEYS, if model.has_letter_keys { "on" } else { "off" });
+                save_preferences(&self.model.borrow());
             }
             Effect::Save => {
                 self.is_save_deferred.set(true);

@@ -35,9 +35,7 @@ impl Store {
         }
         // Canvases and close-up scenes are empty after a render until they get a frame.
         if self.is_rendered.take() {
-            let tick = self.tick(wall);
-            self.frames.show(&tick);
-            self.show_beside(&tick);
+            self.show_frame(wall);
         }
         self.model.borrow_mut().defer_checks();
         self.continue_job(wall);

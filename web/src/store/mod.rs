@@ -9,7 +9,7 @@
 mod commands;
 mod jobs;
 pub mod router;
-mod saving;
+pub mod saving;
 mod speech;
 pub mod startup;
 mod ticks;
@@ -25,12 +25,12 @@ use crate::model::job::SYNC_SLICES;
 use crate::model::{Effect, Model, Msg, PageMsg, PresentMsg, Tab, TextMsg, Theme};
 use crate::platform::frame::{FrameTimes, Frames, Layout, Tick};
 use crate::platform::speaker::SpeakerWindow;
-use crate::platform::{self, clock, dom, files, frame_loop, keyboard, storage};
+use crate::platform::{self, clock, dom, files, frame_loop, history, keyboard, storage};
 use crate::run::announcer::Announcer;
 use crate::screens::{AppMsg, Input, Screens, audience};
 use gloo_timers::callback::Timeout;
 use router::Router;
-use startup::{Opening, is_plain, width_class};
+use startup::{Opening, width_class};
 use std::cell::{Cell, Ref, RefCell};
 use std::fmt;
 use std::rc::Rc;
@@ -114,11 +114,26 @@ impl Store {
     pub fn open(lang: Lang, words: Option<String>, export: Draw) -> Store {
         // The loader has already chosen the theme, from storage or at the request of an embedding page.
         let theme = dom::root_value("data-theme").unwrap_or_default();
-        let Opening { model, message_before_mount, message_at_mount } =
-            startup::open(lang, Theme::of(&theme));
-        let store = Store {
+        let (opening, screens, run_slot) = startup::open(lang, Theme::of(&theme));
+        let store = Store::of(opening, screens, run_slot, export);
+        store.missing_words.replace(words.is_none().then(words::MissingWords::default));
+        store.model.borrow_mut().sync_slices = SYNC_SLICES;
+        if let Some(words) = words {
+            store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
+        }
+        if let Some(playback) = platform::welcome::playback() {
+            store.model.borrow_mut().continue_welcome(playback);
+        }
+        store.apply_appearance();
+        store
+    }
+
+    pub(crate) fn of(opening: Opening, screens: Screens, run_slot: storage::RunSlot, export: Draw) -> Store {
+        let Opening { model, message_before_mount, message_at_mount } = opening;
+        Store {
             export,
-            screens: RefCell::default(),
+            router: Router::at_start(&model),
+            screens: RefCell::new(screens),
             model: RefCell::new(model),
             draw: RefCell::new(Callback::noop()),
             draw_progress: RefCell::default(),
@@ -139,8 +154,7 @@ impl Store {
             next_save_time: Cell::new(0.0),
             is_save_deferred: Cell::new(false),
             workers: RefCell::default(),
-            router: Router::at_start(),
-            run_slot: RefCell::new(storage::RunSlot::open()),
+            run_slot: RefCell::new(run_slot),
             speaker: RefCell::new(None),
             lecture_began: Cell::new(0.0),
             message_before_mount: RefCell::new(message_before_mount),
@@ -148,23 +162,15 @@ impl Store {
             has_failed_download: Cell::new(false),
             fetch_sync: Cell::new(false),
             announcer: RefCell::default(),
-            missing_words: RefCell::new(words.is_none().then(words::MissingWords::default)),
-        };
-        store.model.borrow_mut().sync_slices = SYNC_SLICES;
-        store.model.borrow_mut().plain = is_plain();
-        store.model.borrow_mut().has_letter_keys =
-            storage::load(startup::LETTER_KEYS).as_deref() != Some("off");
-        if let Some(words) = words {
-            store.model.borrow_mut().update(TextMsg::Loaded(crate::i18n::file(lang), words).into());
+            missing_words: RefCell::default(),
         }
-        if let Some(playback) = platform::welcome::playback() {
-            store.model.borrow_mut().continue_welcome(playback);
-        }
-        store.screens.borrow_mut().records.load(&mut store.model.borrow_mut());
-        store.restore_homework();
-        store.model.borrow_mut().panels.width = width_class();
-        store.apply_appearance();
-        store
+    }
+
+    /// Takes the model and the screens back from a store that has rendered them.
+    #[cfg(test)]
+    pub(crate) fn swap_state(&self, model: &mut Model, screens: &mut Screens) {
+        std::mem::swap(model, &mut self.model.borrow_mut());
+        std::mem::swap(screens, &mut self.screens.borrow_mut());
     }
 
     /// Borrows the model for rendering.
@@ -210,6 +216,7 @@ impl Store {
     pub fn dispatch(self: &Rc<Self>, msg: AppMsg) {
         let Some(msg) = self.defer_for_words(msg) else { return };
         self.feed(Input::Message(msg));
+        self.has_unsaved_changes.set(true);
         self.redraw();
     }
 
@@ -222,6 +229,9 @@ impl Store {
     }
 
     fn open_notes(self: &Rc<Self>) {
+        if self.speaker.borrow().is_some() {
+            return;
+        }
         let keys = Rc::clone(self);
         let title = tr(self.model().lang, "notes.title");
         let opened = SpeakerWindow::open(&title, move |press| keys.press(press));
@@ -319,12 +329,7 @@ impl Store {
             }
         });
         let store = Rc::clone(self);
-        files::on_fragment(move |fragment| {
-            let msg = store.router.follow(&fragment, &store.model());
-            if let Some(msg) = msg {
-                store.dispatch(msg.into());
-            }
-        });
+        history::on_change(move || store.dispatch(store.router.follow().into()));
         let store = Rc::clone(self);
         files::on_leave(move || store.save_on_leave());
         let store = Rc::clone(self);
@@ -350,6 +355,8 @@ impl Store {
                     }
                     store.dispatch(msg.into());
                 }
+                // The screens load their own state with their first input.
+                store.feed(Input::Storage);
                 mount(Rc::clone(&store));
                 store.prepare_search();
             }

@@ -2,19 +2,20 @@
 //!
 //! The URL names the displayed page, lesson card, challenge or claim, or else contains the user's own run. Each of these gets
 //! a history entry, so the back button goes to the previous card, and from the first card to the user's suspended run.
+//! The model's shelf knows what each entry showed when it was left.
 
-use crate::activities::lesson::LessonMsg;
 use crate::activities::open::Open;
 use crate::activities::open::OpenMsg;
+use crate::activities::restore::RestoreMsg;
 use crate::address::{Address, MAX_FRAGMENT_LEN, Page, Place};
-use crate::model::{LinkMsg, Model, Msg, RunMsg};
-use crate::platform::{files, storage};
+use crate::model::{LinkMsg, Model, Msg};
+use crate::platform::{history, storage};
 use std::cell::{Cell, RefCell};
 
 /// The storage key for the last fragments that this tab wrote. Its stored state is at least as recent as they are. A
 /// reload may land on the second-to-last fragment if it was requested while the page was writing a new one.
 const KNOWN_FRAGMENTS: &str = "left";
-/// The tag of a history entry that holds the user's own run.
+/// The start of the tag of a history entry that holds one of the user's own runs. The run's number follows.
 const OWN: &str = "own";
 /// The tag of any other history entry.
 const PLACE: &str = "place";
@@ -23,6 +24,8 @@ const PLACE: &str = "place";
 #[derive(Debug, Default)]
 pub(crate) struct Router {
     current_place: RefCell<Option<Place>>,
+    /// The number of the user's own run.
+    run_id: Cell<u32>,
     /// The next target to open was reached through a link or the back button, so it already has a history entry.
     has_history_entry: Cell<bool>,
     /// The fragment that the page last wrote or handled.
@@ -39,8 +42,16 @@ pub(crate) fn is_known(fragment: &str) -> bool {
 }
 
 /// Records that the page shows the run in its URL.
-pub(crate) fn arrive(fragment: &str) {
-    files::set_fragment(fragment, OWN);
+pub(crate) fn arrive(fragment: &str, model: &Model) {
+    history::replace(fragment, &model.own_entry_name());
+}
+
+/// The message that shows the current history entry.
+pub(crate) fn entry_message() -> Msg {
+    let fragment = history::fragment();
+    let Some(mark) = history::mark() else { return message(&fragment).unwrap_or_else(|| Place::Home.open()) };
+    let run_id = mark.strip_prefix(OWN).map(|id| id.trim().parse().unwrap_or_default());
+    RestoreMsg::Entry(run_id, Address::read(&fragment).and_then(Result::ok).map(Box::new)).into()
 }
 
 /// The message that a URL fragment requests.
@@ -53,8 +64,9 @@ pub(crate) fn message(fragment: &str) -> Option<Msg> {
 
 impl Router {
     /// A router for a page that has just handled the fragment in its URL.
-    pub(crate) fn at_start() -> Router {
-        Router { last_fragment: RefCell::new(files::fragment()), ..Router::default() }
+    pub(crate) fn at_start(model: &Model) -> Router {
+        let run_id = Cell::new(model.own_stage().run_id);
+        Router { last_fragment: RefCell::new(history::fragment()), run_id, ..Router::default() }
     }
 
     /// Records that the page starts at a link's target instead of the user's own run.
@@ -68,27 +80,19 @@ impl Router {
     }
 
     /// Handles a change of the URL by the user, and returns the message to dispatch.
-    pub(crate) fn follow(&self, fragment: &str, model: &Model) -> Option<Msg> {
+    pub(crate) fn follow(&self) -> Msg {
         self.has_history_entry.set(true);
         self.is_behind.set(false);
-        self.last_fragment.replace(files::fragment());
-        // The user's suspended run is more recent than the copy in the URL.
-        let is_own = files::is_marked(OWN);
-        if is_own && (model.page.is_some() || model.welcome) {
-            return Some(Place::Sandbox.open());
-        }
-        if is_own && model.is_guided() {
-            return Some(LessonMsg::Open(String::new()).into());
-        }
-        // A run that was too long for the URL is still available as the previous run.
-        message(fragment).or_else(|| Some(if is_own { RunMsg::Swap.into() } else { Place::Home.open() }))
+        self.last_fragment.replace(history::fragment());
+        entry_message()
     }
 
     /// Writes the page's current target to the URL if it has changed.
     pub(crate) fn turn(&self, model: &Model) {
         let place = model.place();
         let has_history_entry = self.has_history_entry.replace(false);
-        if !has_history_entry && *self.current_place.borrow() == place {
+        let is_same_run = self.run_id.replace(model.own_stage().run_id) == model.own_stage().run_id;
+        if !has_history_entry && *self.current_place.borrow() == place && (place.is_some() || is_same_run) {
             return;
         }
         let is_search = |place: Option<&Place>| matches!(place, Some(Place::Page(Page::Search(_))));
@@ -99,16 +103,16 @@ impl Router {
             return;
         }
         self.catch_up();
-        let (fragment, mark) = entry(place.as_ref(), || model.text(), model.view_name());
+        let (fragment, mark) = self.entry(place.as_ref(), || model.text(), model.view_name());
         let previous = self.current_place.replace(place);
         // The whiteboard has its own undo, so its edits share one history entry.
         let is_edit = model.shows_whiteboard() && matches!(previous, Some(Place::Page(Page::Whiteboard(_))));
         if has_history_entry || is_edit {
-            files::set_fragment(&fragment, mark);
+            history::replace(&fragment, &mark);
         } else {
-            files::push_fragment(&fragment, mark);
+            history::push(&fragment, &mark);
         }
-        self.last_fragment.replace(files::fragment());
+        self.last_fragment.replace(history::fragment());
         know(&fragment);
     }
 
@@ -129,7 +133,7 @@ impl Router {
         if self.is_loading.get() && self.has_history_entry.get() {
             return;
         }
-        let before = files::fragment();
+        let before = history::fragment();
         // The browser changes the URL before it reports the change. Writing now would overwrite the entry that the user
         // is going to.
         if *self.last_fragment.borrow() != before {
@@ -137,10 +141,23 @@ impl Router {
         }
         // A link that the page rejected must be rejected again when it is opened, so it is not recorded as known.
         let is_rejected = !before.is_empty() && !is_written_by_page();
-        let (fragment, mark) = entry(self.current_place.borrow().as_ref(), || text.to_owned(), scene);
-        files::set_fragment(&fragment, mark);
-        self.last_fragment.replace(files::fragment());
+        let (fragment, mark) = self.entry(self.current_place.borrow().as_ref(), || text.to_owned(), scene);
+        history::replace(&fragment, &mark);
+        self.last_fragment.replace(history::fragment());
         storage::save(KNOWN_FRAGMENTS, &if is_rejected { fragment } else { format!("{before} {fragment}") });
+    }
+
+    /// The fragment and history tag for this target, or else for the user's own run.
+    fn entry(
+        &self,
+        place: Option<&Place>,
+        run: impl Fn() -> String,
+        scene: Option<String>,
+    ) -> (String, String) {
+        let own = || Address { scene, ..Place::Run(run()).into() }.to_string();
+        let fragment = place.map_or_else(own, ToString::to_string);
+        let mark = if place.is_some() { PLACE.to_owned() } else { format!("{OWN} {}", self.run_id.get()) };
+        (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, mark)
     }
 
     /// Handles the page unloading. It is too late to change the URL, so the URL is recorded as leading to the stored
@@ -150,14 +167,14 @@ impl Router {
             storage::forget(KNOWN_FRAGMENTS);
         // A URL that the user typed and the page could not parse stays unknown.
         } else if is_written_by_page() {
-            know(&files::fragment());
+            know(&history::fragment());
         }
     }
 }
 
 /// Whether the page, rather than the user, wrote the current URL.
 pub(crate) fn is_written_by_page() -> bool {
-    files::is_marked(OWN) || files::is_marked(PLACE)
+    history::mark().is_some()
 }
 
 /// Records that this tab's stored state is at least as recent as this fragment.
@@ -166,12 +183,4 @@ fn know(fragment: &str) {
         let known = storage::load(KNOWN_FRAGMENTS).unwrap_or_default();
         storage::save(KNOWN_FRAGMENTS, &format!("{known} {fragment}"));
     }
-}
-
-/// The fragment and history tag for this target, or else for the user's own run.
-fn entry(place: Option<&Place>, run: impl Fn() -> String, scene: Option<String>) -> (String, &'static str) {
-    let own = || Address { scene, ..Place::Run(run()).into() }.to_string();
-    let fragment = place.map_or_else(own, ToString::to_string);
-    let mark = if place.is_some() { PLACE } else { OWN };
-    (if fragment.len() <= MAX_FRAGMENT_LEN { fragment } else { String::new() }, mark)
 }

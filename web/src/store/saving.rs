@@ -1,28 +1,20 @@
 //! Saves the page's state to browser storage and the URL.
 
-use super::Store;
-use super::startup::{SCENE_FORMAT, is_fresh};
+use super::{Store, router};
 use crate::model::Model;
-use crate::model::coursework::homework::Homework;
-use crate::platform::storage;
-use crate::platform::storage::run::{HOMEWORK, SaveResult};
-use crate::screens::Input;
+use crate::model::saved::SavedPage;
+use crate::model::shelf::Change;
+use crate::platform::storage::run::SaveResult;
+use crate::platform::{history, storage};
+use crate::screens::{Input, shelf};
 use std::rc::Rc;
 
 /// The interval between saves, in milliseconds.
 const SAVE_EVERY: f64 = 1500.0;
 
 impl Store {
-    /// Restores the homework that the student was working on.
-    pub(super) fn restore_homework(&self) {
-        let text = if is_fresh() { None } else { storage::load(HOMEWORK) };
-        self.model.borrow_mut().coursework.homework = text.and_then(|text| Homework::read(&text));
-    }
-
-    /// Whether the run is stored. A live cluster keeps its own, and an untouched welcome screen has none to keep.
     pub(super) fn keeps_run(&self) -> bool {
-        let model = self.model.borrow();
-        !model.is_live() && !model.is_untouched_welcome()
+        keeps_run(&self.model())
     }
 
     /// Saves the run to storage and the URL. Saves are rate-limited, and less frequent during playback.
@@ -36,8 +28,8 @@ impl Store {
         }
         let pause = if self.model.borrow().playback.is_playing() { SAVE_EVERY * 4.0 } else { SAVE_EVERY };
         self.next_save_time.set(wall + pause);
-        let (text, outcome) = self.save_state();
-        self.router.keep(&text, self.model().view_name());
+        self.router.keep(&self.model().text(), self.model().view_name());
+        let outcome = self.save_state();
         let is_at_stake =
             |model: &Model| model.is_guided() || !model.session.shown_interventions().is_empty();
         if outcome.is_refused && is_at_stake(&self.model()) && self.screens.borrow_mut().backup.take_warning()
@@ -46,17 +38,9 @@ impl Store {
         }
     }
 
-    /// Saves the run, the open lesson and the user's suspended run. Returns the run's text too.
-    fn save_state(&self) -> (String, SaveResult) {
+    fn save_state(&self) -> SaveResult {
         self.has_unsaved_changes.set(false);
-        let model = self.model.borrow();
-        let text = model.stored_text();
-        let own = model.own_text().map(|text| text.to_string());
-        let lesson = model.bookmark();
-        let homework = model.coursework.homework.as_ref().map(|homework| homework.text.to_string());
-        let scene = format!("{SCENE_FORMAT}{}", model.view_name().as_deref().unwrap_or("cluster"));
-        let texts = [Some(text.clone()), Some(scene), own, lesson, homework];
-        (text, self.run_slot.borrow_mut().save(&texts))
+        save(&mut self.model.borrow_mut(), &mut self.run_slot.borrow_mut())
     }
 
     /// Saves what is still waiting when the page is hidden. It then gets no frames, and a browser may discard it
@@ -76,7 +60,7 @@ impl Store {
         if !self.keeps_run() {
             return drop(self.speaker.take());
         }
-        let (_, outcome) = self.save_state();
+        let outcome = self.save_state();
         self.router.leave(outcome.survives_reload);
         // The browser may restore this same page later.
         self.has_unsaved_changes.set(true);
@@ -89,4 +73,21 @@ impl Store {
         }
         storage::flush();
     }
+}
+
+/// Whether the page is stored. A live cluster keeps its own run, and an untouched first screen has nothing to keep.
+pub(crate) fn keeps_run(model: &Model) -> bool {
+    let is_untouched = model.is_untouched_welcome() && model.page.is_none() && model.overlay.is_none();
+    !model.is_live() && !(is_untouched && !storage::run::exists())
+}
+
+/// Stores the frames and the shell.
+pub(crate) fn save(model: &mut Model, slot: &mut storage::RunSlot) -> SaveResult {
+    let address = router::is_written_by_page().then(history::fragment);
+    let mut result = slot.save(SavedPage { address, ..model.save() });
+    if let Some(run) = result.displaced.take() {
+        model.shelf.change(Change::KeepRun(run));
+        shelf::store(model);
+    }
+    result
 }

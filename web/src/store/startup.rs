@@ -1,21 +1,22 @@
 //! Builds the initial model from the URL, or from the state stored in this browser.
 
 use super::router;
-use crate::activities::compare::CompareMsg;
 use crate::activities::live::{self, LiveMsg};
-use crate::activities::open::OpenMsg;
+use crate::activities::restore::RestoreMsg;
+use crate::activities::restore::migrate::OldPage;
 use crate::address::{Address, Place};
 use crate::i18n::Lang;
+use crate::model::job::SYNC_SLICES;
+use crate::model::saved::SavedPage;
 use crate::model::{Model, Msg, RunMsg, Theme, WhyMsg, WidthClass};
-use crate::platform::storage::run::{LESSON, OWN, SCENE, SESSION};
-use crate::platform::{dom, files, storage};
-use crate::run::session::has_actions;
+use crate::platform::storage::RunSlot;
+use crate::platform::{dom, files, history, storage};
+use crate::screens::{Screens, shelf};
 use kraftscope_core::compare::Dimension;
 use kraftscope_tutorials::{Challenge, Lesson};
 use kraftscope_words::consequence::Consequence;
+use std::rc::Rc;
 
-/// The version of a stored scene. The scene follows, as a link names it.
-pub(crate) const SCENE_FORMAT: &str = "v1 ";
 /// The storage key of the stage's level of detail.
 pub(crate) const DEPTH: &str = "depth";
 /// The storage key of the switch for shortcuts of one character.
@@ -32,6 +33,12 @@ pub struct Opening {
     pub message_at_mount: Option<Msg>,
 }
 
+impl Opening {
+    pub(crate) fn of(model: Model) -> Opening {
+        Opening { model, message_before_mount: None, message_at_mount: None }
+    }
+}
+
 /// Whether the URL asks for the default cluster, ignoring any stored state.
 pub(crate) fn is_fresh() -> bool {
     files::query().starts_with("new")
@@ -44,7 +51,7 @@ pub(crate) fn is_live() -> bool {
 
 /// Whether to start in the simplified view, which applies to first visits and to users who chose it.
 pub(crate) fn is_plain() -> bool {
-    storage::load(DEPTH).map_or_else(|| storage::load(SESSION).is_none(), |depth| depth == "plain")
+    storage::load(DEPTH).map_or_else(|| !storage::run::exists(), |depth| depth == "plain")
 }
 
 /// Whether a user without a run starts with one partition. The detailed view and embedded pages have four.
@@ -52,124 +59,150 @@ fn is_newcomer() -> bool {
     is_plain() && !dom::is_embedded()
 }
 
-/// The initial state for the current URL: a link's target, the stored state, or the default cluster.
-pub(crate) fn open(lang: Lang, theme: Theme) -> Opening {
+/// The initial state for the current URL: a link's target, the stored page, or the default cluster.
+pub(crate) fn open(lang: Lang, theme: Theme) -> (Opening, Screens, RunSlot) {
+    let (slot, saved) = RunSlot::open(migrate);
+    let mut opening = content(saved.filter(|_| !is_fresh()), lang, theme);
+    let model = &mut opening.model;
+    model.plain = is_plain();
+    model.has_letter_keys = storage::load(LETTER_KEYS).as_deref() != Some("off");
+    model.panels.width = width_class();
+    let mut screens = Screens::default();
+    screens.records.load(model);
+    shelf::store(model);
+    shelf::load(model);
+    (opening, screens, slot)
+}
+
+fn migrate([session, scene, own, bookmark, homework]: [Option<String>; 5]) -> SavedPage {
+    OldPage { session: session.unwrap_or_default(), scene, own, bookmark, homework }.into()
+}
+
+/// Stores the choices that [`open`] reads.
+pub(crate) fn save_preferences(model: &Model) {
+    storage::save("lang", model.lang.tag());
+    storage::save("theme", model.theme.name());
+    storage::save(DEPTH, if model.plain { "plain" } else { "full" });
+    storage::save(LETTER_KEYS, if model.has_letter_keys { "on" } else { "off" });
+}
+
+fn content(saved: Option<SavedPage>, lang: Lang, theme: Theme) -> Opening {
     if is_live() {
         let mut model = Model::opening(lang, theme);
         live::wait_for_cluster(&mut model);
-        return Opening { model, message_before_mount: None, message_at_mount: Some(LiveMsg::Join.into()) };
+        return Opening { message_at_mount: Some(LiveMsg::Join.into()), ..Opening::of(model) };
     }
-    let fragment = files::fragment();
-    let is_known = router::is_known(&fragment);
-    let link = Address::read(&fragment);
-    // A page is stored only in the URL, and opens above the stored activity.
-    if let Some(Ok(Address { place: Place::Page(_), .. })) = link {
-        return Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) };
-    }
-    // The stored run may be further along than a link that is opened again, but the link still chooses the scene.
-    let asked_scene = match &link {
-        Some(Ok(address)) if !router::is_written_by_page() => address.scene.clone(),
-        _ => None,
-    };
-    let new_link = if is_known { None } else { link };
-    match new_link {
-        Some(Ok(Address { place: Place::Run(text), scene, lang: link_lang, plain, explanation, .. }))
-            if !(Challenge::is_challenge(&text)
-                || Lesson::is_lesson(&text)
-                || Consequence::read(&text).is_some()) =>
-        {
-            if is_fresh() {
-                return restore(lang, theme);
-            }
-            match load(text, lang, theme) {
-                Ok(mut model) => {
-                    router::arrive(&fragment);
-                    model.restore_view(scene.as_deref());
-                    model.update(WhyMsg::Open(explanation).into());
-                    if let Some(own) = own_run().filter(|own| has_actions(own) && *own != model.text()) {
-                        model.keep_own_run(own);
-                    }
-                    if let Some(lang) = link_lang {
-                        storage::save("lang", lang.tag());
-                    }
-                    if let Some(plain) = plain {
-                        storage::save(DEPTH, if plain { "plain" } else { "full" });
-                    }
-                    Opening { model, message_before_mount: None, message_at_mount: None }
-                }
-                Err(what) => {
-                    Opening { message_at_mount: Some(RunMsg::Refused(what).into()), ..restore(lang, theme) }
-                }
-            }
+    let fragment = history::fragment();
+    let is_stored_address = saved.as_ref().is_some_and(|saved| saved.address.as_ref() == Some(&fragment));
+    let is_known = saved.is_some() && (is_stored_address || router::is_known(&fragment));
+    let address = match Address::read(&fragment) {
+        // The stored run may be further along than a link that is opened again, but the link still chooses the scene.
+        Some(Ok(address)) if is_known && !router::is_written_by_page() => {
+            return restore(saved, address.scene, lang, theme);
         }
-        Some(Ok(address)) => {
-            // The user's own run is suspended while the link's target is open.
-            let own = if is_fresh() { None } else { own_run().and_then(|text| load(text, lang, theme).ok()) };
-            // A link into the sandbox may name any partition of the default cluster.
-            let has_details = address.scene.is_some() || address.explanation.why.is_some();
-            let is_simple = is_newcomer() && !(address.place == Place::Sandbox && has_details);
-            let start = if is_simple { Model::for_newcomer } else { Model::opening };
-            let model = own.unwrap_or_else(|| start(lang, theme));
-            Opening { model, message_before_mount: router::message(&fragment), message_at_mount: None }
+        Some(Ok(address)) if !is_known => address,
+        Some(Err(_)) if !is_known => {
+            return Opening {
+                message_at_mount: router::message(&fragment),
+                ..restore(saved, None, lang, theme)
+            };
         }
-        Some(Err(_)) => Opening { message_at_mount: router::message(&fragment), ..restore(lang, theme) },
-        None => {
-            let mut opening = restore(lang, theme);
-            if asked_scene.is_some() && opening.message_before_mount.is_none() {
-                opening.model.restore_view(asked_scene.as_deref());
-            }
+        _ => {
+            let opening = restore(saved, None, lang, theme);
             // The Back button has to find the user's own run here, not the first screen.
             if fragment.is_empty() && !opening.model.welcome && opening.message_before_mount.is_none() {
-                router::arrive("");
+                router::arrive("", &opening.model);
             }
-            opening
+            return opening;
         }
-    }
-}
-
-/// The user's own run from storage.
-fn own_run() -> Option<String> {
-    storage::load(if storage::load(LESSON).is_some() { OWN } else { SESSION })
-}
-
-/// The stored state, or else the default cluster.
-fn restore(lang: Lang, theme: Theme) -> Opening {
-    let stored = if is_fresh() { None } else { storage::load(SESSION) };
-    let loaded = stored.and_then(|text| Some((load(text.clone(), lang, theme).ok()?, text)));
-    let Some((mut model, text)) = loaded else {
-        let model = if is_newcomer() { Model::welcoming(lang, theme) } else { Model::opening(lang, theme) };
-        return Opening { model, message_before_mount: None, message_at_mount: None };
     };
-    // A lesson belongs to the run that was stored with it, and the user's own run stays suspended until it ends.
-    let lesson = storage::load(LESSON);
-    let scene = storage::load(SCENE).and_then(|it| it.strip_prefix(SCENE_FORMAT).map(str::to_owned));
-    if lesson.is_none() {
-        model.restore_view(scene.as_deref());
-    } else {
-        model.stored_scene = scene;
-        // An activity can resume only on its whole run.
-        if model.job.is_some() {
-            model.work(|| true);
-            model.dismiss_notice();
-            model.report_unplayed();
+    match &address.place {
+        // A page opens above the stored activity.
+        Place::Page(_) => Opening {
+            message_at_mount: router::message(&fragment),
+            ..restore(saved.map(uncovered), None, lang, theme)
+        },
+        Place::Run(text) if is_plain_run(text) && is_fresh() => restore(None, None, lang, theme),
+        Place::Run(text) if is_plain_run(text) => open_run(&address, text, saved, lang, theme),
+        place => {
+            // The user's own run is suspended while the link's target is open.
+            let own = saved.and_then(|saved| Model::restored(&saved, lang, theme).ok());
+            // A link into the sandbox may name any partition of the default cluster.
+            let has_details = address.scene.is_some() || address.explanation.why.is_some();
+            let is_simple = is_newcomer() && !(*place == Place::Sandbox && has_details);
+            let start = if is_simple { Model::for_newcomer } else { Model::opening };
+            let mut model = own.unwrap_or_else(|| start(lang, theme));
+            if *place == Place::Sandbox {
+                model.finish_job();
+            }
+            Opening { message_before_mount: Some(router::entry_message()), ..Opening::of(model) }
         }
     }
-    if let Some(own) = storage::load(OWN) {
-        model.restore_own_run(own);
-    }
-    let message_before_mount =
-        if model.text() == text { lesson.map(|bookmark| OpenMsg::Resume(bookmark).into()) } else { None };
-    Opening { model, message_before_mount, message_at_mount: None }
 }
 
-/// Creates a model from the text of a run or a comparison.
-fn load(text: String, lang: Lang, theme: Theme) -> Result<Model, String> {
-    if Dimension::of_text(&text).is_none() {
-        return Model::reading(text, lang, theme);
+/// A stored page without what would cover a link's target.
+fn uncovered(mut saved: SavedPage) -> SavedPage {
+    saved.place.page = None;
+    saved.place.dialog = None;
+    if saved.place.presentation.lecture.take().is_some() {
+        saved.place = Default::default();
     }
-    let mut model = Model::opening(lang, theme);
-    model.update(CompareMsg::Load(text).into());
-    Ok(model)
+    saved
+}
+
+/// Whether the text is a run of the sandbox, and no activity.
+fn is_plain_run(text: &str) -> bool {
+    let is_activity =
+        Challenge::is_challenge(text) || Lesson::is_lesson(text) || Consequence::read(text).is_some();
+    !is_activity && Dimension::of_text(text).is_none()
+}
+
+/// Shows the run of a link. The user's own run stays within reach.
+fn open_run(address: &Address, text: &str, saved: Option<SavedPage>, lang: Lang, theme: Theme) -> Opening {
+    let mut model = match Model::reading(text.to_owned(), lang, theme) {
+        Ok(model) => model,
+        Err(what) => {
+            let refusal = Some(RunMsg::Refused(what).into());
+            return Opening { message_at_mount: refusal, ..restore(saved, None, lang, theme) };
+        }
+    };
+    if let Some(saved) = &saved {
+        model.restore_shell(saved);
+    }
+    model.borrow_instead_of(saved.map(|saved| saved.own));
+    router::arrive(&history::fragment(), &model);
+    model.restore_view(address.scene.as_deref());
+    model.update(WhyMsg::Open(address.explanation.clone()).into());
+    if let Some(lang) = address.lang {
+        storage::save("lang", lang.tag());
+    }
+    if let Some(plain) = address.plain {
+        storage::save(DEPTH, if plain { "plain" } else { "full" });
+    }
+    Opening::of(model)
+}
+
+/// The stored page, or else the default cluster. The frames above the user's own run follow with a message, because
+/// they may need a download.
+fn restore(saved: Option<SavedPage>, scene: Option<String>, lang: Lang, theme: Theme) -> Opening {
+    let restored = saved.and_then(|mut saved| {
+        saved.own.scene = scene.or(saved.own.scene);
+        Some((Model::restored(&saved, lang, theme).ok()?, saved.place))
+    });
+    let Some((mut model, place)) = restored else {
+        return Opening::of(if is_newcomer() {
+            Model::welcoming(lang, theme)
+        } else {
+            Model::opening(lang, theme)
+        });
+    };
+    if place.frames.is_empty() {
+        let sync_slices = std::mem::replace(&mut model.sync_slices, SYNC_SLICES);
+        model.advance_job();
+        model.sync_slices = sync_slices;
+    }
+    let restore = (place != Default::default()).then(|| RestoreMsg::Place(Rc::new(place)).into());
+    Opening { message_before_mount: restore, ..Opening::of(model) }
 }
 
 /// The window's width class. The style sheets use the same breakpoints.

@@ -26,6 +26,13 @@ impl Store {
         layout
     }
 
+    /// Draws the scenes without advancing them.
+    pub(crate) fn show_frame(&self, wall: f64) {
+        let tick = self.tick(wall);
+        self.frames.show(&tick);
+        self.show_beside(&tick);
+    }
+
     /// The input for drawing the current frame.
     pub(crate) fn tick(&self, wall: f64) -> Tick {
         let model = self.model.borrow();

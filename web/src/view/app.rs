@@ -126,6 +126,7 @@ impl App {
         let exercise = if model.shows_slide() { None } else { model.activity.get::<ExerciseState>() };
         let plain = |look, main| Body { look, toolbar: Html::default(), main, footer: self.messages(model) };
         let Body { look, toolbar, main, footer } = match (&model.page, exercise) {
+            _ if model.awaits_plan() => plain("is-page", Html::default()),
             (Some(page), _) if model.presentation.is_on => Body {
                 footer: [self.messages(model), remote(model, send)].into_iter().collect(),
                 ..plain("is-page", self.page(page, model, screens))
@@ -165,7 +166,7 @@ impl App {
         let is_covered =
             if model.page.is_none() { exercise.map(|exercise| exercise.covered.to_string()) } else { None };
         html! {
-            <div class={classes!("app", look)} data-present={model.presentation.is_on.to_string()} data-lesson={model.is_guided().to_string()} data-covered={is_covered} onpointermove={highlight}>
+            <div class={classes!("app", look)} data-present={model.presentation.is_on.to_string()} data-lesson={(model.is_guided() && model.page.is_none()).to_string()} data-covered={is_covered} onpointermove={highlight}>
                 <div class="top">{ header(model, screens, send) }{ toolbar }</div>
                 <main class="places" id="main">{ main }</main>
                 <footer class="bottom">{ footer }</footer>

@@ -48,7 +48,7 @@ mod tests {
         let old = "format 3\nbrokers 3\n----\nuntil ready\nisolate broker-1\nrun 1s\n";
         let mut model = Model::after(OpenMsg::Text(old.into()));
         assert!(old_rule(&model).is_some());
-        let stored = model.stored_text();
+        let stored = model.text();
         model.send(RunMsg::Reseed);
         assert_eq!(old_rule(&model), None);
         model.send(RunMsg::Swap);

@@ -188,7 +188,7 @@ impl Model {
         let before = self.session.history().sim().clone();
         let position = self.position();
         let gaps = self.session.history().gaps().len();
-        match self.session.act(self.player.time(), actions) {
+        match self.stage.session.act(self.stage.player.time(), actions) {
             Err(refusal) => self.notify(Notice::refusal(refusal)),
             Ok(done) => {
                 self.follow();
@@ -213,10 +213,10 @@ impl Model {
         let is_send = self.session.log().is_some_and(|log| sending::is_send(log.action));
         let is_free = experiment::scope(self) == Some(Scope::Free);
         if is_send && is_free && self.moves_by_beats() && !self.session.is_large() {
-            self.reel.show_action(&self.session, &mut self.playback, before.clone());
-            self.reel.show_delivery(&self.session, before, self.beat_finder());
+            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before.clone());
+            self.stage.reel.show_delivery(&self.stage.session, before, self.beat_finder());
         } else {
-            self.reel.show_action(&self.session, &mut self.playback, before);
+            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before);
         }
     }
 
@@ -257,7 +257,7 @@ impl Model {
                 read @ (Line::Run(_) | Line::Step(_) | Line::Seek(_) | Line::Until(..) | Line::Expect(..)),
             ) => {
                 let was_playing = self.playback.is_playing();
-                self.session.wait(self.player.time());
+                self.stage.session.wait(self.stage.player.time());
                 self.begin_job(Job::Line(Box::new(ScriptRunner::of_line(read)), line.to_owned()));
                 if was_playing {
                     self.playback.play();
@@ -293,7 +293,7 @@ impl Model {
 
     /// Names the branch that has made room for a new one. The button of the current notice stays.
     fn report_dropped_branch(&mut self) {
-        if let Some(name) = self.session.take_dropped_branch(self.lang) {
+        if let Some(name) = self.stage.session.take_dropped_branch(self.lang) {
             let args = vec![("max", MAX_BRANCHES.to_string()), ("name", name)];
             let back = self.notice.take().and_then(|notice| notice.back);
             self.notify(Notice { back, ..Notice::good("notice.branch-dropped", args) });

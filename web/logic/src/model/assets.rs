@@ -5,6 +5,7 @@
 //! the synchronous fetch of an API call can fail, and the page then offers to repeat the message.
 
 use super::activity::Intent;
+use super::saved::SavedPlace;
 use super::{Effect, Model, Msg, Notice};
 use crate::model::opening::OpenError;
 use kraftscope_tutorials::drawing;
@@ -73,10 +74,10 @@ impl AssetCache {
             .is_some_and(|waiting| waiting.files.iter().any(|file| self.in_flight.contains(file)))
     }
 
-    /// The lesson or claim to reopen when its text arrives.
-    pub(crate) fn bookmark(&self) -> Option<String> {
+    /// The frames that are restored when their texts arrive.
+    pub(super) fn awaited_place(&self) -> Option<&SavedPlace> {
         match &self.waiting.as_ref()?.retry {
-            Msg::Activity(msg) if let Intent::Resume(bookmark) = msg.intent() => Some(bookmark.to_owned()),
+            Msg::Activity(msg) if let Intent::Restore(place) = msg.intent() => Some(place),
             _ => None,
         }
     }

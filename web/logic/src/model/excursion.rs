@@ -7,18 +7,11 @@
 //! last caption. Returning from either restores the origin's beat, clock and cards. An excerpt or a counterexample is
 //! part of its exercise, so it has no origin and ends with a `Pause`.
 
-use super::experiment::Experiment;
-use super::why::WhyCard;
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, RunMsg, TimeMsg};
 use crate::address::Place;
-use crate::run::playback::SuspendedPlayback;
-use crate::run::reel::Reel;
-use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::time::Time;
 use kraftscope_words::Sign;
-use std::mem;
 use std::rc::Rc;
 
 /// The part of the run that plays, and where it leads.
@@ -28,10 +21,10 @@ pub struct Excursion {
     pub origin: Option<Origin>,
     /// The part that plays.
     pub bounds: Bounds,
-    /// Where its beats end, if playback skips from there to the end of its bounds.
-    pub skips_from: Option<Position>,
     /// What follows its last beat.
     pub ending: Ending,
+    /// Where its beats end, if playback skips from there to the end of its bounds.
+    pub skips_from: Option<Position>,
     /// The indicators that the scene hides.
     pub hidden: Rc<Vec<Sign>>,
     /// The node from whose point of view it is shown.
@@ -66,9 +59,7 @@ pub enum Ending {
 pub struct Origin {
     /// Its address; `None` for the user's own run.
     pub place: Option<Place>,
-    /// `None` if it has to be opened again, as after a reload.
-    view: Option<SuspendedView>,
-    /// The message that opens it in that case.
+    /// The message that opens it, if it is not the frame beneath.
     reopen: Option<Msg>,
     /// The id of the element that gets the focus on return.
     pub focus: Option<&'static str>,
@@ -77,23 +68,10 @@ pub struct Origin {
 }
 
 impl Origin {
-    /// An origin whose view is gone, so that this message has to open it again.
+    /// An origin that this message has to open again.
     pub const fn closed(place: Option<Place>, reopen: Option<Msg>) -> Origin {
-        Origin { place, view: None, reopen, focus: None, then: None }
+        Origin { place, reopen, focus: None, then: None }
     }
-}
-
-/// The beat, the stops, the clock and the cards of a suspended activity.
-#[derive(Debug, Default)]
-struct SuspendedView {
-    reel: Reel,
-    experiment: Experiment,
-    why: Option<WhyCard>,
-    viewpoint: Option<NodeId>,
-    time: Time,
-    playback: SuspendedPlayback,
-    has_tools: bool,
-    previous: Option<Session>,
 }
 
 impl Model {
@@ -135,23 +113,9 @@ impl Model {
         })
     }
 
-    /// Takes the view away. `focus` is the id of the element to return to. Call it before `enter`, which would
-    /// otherwise skip to the end of a script.
-    pub fn suspend(&mut self, focus: Option<&'static str>) -> Origin {
-        let reel = mem::take(&mut self.reel);
-        self.reel.subject = reel.subject;
-        self.reel.playlist.clone_from(&reel.playlist);
-        let view = SuspendedView {
-            reel,
-            experiment: mem::take(&mut self.experiment),
-            why: self.why.take(),
-            viewpoint: self.viewpoint,
-            time: self.player.time(),
-            playback: self.playback.suspend(),
-            has_tools: self.panels.has_tools,
-            previous: self.previous.take(),
-        };
-        Origin { place: self.place_of_activity(), view: Some(view), reopen: None, focus, then: None }
+    /// The open activity as the origin of an excursion. `focus` is the id of the element to return to.
+    pub fn as_origin(&self, focus: Option<&'static str>) -> Origin {
+        Origin { place: self.place_of_activity(), reopen: None, focus, then: None }
     }
 
     /// Sets the excursion's bounds, and shows its start in this scene.
@@ -172,18 +136,10 @@ impl Model {
         self.job = None;
         self.notice = None;
         self.leave();
-        let Some(view) = origin.view else {
-            return origin.reopen.map_or(vec![Effect::Save], |msg| self.update(msg));
-        };
-        self.reel = view.reel;
-        self.experiment = view.experiment;
+        if let Some(reopen) = origin.reopen {
+            return self.update(reopen);
+        }
         self.experiment.resume();
-        self.why = view.why;
-        self.viewpoint = view.viewpoint;
-        self.player.jump(view.time);
-        self.playback.restore(&view.playback);
-        self.panels.has_tools = view.has_tools;
-        self.previous = view.previous;
         let mut effects = origin.then.map(|msg| self.update(msg)).unwrap_or_default();
         effects.extend(origin.focus.map(Effect::Focus).into_iter().chain([Effect::Save]));
         effects

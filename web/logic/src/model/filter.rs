@@ -7,6 +7,7 @@ use kraftscope_core::explain;
 use kraftscope_core::history::{NoteLog, StepLog};
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::note::NoteLane;
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// The number of notes or events scanned per slice.
@@ -67,7 +68,48 @@ impl Default for Filter {
     }
 }
 
+/// The lanes that can be toggled, in button order. `None` represents notes without a lane.
+pub const LANES: [Option<NoteLane>; 6] = [
+    Some(NoteLane::Elections),
+    Some(NoteLane::Isr),
+    Some(NoteLane::Commits),
+    Some(NoteLane::Clients),
+    Some(NoteLane::Faults),
+    None,
+];
+
+/// A filter's criteria, as they are stored.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct SavedFilter {
+    /// The indexes of the hidden [`LANES`].
+    hidden: Vec<usize>,
+    query: String,
+    node: Option<NodeId>,
+    partition: Option<TopicPartition>,
+    every: bool,
+}
+
 impl Filter {
+    pub(super) fn save(&self) -> SavedFilter {
+        let Filter { hidden, query, node, partition, every, needle: _, found: _, scanned: _, past: _ } = self;
+        let hidden = (0..LANES.len()).filter(|lane| hidden.contains(&LANES[*lane]));
+        SavedFilter {
+            hidden: hidden.collect(),
+            query: query.clone(),
+            node: *node,
+            partition: *partition,
+            every: *every,
+        }
+    }
+
+    pub(super) fn restored(saved: SavedFilter) -> Filter {
+        let SavedFilter { hidden, query, node, partition, every } = saved;
+        let hidden = hidden.into_iter().filter_map(|lane| LANES.get(lane).copied()).collect();
+        let mut filter = Filter { hidden, node, partition, every, ..Filter::default() };
+        filter.search(&query);
+        filter
+    }
+
     /// Whether notes of this lane are shown.
     pub fn shows(&self, lane: Option<NoteLane>) -> bool {
         !self.hidden.contains(&lane)

@@ -88,12 +88,18 @@ impl Model {
     pub fn begin_job(&mut self, job: Job) {
         self.playback.pause();
         self.job = Some(job);
+        self.advance_job();
+    }
+
+    /// Runs as much of the job as may happen at once.
+    pub fn advance_job(&mut self) {
         for _ in 0..self.sync_slices {
             if !self.go_on() {
                 break;
             }
         }
         self.arrive();
+        self.continue_restoring();
     }
 
     /// Continues the current job while `has_time` returns true. Returns whether there was anything to do.
@@ -115,8 +121,16 @@ impl Model {
         if is_recall_due {
             self.restore_view(None);
         }
+        self.continue_restoring();
         self.open_wanted_explanation();
         true
+    }
+
+    /// Runs the job to its end.
+    pub fn finish_job(&mut self) {
+        if self.job.is_some() {
+            self.work(|| true);
+        }
     }
 
     /// Updates the view to the point that the job has reached.
@@ -129,7 +143,7 @@ impl Model {
     /// Updates the view and the clock.
     fn arrive(&mut self) {
         self.session.arrive();
-        self.player.jump(self.session.now());
+        self.stage.player.jump(self.stage.session.now());
     }
 
     /// Runs one slice of the job. Returns whether work remains.
@@ -144,10 +158,12 @@ impl Model {
             Some(Job::Read(mut reading, text)) => {
                 match self.session.continue_reading(&mut reading, slice_events) {
                     Ok(false) => self.job = Some(Job::Read(reading, text)),
+                    Ok(true) if self.is_loading_stored_run() => self.session.adopt(),
                     Ok(true) => {
                         (self.activity.hooks().on_loaded)(self, true);
                         self.report_missing_checksum(&text);
                     }
+                    Err(what) if self.is_loading_stored_run() => drop(self.not_loaded(what)),
                     Err(what) => {
                         (self.activity.hooks().on_loaded)(self, false);
                         let _ = self.not_loaded(what);
@@ -186,7 +202,7 @@ impl Model {
 
     pub(super) fn on_loaded(&mut self, is_loaded: bool) {
         if !is_loaded {
-            return self.show_previous();
+            return self.discard_for_previous_run();
         }
         self.session.adopt();
         self.follow();
@@ -257,6 +273,10 @@ impl Model {
     /// Stops the current job, and offers to continue it where that is possible.
     pub(super) fn stop_job(&mut self) -> Vec<Effect> {
         let at = vec![("now", self.session.now().to_string())];
+        if self.is_loading_stored_run() && self.job.is_some() {
+            self.set_own_run_aside();
+            self.restoring = None;
+        }
         match self.job.take() {
             None | Some(Job::Stage(_) | Job::Branch(_)) => return Vec::new(),
             Some(Job::Read(_, text)) => {
@@ -265,7 +285,7 @@ impl Model {
                 );
             }
             Some(Job::Line(..) | Job::FindOut(_)) => self.notify(Notice::good("notice.stopped", at)),
-            Some(Job::Follow(..)) => self.show_previous(),
+            Some(Job::Follow(..)) => self.discard_for_previous_run(),
             Some(Job::Wait(condition, _)) => {
                 self.notify(
                     Notice::good("notice.stopped", at)

@@ -17,7 +17,7 @@ pub struct Followed {
     /// The version of the run's past that was traced.
     past: u64,
     /// Whether the dock was open before. It is closed while following, to make space.
-    dock: bool,
+    pub(super) dock: bool,
 }
 
 impl Followed {
@@ -75,21 +75,21 @@ impl Model {
 
     /// Traces the followed record through more of the run. Returns whether there was anything left to trace.
     pub(super) fn trace(&mut self, has_time: impl Fn() -> bool) -> bool {
-        let history = self.session.history();
+        let history = self.stage.session.history();
         let slice_events = self.session.slice_events();
-        let Some(followed) = &mut self.followed else { return false };
-        if followed.past != self.session.past() {
-            let known = followed.past + 1 == self.session.past()
-                && followed.trace.event() <= self.session.same_until();
+        let Some(followed) = &mut self.stage.followed else { return false };
+        if followed.past != self.stage.session.past() {
+            let known = followed.past + 1 == self.stage.session.past()
+                && followed.trace.event() <= self.stage.session.same_until();
             if !known {
                 followed.trace = Trace::new(followed.journey().track, history);
             }
-            followed.past = self.session.past();
+            followed.past = self.stage.session.past();
         }
         let mut moved = false;
         while followed.trace.go_on(history, slice_events) {
             moved = true;
-            if self.playback.is_playing() || !has_time() {
+            if self.stage.playback.is_playing() || !has_time() {
                 break;
             }
         }

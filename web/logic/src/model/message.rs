@@ -1,6 +1,7 @@
 //! The message card: which message is open, and what can be done to it.
 
 use super::{Effect, Model, Notice};
+use kraftscope_core::history::Replay;
 use kraftscope_core::id::{PacketId, StepId, TopicPartition};
 use kraftscope_core::view::Health;
 use kraftscope_core::world::action::Action;
@@ -8,6 +9,7 @@ use kraftscope_core::world::net::Link;
 use kraftscope_scenes::arrow::ArrowId;
 use kraftscope_scenes::packet::{Fate, Packet};
 use kraftscope_scenes::{Snapshot, Stage};
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
 /// The card's id, by which it gets the focus.
@@ -25,6 +27,21 @@ pub struct MessageCard {
     /// The version of the past and the cursor when it was opened.
     past: u64,
     cursor: StepId,
+}
+
+/// An open message, as it is stored.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct SavedMessage {
+    id: u64,
+    /// The event that sent it.
+    cause: u64,
+    partition: Option<TopicPartition>,
+}
+
+impl MessageCard {
+    pub(super) const fn save(&self) -> SavedMessage {
+        SavedMessage { id: self.packet.id.0, cause: self.packet.flight.cause.0, partition: self.partition }
+    }
 }
 
 impl Model {
@@ -49,6 +66,18 @@ impl Model {
             return Vec::new();
         };
         self.show_message(packet, partition)
+    }
+
+    /// Opens the card that was open before a reload.
+    pub(super) fn reopen_message(&mut self, saved: SavedMessage) {
+        let history = self.session.history();
+        let id = PacketId(saved.id);
+        let sent = || {
+            Packet::pending(&Replay::after(history, StepId(saved.cause).min(history.end())).into_sim(), id)
+        };
+        if let Some(packet) = Packet::pending(history.sim(), id).or_else(sent) {
+            self.show_message(packet, saved.partition);
+        }
     }
 
     /// Opens the card of a message that was drawn for this partition.
@@ -89,10 +118,11 @@ impl Model {
 
     /// Turns the card from a request to its response, or back.
     pub(super) fn open_counterpart(&mut self) -> Vec<Effect> {
-        let Some(card) = &mut self.message else { return Vec::new() };
+        let Some(card) = &mut self.stage.message else { return Vec::new() };
         // The future of a live cluster depends on its clients.
-        let is_known = |packet: &Packet| !self.session.is_fed() || packet.flight.cause <= self.session.end();
-        match card.packet.counterpart(self.session.history()).filter(is_known) {
+        let is_known =
+            |packet: &Packet| !self.stage.session.is_fed() || packet.flight.cause <= self.stage.session.end();
+        match card.packet.counterpart(self.stage.session.history()).filter(is_known) {
             Some(packet) => card.packet = packet,
             None => card.lacks_counterpart = true,
         }

@@ -36,8 +36,11 @@ mod reports;
 pub mod restart;
 pub mod result;
 pub mod run;
+pub mod saved;
 pub mod sequence;
+pub mod shelf;
 pub mod split_vote;
+pub mod stage;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod time;
@@ -60,68 +63,40 @@ pub use time::TimeMsg;
 pub use viewpoint::ViewpointMsg;
 pub use why::WhyMsg;
 
-use crate::address::{Explanation, Page, Place};
+use crate::address::{Page, Place};
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, t};
 use crate::model::coursework::Coursework;
-use crate::run::playback::{Playback, Report};
-use crate::run::player::Player;
-use crate::run::reel::Reel;
-use crate::run::select::Selection;
+use crate::run::playback::Report;
 use crate::run::session::Session;
-use crate::run::variant::beside::Beside;
-use activity::{OpenActivity, StoredRun, Suspended};
+use activity::{Frame, OpenActivity};
 use assets::AssetCache;
-use excursion::Excursion;
-use filter::Filter;
-use job::Job;
-use journey::Followed;
-use kraftscope_core::id::{NodeId, StepId};
-use kraftscope_core::time::Time;
 use kraftscope_core::world::genesis::Genesis;
-use mode::Conversion;
-use panels::Panels;
 use presentation::Presentation;
-use std::rc::Rc;
+use shelf::Shelf;
+use stage::Stage;
+use std::ops::{Deref, DerefMut};
 
 /// How long a notice that fades is shown, in milliseconds.
 const NOTICE_MS: f64 = 9000.0;
 
-/// The page's entire state.
+/// The page's entire state: a stack of frames, and the shell around them.
+///
+/// It dereferences to the [`Stage`] of the open frame.
 #[derive(Debug)]
 pub struct Model {
     /// What the user is doing.
     pub activity: OpenActivity,
-    /// The part of the run to which playback is confined.
-    pub excursion: Option<Excursion>,
+    /// The run that the activity drives, and how it is shown.
+    pub stage: Stage,
+    /// The frames beneath the open one, starting with the user's own run.
+    suspended: Vec<Frame>,
     /// The page that covers the activity.
     pub page: Option<Page>,
-    /// The suspended activities, starting with the user's own run.
-    suspended: Vec<Suspended>,
-    /// The run of the current activity.
-    pub session: Session,
-    /// The previous run.
-    pub previous: Option<Session>,
-    /// The user's own run, after a link or an abandoned activity has replaced it.
-    own_run: Option<StoredRun>,
-    /// Whether the run is moving, and how far it may go.
-    pub playback: Playback,
+    /// The runs and attempts that have left the stack.
+    pub shelf: Shelf,
     /// The reports that the screens have yet to fetch.
     reports_for_screens: Vec<Report>,
-    /// The playback clock.
-    pub player: Player,
-    /// The scene and its beats.
-    pub reel: Reel,
-    /// The user's own actions in this run, and the stops that follow them.
-    pub experiment: experiment::Experiment,
-    /// The sequence, which can take the place of the scene.
-    pub sequence_view: sequence::SequenceView,
-    /// The scene was opened from the Cluster scene, so it zooms in.
-    pub zoomed: bool,
-    /// The node whose point of view was chosen. See [`Model::shown_viewpoint`].
-    pub viewpoint: Option<NodeId>,
-    /// The result of the last search for the moment when it finds out.
-    discovery: Option<(viewpoint::Situation, viewpoint::Discovery)>,
     /// The size of one step.
     pub step: StepSize,
     /// The language.
@@ -130,29 +105,12 @@ pub struct Model {
     pub theme: Theme,
     /// Presentation mode.
     pub presentation: Presentation,
-    /// The cluster that a card shows beside its own.
-    pub beside: Option<Beside>,
     /// The card that the user left by changing the mode, release or seed.
     pub suspended_card: Option<Place>,
     /// The effects to return from the next update.
     pub outbox: Vec<Effect>,
     /// The user's progress and homework.
     pub coursework: Coursework,
-    /// The panels around the stage.
-    pub panels: Panels,
-    /// The current selection.
-    pub selected: Option<Selection>,
-    /// The event and note number of the row that was clicked last. It is explained for as long as the cursor stays
-    /// there.
-    pub asked: Option<(StepId, u64)>,
-    /// The Why card, if it is open.
-    pub why: Option<why::WhyCard>,
-    /// The question whose deciding values a lesson's card shows.
-    lesson_question: Option<why::WhyCard>,
-    /// What a link opens as soon as its run has loaded.
-    pub wanted_explanation: Explanation,
-    /// The scene of the activity that is being resumed after a reload.
-    pub stored_scene: Option<String>,
     /// The open dialog or menu.
     pub overlay: Option<Overlay>,
     /// The link in the share dialog is on the clipboard.
@@ -163,30 +121,30 @@ pub struct Model {
     notice_ms_left: f64,
     /// The notice was raised after the latest dialog had opened.
     is_notice_after_dialog: bool,
-    /// The welcome screen is shown.
-    pub welcome: bool,
-    /// The filter of the Events tab.
-    pub filter: Filter,
-    /// The message that was opened last; see [`Model::message_card`].
-    message: Option<message::MessageCard>,
-    /// The record being followed.
-    pub followed: Option<Followed>,
-    /// The time range that the timeline shows. `None` shows the whole run.
-    pub zoom: Option<(Time, Time)>,
     /// Charts also show the metrics that never changed.
     pub more: bool,
     /// The assets loaded so far.
     pub assets: AssetCache,
-    /// The job in progress.
-    pub job: Option<Job>,
     /// The number of slices of a job that run synchronously. Without a frame loop, the whole job does.
     pub sync_slices: u32,
     /// The stage shows the simplified view for beginners.
     pub plain: bool,
     /// Single characters are shortcuts. Speech input can type them by accident.
     pub has_letter_keys: bool,
-    /// The cluster before its mode was changed, and the converted cluster.
-    conversion: Option<Rc<Conversion>>,
+}
+
+impl Deref for Model {
+    type Target = Stage;
+
+    fn deref(&self) -> &Stage {
+        &self.stage
+    }
+}
+
+impl DerefMut for Model {
+    fn deref_mut(&mut self) -> &mut Stage {
+        &mut self.stage
+    }
 }
 
 /// The opening run of a cluster that the page itself defines.
@@ -197,58 +155,31 @@ fn built_in(genesis: Genesis) -> Session {
 impl Model {
     /// Creates a model that shows this session.
     pub fn new(session: Session, lang: Lang, theme: Theme) -> Model {
-        let mut model = Model {
-            session,
+        Model {
             activity: OpenActivity::sandbox(),
-            excursion: None,
-            page: None,
+            stage: Stage::of(session),
             suspended: Vec::new(),
-            previous: None,
-            own_run: None,
-            playback: Playback::new(),
+            page: None,
+            shelf: Shelf::default(),
             reports_for_screens: Vec::new(),
-            player: Player::default(),
-            reel: Reel::default(),
-            experiment: experiment::Experiment::default(),
-            sequence_view: sequence::SequenceView::default(),
-            zoomed: false,
-            viewpoint: None,
-            discovery: None,
             step: StepSize::Beat,
             lang,
             theme,
             presentation: Presentation::default(),
-            beside: None,
             suspended_card: None,
             outbox: Vec::new(),
             coursework: Coursework::default(),
-            panels: Panels::default(),
-            selected: None,
-            asked: None,
-            why: None,
-            lesson_question: None,
-            wanted_explanation: Explanation::default(),
-            stored_scene: None,
             overlay: None,
             is_link_copied: false,
             notice: None,
             notice_ms_left: 0.0,
             is_notice_after_dialog: false,
-            welcome: false,
-            filter: Filter::default(),
-            message: None,
-            followed: None,
-            zoom: None,
             more: false,
             assets: AssetCache::default(),
-            job: None,
             sync_slices: u32::MAX,
             plain: false,
             has_letter_keys: true,
-            conversion: None,
-        };
-        model.player.jump(model.session.now());
-        model
+        }
     }
 
     /// Creates a model that plays the default cluster.
@@ -274,6 +205,9 @@ impl Model {
     pub fn update(&mut self, msg: Msg) -> Vec<Effect> {
         self.catch_up();
         self.playback.report(Report::Interrupted);
+        if matches!(msg, Msg::Time(_) | Msg::Act(_) | Msg::Why(_)) && self.job.is_none() {
+            self.restoring = None;
+        }
         if matches!(msg, Msg::Present(PresentMsg::Advance(_) | PresentMsg::Back(_))) {
             self.close_menu();
         }
@@ -293,7 +227,10 @@ impl Model {
         let closes_page = navigation::needs_stage(&msg) && self.page.take().is_some();
         let mut effects = match msg {
             Msg::Time(msg) => self.move_within_bounds(msg),
-            Msg::Act(msg) => (self.activity.hooks().on_act)(self, msg),
+            Msg::Act(msg) => {
+                self.is_borrowed = false;
+                (self.activity.hooks().on_act)(self, msg)
+            }
             Msg::Run(msg) => self.update_run(msg),
             Msg::Page(msg) => self.update_page(msg),
             Msg::Why(msg) => self.update_why(msg),
@@ -365,9 +302,9 @@ impl Model {
     /// Scans more notes for the Events tab. Returns whether any were left to scan.
     pub fn search_events(&mut self) -> bool {
         let names = self.session.names();
-        self.filter.look(
-            &self.session,
-            &Words { lang: self.lang, mode: self.session.genesis().mode, topics: &names },
+        self.stage.filter.look(
+            &self.stage.session,
+            &Words { lang: self.lang, mode: self.stage.session.genesis().mode, topics: &names },
         )
     }
 
@@ -416,9 +353,9 @@ impl Model {
 
     /// Updates the clock and discards the beats, after the cursor has been moved by hand or the run has changed.
     pub fn follow(&mut self) {
-        self.player.jump(self.session.now());
-        self.reel.clear(&mut self.playback);
-        self.filter.reset_if_cut(&self.session);
+        self.stage.player.jump(self.stage.session.now());
+        self.stage.reel.clear(&mut self.stage.playback);
+        self.stage.filter.reset_if_cut(&self.stage.session);
     }
 }
 

@@ -9,6 +9,7 @@ use crate::address::{Address, Continuation, Place};
 use crate::run::select::{Selection, WindowPoint};
 use kraftscope_core::id::NodeId;
 use kraftscope_scenes::controls::Setting;
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// The colour theme.
@@ -43,7 +44,8 @@ impl Theme {
 }
 
 /// A tab of the dock.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Tab {
     /// Lanes over time.
     #[default]
@@ -82,7 +84,8 @@ impl Tab {
 }
 
 /// The size of one step.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum StepSize {
     /// One beat of the scene.
     #[default]
@@ -123,7 +126,8 @@ pub enum WidthClass {
 }
 
 /// A panel that a phone shows over the stage.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum PhonePanel {
     /// The left panel: the lesson or the cluster configuration.
     Left,
@@ -131,8 +135,9 @@ pub enum PhonePanel {
     Right,
 }
 
-/// A dialog or menu above the page.
-#[derive(Clone, Debug, PartialEq)]
+/// A dialog or menu above the page. Only a dialog is stored.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Overlay {
     /// The search dialog.
     Search,
@@ -141,6 +146,7 @@ pub enum Overlay {
     /// The keyboard shortcuts.
     Help,
     /// The menu of a button in the shell, below this point.
+    #[serde(skip)]
     Popup(Popup, WindowPoint),
     /// The QR code for what is presented.
     Code,
@@ -161,14 +167,16 @@ pub enum Overlay {
     /// A text that the browser refused to copy, for the user to copy by hand.
     Copy(String),
     /// The menu of the open lesson, challenge or claim card.
+    #[serde(skip)]
     Card(WindowPoint),
     /// The context menu of this target.
+    #[serde(skip)]
     Menu(Selection, WindowPoint),
 }
 
 impl Overlay {
     /// Whether it is a modal dialog, and not a menu.
-    pub(crate) const fn is_modal(&self) -> bool {
+    pub const fn is_modal(&self) -> bool {
         !matches!(self, Overlay::Popup(..) | Overlay::Card(_) | Overlay::Menu(..))
     }
 }
@@ -184,6 +192,8 @@ pub enum Popup {
     Mode,
     /// The most instructive faults.
     Faults,
+    /// The runs that the user has left.
+    Runs,
     /// The speed and the size of a step.
     Speed,
     /// The branches of the run.

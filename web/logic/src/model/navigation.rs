@@ -3,6 +3,7 @@
 //! A page covers the current activity without ending it, so the browser's Back button finds the activity as it was.
 
 use super::activity::{Activity, Intent, Permissions, Profile};
+use super::saved::{SavedActivity, SavedStage};
 use super::{Effect, Model, Msg, PageMsg, PresentMsg, Theme, TimeMsg, built_in};
 use crate::address::{Page, Place};
 use crate::i18n::Lang;
@@ -11,7 +12,7 @@ use kraftscope_core::time::Span;
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_scenes::welcome;
 
-/// The bookmark of the first screen above the user's own run.
+/// The stored kind of the first screen above the user's own run.
 pub const HOME: &str = "home";
 
 /// A part of the product, as in the header.
@@ -62,8 +63,8 @@ impl Activity for Home {
         Some(Place::Home)
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        Some(HOME.to_owned())
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(HOME, &())
     }
 }
 
@@ -104,8 +105,9 @@ impl Model {
     pub(super) fn forget_welcome(&mut self) {
         if self.is_untouched_welcome() {
             self.session = built_in(sandbox_genesis());
-            self.reel.clear(&mut self.playback);
-            self.player.jump(self.session.now());
+            self.restoring = None;
+            self.stage.reel.clear(&mut self.stage.playback);
+            self.stage.player.jump(self.stage.session.now());
         }
     }
 
@@ -161,10 +163,15 @@ impl Model {
         vec![Effect::Save]
     }
 
-    /// Restores the first screen after a reload.
-    pub fn resume_home(&mut self) {
-        self.reenter(Home);
+    /// Opens the stored first screen.
+    ///
+    /// # Errors
+    /// Returns a message if its run is invalid.
+    pub fn restore_home(&mut self, stage: SavedStage) -> Result<(), String> {
+        self.enter(Home, stage.session()?);
         self.show_welcome();
+        self.await_stage(stage);
+        Ok(())
     }
 
     pub(super) fn show_sandbox(&mut self) -> Vec<Effect> {
@@ -174,6 +181,7 @@ impl Model {
         }
         self.overlay = None;
         self.leave_guided();
+        self.return_from_borrowed_run();
         self.forget_welcome();
         if std::mem::take(&mut self.welcome) {
             self.show_scene(Subject::Cluster);

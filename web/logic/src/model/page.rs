@@ -122,8 +122,8 @@ impl Model {
             }
             PageMsg::SelectBroker(number) => {
                 let place = usize::from(number).saturating_sub(1);
-                if let Some(broker) = self.session.genesis().broker_ids().nth(place) {
-                    self.selected = Some(Selection::Node(broker));
+                if let Some(broker) = self.stage.session.genesis().broker_ids().nth(place) {
+                    self.stage.selected = Some(Selection::Node(broker));
                 }
             }
             PageMsg::MenuOfSelected => {

@@ -1,9 +1,12 @@
 //! The panels around the stage: the sidebar on the left, the inspector on the right, and the dock.
 
+use super::activity::Rank;
 use super::{Model, PhonePanel, Tab, WidthClass};
+use serde::{Deserialize, Serialize};
 
 /// Which panels are open.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
 pub struct Panels {
     /// The dock's active tab.
     pub tab: Tab,
@@ -16,9 +19,18 @@ pub struct Panels {
     /// The right panel is open.
     pub right_open: bool,
     /// The window's width class.
+    #[serde(skip)]
     pub width: WidthClass,
     /// The panel that covers the stage when it does not fit beside it.
     pub phone_panel: Option<PhonePanel>,
+}
+
+impl Panels {
+    /// The panels with which an activity of this rank starts above these.
+    pub(super) fn above(&self, rank: Rank) -> Panels {
+        let dock_open = self.dock_open && rank == Rank::Comparison;
+        Panels { tab: self.tab, width: self.width, dock_open, ..Panels::default() }
+    }
 }
 
 impl Model {

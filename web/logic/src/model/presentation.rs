@@ -9,6 +9,7 @@ use crate::i18n::caption::{self, Caption};
 use crate::model::experiment;
 use crate::model::{Effect, Model, Notice, PageMsg, PhonePanel, Tab, TimeMsg};
 use kraftscope_messages::demonstration::Demonstration;
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// Messages for presentation mode.
@@ -50,11 +51,12 @@ pub struct Presentation {
     /// The teaching plan that is being presented.
     pub plan: Option<PlanState>,
     /// Where the last presentation ended.
-    ended_at: Option<Place>,
+    pub(super) ended_at: Option<Place>,
 }
 
 /// The state of a presentation.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
 pub struct Lecture {
     /// The screen is black.
     pub black: bool,
@@ -73,7 +75,8 @@ pub struct Lecture {
 }
 
 /// The page state to restore when the presentation ends.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 struct SavedPanels {
     left: bool,
     right: bool,
@@ -115,6 +118,7 @@ pub enum Cue {
 pub struct PlanState {
     /// The value of the plan's link.
     pub address: String,
+    /// Empty after a reload, until the plan has loaded.
     pub cues: Vec<Cue>,
     /// The index of the current cue.
     pub index: usize,
@@ -155,7 +159,10 @@ impl Model {
 
     pub fn on_present(&mut self, msg: PresentMsg) -> Vec<Effect> {
         match msg {
-            PresentMsg::Toggle if self.presentation.is_on => self.end_lecture(),
+            PresentMsg::Toggle if self.presentation.is_on => {
+                self.shelf.forget_presented();
+                self.end_lecture()
+            }
             PresentMsg::Toggle => self.begin_lecture(),
             PresentMsg::Advance(pressed) if self.turns_cue(&pressed) => self.turn_cue(false),
             PresentMsg::Back(pressed) if self.turns_cue(&pressed) => self.turn_cue(true),
@@ -243,6 +250,11 @@ impl Model {
             .as_ref()
             .filter(|plan| !plan.is_suspended)
             .and_then(|plan| plan.cues.get(plan.index))
+    }
+
+    /// Whether a class waits for its plan after a reload.
+    pub fn awaits_plan(&self) -> bool {
+        self.presentation.plan.as_ref().is_some_and(|plan| plan.cues.is_empty())
     }
 
     /// Whether a slide covers the current activity.

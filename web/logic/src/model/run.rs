@@ -19,6 +19,9 @@ use kraftscope_core::time::Span;
 use kraftscope_core::view::{Health, PartitionView};
 use kraftscope_core::world::genesis::Genesis;
 
+/// The name under which a run is saved.
+const FILE_NAME: &str = "kraftscope.txt";
+
 /// Messages for the run as a whole.
 #[derive(Clone, Debug, PartialEq)]
 pub enum RunMsg {
@@ -48,8 +51,14 @@ pub enum RunMsg {
     Restart(Restart),
     /// Play the run with this text from its first action up to this event.
     Counterexample(String, StepId),
-    /// Return to the previous run.
+    /// Leave a lesson or a challenge, or else return to the previous run.
     Swap,
+    /// Return to the previous run, from anywhere.
+    Previous,
+    /// Return to the kept run with this text.
+    Reopen(String),
+    /// Save this text of a run as a file.
+    Download(String),
     /// Stop the current job.
     Stop,
     /// Create a link to the run.
@@ -73,6 +82,7 @@ impl Model {
             RunMsg::Load(text) => match Session::begin(&text) {
                 Ok((session, reading)) => {
                     self.show(session, "notice.loaded");
+                    self.borrow_run();
                     self.show_scene(Subject::Cluster);
                     self.begin_job(Job::Read(Box::new(reading), text));
                 }
@@ -90,7 +100,7 @@ impl Model {
                 }
                 self.again(genesis);
             }
-            RunMsg::Mode(mode) => self.change_mode(mode),
+            RunMsg::Mode(mode) => self.instead_of_shown_run(|model| model.change_mode(mode)),
             RunMsg::Reseed => {
                 let seed = self.session.genesis().seed.wrapping_add(1);
                 self.again(Genesis { seed, ..self.session.genesis().clone() });
@@ -101,17 +111,15 @@ impl Model {
             RunMsg::Restart(change) => drop(self.restart(change)),
             RunMsg::Counterexample(text, end) => self.show_counterexample(&text, end),
             RunMsg::Swap if self.is_guided() => self.leave_guided(),
-            RunMsg::Swap => {
-                if let Some(previous) = self.previous.take().or_else(|| self.own_run.take()?.into_session()) {
-                    self.show(previous, "notice.previous");
-                }
-            }
+            RunMsg::Swap | RunMsg::Previous => self.show_previous_run(),
+            RunMsg::Reopen(text) => self.show_kept_run(&text),
+            RunMsg::Download(text) => return vec![Effect::Download(FILE_NAME.into(), text)],
             RunMsg::Share => {
                 self.overlay = None;
                 return self.link_to(Place::Run(self.text()));
             }
             RunMsg::LinkTo(text) => return self.link_to(Place::Run(text)),
-            RunMsg::Export => return vec![Effect::Download("kraftscope.txt".into(), self.text())],
+            RunMsg::Export => return vec![Effect::Download(FILE_NAME.into(), self.text())],
             RunMsg::Import => return vec![Effect::PickFile],
             RunMsg::ImportCluster => return self.update_page(PageMsg::Open(Overlay::Import)),
             RunMsg::ExportAs(format) => return self.start_export(format),
@@ -179,29 +187,8 @@ impl Model {
         (self.activity.hooks().text)(self)
     }
 
-    /// The run to store for a reload.
-    pub fn stored_text(&self) -> String {
-        (self.activity.hooks().stored_text)(self)
-    }
-
     pub fn run_text(&self) -> String {
-        match &self.job {
-            // Never store or share a partially loaded run.
-            Some(Job::Read(_, text)) => text.clone(),
-            _ => self.session.text(),
-        }
-    }
-
-    /// Whether there is a previous run.
-    pub fn has_previous(&self) -> bool {
-        self.previous.is_some() || self.own_run.is_some()
-    }
-
-    /// Keeps the user's own run available while a run from a link is shown. A warning about that run stays.
-    pub fn keep_own_run(&mut self, own: String) {
-        self.restore_own_run(own);
-        let notice = self.notice.take().unwrap_or_else(|| Notice::good("notice.loaded", Vec::new()));
-        self.notify(notice.with_way_back());
+        self.stage.text()
     }
 
     /// Warns that the browser cannot store anything, and offers to save the work to a file.
@@ -218,7 +205,7 @@ impl Model {
     /// Starts a healthy cluster in the scene that is on the stage, if the new cluster has that scene.
     fn start_over(&mut self, genesis: Genesis) {
         let scene = self.subject();
-        self.begin(genesis);
+        self.instead_of_shown_run(|model| model.begin(genesis));
         if scene.exists(&self.session.view()) {
             self.show_scene(scene);
             self.zoomed = false;
@@ -234,7 +221,7 @@ impl Model {
             topic.partitions = 3;
         }
         self.begin(genesis);
-        self.session.seek_time(self.session.now() + Span::secs(1));
+        self.stage.session.seek_time(self.stage.session.now() + Span::secs(1));
         self.follow();
         let view = self.session.view();
         self.on_act(ActMsg::Line("crash rack:a".into()));
@@ -252,8 +239,8 @@ impl Model {
             Ok(session) => self.show(session, "notice.counterexample"),
             Err(what) => return self.notify(Notice::refusal(what)),
         }
-        let actions = self.session.interventions().iter().map(|done| done.event.0);
-        self.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
+        let actions = self.stage.session.interventions().iter().map(|done| done.event.0);
+        self.stage.session.seek(StepId(actions.filter(|event| *event < end.0).min().unwrap_or(0).max(1) - 1));
         self.follow();
         self.playback.play_until(end);
     }
@@ -284,7 +271,7 @@ impl Model {
         let plan = self.session.plan(&genesis);
         match Session::new(genesis) {
             Ok(session) => {
-                self.show(session, "notice.same-plan");
+                self.instead_of_shown_run(|model| model.show(session, "notice.same-plan"));
                 self.begin_job(Job::Follow(plan, PlanReport::Count));
             }
             Err(what) => self.notify(Notice::refusal(what)),
@@ -308,18 +295,6 @@ impl Model {
         self.report_gap(0);
     }
 
-    /// Returns to the previous run and discards the current one.
-    pub(super) fn show_previous(&mut self) {
-        match self.previous.take() {
-            Some(previous) => {
-                self.replace_session(previous);
-                self.previous = None;
-                self.follow();
-            }
-            None => self.begin(sandbox_genesis()),
-        }
-    }
-
     /// Shows another run and keeps the previous one.
     pub(crate) fn show(&mut self, session: Session, notice_key: &'static str) {
         let genesis = session.genesis();
@@ -338,10 +313,18 @@ impl Model {
         if self.profile().is_narrated {
             self.suspended_card = self.place();
         }
-        if let Some(own) = self.adopt_run() {
-            self.own_run = Some(own);
+        let is_own = self.suspended.is_empty();
+        self.adopt_run();
+        if is_own {
+            self.set_own_run_aside();
+        } else {
+            self.set_shown_run_aside();
         }
-        self.previous = Some(std::mem::replace(&mut self.session, session));
+        self.session = session;
+        self.is_borrowed = false;
+        self.restoring = None;
+        self.job = None;
+        self.reel.playlist = None;
         self.reset_view();
     }
 
@@ -356,7 +339,7 @@ impl Model {
         self.experiment = super::experiment::Experiment::default();
         self.zoom = None;
         self.welcome = false;
-        self.reel.clear(&mut self.playback);
+        self.stage.reel.clear(&mut self.stage.playback);
         self.playback.change_run();
         self.why = None;
     }

@@ -68,11 +68,11 @@ impl Model {
         self.act(&actions);
         // Replicas time out at once, so their beats would be over before the crash has been shown.
         if scene != Subject::Quorum
-            && let Some(shot) = self.reel.shot()
+            && let Some(shot) = self.stage.reel.shot()
         {
-            self.session.seek(shot.beat.to.event);
+            self.stage.session.seek(shot.beat.to.event);
             self.follow();
-            self.reel.show_action(&self.session, &mut self.playback, before);
+            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before);
         }
         experiment::pause_after_move(self);
         self.notify(Notice::good("touch.split", Vec::new()).with_button("notice.undo", ActMsg::Undo));

@@ -1,6 +1,7 @@
 //! Shortcuts for tests, in this crate and in the page's.
 
 use super::navigation::sandbox_genesis;
+use super::saved::SavedFrame;
 use super::{Effect, Model, Msg, TextMsg, Theme};
 use crate::i18n::Lang;
 use kraftscope_core::time::Span;
@@ -29,6 +30,16 @@ impl Model {
         let mut model = Model::sample();
         model.send(msg);
         model
+    }
+
+    /// The text of the user's own run, while another is shown.
+    pub fn own_text(&self) -> Option<String> {
+        (!self.suspended.is_empty()).then(|| self.own_stage().text())
+    }
+
+    /// What is stored of the lowest frame above the user's own run.
+    pub fn first_frame(&self) -> Option<SavedFrame> {
+        self.save_place().frames.into_iter().next()
     }
 
     /// Dispatches a message and completes every fetch immediately.

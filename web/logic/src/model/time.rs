@@ -95,11 +95,13 @@ impl Model {
                 }
             }),
             TimeMsg::BackNotable => self.hold(|model| model.session.back_notable()),
-            TimeMsg::ToStart => self.hold(|model| model.session.seek(model.session.first_event())),
+            TimeMsg::ToStart => {
+                self.hold(|model| model.stage.session.seek(model.stage.session.first_event()))
+            }
             TimeMsg::ToEnd if self.may_jump_to_result() => self.jump_to_result(),
             TimeMsg::ToEnd => self.hold(|model| {
                 let now = model.session.now();
-                model.session.seek(model.session.end());
+                model.stage.session.seek(model.stage.session.end());
                 model.session.wait(now);
             }),
             TimeMsg::SetStep(step) => self.step = step,
@@ -190,7 +192,7 @@ impl Model {
             return self.next_beat();
         }
         self.playback.pause();
-        self.reel.clear(&mut self.playback);
+        self.stage.reel.clear(&mut self.stage.playback);
         match self.step {
             // Animate the message's arrival. A second press, or having nothing left to animate, ends the step
             // immediately.
@@ -298,14 +300,14 @@ impl Model {
     }
 
     pub(super) fn pass_run(&mut self, wall: f64, go_on: &dyn Fn() -> bool) -> bool {
-        self.player.measure(wall, self.playback.is_playing());
+        self.stage.player.measure(wall, self.stage.playback.is_playing());
         if self.job.is_none() && self.plays_beats() {
             return self.pass_beats(wall, go_on);
         }
         if !self.clock_moves() || self.job.is_some() {
             return false;
         }
-        self.reel.clear(&mut self.playback);
+        self.stage.reel.clear(&mut self.stage.playback);
         let adaptive = !matches!(self.player.pace, Pace::Constant(_));
         let before = self.session.event();
         let mut left = Some(wall);

@@ -237,7 +237,7 @@ impl Model {
 
     /// Moves the cursor towards the moment that was found.
     fn approach(&mut self, search: &Lookahead, events: u64) -> Option<Discovery> {
-        self.reel.clear(&mut self.playback);
+        self.stage.reel.clear(&mut self.stage.playback);
         for _ in 0..events {
             if self.session.event() >= search.copy.event() || !self.session.roll() {
                 self.session.arrive();

@@ -63,14 +63,6 @@ enum State {
     PlayingStep,
 }
 
-/// The part of playback that belongs to a suspended activity.
-#[derive(Debug, Default)]
-pub(crate) struct SuspendedPlayback {
-    has_step: bool,
-    end: Option<StepId>,
-    resumes_at: Option<Position>,
-}
-
 impl Playback {
     /// Paused, without an end.
     pub(crate) const fn new() -> Playback {
@@ -197,22 +189,6 @@ impl Playback {
     pub(crate) const fn change_run(&mut self) {
         self.end = None;
         self.resumes_at = None;
-    }
-
-    /// Hands over what an excursion has to restore. Whether the run plays is up to the excursion.
-    pub(crate) fn suspend(&mut self) -> SuspendedPlayback {
-        let suspended =
-            SuspendedPlayback { has_step: self.is_stepping(), end: self.end, resumes_at: self.resumes_at };
-        self.end_step();
-        self.change_run();
-        suspended
-    }
-
-    /// Returns from an excursion, paused. A step that it has cut short plays to its end.
-    pub(crate) const fn restore(&mut self, suspended: &SuspendedPlayback) {
-        self.state = if suspended.has_step { State::Stepping } else { State::Paused };
-        self.end = suspended.end;
-        self.resumes_at = suspended.resumes_at;
     }
 
     /// Adds a report that goes with no change of state.

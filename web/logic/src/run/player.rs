@@ -9,6 +9,7 @@
 //! Invariant: its time never passes the next event and never falls behind the last one.
 
 use kraftscope_core::time::{Span, Time};
+use serde::{Deserialize, Serialize};
 
 /// The wall milliseconds that a message takes between two nodes, at speed 1.
 const FLIGHT: f64 = 600.0;
@@ -33,7 +34,8 @@ const MEASURE_PERIOD_MS: f64 = 1000.0;
 const MIN_SPEED_RATIO: f64 = 0.9;
 
 /// How wall time maps to virtual time.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Pace {
     /// Beat by beat, at this speed. Falls back to the adaptive pace where there are no beats.
     Beats(f64),

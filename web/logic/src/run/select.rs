@@ -10,9 +10,11 @@ use kraftscope_core::world::action::Action;
 use kraftscope_core::znode::Path;
 use kraftscope_scenes::controls::Setting;
 use kraftscope_scenes::{Hit, Query};
+use serde::{Deserialize, Serialize};
 
 /// A selectable part of the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Selection {
     /// A process: a controller, broker, producer or consumer.
     Node(NodeId),
@@ -50,10 +52,13 @@ pub enum Selection {
     /// The object store of a cluster with tiered storage.
     Store,
     /// A znode in ZooKeeper's tree.
+    #[serde(skip)]
     Znode(Path),
     /// A message. A click opens its card instead of selecting it.
+    #[serde(skip)]
     Flight(PacketId),
     /// An armed timer, a session or a countdown.
+    #[serde(skip)]
     Timer(NodeId, Timer),
     /// The link between two nodes, in both directions.
     Link {

@@ -1,12 +1,12 @@
 //! Plays the story of a lesson's wrong answer, step by step, up to its harm.
 //!
-//! It is an excursion, like a what-if: the page's address and stored state remain those of the lesson.
+//! It is an excursion, like a what-if: the page's address remains that of the lesson.
 
 #[cfg(test)]
 mod tests;
 pub mod view;
 
-use super::lesson::LessonState;
+use super::lesson::{LessonMsg, LessonState};
 use super::what_if::concerns_origin;
 use crate::address::Place;
 use crate::i18n::story;
@@ -15,6 +15,7 @@ use crate::model::activity::{
 };
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
+use crate::model::saved::SavedActivity;
 use crate::model::{ActivityMsg, Effect, Model, Msg, TimeMsg};
 use crate::run::reel::playlist::{Playlist, Step};
 use crate::run::session::Session;
@@ -25,6 +26,9 @@ use std::rc::Rc;
 
 /// How long each step's last frame stays, in milliseconds. Its caption stays in the list anyway.
 const HOLD_MILLIS: f64 = 1400.0;
+
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "answer-story";
 
 /// Opens the story of this option of this card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,6 +47,7 @@ impl ActivityMsg for OpenStory {
 /// A story on the stage.
 #[derive(Debug)]
 pub(crate) struct StoryState {
+    option: OpenStory,
     story: AnswerStory,
     /// The text of the option.
     answer: Vec<Inline>,
@@ -50,8 +55,6 @@ pub(crate) struct StoryState {
     is_chosen: bool,
     /// Whether the card has yet to show Kafka's choice.
     precedes_answer: bool,
-    bookmark: Option<String>,
-    text: String,
     status: Status,
 }
 
@@ -77,19 +80,19 @@ impl Activity for StoryState {
     }
 
     fn hooks(&self) -> Hooks {
-        Hooks {
-            intercept,
-            stored_text: |model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default(),
-            ..Hooks::USUAL
-        }
+        Hooks { intercept, ..Hooks::USUAL }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
         model.origin()?.place.clone()
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        self.bookmark.clone()
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &(self.option.0, self.option.1, self.precedes_answer))
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 
     fn status(&self) -> Status {
@@ -106,10 +109,15 @@ fn shows_harm(model: &Model) -> bool {
     model.is_at_end() || model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss)
 }
 
+/// Opens a stored story: its card, its option, and whether Kafka's choice follows it.
+pub(crate) fn restore(model: &mut Model, (card, option, precedes_answer): (usize, usize, bool)) {
+    open(model, OpenStory(card, option), precedes_answer.then(|| LessonMsg::Run.into()));
+}
+
 /// Opens a story of the open lesson. `then` shows Kafka's choice on return.
 pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: Option<Msg>) -> Vec<Effect> {
     let Some(lesson) = model.activity.get::<LessonState>() else { return Vec::new() };
-    let step = &lesson.lesson.cards[card];
+    let Some(step) = lesson.lesson.cards.get(card) else { return Vec::new() };
     let (Some(story), Some(predict)) = (step.story(option), &step.predict) else { return Vec::new() };
     let mut run = match story.run(&lesson.lesson, card) {
         Ok(run) => run,
@@ -119,15 +127,14 @@ pub(crate) fn open(model: &mut Model, OpenStory(card, option): OpenStory, then: 
     let start = playlist.start;
     let end = run.history.event();
     let state = StoryState {
+        option: OpenStory(card, option),
         answer: predict.answers[option].text.clone(),
         is_chosen: lesson.cards[card].answer == Some(option),
         precedes_answer: then.is_some(),
-        bookmark: model.bookmark(),
-        text: model.stored_text(),
         status: model.activity.status(),
         story: story.clone(),
     };
-    let mut origin = model.suspend(Some(MAIN_BUTTON));
+    let mut origin = model.as_origin(Some(MAIN_BUTTON));
     origin.then = then;
     model.enter(state, Session::of(run.history));
     model.sequence_view.is_open = false;

@@ -93,11 +93,11 @@ fn a_student_who_was_right_can_open_the_story_and_returns_to_the_verdict() {
     let mut model = open("01-partition", 5);
     model.send(LessonMsg::Answer(1));
     model.send(LessonMsg::Skip);
-    let before = (model.text(), model.bookmark());
+    let before = (model.text(), model.activity.save(&model));
     model.send(offered(model.activity.lesson().expect("a lesson"), false)[0]);
     assert!(story(&model).is_some_and(|state| !state.is_chosen));
     model.send(PageMsg::Close);
-    assert_eq!((model.text(), model.bookmark()), before);
+    assert_eq!((model.text(), model.activity.save(&model)), before);
 }
 
 #[test]

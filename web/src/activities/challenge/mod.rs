@@ -4,18 +4,19 @@
 //! and can be retried from there. Watching the solution does not count as solving it.
 
 pub mod authoring;
-mod migrate;
+pub(crate) mod saved;
 pub mod task;
 pub mod view;
 
 use crate::activities::what_if;
 use crate::address::Place;
 use crate::i18n::caption::distinct;
-use crate::model::activity::{Act, Activity, Explain, Hooks, Permissions, Profile, Status};
+use crate::model::activity::{Act, Activity, Attempt, Explain, Hooks, Permissions, Profile, Status};
 use crate::model::coursework::homework::Work;
 use crate::model::experiment::{self, Scope};
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
+use crate::model::saved::SavedActivity;
 use crate::model::{ActivityMsg, Effect, Model, Msg, Notice, PresentMsg, TimeMsg, coursework};
 use crate::run::session::Session;
 use authoring::Draft;
@@ -25,9 +26,6 @@ use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{Beginning, Block, Challenge, ChallengeText, Inline, verb};
 use std::rc::Rc;
 use task::TaskState;
-
-/// The prefix of the bookmark, which continues with the progress and the name or text.
-pub(crate) const BOOKMARK: &str = "level";
 
 /// How long the run continues after the challenge is solved, unless it stops at its result.
 const SETTLING: Span = Span::millis(1500);
@@ -107,6 +105,13 @@ impl ChallengeState {
     /// Whether one of the task's questions must be answered first.
     fn waits(&self) -> bool {
         self.homework.as_ref().is_some_and(|homework| homework.question().is_some())
+    }
+
+    /// The number of the user's actions, including those after the cursor.
+    fn moves(&self, model: &Model) -> usize {
+        let history = model.session.history();
+        let later = history.interventions().iter().filter(|done| done.event > history.event());
+        self.begins.own(history).len() + later.count()
     }
 
     /// Whether keys can matter: for compaction, for partitioning, or in the text of a custom challenge.
@@ -200,14 +205,21 @@ impl Activity for ChallengeState {
         vec![("challenge", self.words.name.as_str().into()), ("reached", self.solved.is_some().into())]
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        let solved = self.solved.map(|actions| actions.to_string()).unwrap_or_default();
-        let state = format!("{BOOKMARK} {},{},{solved}", self.hints, u8::from(self.shown));
-        Some(match (&self.homework, self.words.name.as_str()) {
-            (Some(homework), _) => homework.bookmark(),
-            (None, "") => format!("{state} {}", self.definition.text()),
-            (None, name) => format!("{state} {name}"),
-        })
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(saved::KIND, &saved::SavedChallenge::of(self))
+    }
+
+    fn attempt(&self, model: &Model) -> Option<Attempt> {
+        let name = match (&self.homework, self.words.name.as_str()) {
+            _ if self.waits() => return None,
+            (Some(open), _) => Attempt::prefix(&open.task),
+            (None, "") => format!("challenge {}", Attempt::name_of_text(&self.definition.text())),
+            (None, name) => format!("challenge {name}"),
+        };
+        // A solved challenge has its record, and starts afresh.
+        let is_over = self.solved.is_some() || self.shown;
+        let progress = if is_over { 0 } else { self.moves(model) + self.hints };
+        Attempt::at(&name, progress as u32, model)
     }
 }
 
@@ -240,6 +252,7 @@ impl ActivityMsg for ChallengeMsg {
 /// Starts again, with the hints and the answers so far.
 fn restart(model: &mut Model) {
     let Some(old) = model.activity.get::<ChallengeState>().cloned() else { return };
+    model.forget_attempt();
     start_attempt(model, (*old.definition).clone(), (*old.words).clone());
     if let Some(attempt) = model.activity.get_mut::<ChallengeState>() {
         attempt.hints = old.hints;
@@ -276,47 +289,6 @@ fn challenge_named(
     let text = model.text_of(ChallengeText::file(name), retry)?;
     let definition = Challenge::read(&text).map_err(|error| OpenError::Invalid(error.to_string()))?;
     Ok((definition, ChallengeText { name: name.to_owned(), ..ChallengeText::default() }))
-}
-
-/// Resumes a challenge that was open on the displayed run.
-pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<(), OpenError> {
-    let (state, what) = migrate::split_bookmark(bookmark);
-    let mut state = state.split(',').map(|number| number.parse().ok());
-    let hints = state.next().flatten();
-    let shown = state.next().flatten();
-    let solved = state.next().flatten();
-    let (definition, words) = if Challenge::is_challenge(what) {
-        let definition = Challenge::read(what).map_err(|error| OpenError::Invalid(error.to_string()))?;
-        let words = own_words(&definition);
-        (definition, words)
-    } else {
-        challenge_named(model, what, again)?
-    };
-    resume_attempt(model, definition, words, |attempt| {
-        attempt.hints = hints.unwrap_or_default() as usize;
-        attempt.shown = shown == Some(1);
-        attempt.solved = solved;
-    })
-}
-
-/// Treats the displayed run as an attempt at this challenge. `recall` restores its progress.
-fn resume_attempt(
-    model: &mut Model,
-    definition: Challenge,
-    words: ChallengeText,
-    recall: impl FnOnce(&mut ChallengeState),
-) -> Result<(), OpenError> {
-    let start = definition.history_before(model.session.history()).map_err(OpenError::Invalid)?;
-    let mut attempt = ChallengeState::new(definition, words, Beginning::of(&start));
-    recall(&mut attempt);
-    if attempt.solved.is_some() {
-        attempt.reached.fill(true);
-    }
-    let goals = attempt.definition.goals.clone();
-    model.reenter(attempt);
-    model.show_fitting_scene(&goals);
-    translate_challenge(model);
-    Ok(())
 }
 
 fn start_attempt(model: &mut Model, definition: Challenge, words: ChallengeText) {
@@ -365,10 +337,10 @@ fn check_challenge(model: &mut Model) -> Option<Effect> {
     }
     let open = |attempt: &&mut ChallengeState| attempt.solved.is_none() && !watching && !attempt.waits();
     let attempt = model.activity.get_mut::<ChallengeState>().filter(open)?;
-    let history = model.session.history();
+    let history = model.stage.session.history();
     attempt.actions = attempt.begins.actions(history);
     attempt.is_before_start = !attempt.begins.is_kept(history);
-    let mut lines = attempt.begins.own(history).iter().map(|done| model.session.line(&done.action));
+    let mut lines = attempt.begins.own(history).iter().map(|done| model.stage.session.line(&done.action));
     attempt.forbidden = lines.find(|line| attempt.definition.forbids(line));
     attempt.reached = attempt.definition.reached(history);
     if attempt.is_before_start
@@ -381,7 +353,7 @@ fn check_challenge(model: &mut Model) -> Option<Effect> {
         homework.solve(&attempt.begins, history);
     }
     attempt.solved = Some(attempt.actions);
-    attempt.settle_until = (model.playback.is_playing() && !stops_at_result).then_some(now + SETTLING);
+    attempt.settle_until = (model.stage.playback.is_playing() && !stops_at_result).then_some(now + SETTLING);
     let record = attempt.record();
     if !attempt.shown {
         let script = Some(Answer::script_of(&attempt.begins, history).join("\n"));

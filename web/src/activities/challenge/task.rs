@@ -4,7 +4,7 @@
 //! was solved, or the current run if it is not solved yet.
 
 use super::authoring::Draft;
-use super::{ChallengeMsg, ChallengeState, own_words, resume_attempt, start_attempt, translate_challenge};
+use super::{ChallengeMsg, ChallengeState, own_words, start_attempt, translate_challenge};
 use crate::activities::exercise;
 use crate::activities::open::Open;
 use crate::address::{Page, Place};
@@ -15,10 +15,8 @@ use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, Notice, coursework};
 use kraftscope_grading::{Answer, Enter, Question, Reply, Task};
 use kraftscope_tutorials::{Beginning, Challenge, ChallengeText, Item};
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
-
-/// The prefix of the bookmark, which continues with the progress and the text.
-pub(crate) const BOOKMARK: &str = "task";
 
 /// The key of the notice for submitting without a name.
 const NAME_REQUIRED: &str = "task.who-first";
@@ -99,28 +97,37 @@ impl TaskState {
     fn file(&self) -> Option<Effect> {
         Some(Effect::Download(file_of(&self.who), self.link.clone()? + "\n"))
     }
+}
 
-    /// The state to restore after a reload, in addition to the run.
-    pub(crate) fn bookmark(&self) -> String {
-        let who = self.who.clone();
-        let replies = self.replies.clone();
-        let answer = Answer { who, replies, ..self.solved.clone().unwrap_or_default() };
-        format!("{BOOKMARK} {}\n{}{}", self.step, answer.text(), self.task.text())
+/// A stored [`TaskState`].
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct SavedTask {
+    /// The text of the task.
+    pub task: String,
+    /// The text of an answer with the name and the replies, and the run if that has solved the challenge.
+    pub answer: String,
+    pub step: usize,
+    pub link: Option<String>,
+}
+
+impl SavedTask {
+    pub(super) fn of(state: &TaskState) -> SavedTask {
+        let TaskState { task, replies, step, solved, who, link } = state.clone();
+        let answer = Answer { who, replies, ..solved.unwrap_or_default() };
+        SavedTask { task: task.text(), answer: answer.text(), step, link }
     }
 
-    fn recall(bookmark: &str) -> Option<TaskState> {
-        let (step, rest) = bookmark.split_once('\n')?;
-        let (answer, checksum) = rest.split_once("\nend ")?;
-        let (_, task) = checksum.split_once('\n')?;
-        let answer = Answer::read(answer).ok()?;
-        let mut homework = TaskState::of(Task::read(task).ok()?);
-        homework.step = step.parse().ok()?;
-        for (reply, kept) in homework.replies.iter_mut().zip(&answer.replies) {
-            *reply = kept.clone();
+    pub(super) fn restore(self) -> Result<TaskState, String> {
+        let SavedTask { task, answer, step, link } = self;
+        let answer = Answer::read(&answer).map_err(|error| error.to_string())?;
+        let mut state = TaskState::of(Task::read(&task).map_err(|error| error.to_string())?);
+        for (reply, kept) in state.replies.iter_mut().zip(&answer.replies) {
+            reply.clone_from(kept);
         }
-        homework.who = answer.who.clone();
-        homework.solved = Some(answer).filter(|answer| !answer.script.is_empty());
-        Some(homework)
+        let who = answer.who.clone();
+        let solved = Some(answer).filter(|answer| !answer.script.is_empty());
+        Ok(TaskState { step, link, who, solved, ..state })
     }
 }
 
@@ -132,7 +139,7 @@ pub(crate) fn file_of(who: &str) -> String {
 }
 
 /// The challenge without its solutions.
-fn hidden(definition: &Challenge) -> Challenge {
+pub(super) fn hidden(definition: &Challenge) -> Challenge {
     Challenge { solutions: Vec::new(), ..definition.clone() }
 }
 
@@ -179,6 +186,7 @@ impl ActivityMsg for TaskMsg {
             }
             TaskMsg::Save => return task_state(model).and_then(|state| state.file()).into_iter().collect(),
             TaskMsg::Restart => {
+                model.forget_attempt();
                 let task = task_state(model).map(|homework| homework.task.text());
                 if let Some(Err(error)) = task.map(|text| open_task(model, text)) {
                     return model.on_open_error(error);
@@ -244,9 +252,9 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
     let Some(attempt) = model.activity.get_mut::<ChallengeState>() else { return Ok(()) };
     let homework = TaskState::of(task);
     if homework.question().is_none() {
-        model.playback.play()
+        model.stage.playback.play()
     } else {
-        model.playback.pause()
+        model.stage.playback.pause()
     }
     attempt.homework = Some(homework);
     translate_challenge(model);
@@ -255,7 +263,11 @@ fn open_task(model: &mut Model, text: String) -> Result<(), OpenError> {
 
 /// The text of the task's challenge. A built-in challenge uses the page's language, and `retry` is deferred until
 /// that text is loaded.
-fn task_words(model: &mut Model, task: &Task, retry: impl Into<Msg>) -> Result<ChallengeText, OpenError> {
+pub(super) fn task_words(
+    model: &mut Model,
+    task: &Task,
+    retry: impl Into<Msg>,
+) -> Result<ChallengeText, OpenError> {
     if !task.challenge.is_empty() {
         model.text_of(coursework::challenges_file(model.lang), retry)?;
     }
@@ -263,18 +275,6 @@ fn task_words(model: &mut Model, task: &Task, retry: impl Into<Msg>) -> Result<C
         model.challenges().iter().flat_map(|group| &group.challenges).any(|own| own.name == task.challenge);
     let name = if is_known { task.challenge.clone() } else { String::new() };
     Ok(ChallengeText { name, ..own_words(&task.definition) })
-}
-
-/// Resumes a task that was open on the displayed run.
-pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<(), OpenError> {
-    let Some(homework) = TaskState::recall(bookmark) else { return Ok(()) };
-    let words = task_words(model, &homework.task, again)?;
-    let definition = hidden(&homework.task.definition);
-    resume_attempt(model, definition, words, |attempt| {
-        let actions = |answer: &Answer| answer.script.iter().filter(|line| line.starts_with('@')).count();
-        attempt.solved = homework.solved.as_ref().map(|answer| actions(answer) as u32);
-        attempt.homework = Some(homework);
-    })
 }
 
 fn hand_in(model: &mut Model, who: &str) -> Vec<Effect> {

@@ -7,13 +7,14 @@ use crate::model::activity::{Activity, Hooks, Profile};
 use crate::model::coursework::claims_file;
 use crate::model::navigation::Section;
 use crate::model::opening::OpenError;
+use crate::model::saved::{SavedActivity, SavedStage};
 use crate::model::{ActivityMsg, Effect, Model, Msg};
 use crate::run::session::Session;
 use kraftscope_tutorials::{Claim, Example, open_run, read_claims};
 use std::rc::Rc;
 
-/// The prefix of the bookmark, which no chapter has as its name.
-pub(crate) const BOOKMARK: &str = "claim";
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "claim";
 
 /// Messages for claims.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,8 +72,12 @@ impl Activity for ClaimState {
         Some(Place::Claim(self.shown()?.name.clone()))
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        Some(format!("{BOOKMARK} {}", self.shown()?.name))
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &self.shown().map(|shown| &shown.name))
+    }
+
+    fn leaves_run(&self, model: &Model) -> bool {
+        model.session.action_count() > 0
     }
 }
 
@@ -103,13 +108,18 @@ fn open_claim(model: &mut Model, name: &str) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// Resumes a claim that was open on the displayed run.
-pub(crate) fn resume(model: &mut Model, name: &str, again: Msg) -> Result<(), OpenError> {
+/// Opens the stored run of the claim with this name.
+pub(crate) fn restore(
+    model: &mut Model,
+    name: String,
+    stage: SavedStage,
+    again: Msg,
+) -> Result<(), OpenError> {
     let all = model.text_of(claims_file(model.lang), again)?;
-    if let Some(open) = ClaimState::find(name, &all) {
-        model.reenter(open);
-        model.show_fitting_scene(&[]);
-    }
+    let open = ClaimState::find(&name, &all).ok_or(OpenError::Unknown(name))?;
+    model.enter(open, stage.session().map_err(OpenError::Invalid)?);
+    model.show_fitting_scene(&[]);
+    model.await_stage(stage);
     Ok(())
 }
 

@@ -23,6 +23,7 @@ pub(crate) use link::{latest_text, text_of_step};
 use crate::i18n::caption::Caption;
 use crate::i18n::{Lang, tr};
 use crate::model::activity::{Activity, Hooks, Intent, Permissions, Profile, Rank};
+use crate::model::saved::SavedActivity;
 use crate::model::{ActivityMsg, Effect, Model, Notice, PageMsg};
 use crate::run::report::{Form, Report, ReportedRun};
 use crate::run::session::Session;
@@ -35,6 +36,7 @@ use kraftscope_core::mode::Mode;
 use kraftscope_core::scenario::stand_ins;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_scenes::chart::Chart;
+use serde::{Deserialize, Serialize};
 use setup::{Setup, default_modes};
 use staging::{Staging, open};
 use std::cell::RefCell;
@@ -43,6 +45,8 @@ use story::Story;
 
 /// The element that takes the focus after a choice, so that the arrow keys step instead of choosing again.
 const STAGE_ID: &str = "comparison";
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "comparison";
 /// The script that shows the price of a majority.
 const LOST_MAJORITY: &str = "majority-lost";
 
@@ -105,6 +109,16 @@ pub struct Compare {
     staging: Option<Staging>,
     /// The wording of the result is kept, because it takes a replay.
     report: RefCell<Option<(Lang, Rc<Report>)>>,
+}
+
+/// A [`Compare`] as it is stored.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
+pub(crate) struct SavedComparison {
+    /// The text of its link.
+    pub text: String,
+    pub is_revealed: bool,
+    pub axis: Span,
 }
 
 /// One variant after its script.
@@ -207,6 +221,15 @@ pub(crate) fn caption(model: &Model) -> Option<Caption> {
     }
 }
 
+/// Opens a stored comparison.
+pub(crate) fn restore(model: &mut Model, saved: SavedComparison) {
+    load(model, &saved.text, link::cursor(&saved.text));
+    if let Some(compare) = model.activity.get_mut::<Compare>() {
+        compare.is_revealed |= saved.is_revealed;
+        compare.axis = saved.axis;
+    }
+}
+
 /// Opens the comparison of a plan at its start, or at its last conclusion.
 pub(crate) fn present(model: &mut Model, text: &str, at_end: bool) {
     match link::setup(text) {
@@ -245,6 +268,16 @@ impl Activity for Compare {
             },
             ..Hooks::USUAL
         }
+    }
+
+    fn save(&self, model: &Model) -> SavedActivity {
+        let saved =
+            SavedComparison { text: link::text(model), is_revealed: self.is_revealed, axis: self.axis };
+        SavedActivity::of(KIND, &saved)
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 
     fn caption(&self, model: &Model, beat: &Beat, usual: Caption) -> Caption {

@@ -28,10 +28,11 @@ fn load_playlist(model: &mut Model) {
         return;
     }
     let Some(VariantRun { findings, .. }) = compare.run() else { return };
-    let story = Story::of(model.session.history(), findings, subject);
-    let detail_end = model.reel.playlist.as_ref().and_then(|playlist| playlist.detail.last()).map(Step::end);
+    let story = Story::of(model.stage.session.history(), findings, subject);
+    let detail_end =
+        model.stage.reel.playlist.as_ref().and_then(|playlist| playlist.detail.last()).map(Step::end);
     let steps = story.steps.iter().map(|step| Step::of(step.beat.clone(), step.last_start));
-    model.reel.playlist = Some(Playlist {
+    model.stage.reel.playlist = Some(Playlist {
         start: findings.start,
         steps: steps.map(|step| Step { hold: Some(HOLD_MILLIS), ..step }).collect(),
         detail: detail(&story, detail_end),
@@ -98,15 +99,15 @@ fn show_opening(model: &mut Model, variant: usize) -> Option<()> {
     let variant = variant.min(compare.runs.len().checked_sub(1)?);
     if let Some(session) = compare.runs[variant].session.take() {
         let left = &mut compare.runs[compare.current];
-        left.session = Some(std::mem::replace(&mut model.session, session));
-        let subject = model.reel.subject;
-        if subject == left.findings.subject || !subject.exists(&model.session.view()) {
-            model.reel.subject = compare.runs[variant].findings.subject;
+        left.session = Some(std::mem::replace(&mut model.stage.session, session));
+        let subject = model.stage.reel.subject;
+        if subject == left.findings.subject || !subject.exists(&model.stage.session.view()) {
+            model.stage.reel.subject = compare.runs[variant].findings.subject;
         }
         compare.current = variant;
         compare.story = None;
-        model.selected = None;
-        model.why = None;
+        model.stage.selected = None;
+        model.stage.why = None;
     }
     compare.screen = Screen::Story;
     let start = compare.runs[variant].findings.start;

@@ -81,10 +81,12 @@ pub(super) fn stage(model: &mut Model, events: u64) -> Option<u32> {
     }
     compare.current = cursor.variant.min(compare.runs.len() - 1);
     let run = &mut compare.runs[compare.current];
-    model.session = run.session.take()?;
+    model.stage.session = run.session.take()?;
     // Every activity starts in the Cluster scene, so any other scene was chosen by a link meanwhile.
-    if model.reel.subject == Subject::Cluster || !model.reel.subject.exists(&model.session.view()) {
-        model.reel.subject = run.findings.subject;
+    if model.stage.reel.subject == Subject::Cluster
+        || !model.stage.reel.subject.exists(&model.stage.session.view())
+    {
+        model.stage.reel.subject = run.findings.subject;
     }
     playback::go_to(model, cursor);
     None

@@ -6,14 +6,14 @@
 
 pub mod view;
 
-use crate::activities::open::Open;
-use crate::address::{Address, Place};
+use crate::address::Place;
 use crate::i18n::caption::Caption;
 use crate::i18n::{capital, overrides, tr};
-use crate::model::activity::{Act, Activity, Hooks, Intent, Permissions, Profile, Rank};
+use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile, Rank};
 use crate::model::beats::plain;
-use crate::model::excursion::{Ending, Excursion, Origin};
+use crate::model::excursion::{Ending, Excursion};
 use crate::model::job::Job;
+use crate::model::saved::SavedActivity;
 use crate::model::why::CARD;
 use crate::model::{Effect, Model, Msg, PresentMsg, RunMsg};
 use crate::run::session::Session;
@@ -22,8 +22,8 @@ use kraftscope_core::id::StepId;
 use kraftscope_core::time::Span;
 use kraftscope_words::consequence::{Consequence, Harm};
 
-/// The prefix of the bookmark. The address to return to follows, and then the run on the next line.
-pub(crate) const BOOKMARK: &str = "what-if";
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "consequence";
 /// The element id of the strip with the caption.
 pub(crate) const STRIP: &str = "override-strip";
 /// How long Kafka's own decision plays on, so that the other nodes learn of it.
@@ -62,9 +62,12 @@ impl Activity for ConsequenceState {
         Some(Place::Run(self.run.clone()))
     }
 
-    fn bookmark(&self, model: &Model) -> Option<String> {
-        let origin = model.origin()?.place.as_ref().map(Place::to_string).unwrap_or_default();
-        Some(format!("{BOOKMARK} {origin}\n{}", self.run))
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &self.run)
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 }
 
@@ -75,10 +78,7 @@ pub(crate) fn open(model: &mut Model, run: String, harm: Option<Harm>) -> Vec<Ef
     };
     model.leave_excursion();
     let focus = model.why.is_some().then_some(CARD);
-    let mut origin = model.suspend(focus);
-    if model.welcome {
-        origin = closed_origin(origin.place);
-    }
+    let origin = model.as_origin(focus);
     model.enter(ConsequenceState { run: run.clone(), harm }, session);
     model.excursion =
         Some(Excursion { origin: Some(origin), ending: Ending::Verdict, ..Excursion::default() });
@@ -88,21 +88,10 @@ pub(crate) fn open(model: &mut Model, run: String, harm: Option<Harm>) -> Vec<Ef
     vec![Effect::Focus(STRIP), Effect::Save]
 }
 
-/// Resumes a consequence after a reload, which has loaded its run.
-pub(crate) fn resume(model: &mut Model, bookmark: &str) {
-    let (origin, run) = bookmark.split_once('\n').unwrap_or_default();
-    let Ok(session) = Session::load(run) else { return };
-    let place = Address::read(origin).and_then(Result::ok).map(|address| address.place);
-    model.session = session;
-    model.reenter(ConsequenceState { run: run.to_owned(), harm: Consequence::read(run).map(|it| it.harm) });
-    let origin = Some(closed_origin(place));
-    model.excursion = Some(Excursion { origin, ending: Ending::Verdict, ..Excursion::default() });
-    start_consequence(model);
-}
-
-/// An origin that has to be opened again.
-fn closed_origin(place: Option<Place>) -> Origin {
-    Origin::closed(place.clone(), place.map(Place::open))
+/// Opens a stored consequence.
+pub(crate) fn restore(model: &mut Model, run: String) {
+    let harm = Consequence::read(&run).map(|it| it.harm);
+    open(model, run, harm);
 }
 
 /// Plays the run that has just loaded.
@@ -114,7 +103,7 @@ fn start_consequence(model: &mut Model) {
         return;
     };
     if model.session.history().rule_override().is_none() {
-        model.session.seek_time(model.session.now() + AFTERMATH);
+        model.stage.session.seek_time(model.stage.session.now() + AFTERMATH);
     }
     let end = model.session.event();
     let start = Position {
@@ -147,17 +136,12 @@ fn is_from_card(model: &Model) -> bool {
 
 /// Handles the messages that mean something else during a consequence.
 fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {
-    let origin = model.origin()?.place.as_ref();
+    model.origin()?;
     let returns = match msg {
         Msg::Run(RunMsg::Stop) => true,
         Msg::Present(PresentMsg::Toggle) if model.shows_slide() => {
             return Some([model.leave_excursion(), model.end_lecture()].concat());
         }
-        // The browser's Back button sends one of these two.
-        Msg::Activity(msg) => match origin {
-            Some(place) => model.page.is_none() && msg.intent() == Intent::Visit(place),
-            None => msg.intent() == Intent::Close,
-        },
         _ => false,
     };
     returns.then(|| model.leave_excursion())

@@ -10,20 +10,22 @@ pub(crate) use rehearsal::Rehearsal;
 
 use super::what_if;
 use crate::i18n::caption::{Caption, Phrase};
-use crate::i18n::story;
 use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
+use crate::model::beats::find_beat;
 use crate::model::navigation::Section;
+use crate::model::saved::SavedActivity;
 use crate::model::{Effect, Model, Notice, PresentMsg, TimeMsg};
 use crate::run::session::Session;
-use kraftscope_core::account::Story;
-use kraftscope_core::beats::{Beat, KeyRecords, Kind, Subject};
-use kraftscope_core::history::History;
+use kraftscope_core::beats::{Beat, Subject};
 use kraftscope_core::id::{NodeId, Offset};
-use kraftscope_messages::demonstration::{BeatSearch, CaptionPhrase, Demonstration, Frame, MarkedRecord};
+use kraftscope_messages::demonstration::{CaptionPhrase, Demonstration, Frame, MarkedRecord};
 use kraftscope_scenes::Hit;
 use kraftscope_scenes::chart::Chart;
 use kraftscope_words::Sign;
 use std::rc::Rc;
+
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "demonstration";
 
 /// A demonstration on the stage.
 #[derive(Debug)]
@@ -54,9 +56,15 @@ impl Activity for DemonstrationState {
     }
 
     fn hooks(&self) -> Hooks {
-        // It has no bookmark, so a reload must find the user's own run.
-        let stored_text = |model: &Model| model.sandbox_run().0;
-        Hooks { on_present, on_time, stored_text, ..what_if::DIVERTING }
+        Hooks { on_present, on_time, ..what_if::DIVERTING }
+    }
+
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &(&self.demonstration, self.index))
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 
     fn caption(&self, _: &Model, _: &Beat, _: Caption) -> Caption {
@@ -79,6 +87,13 @@ pub(crate) fn show(model: &mut Model, demonstration: &Rc<Demonstration>, index: 
     let index = index.min(demonstration.frames.len() - 1);
     play(model, demonstration, index);
     model.finish_beat();
+}
+
+/// Opens a stored demonstration at this frame.
+pub(crate) fn restore(model: &mut Model, (demonstration, index): (Rc<Demonstration>, usize)) {
+    if demonstration.frames.get(index).is_some_and(|frame| frame.run < demonstration.runs.len()) {
+        show(model, &demonstration, index);
+    }
 }
 
 /// Starts the motion of a frame.
@@ -115,34 +130,20 @@ fn stage(model: &mut Model, frame: &Frame) {
     let records = frame.key_records(model.session.history());
     model.session.set_key_records(records);
     if let Some(beat) =
-        frame.beat.as_ref().and_then(|search| find(model.session.history(), search, subject, records))
+        frame.beat.as_ref().and_then(|search| find_beat(search, model.session.history(), subject, records))
     {
         let is_past = beat.to.event < at.event;
         model.player.jump(beat.from.time);
-        model.reel.start_known(&mut model.session, beat);
+        model.stage.reel.start_known(&mut model.stage.session, beat);
         model.playback.step();
         if !is_past {
             return;
         }
         model.finish_beat();
         model.session.seek(at.event);
-        model.reel.extend(&model.session);
+        model.stage.reel.extend(&model.stage.session);
     }
     model.player.jump(at.time);
-}
-
-fn find(
-    history: &History,
-    search: &BeatSearch,
-    subject: Subject,
-    records: Option<KeyRecords>,
-) -> Option<Beat> {
-    if search.kind != Kind::Loss.name() {
-        return search.find(history, subject, records);
-    }
-    let end = search.to.position();
-    let passage = Story::default().passage(history, search.from.position(), end);
-    story::loss_beat(history.genesis().mode, subject, end, &passage)
 }
 
 /// The caption on the screen, unless it has to wait for the end of the motion.

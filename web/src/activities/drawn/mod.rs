@@ -7,19 +7,23 @@ pub mod view;
 
 pub(crate) use moment::may_edit_moment;
 
-use crate::address::{Address, Continuation, Page, Place};
+use crate::address::{Continuation, Page, Place};
 use crate::model::activity::{Act, Activity, Hooks, Permissions, Profile};
 use crate::model::excursion::{Ending, Excursion, Origin};
 use crate::model::job::Job;
 use crate::model::navigation::Section;
-use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, Notice, PageMsg, RunMsg};
+use crate::model::opening::OpenError;
+use crate::model::saved::place_of;
+use crate::model::saved::{SavedActivity, SavedStage};
+use crate::model::{ActivityMsg, Effect, Handover, Model, Msg, PageMsg, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Position, Subject};
 use kraftscope_core::id::{StepId, TopicPartition};
 use kraftscope_core::mode::Mode;
+use serde::{Deserialize, Serialize};
 
-/// The prefix of the bookmark. The run's link follows.
-pub(crate) const BOOKMARK: &str = "drawn";
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "drawn";
 /// The element id of the caption of an answer's replay.
 const STRIP: &str = "drawn-strip";
 
@@ -32,8 +36,6 @@ pub(crate) enum DrawnMsg {
     Open(DrawnState, String),
     /// Put the logs on the stage onto the whiteboard.
     EditMoment,
-    /// Show the run that was kept because the user had acted in it.
-    Restore,
 }
 
 /// A drawing's run on the stage.
@@ -43,6 +45,14 @@ pub(crate) struct DrawnState {
     pub address: String,
     /// How the run continues.
     pub continuation: Continuation,
+}
+
+/// A [`DrawnState`] as it is stored.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct SavedDrawn {
+    pub link: String,
+    /// The whole run of an answer. Without it, the whiteboard finds the answer again.
+    pub answer: Option<String>,
 }
 
 impl DrawnState {
@@ -62,7 +72,6 @@ impl ActivityMsg for DrawnMsg {
             }
             DrawnMsg::Open(state, run) => open(model, state, run),
             DrawnMsg::EditMoment => moment::edit(model),
-            DrawnMsg::Restore => restore(model),
         }
     }
 }
@@ -92,16 +101,29 @@ impl Activity for DrawnState {
     }
 
     fn hooks(&self) -> Hooks {
-        let on_ended = if self.continuation.is_answer() { Hooks::USUAL.on_ended } else { keep_if_changed };
-        Hooks { intercept, on_loaded, on_ended, ..Hooks::USUAL }
+        Hooks { intercept, on_loaded, ..Hooks::USUAL }
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
         Some(Place::Drawn(self.address.clone(), self.continuation))
     }
 
-    fn bookmark(&self, model: &Model) -> Option<String> {
-        Some(format!("{BOOKMARK} {}", self.place(model)?))
+    fn save(&self, model: &Model) -> SavedActivity {
+        let link = Place::Drawn(self.address.clone(), self.continuation).to_string();
+        let answer = self.continuation.is_answer().then(|| match model.bounds().end {
+            Some(end) => model.session.history().fork(end).to_text(),
+            None => model.run_text(),
+        });
+        SavedActivity::of(KIND, &SavedDrawn { link, answer })
+    }
+
+    fn derives_run(&self) -> bool {
+        self.continuation.is_answer()
+    }
+
+    fn leaves_run(&self, model: &Model) -> bool {
+        // The drawing cannot reproduce the user's actions.
+        !self.continuation.is_answer() && model.session.has_actions_after_drawing()
     }
 }
 
@@ -123,23 +145,6 @@ fn open(model: &mut Model, state: DrawnState, run: String) -> Vec<Effect> {
     model.reel.subject = scene();
     model.begin_job(Job::Read(Box::new(reading), run));
     vec![Effect::Focus(STRIP), Effect::Save]
-}
-
-/// The drawing cannot reproduce the user's actions, so a run with any becomes the previous run.
-fn keep_if_changed(model: &mut Model, run: Session) {
-    if run.has_actions_after_drawing() {
-        model.previous = Some(run);
-        model.notify(
-            Notice::good("board.kept", Vec::new()).with_button("notice.previous.back", DrawnMsg::Restore),
-        );
-    }
-}
-
-fn restore(model: &mut Model) -> Vec<Effect> {
-    model.leave_guided();
-    let effects = model.update(RunMsg::Swap.into());
-    model.show_scene(scene());
-    effects
 }
 
 fn on_loaded(model: &mut Model, is_loaded: bool) {
@@ -172,19 +177,26 @@ fn start_of_answer(model: &Model) -> Option<Position> {
     }
 }
 
-/// Resumes the run after a reload. An answer plays again from its start.
-pub(crate) fn resume(model: &mut Model, bookmark: &str) {
-    let Some(Ok(Address { place: Place::Drawn(address, continuation), .. })) = Address::read(bookmark) else {
-        return;
+/// Opens the stored run of the drawing with this link.
+pub(crate) fn restore(model: &mut Model, saved: SavedDrawn, stage: SavedStage) -> Result<(), OpenError> {
+    let Some(Place::Drawn(address, continuation)) = place_of(&saved.link) else {
+        return Err(OpenError::Unknown(saved.link));
     };
-    model.reenter(DrawnState { address: address.clone(), continuation });
     if continuation.is_answer() {
-        let effects = DrawnMsg::Find(address, continuation).apply(model);
-        model.outbox.extend(effects);
-    } else {
-        let scene = model.stored_scene.take();
-        model.restore_view(scene.as_deref());
+        let Some(run) = saved.answer else {
+            let effects = DrawnMsg::Find(address, continuation).apply(model);
+            model.outbox.extend(effects);
+            return Ok(());
+        };
+        open(model, DrawnState { address, continuation }, run);
+        model.await_stage(stage.without_run());
+        return Ok(());
     }
+    let session = stage.session().map_err(OpenError::Invalid)?;
+    model.enter(DrawnState { address, continuation }, session);
+    model.reel.subject = scene();
+    model.await_stage(stage);
+    Ok(())
 }
 
 fn intercept(model: &mut Model, msg: &Msg) -> Option<Vec<Effect>> {

@@ -8,12 +8,14 @@ mod cause;
 pub mod excerpt;
 
 use crate::address::round::RoundKind;
-use crate::address::{Address, Page, Place};
+use crate::address::{Page, Place};
 use crate::i18n::caption::Caption;
 use crate::model::activity::{Act, Activity, Explain, Hooks, Permissions, Profile, Seek};
 use crate::model::beats::plain;
 use crate::model::job::Job;
 use crate::model::navigation::Section;
+use crate::model::saved::place_of;
+use crate::model::saved::{SavedActivity, SavedStage};
 use crate::model::{ActivityMsg, Effect, Model, Notice, RunMsg};
 use crate::run::session::Session;
 use kraftscope_core::beats::{Beat, Subject};
@@ -21,9 +23,10 @@ use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{incidents, labs};
+use serde::{Deserialize, Serialize};
 
-/// The prefix of the bookmark, which continues with the address.
-pub(crate) const BOOKMARK: &str = "incident";
+/// The kind under which it is stored.
+pub(crate) const KIND: &str = "exercise";
 
 /// Messages for incidents and labs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,6 +75,15 @@ pub struct ExerciseState {
     pub applications: Vec<(NodeId, String)>,
     /// The names of what is marked at the moment.
     causes: Vec<String>,
+}
+
+/// An [`ExerciseState`] as it is stored. Its screen restores the rest from the user's input.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
+pub(crate) struct SavedExercise {
+    pub link: String,
+    pub shows_run: bool,
+    pub is_practice: bool,
 }
 
 impl ExerciseState {
@@ -135,20 +147,25 @@ impl Activity for ExerciseState {
     }
 
     fn hooks(&self) -> Hooks {
-        Hooks {
-            on_loaded: |model, _| show_moment(model),
-            // An exercise is restored from the user's input.
-            stored_text: |_| placeholder().text(),
-            ..Hooks::USUAL
-        }
+        Hooks { on_loaded: |model, _| show_moment(model), ..Hooks::USUAL }
     }
 
     fn place(&self, _: &Model) -> Option<Place> {
         Some(self.address())
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        Some(format!("{BOOKMARK} {}", self.address()))
+    fn save(&self, model: &Model) -> SavedActivity {
+        let link = self.address().to_string();
+        let is_practice = model.coursework.is_practice_round;
+        SavedActivity::of(KIND, &SavedExercise { link, shows_run: !self.covered, is_practice })
+    }
+
+    fn derives_run(&self) -> bool {
+        true
+    }
+
+    fn has_run(&self) -> bool {
+        !self.covered
     }
 
     fn caption(&self, model: &Model, beat: &Beat, mut caption: Caption) -> Caption {
@@ -247,18 +264,16 @@ pub(crate) fn open_exercise(model: &mut Model, place: Place) {
     model.follow();
 }
 
-/// Resumes the exercise at this address after a reload.
-pub(crate) fn resume(model: &mut Model, fragment: &str) {
-    if let Some(Ok(address)) = Address::read(fragment) {
-        model.reenter(ExerciseState::new(address.place.clone(), true));
-        // Earlier releases also stored the lists, and names as they were typed.
-        match address.place {
-            Place::Page(page) => {
-                model.leave_guided();
-                model.page = Some(page);
-            }
-            place => drop(open_named_exercise(model, place)),
-        }
+/// Opens a stored exercise. Its stage is shown once the screen has fetched the recording.
+pub(crate) fn restore(model: &mut Model, saved: SavedExercise, stage: SavedStage) {
+    match place_of(&saved.link) {
+        Some(place @ Place::Task(_)) => open_exercise(model, place),
+        Some(place) => drop(open_named_exercise(model, place)),
+        None => return,
+    }
+    model.coursework.is_practice_round = saved.is_practice;
+    if saved.shows_run && model.page.is_none() {
+        model.await_stage(stage);
     }
 }
 
@@ -287,14 +302,14 @@ fn show_moment(model: &mut Model) {
     model.session.arrive();
     let Some(exercise) = model.activity.get_mut::<ExerciseState>() else { return };
     if exercise.is_lab() {
-        model.excursion.get_or_insert_default().bounds.end.get_or_insert(model.session.end());
+        model.stage.excursion.get_or_insert_default().bounds.end.get_or_insert(model.stage.session.end());
     }
     let is_lab = exercise.is_lab();
     if let Some(moment) = exercise.moment.take() {
         let end = model.bounds().end.unwrap_or(StepId(u64::MAX));
         model.playback.pause();
         model.selected = None;
-        model.session.seek(moment.event.map_or(model.session.end(), |event| event.min(end)));
+        model.stage.session.seek(moment.event.map_or(model.stage.session.end(), |event| event.min(end)));
         if model.show_named_scene(&moment.scene).is_err() {
             model.show_scene(Subject::Cluster);
         }
@@ -307,7 +322,7 @@ fn show_moment(model: &mut Model) {
             cause::show_cause(model);
         }
         if let Some(exercise) = model.activity.get_mut::<ExerciseState>() {
-            exercise.moment = Some(Moment { event: Some(model.session.event()), ..moment });
+            exercise.moment = Some(Moment { event: Some(model.stage.session.event()), ..moment });
         }
     } else {
         model.follow();
@@ -350,9 +365,8 @@ mod tests {
     use crate::activities::States;
     use crate::activities::challenge::task::TaskMsg;
     use crate::activities::open::Open;
-    use crate::activities::open::OpenMsg;
-    use crate::i18n::Lang;
-    use crate::model::{ActMsg, Msg, Theme, TimeMsg};
+
+    use crate::model::{ActMsg, Msg, TimeMsg};
 
     const RUN: &str = "brokers 3\ntopic orders partitions 1 replicas 3\n----\nuntil ready\nrun 60s\n";
 
@@ -464,9 +478,7 @@ mod tests {
         task.update(TaskMsg::Open("task 2\nincident 09-flapping\n".into()).into());
         for mut model in [on_call(), task, lab()] {
             model.update(ExerciseMsg::Reveal(RUN.into()).into());
-            let mut later = Model::reading(model.stored_text(), Lang::English, Theme::Auto).expect("a run");
-            assert_eq!(later.text(), model.stored_text());
-            later.update(OpenMsg::Resume(model.bookmark().expect("an exercise is open")).into());
+            let later = crate::activities::open::reloaded(&model);
             assert_eq!(
                 later.activity.exercise().map(|it| (Some(it.place.clone()), it.covered)),
                 Some((model.place(), true))

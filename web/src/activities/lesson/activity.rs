@@ -1,18 +1,25 @@
 //! What a lesson permits, and how it changes the page and the player.
 
 use super::{LessonState, is_card_concluded, stops, time};
+use super::{Progress, saved};
 use crate::activities::what_if;
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::i18n::caption::Caption;
-use crate::model::activity::{Act, Activity, CardScript, Explain, Hooks, Permissions, Profile, Status};
+use crate::model::activity::{
+    Act, Activity, Attempt, CardScript, Explain, Hooks, Permissions, Profile, Status,
+};
 use crate::model::coursework::glossary_file;
 use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
+use crate::model::saved::SavedActivity;
 use crate::model::{ActMsg, Effect, Model};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::world::words::fold_line;
 use kraftscope_scenes::sequence::Horizon;
+
+/// What a reached goal adds to the progress of an attempt: more than any number of moves.
+const REACHED: usize = 1_000_000;
 
 impl Activity for LessonState {
     fn permissions(&self, model: &Model) -> Permissions<'_> {
@@ -80,18 +87,19 @@ impl Activity for LessonState {
         })
     }
 
-    fn bookmark(&self, model: &Model) -> Option<String> {
-        if let Some(origin) = self.passage {
-            return Some(origin.bookmark());
-        }
-        let state = match model.playback.end() {
-            Some(_) => "watched",
-            None if self.progress().reached => "reached",
-            None if self.progress().ran => "ran",
-            None => "open",
-        };
-        let own = self.own.as_ref().map(|text| format!(" {text}")).unwrap_or_default();
-        Some(format!("{} {state}{own}", self.chapter.name))
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(saved::KIND, &saved::SavedLesson::of(self))
+    }
+
+    fn attempt(&self, model: &Model) -> Option<Attempt> {
+        self.now().goal.as_ref().filter(|_| self.passage.is_none())?;
+        let lesson = self.own.as_deref().map_or_else(|| self.chapter.name.to_owned(), Attempt::name_of_text);
+        let start = if self.now().script.is_empty() { self.start.event } else { self.ends };
+        let moves = model.session.interventions().iter().filter(|done| done.event > start).count();
+        let Progress { hints, reached, shown, .. } = *self.progress();
+        let progress =
+            if shown || !self.is_acting() { 0 } else { moves + hints + usize::from(reached) * REACHED };
+        Attempt::at(&format!("lesson {lesson} {}", self.card_label()), progress as u32, model)
     }
 
     fn status(&self) -> Status {

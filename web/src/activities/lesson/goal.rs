@@ -24,14 +24,14 @@ pub(super) fn check_goal(model: &mut Model) {
     if !open {
         return;
     }
-    if model.playback.end().is_some_and(|end| model.session.event() < end) {
+    if model.stage.playback.end().is_some_and(|end| model.stage.session.event() < end) {
         // The checklist follows the picture of a solution, but the verdict waits for its end.
-        if progress.shown && !model.reel.is_moving() {
-            state.parts = parts(Some(goal), &model.session);
+        if progress.shown && !model.stage.reel.is_moving() {
+            state.parts = parts(Some(goal), &model.stage.session);
         }
         return;
     }
-    let history = model.session.history();
+    let history = model.stage.session.history();
     let before = progress.attempt;
     let start = if now.script.is_empty() { state.start.event } else { state.ends };
     let actions = actions_since(history, start);
@@ -47,10 +47,10 @@ pub(super) fn check_goal(model: &mut Model) {
         },
     };
     let is_on_course = goal.is_begun_by(&actions);
-    let parts = parts(Some(goal), &model.session);
+    let parts = parts(Some(goal), &model.stage.session);
     let is_met = !matches!(attempt, Attempt::Failed { .. }) && parts.iter().all(|part| part.is_met());
-    if is_met && !progress.shown && has_unaware_leader(&model.session) {
-        let now = model.session.now();
+    if is_met && !progress.shown && has_unaware_leader(&model.stage.session) {
+        let now = model.stage.session.now();
         if now < *state.met_since.get_or_insert(now) + PAYOFF {
             state.progress_mut().attempt = attempt;
             state.progress_mut().is_stalled = false;
@@ -69,13 +69,13 @@ pub(super) fn check_goal(model: &mut Model) {
         let progress = state.progress_mut();
         progress.reached = true;
         progress.solved = true;
-        let is_watched = model.playback.is_playing()
-            && matches!(model.player.pace, Pace::Beats(_))
+        let is_watched = model.stage.playback.is_playing()
+            && matches!(model.stage.player.pace, Pace::Beats(_))
             && !model.presentation.is_on;
         if !is_watched {
             stop_after_beat(model);
-        } else if model.playback.end().is_none() {
-            state.payoff_until = Some(model.session.now() + PAYOFF);
+        } else if model.stage.playback.end().is_none() {
+            state.payoff_until = Some(model.stage.session.now() + PAYOFF);
         }
         report_goal(model);
     }

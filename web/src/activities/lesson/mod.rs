@@ -19,6 +19,7 @@ mod path;
 pub mod pointing;
 mod result;
 pub(crate) mod resume;
+pub(crate) mod saved;
 mod state;
 pub mod stops;
 pub(crate) mod stories;
@@ -38,7 +39,7 @@ pub use state::{Attempt, LessonState, PartProgress, Progress};
 use crate::activities::answer_story::{self, OpenStory};
 use crate::address::card::find_chapter;
 use crate::i18n::Lang;
-use crate::model::activity::{Intent, MAIN_BUTTON, StoredRun};
+use crate::model::activity::MAIN_BUTTON;
 use crate::model::coursework::glossary_file;
 use crate::model::coursework::homework::Work;
 use crate::model::opening::OpenError;
@@ -160,7 +161,7 @@ impl ActivityMsg for LessonMsg {
             }
             LessonMsg::PlayOn => {
                 model.assets.forget();
-                model.previous = model.adopt_run().and_then(StoredRun::into_session);
+                model.adopt_run();
                 let back = Notice::good("notice.played-on", Vec::new());
                 model.notify(back.with_way_back());
             }
@@ -171,12 +172,8 @@ impl ActivityMsg for LessonMsg {
         effects.chain([Effect::Save]).collect()
     }
 
-    fn intent(&self) -> Intent<'_> {
-        if matches!(self, LessonMsg::Open(name) if name.is_empty()) { Intent::Close } else { Intent::Use }
-    }
-
     fn waits_for_job(&self, model: &Model) -> bool {
-        // The Back button sends this, and must not wait for a recording to load.
+        // The user need not wait for a recording that they are leaving.
         !(matches!(self, LessonMsg::Open(_)) && model.permissions().abandon_job)
     }
 }
@@ -275,12 +272,12 @@ fn turn_page(model: &mut Model, by: isize) {
     let last = state.cards.len().saturating_sub(1);
     // The next card starts where this one ended, unless it rests earlier or the student departed from the script.
     let straight = state.now().goal.is_none()
-        && state.script_end == Some(Position::of(model.session.history()))
-        && model.session.end() == state.ends;
-    let onward = by == 1 && straight && state.progress().ran && model.playback.end().is_none();
+        && state.script_end == Some(Position::of(model.stage.session.history()))
+        && model.stage.session.end() == state.ends;
+    let onward = by == 1 && straight && state.progress().ran && model.stage.playback.end().is_none();
     state.index = state.index.saturating_add_signed(by).min(last);
     // A summary shows the cluster as the student left it, unless it has its own.
-    let onward = onward || (by > 0 && state.now().sums_up() && model.playback.end().is_none());
+    let onward = onward || (by > 0 && state.now().sums_up() && model.stage.playback.end().is_none());
     if !(onward && state.now().genesis.is_empty() && state.now().premise().is_empty()) {
         match state.lesson.opening(state.index) {
             Ok(history) => {
@@ -307,9 +304,9 @@ fn begin_card(model: &mut Model) {
     state.met_since = None;
     state.script_end = None;
     state.pending_result = None;
-    state.start = Position::of(model.session.history());
-    state.parts = parts(state.now().goal.as_ref(), &model.session);
-    state.look(&model.session);
+    state.start = Position::of(model.stage.session.history());
+    state.parts = parts(state.now().goal.as_ref(), &model.stage.session);
+    state.look(&model.stage.session);
     model.reel.playlist = None;
     model.presentation.lecture.open_card();
     model.playback.lift_limit();
@@ -322,22 +319,24 @@ fn begin_card(model: &mut Model) {
 /// Shows the scene of the current card.
 fn stage_card(model: &mut Model) {
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    let (subject, hidden) =
-        state.lesson.scene(state.index, &model.session.names()).unwrap_or((Subject::Cluster, Vec::new()));
+    let (subject, hidden) = state
+        .lesson
+        .scene(state.index, &model.stage.session.names())
+        .unwrap_or((Subject::Cluster, Vec::new()));
     state.hidden = Rc::new(hidden);
     state.update_syllabus();
     let sends = state.now().script.iter().any(|line| line.starts_with("send "));
     let variant = state.lesson.compared(state.index);
     let start = state.start.time;
-    model.viewpoint = state.lesson.viewpoint(state.index);
+    model.stage.viewpoint = state.lesson.viewpoint(state.index);
     // A class sees both, the sequence first.
     let prefers_picture = state.lesson.chart(state.index).is_some() || state.now().sums_up();
     model.sequence_view.is_open =
         state.lesson.shows_sequence(state.index) && (model.presentation.is_on || !prefers_picture);
     model.set_lesson_question(card_query(model));
     model.beside = variant.and_then(|variant| Beside::of(&model.session, variant, start, subject));
-    if sends && let Some(beside) = &mut model.beside {
-        beside.add_bars(&model.session);
+    if sends && let Some(beside) = &mut model.stage.beside {
+        beside.add_bars(&model.stage.session);
     }
     model.show_scene(subject);
     model.zoomed = false;
@@ -387,7 +386,9 @@ fn run_script(model: &mut Model) {
     }
     let script = state.now().played_lines().to_vec();
     // The script belongs to the card's start, which the student may have left with the sandbox's tools.
-    if Position::of(model.session.history()) != state.start || model.session.end() != state.start.event {
+    if Position::of(model.stage.session.history()) != state.start
+        || model.stage.session.end() != state.start.event
+    {
         turn_page(model, 0);
     }
     if let Some(state) = model.activity.get_mut::<LessonState>() {
@@ -420,7 +421,7 @@ fn find_end(model: &mut Model) -> StepId {
     let ends = model.key_beat().map_or(last, |key| key.to.event.min(last));
     if let Some(state) = model.activity.get_mut::<LessonState>() {
         state.ends = ends;
-        state.script_end = Some(Position::of(model.session.history()));
+        state.script_end = Some(Position::of(model.stage.session.history()));
     }
     if let Some(script) = model.reel.playlist.as_mut().and_then(|playlist| playlist.script.as_mut()) {
         script.end = ends;
@@ -438,7 +439,7 @@ fn on_report(model: &mut Model, report: Report) {
         Report::BeatFound => pacing::admit_beat(model),
         Report::Held => pacing::limit_hold(model),
         Report::Recalled if is_card_concluded(model) && ends_with_idle_wait(model) => {
-            model.reel.clear(&mut model.playback);
+            model.stage.reel.clear(&mut model.stage.playback);
         }
         _ => {}
     }
@@ -450,11 +451,11 @@ fn conclude_card(model: &mut Model) {
     let script_end = model.activity.get::<LessonState>().and_then(|state| state.script_end);
     if let Some(end) = script_end.filter(|end| end.event == model.session.event()) {
         model.session.wait(end.time);
-        model.player.jump(model.position().time);
+        model.stage.player.jump(model.position().time);
     }
     let has_storyboard = model.reel.playlist.is_some();
     if ends_with_idle_wait(model) {
-        model.reel.clear(&mut model.playback);
+        model.stage.reel.clear(&mut model.stage.playback);
     }
     if has_storyboard && let Some(query) = card_query(model) {
         model.set_lesson_question(Some(query));
@@ -462,9 +463,9 @@ fn conclude_card(model: &mut Model) {
     // The conclusion quotes the figures of the script's end, which were computed when the card opened.
     let keeps_figures = is_card_concluded(model) && has_storyboard;
     if let Some(state) = model.activity.get_mut::<LessonState>() {
-        state.parts = parts(state.now().goal.as_ref(), &model.session);
+        state.parts = parts(state.now().goal.as_ref(), &model.stage.session);
         if !keeps_figures {
-            state.look(&model.session);
+            state.look(&model.stage.session);
         }
     }
     goal::check_goal(model);

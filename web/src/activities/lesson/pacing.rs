@@ -12,8 +12,10 @@ use crate::model::experiment;
 use crate::run::player::Pace;
 use crate::run::reel::Timing;
 use kraftscope_core::beats::{Beat, Kind, Position};
+use kraftscope_messages::demonstration::Moment;
 use kraftscope_tutorials::{Inline, count_words};
 use std::collections::BTreeMap;
+use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
 /// The longest that a lesson plays without a press, in milliseconds.
@@ -44,13 +46,27 @@ enum Familiarity {
 
 /// Where each text was first shown on each card. Texts that differ only in their numbers count as one.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct ShownTexts(BTreeMap<(String, usize), Position>);
+pub(super) struct ShownTexts(BTreeMap<(u32, usize), Position>);
 
-fn without_numbers(text: &str) -> String {
-    text.chars().filter(|letter| letter.is_alphabetic()).collect()
+/// [`ShownTexts`] as they are stored: the hash of each text, its card and its position.
+pub(crate) type SavedTexts = Vec<(u32, usize, Moment)>;
+
+/// A hash of a text's letters. If another release hashes differently, an explanation is merely shown once more.
+fn without_numbers(text: &str) -> u32 {
+    let mut hasher = DefaultHasher::new();
+    text.chars().filter(|letter| letter.is_alphabetic()).for_each(|letter| letter.hash(&mut hasher));
+    hasher.finish() as u32
 }
 
 impl ShownTexts {
+    pub(super) fn save(&self) -> SavedTexts {
+        self.0.iter().map(|(&(text, card), &at)| (text, card, at.into())).collect()
+    }
+
+    pub(super) fn restored(saved: SavedTexts) -> ShownTexts {
+        ShownTexts(saved.into_iter().map(|(text, card, at)| ((text, card), at.position())).collect())
+    }
+
     fn add(&mut self, text: &str, card: usize, at: Position) {
         let first = self.0.entry((without_numbers(text), card)).or_insert(at);
         *first = at.min(*first);
@@ -132,7 +148,7 @@ fn time_beat(model: &mut Model, has_lead: bool) {
     // An author describes the last frame, and a folded step has the caption of its last beat.
     usual.is_caption_last |= shot.origin.is_some() || step.is_some_and(|step| step.caption.is_some());
     let Some(state) = model.activity.get_mut::<LessonState>() else { return };
-    model.reel.timing = Some(state.timing(&beat, &caption, usual, has_lead));
+    model.stage.reel.timing = Some(state.timing(&beat, &caption, usual, has_lead));
     for text in [caption.sentence(), caption.why] {
         Rc::make_mut(&mut state.shown_texts).add(&text, state.index, beat.from);
     }

@@ -1,17 +1,13 @@
 //! Opens a [passage] that search has found. It changes no progress in its lesson.
 
-use super::{LessonMsg, LessonState, begin_lesson, run_script, storyboard, turn_page};
+use super::{LessonMsg, LessonState, begin_lesson, run_script, storyboard};
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::model::coursework::{State, glossary_file};
 use crate::model::opening::OpenError;
 use crate::model::{ActivityMsg, Effect, Model, Msg};
-use kraftscope_tutorials::card_names::CardNames;
 use kraftscope_tutorials::passage::{self, Source};
 use kraftscope_tutorials::{Chapter, Item, ItemKind, Lesson};
-
-/// The prefix of the bookmark, which no chapter has as its name.
-pub(crate) const BOOKMARK: &str = "passage";
 
 /// Opens a passage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,10 +41,6 @@ pub(super) struct Origin {
 impl Origin {
     pub(super) fn place(self) -> Place {
         Place::Passage(self.source.name.to_owned(), self.card)
-    }
-
-    pub(super) fn bookmark(self) -> String {
-        format!("{BOOKMARK} {} {}", self.source.name, self.place().card_label(self.card))
     }
 
     pub(super) fn files(self, lang: Lang) -> Vec<String> {
@@ -96,17 +88,6 @@ pub(crate) fn is_withheld(model: &Model, name: &str) -> bool {
         && (is_at_work || model.state_of(name) != State::Done)
 }
 
-/// Shows the answer again after a reload.
-pub(crate) fn resume(model: &mut Model, bookmark: &str, again: Msg) -> Result<(), OpenError> {
-    let (name, card) = bookmark.split_once(' ').unwrap_or_default();
-    let state = load(model, name, CardNames::of(name).find(card).map_or(0, |index| index + 1), again)?;
-    model.reenter(state);
-    turn_page(model, 0);
-    run_script(model);
-    model.skip();
-    Ok(())
-}
-
 /// Reloads an open passage after a change of language.
 pub(super) fn translate(model: &mut Model) {
     let Some(text) = model.activity.get::<LessonState>().and_then(|state| state.passage?.text(model)) else {
@@ -121,7 +102,7 @@ pub(super) fn translate(model: &mut Model) {
     }
 }
 
-fn load(model: &mut Model, name: &str, card: usize, retry: Msg) -> Result<LessonState, OpenError> {
+pub(super) fn load(model: &mut Model, name: &str, card: usize, retry: Msg) -> Result<LessonState, OpenError> {
     let source = Source::named(name).ok_or_else(|| OpenError::Unknown(name.to_owned()))?;
     let origin = Origin { source, card };
     if let Some(fetches) = model.fetch(origin.files(model.lang), retry) {

@@ -26,11 +26,11 @@ pub(super) fn look_ahead(model: &mut Model, is_on_course: bool) {
 pub(super) fn skip_to_result(model: &mut Model) {
     let Some(state) = model.activity.get::<LessonState>() else { return };
     let (Some(event), Some(goal)) = (state.pending_result, &state.now().goal) else { return };
-    let session = &mut model.session;
+    let session = &mut model.stage.session;
     while session.event() < event && goal.mistake(session.history(), &[]).is_none() && session.roll() {}
     model.hold(|model| model.session.arrive());
     check_goal(model);
-    model.hold(|model| model.session.seek_time(model.session.now() + PAYOFF));
+    model.hold(|model| model.stage.session.seek_time(model.stage.session.now() + PAYOFF));
     check_goal(model);
 }
 

@@ -14,16 +14,18 @@ use kraftscope_tutorials::{
     Syllabus, Term,
 };
 use kraftscope_words::Sign;
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// The student's progress on one card.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "kebab-case")]
 pub struct Progress {
     /// The chosen answer.
     pub answer: Option<usize>,
-    /// A presentation has passed the question without a vote. This is not stored.
+    /// A presentation has passed the question without a vote.
     pub is_waived: bool,
-    /// The latest target of the card's act that was clicked. This is not stored.
+    /// The latest target of the card's act that was clicked.
     pub clicked: Option<usize>,
     /// The script was started.
     pub ran: bool,
@@ -50,7 +52,8 @@ impl Progress {
 }
 
 /// How the student is doing on a goal.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Attempt {
     /// They have not acted yet.
     #[default]
@@ -69,7 +72,8 @@ pub enum Attempt {
 }
 
 /// The progress of one part of a goal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum PartProgress {
     /// Whether the condition holds.
     Met(bool),
@@ -288,13 +292,14 @@ impl LessonState {
         Record { card: self.index, answers, skipped, reached, done }.write(self.chapter.name)
     }
 
-    /// Restores stored progress, if it fits the lesson. A finished lesson starts at its first card.
+    /// Restores stored progress, if it fits the lesson. A finished lesson starts at its first card, and keeps its
+    /// answers.
     pub(super) fn recall(&mut self, line: &str) {
         let record = Record::read(line);
-        if record.done || record.answers.len() != self.cards.len() {
+        if record.answers.len() != self.cards.len() {
             return;
         }
-        self.index = record.card.min(self.cards.len().saturating_sub(1));
+        self.index = if record.done { 0 } else { record.card.min(self.cards.len().saturating_sub(1)) };
         self.take_results(&record);
     }
 

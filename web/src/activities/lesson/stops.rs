@@ -309,7 +309,7 @@ fn turn_back(model: &mut Model) -> Vec<Effect> {
 pub(crate) fn finish_card(model: &mut Model) -> Vec<Effect> {
     let mut effects = Vec::new();
     let Some(state) = model.activity.get::<LessonState>() else { return effects };
-    model.sequence_view.is_open &= !state.now().sums_up();
+    model.stage.sequence_view.is_open &= !state.now().sums_up();
     if state.now().goal.is_none() && !state.now().script.is_empty() {
         model.presentation.lecture.is_past_answer = !state.now().after.text.is_empty();
         effects.extend(reveal(model));

@@ -10,7 +10,7 @@ use crate::run::reel::playlist::{Playlist, Script, Step};
 /// Computes the steps of the open card. If its `beats` block is wrong, the page reports it, and every beat plays.
 pub(super) fn load_storyboard(model: &mut Model) {
     let Some(state) = model.activity.get::<LessonState>() else { return };
-    model.reel.playlist = None;
+    model.stage.reel.playlist = None;
     if state.now().beats.is_empty() {
         return;
     }

@@ -3,6 +3,7 @@
 use super::*;
 use crate::activities::States;
 use crate::activities::open::OpenMsg;
+use crate::activities::open::reloaded;
 use crate::model::Theme;
 use kraftscope_tutorials::CHAPTERS;
 
@@ -44,15 +45,6 @@ fn answers_are_stored_and_restored() {
     send(&mut later, [LessonMsg::Open("leader-dies".into())]);
     let lesson_state = later.activity.lesson().expect("a lesson is open");
     assert_eq!((lesson_state.index, lesson_state.progress().answer), (2, Some(2)));
-}
-
-/// A reloaded page has only the run, the bookmark and the progress records.
-fn reloaded(model: &Model) -> Model {
-    let session = Session::load(&model.session.text()).expect("a run that was saved");
-    let mut later = Model::new(session, Lang::English, Theme::Auto);
-    later.coursework.records = model.activity.lesson().into_iter().map(LessonState::record).collect();
-    later.send(OpenMsg::Resume(model.bookmark().expect("a lesson is open")));
-    later
 }
 
 #[test]

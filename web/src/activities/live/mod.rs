@@ -6,6 +6,7 @@
 pub mod view;
 
 use crate::model::activity::{Activity, Hooks, Intent, Permissions, Profile};
+use crate::model::saved::SavedActivity;
 use crate::model::{ActMsg, ActivityMsg, Effect, Handover, Model, Notice, StepSize, TimeMsg};
 use crate::run::conditions;
 use crate::run::player::Pace;
@@ -75,6 +76,11 @@ impl Activity for Live {
 
     fn profile(&self) -> Profile<'_> {
         Profile { is_live: true, ..Profile::default() }
+    }
+
+    fn save(&self, _: &Model) -> SavedActivity {
+        // The cluster keeps the run.
+        SavedActivity::default()
     }
 
     fn hooks(&self) -> Hooks {

@@ -2,10 +2,14 @@
 //!
 //! It is an excursion on a copy of the reported run, so it can show any variant, and the result stays as it is.
 
+mod saved;
 mod story;
 #[cfg(test)]
 mod tests;
 pub mod view;
+
+use crate::model::saved::SavedActivity;
+pub(crate) use saved::{KIND, restore};
 
 use super::what_if::concerns_origin;
 use crate::address::Place;
@@ -20,6 +24,7 @@ use crate::run::report::{Destination, Sight};
 use crate::run::session::Session;
 use kraftscope_core::beats::Subject;
 use kraftscope_core::history::MAX_EVENTS_PER_LINE;
+use saved::SavedVisit;
 
 /// The element id of the caption.
 const CAPTION: &str = "visit-caption";
@@ -32,11 +37,9 @@ pub struct Visit(pub Destination);
 #[derive(Debug)]
 pub(crate) struct VisitState {
     destination: Destination,
+    saved: SavedVisit,
     /// The name of the variant, if the result has several.
     variant: Option<String>,
-    /// The bookmark and the run of the activity beneath it, which a reload returns to.
-    bookmark: Option<String>,
-    text: String,
     status: Status,
 }
 
@@ -51,17 +54,19 @@ impl Activity for VisitState {
     }
 
     fn hooks(&self) -> Hooks {
-        let stored_text =
-            |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        Hooks { intercept, stored_text, ..Hooks::USUAL }
+        Hooks { intercept, ..Hooks::USUAL }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
         model.origin()?.place.clone()
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        self.bookmark.clone()
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &self.saved)
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 
     fn status(&self) -> Status {
@@ -92,13 +97,12 @@ fn start(model: &mut Model, destination: Destination) -> Option<()> {
     let end = last.map_or(history.event(), |last| last.end().event);
     let state = VisitState {
         destination: destination.clone(),
+        saved: SavedVisit::of(&destination, &model.session.names()),
         variant: (report.runs.len() > 1).then(|| run.name.clone()),
-        bookmark: model.bookmark(),
-        text: model.stored_text(),
         status: model.activity.status(),
     };
     let hidden = model.hidden();
-    let origin = Some(model.suspend(Some(FORM)));
+    let origin = Some(model.as_origin(Some(FORM)));
     model.enter(state, Session::of(history));
     model.excursion = Some(Excursion { origin, ending: Ending::Verdict, hidden, ..Excursion::default() });
     model.reel.playlist = playlist;

@@ -69,13 +69,13 @@ fn every_part_leads_to_its_moment_and_back_to_the_same_result() {
     let mut model = result_of(sandbox(), "crash broker-2; crash broker-3");
     model.send(WhyMsg::Toggle);
     let state = |model: &Model| {
-        (model.form(), model.position(), model.session.history().digest(), model.stored_text())
+        (model.form(), model.position(), model.session.history().digest(), model.save_own_stage().run)
     };
     let before = state(&model);
     let mut states = Vec::new();
     for (part, destination) in model.form().expect("a form").destinations {
         model.send(Visit(destination.clone()));
-        assert_eq!((model.position(), &model.stored_text()), (destination.at, &before.3));
+        assert_eq!((model.position(), &model.save_own_stage().run), (destination.at, &before.3));
         if matches!(part, Part::Segment(0, _)) {
             states.push(partition_status(model.session.history().sim(), Default::default()).state.name());
         }
@@ -93,11 +93,11 @@ fn a_missed_goal_has_the_form_and_keeps_its_way_back_after_a_visit() {
     for model in [task, Model::after(ChallengeMsg::Open("16-acknowledged-and-lost".into()))] {
         let mut model = result_of(model, "crash broker-1");
         model.send(WhyMsg::Toggle);
-        let before = (model.place(), model.bookmark(), experiment::prompt_buttons(&model));
+        let before = (model.place(), model.activity.save(&model), experiment::prompt_buttons(&model));
         model.send(Visit(model.form().expect("a form").destinations[&Part::Mark(0, 0)].clone()));
         assert!(model.is_recording() && before.2[0].id == "last-stop");
         model.send(PageMsg::Return);
-        assert_eq!((model.place(), model.bookmark(), experiment::prompt_buttons(&model)), before);
+        assert_eq!((model.place(), model.activity.save(&model), experiment::prompt_buttons(&model)), before);
     }
 }
 

@@ -1,14 +1,15 @@
 //! What-ifs: the answer to a "what if?" in a lesson or a presentation.
 //!
 //! A what-if suspends the activity and plays a changed copy of its run, beat by beat, up to an outcome. A further
-//! assumption adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page's address and stored
-//! state remain those of the suspended activity.
+//! assumption adds to the same what-if. Invariant: nothing beneath a what-if changes, and the page's address remains
+//! that of the suspended activity.
 
 mod assumption;
 mod choices;
 mod offers;
 mod outcome;
 mod route;
+mod saved;
 mod script;
 mod script_run;
 mod seed_search;
@@ -18,6 +19,7 @@ mod variation;
 pub mod view;
 
 pub use assumption::Assumption;
+pub(crate) use saved::{KIND, restore};
 
 use crate::address::Place;
 use crate::i18n::caption::Caption;
@@ -29,6 +31,7 @@ use crate::model::beats::plain;
 use crate::model::excursion::{Ending, Excursion};
 use crate::model::navigation::Section;
 use crate::model::presentation::Cue;
+use crate::model::saved::SavedActivity;
 use crate::model::{ActMsg, ActivityMsg, Effect, Model, Msg, Overlay, PageMsg, PresentMsg, RunMsg};
 use crate::run::session::Session;
 use assumption::Change;
@@ -77,6 +80,8 @@ pub(crate) struct Offers {
 /// A what-if on the stage.
 #[derive(Debug)]
 pub struct WhatIfState {
+    /// The assumptions as the user chose them.
+    steps: Vec<saved::Step>,
     route: Route,
     /// What follows the last beat.
     comparison: OnceCell<Comparison>,
@@ -84,9 +89,6 @@ pub struct WhatIfState {
     timed_offers: Vec<Assumption>,
     /// The offers at that moment, with all of the choices in effect.
     offers: OnceCell<Offers>,
-    /// The bookmark and the run of the activity beneath it, which a reload returns to.
-    bookmark: Option<String>,
-    text: String,
     status: Status,
     syllabus: Rc<Syllabus>,
     /// The number that the page showed for the card.
@@ -139,17 +141,19 @@ impl Activity for WhatIfState {
     }
 
     fn hooks(&self) -> Hooks {
-        let stored_text =
-            |model: &Model| model.activity.get::<Self>().map(|it| it.text.clone()).unwrap_or_default();
-        Hooks { stored_text, report: outcome::report, reported_run: outcome::reported_run, ..DIVERTING }
+        Hooks { report: outcome::report, reported_run: outcome::reported_run, ..DIVERTING }
     }
 
     fn place(&self, model: &Model) -> Option<Place> {
         model.origin()?.place.clone()
     }
 
-    fn bookmark(&self, _: &Model) -> Option<String> {
-        self.bookmark.clone()
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::of(KIND, &self.steps)
+    }
+
+    fn derives_run(&self) -> bool {
+        true
     }
 
     fn status(&self) -> Status {
@@ -282,6 +286,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     if model.activity.get::<WhatIfState>().is_some_and(|it| assumption.undoes(&it.route.choices.variations)) {
         return Err(script_run::IMPOSSIBLE);
     }
+    let steps = saved::steps_with(model, &assumption);
     let (choices, timed_offers) = choices_with(model, assumption);
     let subject = choices.scene();
     let route = Route::of(choices)?;
@@ -291,13 +296,12 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     history.seek(end);
     model.leave_excursion();
     let state = WhatIfState {
+        steps,
         route,
         comparison: OnceCell::new(),
         timed_offers,
         offers: OnceCell::new(),
-        bookmark: model.bookmark(),
         status: model.activity.status(),
-        text: model.stored_text(),
         syllabus: model.profile().syllabus.cloned().unwrap_or_default(),
         card: (model.activity.hooks().script)(model).map(|script| script.card),
         interrupts_demonstration: matches!(model.cue(), Some(Cue::Demonstration(_))),
@@ -306,7 +310,7 @@ fn start_what_if(model: &mut Model, assumption: Assumption) -> Result<(), &'stat
     let needs_readers = model.hidden().contains(&Sign::HighWatermark);
     let is_revealed = |sign: &Sign| REVEALED.contains(sign) || (needs_readers && *sign == Sign::Readers);
     let hidden = Rc::new(model.hidden().iter().copied().filter(|sign| !is_revealed(sign)).collect());
-    let origin = Some(model.suspend(Some(MAIN_BUTTON)));
+    let origin = Some(model.as_origin(Some(MAIN_BUTTON)));
     model.enter(state, Session::of(history));
     model.excursion =
         Some(Excursion { origin, skips_from, ending: Ending::Outcome, hidden, ..Excursion::default() });

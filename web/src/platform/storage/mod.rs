@@ -1,8 +1,9 @@
 //! Browser storage, divided by who can change a value.
 //!
 //! - [`Work`] is shared by all tabs. [`update`] is the only way to write it.
-//! - A tab's run is copied for the next tab, unless that would replace a newer run: see `RunSlot`.
-//! - `save` writes a preference, or else a value that no other tab can see, such as a draft.
+//! - A tab's page is copied for the next tab, unless that would replace a newer one: see `RunSlot`.
+//! - `save` writes a preference, or else a value that no other tab can see, such as a half-typed line. Those
+//!   whose names start with `view.` are part of that copy.
 //!
 //! An embedded page starts with empty storage and keeps its values only in memory. So does a SCORM package, apart from
 //! the student's unfinished items.
@@ -43,9 +44,6 @@ fn area_of(name: &str) -> Area {
 
 /// The text of any value, including changes that the browser has refused.
 pub(crate) fn load(name: &str) -> Option<String> {
-    if run::KEYS.contains(&name) {
-        return run::area().get(name);
-    }
     let refused = REFUSED.with_borrow(|refused| refused.get(name).cloned());
     refused.or_else(|| Area::Tab.get(name)).or_else(|| work::text(name))
 }

@@ -43,6 +43,28 @@ pub(crate) fn stored(name: &str) -> Option<String> {
     Area::Shared.get(name)
 }
 
+/// The text of everything that a new tab would find.
+pub(crate) fn all_shared() -> String {
+    Area::Shared.names().iter().filter_map(|name| stored(name)).collect()
+}
+
+/// Discards what only the current tab has.
+pub(crate) fn close_tab() {
+    Tab::default().switch();
+}
+
+/// Runs `work` in another browser, which has stored nothing.
+pub(crate) fn elsewhere<T>(work: impl FnOnce() -> T) -> T {
+    let areas = MEMORY.take();
+    let unsaved = UNSAVED.take();
+    let history = crate::platform::history::testing::HISTORY.take();
+    let result = work();
+    MEMORY.set(areas);
+    UNSAVED.set(unsaved);
+    crate::platform::history::testing::HISTORY.set(history);
+    result
+}
+
 /// Switches to a new browser.
 pub(crate) fn clear() {
     MEMORY.take();

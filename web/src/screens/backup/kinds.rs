@@ -2,13 +2,14 @@
 //! `backup.kind.NAME`.
 
 use crate::model::coursework::PROGRESS;
+use crate::model::shelf::KeptWork;
 use crate::platform::storage::{self, ReadError, Work};
 use crate::screens::drafts::Drafts;
 use crate::screens::grading::Decisions;
 use crate::screens::incident::Logbook;
 use crate::screens::lab::Notebook;
 use crate::screens::records::Records;
-use crate::screens::{Context, Screens, drill, homework, incident};
+use crate::screens::{Context, Screens, drill, homework, incident, shelf};
 
 const KINDS: &[Kind] = &[
     Kind::of::<Drafts>("drafts.", |_, _| {}),
@@ -25,7 +26,10 @@ const KINDS: &[Kind] = &[
         import: |_, record| storage::import::<Records>(PROGRESS, record),
         ..Kind::of::<Records>("progress.", |screens, cx| screens.records.load(cx.model))
     },
-    Kind::of::<homework::SavedRun>("unfinished.", |screens, _| screens.homework.reopen_challenge()),
+    Kind::of::<KeptWork>(shelf::KEY, |_, cx| {
+        shelf::load(cx.model);
+        cx.model.shelf.close_attempt();
+    }),
 ];
 
 /// How the pieces of one [`Work`] are loaded.

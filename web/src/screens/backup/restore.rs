@@ -5,10 +5,11 @@ use super::title;
 use super::work::{self, ATTEMPT, EARLIER_RUN, OPEN_HOMEWORK, PLAN, RUN, TASK, Work};
 use crate::activities::compare::CompareMsg;
 use crate::activities::open::Open;
-use crate::activities::open::OpenMsg;
+use crate::activities::restore::{RestoreMsg, migrate};
 use crate::address::{Page, Place};
 use crate::model::coursework::homework::Homework;
-use crate::model::{Model, Msg, Notice, PageMsg};
+use crate::model::saved::{SavedFrame, SavedStage};
+use crate::model::{Effect, Model, Msg, Notice, PageMsg};
 use crate::platform::storage::ReadError;
 use crate::screens::{Command, Context, Screens, assign, drafts, plan};
 use kraftscope_core::compare::Dimension;
@@ -34,8 +35,10 @@ pub(super) struct Restore {
 #[derive(Debug)]
 enum Step {
     Send(Msg),
-    /// Keep this run as the user's own, behind the one that is shown.
-    KeepRun(String),
+    /// Make the run with this text the user's own.
+    Run(String),
+    /// Open this frame above it.
+    Frame(Box<SavedFrame>),
 }
 
 impl Restore {
@@ -81,7 +84,12 @@ impl Restore {
             }
             match self.steps.pop_front() {
                 Some(Step::Send(msg)) => cx.send(msg),
-                Some(Step::KeepRun(text)) => cx.model.restore_own_run(text),
+                Some(Step::Run(text)) => {
+                    let kept = cx.model.shelf.kept.runs.iter().find(|kept| kept.run == text).cloned();
+                    cx.model.show_stored_run(kept.unwrap_or_else(|| SavedStage::of_run(text, None)));
+                    cx.perform(vec![Effect::Save]);
+                }
+                Some(Step::Frame(frame)) => cx.send(RestoreMsg::frame(*frame, cx.model)),
                 None => {
                     if self.outcome.key == LOADED && !self.left_out.is_empty() {
                         self.outcome =
@@ -159,22 +167,17 @@ fn steps(loaded: &Work, all: &Work, model: &Model) -> Vec<Step> {
     steps
 }
 
+/// Opens the user's own run, an attempt above it, and a comparison above that.
 fn replay(all: &Work) -> Vec<Step> {
-    let load = |text: &String| Step::Send(OpenMsg::Text(text.clone()).into());
-    let keep = |name: &str| all.get(name).cloned().map(Step::KeepRun);
-    let attempt = all.get(ATTEMPT).and_then(|text| serde_json::from_str::<Vec<String>>(text).ok());
-    let mut steps = Vec::new();
-    if let Some([run, bookmark]) = attempt.as_deref() {
-        steps.push(load(run));
-        let comparison = all.get(RUN).filter(|text| Dimension::of_text(text).is_some());
-        steps.extend(keep(if comparison.is_some() { EARLIER_RUN } else { RUN }));
-        steps.push(Step::Send(OpenMsg::Resume(bookmark.clone()).into()));
-        // Closing the comparison returns to the attempt.
-        steps.extend(comparison.map(|text| Step::Send(CompareMsg::Load(text.clone()).into())));
-    } else {
-        steps.extend(all.get(EARLIER_RUN).map(load));
-        steps.extend(all.get(RUN).map(load));
-    }
-    steps.extend(keep(EARLIER_RUN));
+    let runs = [EARLIER_RUN, RUN].into_iter().filter_map(|name| all.get(name).cloned());
+    let (comparisons, runs): (Vec<_>, Vec<_>) = runs.partition(|text| Dimension::of_text(text).is_some());
+    let attempt =
+        all.get(ATTEMPT).and_then(|text| match serde_json::from_str::<Vec<String>>(text).as_deref() {
+            Ok([run, bookmark]) => migrate::frame(run.clone(), None, bookmark),
+            _ => serde_json::from_str(text).ok(),
+        });
+    let mut steps = Vec::from_iter(runs.into_iter().map(Step::Run));
+    steps.extend(attempt.map(|frame| Step::Frame(Box::new(frame))));
+    steps.extend(comparisons.into_iter().map(|text| Step::Send(CompareMsg::Load(text).into())));
     steps
 }

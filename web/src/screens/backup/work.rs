@@ -4,12 +4,12 @@ use super::kinds::Kind;
 use crate::activities::compare;
 use crate::model::Model;
 use crate::model::coursework::PROGRESS;
+use crate::model::shelf::Change;
 use crate::platform::storage;
 use crate::run::session::{Session, has_actions};
-use crate::screens::{assign, drafts, plan};
+use crate::screens::{assign, drafts, plan, shelf};
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_grading::Task;
-use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The text of each piece, by its name: a kind, and for most kinds a dot and a subject, as in `lab.vote`.
@@ -17,9 +17,9 @@ pub(super) type Work = BTreeMap<String, String>;
 
 /// The user's own run.
 pub(super) const RUN: &str = "run";
-/// The run that a link or a comparison has replaced.
+/// The run that a comparison has suspended, or a link has replaced.
 pub(super) const EARLIER_RUN: &str = "earlier-run";
-/// The open challenge: a JSON array of its run and its bookmark.
+/// The frame of the open challenge. Before format 5, it is a JSON array of its run and its bookmark.
 pub(super) const ATTEMPT: &str = "attempt";
 /// With a subject, the lecturer's plan of that name. Before format 5 also an edited built-in plan, and without a subject
 /// the address of the open one.
@@ -71,8 +71,14 @@ pub(super) fn collect(model: &Model) -> Work {
             .map(|homework| (OPEN_HOMEWORK.to_owned(), homework.text.to_string())),
     );
     if model.profile().is_attempt {
-        let attempt = Value::from(vec![model.text(), model.bookmark().unwrap_or_default()]);
-        work.insert(ATTEMPT.to_owned(), attempt.to_string());
+        work.extend(serde_json::to_string(&model.save_frame()).map(|frame| (ATTEMPT.to_owned(), frame)));
+    }
+    // A run's text lacks its branches.
+    let own = model.save_own_stage();
+    if own.has_branches() {
+        let mut kept = model.shelf.kept.clone();
+        kept.apply(&Change::KeepRun(own));
+        work.insert(shelf::KEY.to_owned(), storage::Work::write(&kept));
     }
     work.extend([RUN, EARLIER_RUN].map(str::to_owned).into_iter().zip(own_runs(model)));
     work
@@ -81,12 +87,10 @@ pub(super) fn collect(model: &Model) -> Work {
 /// The user's comparison and the runs that they have changed, the latest first.
 fn own_runs(model: &Model) -> Vec<String> {
     let mut runs = Vec::new();
-    if !model.is_guided() && !model.is_comparing() && !model.is_untouched_welcome() {
-        runs.push(model.text());
+    if !model.is_untouched_welcome() {
+        runs.push(model.own_stage().text());
     }
-    runs.extend(model.own_text().map(|text| text.to_string()));
     runs.retain(|text| !is_default_run(text));
-    runs.dedup();
     compare::latest_text(model).into_iter().chain(runs).collect()
 }
 

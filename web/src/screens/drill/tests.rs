@@ -346,8 +346,7 @@ fn a_drill_of_the_open_homework_is_graded_only_if_it_is_opened_from_the_list() {
     let task = kraftscope_grading::Task::read("task 4\nitem drill vote-2\n").expect("a task");
     let is_graded = |page: &TestPage| page.screens.drill.active_round.as_ref().expect("a round").is_homework;
     let reload = |page: &mut TestPage| {
-        let bookmark = page.model.bookmark().expect("an open round");
-        page.send(crate::activities::open::OpenMsg::Resume(bookmark));
+        page.send(crate::activities::restore::RestoreMsg::Place(page.model.save_place().into()));
     };
     let mut page = TestPage::open(&Place::Task(task.text()).to_string());
     for _ in 0..2 {

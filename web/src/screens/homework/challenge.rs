@@ -29,8 +29,9 @@ fn open_task(model: &Model) -> Option<&TaskState> {
 /// Erases the work on the open task, and starts it again.
 pub(in crate::screens) fn restart(cx: &mut Context<'_>) {
     if let Some(open) = open_task(cx.model) {
-        super::unfinished::erase(&open.task, "");
-        Attempt::start_over(&open.task);
+        let task = std::rc::Rc::clone(&open.task);
+        Attempt::start_over(&task);
+        cx.model.erase_attempts(&task);
     }
     cx.send(TaskMsg::Restart);
 }

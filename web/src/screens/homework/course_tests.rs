@@ -112,7 +112,7 @@ fn a_long_written_answer_is_never_lost() {
 
 #[test]
 fn an_unfinished_challenge_continues_on_the_next_visit() {
-    const KEY: &str = "unfinished.02-another-leader";
+    const KEY: &str = "runs";
     let open = TaskMsg::Item("challenge 02-another-leader".into());
     let mut page = visit(PLAIN, "", "");
     page.send(open.clone());
@@ -125,4 +125,20 @@ fn an_unfinished_challenge_continues_on_the_next_visit() {
     assert_eq!(next.model.session.interventions(), page.model.session.interventions());
     next.send(TimeMsg::Until("leader orders-0 = broker-2".into()));
     assert_eq!((report(&next).progress.points, storage::load(KEY)), (5, Some(String::new())));
+}
+
+#[test]
+fn an_unfinished_challenge_of_an_earlier_release_continues() {
+    const KEY: &str = "unfinished.02-another-leader";
+    let open = TaskMsg::Item("challenge 02-another-leader".into());
+    let mut page = visit(PLAIN, "", "");
+    page.send(open.clone());
+    page.send(ActMsg::Line("crash broker-1".into()));
+    let old = serde_json::json!({"format": 1, "run": page.model.text(), "bookmark": "level 0,0, 02-another-leader"});
+
+    let mut next = visit(PLAIN, "", "");
+    storage::testing::plant(KEY, &old.to_string());
+    next.send(open);
+    assert_eq!(next.model.session.interventions(), page.model.session.interventions());
+    assert_eq!((next.model.shelf.kept.attempts.len(), storage::load(KEY)), (1, Some(String::new())));
 }

@@ -11,11 +11,11 @@ mod course_tests;
 mod drill_tests;
 mod drills;
 mod form;
+mod migrate;
 mod state;
 mod stored;
 #[cfg(test)]
 mod tests;
-mod unfinished;
 mod view;
 
 pub(super) use attempt::{Attempt, import, names_differ};
@@ -23,7 +23,6 @@ pub(super) use challenge::restart as restart_challenge;
 pub use form::{Form, FormMsg};
 pub(super) use form::{hand_in_form, to_replies};
 pub use state::Progress;
-pub(super) use unfinished::SavedRun;
 pub(crate) use view::{banner, list_button, view};
 
 use super::incident::Logbook;
@@ -42,7 +41,6 @@ use kraftscope_tutorials::{Item, ItemKind};
 use serde::{Deserialize, Serialize};
 use state::State;
 use std::rc::Rc;
-use unfinished::Unfinished;
 
 const VIEW: &str = "view.homework";
 
@@ -137,7 +135,6 @@ pub struct Homework {
     course: Option<bool>,
     /// That work was abridged, and this browser lacks the rest.
     is_partial: bool,
-    unfinished: Unfinished,
     banner: Option<(String, String)>,
 }
 
@@ -175,7 +172,7 @@ impl Homework {
 
     pub(super) fn sync(&mut self, cx: &mut Context<'_>) {
         let is_stale = std::mem::take(&mut self.is_stale);
-        self.unfinished.sync(cx);
+        migrate::continue_unfinished(cx);
         self.challenge.sync(is_stale, cx);
         let Some(homework) = &mut cx.model.coursework.homework else {
             self.task = None;
@@ -261,11 +258,6 @@ impl Homework {
     /// Makes the next `sync` read the stored work, which another tab or a backup may have changed.
     pub(super) const fn reload(&mut self) {
         self.is_stale = true;
-    }
-
-    /// Makes the next `sync` treat the open challenge as just opened, so that it continues a backup's run.
-    pub(super) fn reopen_challenge(&mut self) {
-        self.unfinished = Unfinished::default();
     }
 
     fn change(&mut self, cx: &mut Context<'_>, change: impl Fn(&mut State) + 'static) {
@@ -363,10 +355,10 @@ impl Homework {
                     match item.kind {
                         ItemKind::Incident => Logbook::erase(&attempt_key(&task, &item.name)),
                         ItemKind::Lab => Notebook::erase(&item.name),
-                        ItemKind::Challenge => unfinished::erase(&task, &item.name),
-                        ItemKind::Lesson | ItemKind::Drill => {}
+                        ItemKind::Challenge | ItemKind::Lesson | ItemKind::Drill => {}
                     }
                 }
+                cx.model.erase_attempts(&task);
                 self.show(&task, Attempt::start_over(&task), cx);
                 self.update(HomeworkMsg::Confirm(false), cx);
             }

@@ -78,7 +78,7 @@ impl Plans {
 
     /// Whether the model presents a plan whose slides have yet to be rebuilt.
     pub(in crate::screens) fn is_resuming(&self, model: &Model) -> bool {
-        self.class.is_none() && model.cue_index().is_some()
+        model.awaits_plan()
     }
 
     pub(super) fn follow_class(&mut self, cx: &mut Context<'_>) {
@@ -104,12 +104,19 @@ impl Plans {
         if self.key.as_ref().is_none_or(|(open, _)| *open != address) {
             return self.request_plan(address, cx);
         }
+        if matches!(self.open, Some(Err(_))) {
+            return cx.send(PresentMsg::Toggle);
+        }
         let Some(open) = self.taught(cx.model) else { return };
         let start = Bookmark::of(&open.plan).filter(|_| self.memory.has_begun);
         let (mut class, _) = Class::begin(open, start.as_ref(), self.memory.seed, cx.model.lang);
         if let Some(start) = start {
             class.resume(cue, &start);
         }
+        if let Some(plan) = &mut cx.model.presentation.plan {
+            plan.cues = class.cues();
+        }
+        cx.run(Command::Render);
         self.class = Some(class);
         self.request_codes(cx);
         self.awaits_notes = self.memory.had_notes;

@@ -17,16 +17,6 @@ use kraftscope_core::note::NoteLane;
 use std::ops::Range;
 use yew::prelude::*;
 
-/// The lanes that can be toggled, in button order. `None` represents notes without a lane.
-pub(super) const LANES: [Option<NoteLane>; 6] = [
-    Some(NoteLane::Elections),
-    Some(NoteLane::Isr),
-    Some(NoteLane::Commits),
-    Some(NoteLane::Clients),
-    Some(NoteLane::Faults),
-    None,
-];
-
 /// Height of a row in CSS pixels.
 const ROW: f64 = 24.0;
 /// Extra rows rendered above and below the visible ones.

@@ -151,7 +151,7 @@ fn events(model: &Model) -> EventsView {
     EventsView {
         event: model.session.event(),
         rows: Same(filter.found()),
-        lanes: super::events::LANES.into_iter().filter(|lane| filter.shows(*lane)).collect(),
+        lanes: crate::model::filter::LANES.into_iter().filter(|lane| filter.shows(*lane)).collect(),
         query: filter.query().to_owned(),
         node: filter.node(),
         partition: filter.partition(),

@@ -1,10 +1,11 @@
 //! The active tab's tools in the dock header: zoom, loop and branches for the timeline, and the filter for events.
 
 use super::axis;
-use super::events::{self, LANES};
+use super::events;
 use super::state::{EventsView, Panel, TimelineView, end_time};
 use crate::i18n::{Lang, t, tr};
 use crate::model::filter::FilterMsg;
+use crate::model::filter::LANES;
 use crate::model::{PageMsg, Tab, TimeMsg};
 use crate::run::marks::{Scale, lane_name};
 use crate::run::session::BranchInfo;

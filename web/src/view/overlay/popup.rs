@@ -17,6 +17,7 @@ use crate::model::{
 };
 use crate::platform::{about, dom};
 use crate::run::select::WindowPoint;
+use crate::run::session::Session;
 use crate::screens::{AppMsg, Screens, backup, whiteboard};
 use crate::view::props::Dispatcher;
 use crate::view::transport::{paces, steps};
@@ -57,6 +58,7 @@ pub(super) fn popup(
         Popup::Mode => ("modes", list.modes(model)),
         Popup::Faults => ("faults", list.faults(model)),
         Popup::Speed => ("speed", list.speed(model)),
+        Popup::Runs => ("run-list", list.runs(model)),
         Popup::Branches => ("branch-list", list.branches(model)),
         Popup::Setting(Setting::Sending(producer)) => {
             list.items(menu::sending::items(producer, model));
@@ -186,6 +188,19 @@ impl List<'_> {
         "branch.title"
     }
 
+    fn runs(&mut self, model: &Model) -> &'static str {
+        for (number, kept) in model.earlier_runs().into_iter().enumerate() {
+            let name = Session::name_of(&kept.run, model.lang).unwrap_or_default();
+            self.choice(
+                &format!("to-run-{number}"),
+                name.into(),
+                None,
+                RunMsg::Reopen(kept.run.clone()).into(),
+            );
+        }
+        "more.runs"
+    }
+
     fn faults(&mut self, model: &Model) -> &'static str {
         if menu::demonstrated_partition(model).is_some() {
             self.entries.push(text("li", "note", tr(self.lang, "menu.sends-record")));
@@ -276,6 +291,9 @@ impl List<'_> {
         }
         if model.page.is_none() {
             self.action("more-share", "header.share", LinkMsg::Share);
+        }
+        if backup::is_available(model) && !model.earlier_runs().is_empty() {
+            self.action("more-runs", "more.runs", PageMsg::Open(Overlay::Popup(Popup::Runs, at)));
         }
         if backup::is_available(model) {
             self.action("more-backup", "backup.title", PageMsg::Open(Overlay::Backup));

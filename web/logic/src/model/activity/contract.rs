@@ -6,8 +6,11 @@ use crate::i18n::caption::Caption;
 use crate::model::Model;
 use crate::model::experiment::Scope;
 use crate::model::navigation::Section;
+use crate::model::saved::SavedActivity;
 use kraftscope_core::beats::Beat;
+use kraftscope_core::history::seal;
 use kraftscope_core::id::NodeId;
+use kraftscope_grading::Task;
 use kraftscope_scenes::Hit;
 use kraftscope_tutorials::{Goal, Lesson, Syllabus};
 use kraftscope_words::Sign;
@@ -45,8 +48,26 @@ pub trait Activity: Any {
         None
     }
 
-    /// What it needs to resume after a reload, in addition to its run.
-    fn bookmark(&self, _: &Model) -> Option<String> {
+    /// What it needs to open again after a reload, in addition to its stage.
+    fn save(&self, model: &Model) -> SavedActivity;
+
+    /// Whether it builds its run again after a reload, so that the run's text is not stored.
+    fn derives_run(&self) -> bool {
+        false
+    }
+
+    /// Whether its run is on the stage. A screen may have to fetch it first.
+    fn has_run(&self) -> bool {
+        true
+    }
+
+    /// Whether the user has built something in its run, which then outlasts it as an earlier run.
+    fn leaves_run(&self, _: &Model) -> bool {
+        false
+    }
+
+    /// The user's work in it, if that is to outlast the activity.
+    fn attempt(&self, _: &Model) -> Option<Attempt> {
         None
     }
 
@@ -81,6 +102,34 @@ impl dyn Activity {
 
     pub fn get_mut<A: Activity>(&mut self) -> Option<&mut A> {
         (self as &mut dyn Any).downcast_mut()
+    }
+}
+
+/// Work in an activity, such as the moves in a challenge.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Attempt {
+    /// The name under which the shelf keeps it.
+    pub key: String,
+    /// How far it has come. An attempt at 0 is not kept, and a backup keeps the higher one.
+    pub progress: u32,
+}
+
+impl Attempt {
+    /// An attempt at what has this name. Inside homework it is another attempt than outside, and a class has none.
+    pub fn at(name: &str, progress: u32, model: &Model) -> Option<Attempt> {
+        let homework = model.homework_item().and(model.coursework.homework.as_ref());
+        let prefix = homework.map(|homework| Attempt::prefix(&homework.task)).unwrap_or_default();
+        (!model.presentation.is_on).then(|| Attempt { key: format!("{prefix}{name}"), progress })
+    }
+
+    /// The start of the keys of all attempts within this homework.
+    pub fn prefix(task: &Task) -> String {
+        format!("task {} ", task.id())
+    }
+
+    /// A name for a lesson or a challenge that a user has written: its checksum.
+    pub fn name_of_text(text: &str) -> String {
+        seal(text.to_owned()).split_whitespace().next_back().unwrap_or_default().to_owned()
     }
 }
 
@@ -146,4 +195,8 @@ impl Profile<'_> {
 #[derive(Debug)]
 pub struct Sandbox;
 
-impl Activity for Sandbox {}
+impl Activity for Sandbox {
+    fn save(&self, _: &Model) -> SavedActivity {
+        SavedActivity::default()
+    }
+}

@@ -6,7 +6,6 @@ use crate::i18n::Lang;
 use crate::model::{ActMsg, Effect, Model, Msg, PresentMsg, TimeMsg, experiment};
 use crate::run::playback;
 use crate::run::report::Report;
-use crate::run::session::Session;
 use kraftscope_core::history::History;
 use kraftscope_core::world::action::Action;
 use std::rc::Rc;
@@ -30,8 +29,6 @@ pub struct Hooks {
     pub judge: fn(&mut Model) -> Option<Effect>,
     /// Runs when a run has loaded, or else has failed to.
     pub on_loaded: fn(&mut Model, bool),
-    /// Receives its run after it has been left or replaced.
-    pub on_ended: fn(&mut Model, Session),
     /// Continues `Job::Stage` for this many events. Returns the percentage, unless it is done.
     pub stage: fn(&mut Model, u64) -> Option<u32>,
     /// Lists the assets that the activity needs in a language.
@@ -40,8 +37,6 @@ pub struct Hooks {
     pub translate: fn(&mut Model),
     /// Writes the text to share.
     pub text: fn(&Model) -> String,
-    /// Writes the run to store for a reload.
-    pub stored_text: fn(&Model) -> String,
     /// Lists the lines that have led to the run, if it is scripted.
     pub script: fn(&Model) -> Option<CardScript<'_>>,
     /// Finds the result, if one is on the screen.
@@ -61,12 +56,10 @@ impl Hooks {
         on_report: |_, _| {},
         judge: |_| None,
         on_loaded: Model::on_loaded,
-        on_ended: |_, _| {},
         stage: |_, _| None,
         files: |_, _| Vec::new(),
         translate: |_| {},
         text: Model::run_text,
-        stored_text: Model::text,
         script: |_| None,
         report: experiment::report,
         reported_run: |model, _| Some(model.session.history().clone()),

@@ -1,6 +1,7 @@
 //! Carries the messages that activities define.
 
 use crate::address::Place;
+use crate::model::saved::SavedPlace;
 use crate::model::{Effect, Model, Msg};
 use std::any::Any;
 use std::fmt::{self, Debug};
@@ -25,16 +26,14 @@ pub trait ActivityMsg: ErasedMsg {
 }
 
 /// What a message means to the activity that is open.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Intent<'a> {
     /// It opens or uses an activity.
     Use,
     /// It follows a link to this place.
     Visit(&'a Place),
-    /// It resumes the activity with this bookmark.
-    Resume(&'a str),
-    /// It returns to the user's own run.
-    Close,
+    /// It restores these frames.
+    Restore(&'a SavedPlace),
     /// It runs variants of the cluster.
     Vary,
     /// It ends no excursion and waits for no job.

@@ -1,6 +1,6 @@
-//! The user's current activity, and the stack of suspended activities beneath it.
+//! The stack of frames. A frame is an activity and the stage that it drives.
 //!
-//! The bottom of the stack is the user's own run. Every other activity has its own run, and a [`Rank`].
+//! The bottom of the stack is the user's own run. Every other activity has its own stage, and a [`Rank`].
 //! Only this module changes the activity, mainly in `Model::enter`, `Model::leave` and `Model::adopt_run`.
 //!
 //! Invariant: the stack holds at most one guided activity, apart from an excursion at its top, and never two
@@ -16,21 +16,18 @@ mod hooks;
 mod message;
 mod permissions;
 
-pub use contract::{Activity, Profile, Rank, Sandbox, Status};
+pub use contract::{Activity, Attempt, Profile, Rank, Sandbox, Status};
 pub use hooks::{CardScript, Hooks};
 pub use message::{ActivityMsg, ErasedMsg, Intent};
 pub use permissions::{Act, Explain, Permissions, Seek};
 
 use super::Model;
-use super::excursion::Excursion;
-use super::panels::Panels;
-use crate::run::reel::playlist::Playlist;
+use super::saved::SavedFrame;
+use super::stage::Stage;
+use crate::run::playback::Report;
 use crate::run::session::Session;
-use crate::run::variant::beside::Beside;
-use kraftscope_core::beats::Subject;
 use std::mem;
 use std::ops::{Deref, DerefMut};
-use std::rc::Rc;
 
 /// The id of the primary button of a card.
 pub const MAIN_BUTTON: &str = "lesson-main";
@@ -61,38 +58,13 @@ impl DerefMut for OpenActivity {
     }
 }
 
-/// A run that is not shown.
+/// An activity and its stage. It resumes exactly as it was when the user leaves the frame above it.
 #[derive(Debug)]
-pub struct StoredRun {
-    text: Rc<str>,
-    /// `None` for a run loaded from browser storage, which is replayed on demand.
-    session: Option<Box<Session>>,
-}
-
-impl StoredRun {
-    fn of(session: Session) -> StoredRun {
-        StoredRun { text: session.text().into(), session: Some(Box::new(session)) }
-    }
-
-    pub fn into_session(self) -> Option<Session> {
-        self.session.map(|session| *session).or_else(|| Session::load(&self.text).ok())
-    }
-}
-
-/// An activity that resumes when the user leaves the one above it.
-#[derive(Debug)]
-pub(super) struct Suspended {
+pub(super) struct Frame {
     activity: Box<dyn Activity>,
-    excursion: Option<Excursion>,
-    beside: Option<Beside>,
-    playlist: Option<Playlist>,
-    /// `None` after a reload if the browser had not stored the run. The displayed run is then kept.
-    run: Option<StoredRun>,
-    subject: Subject,
-    sequence_open: bool,
-    left_open: bool,
-    right_open: bool,
-    dock_open: bool,
+    stage: Stage,
+    /// What a reload restores.
+    pub(super) saved: SavedFrame,
 }
 
 impl Model {
@@ -109,6 +81,11 @@ impl Model {
     /// Whether a lesson, a challenge or an exercise is open, even below an excursion.
     pub(super) fn has_prepared_run(&self) -> bool {
         self.stack().any(|activity| activity.profile().rank == Rank::Guided)
+    }
+
+    /// Whether the only frame above the user's own run is a lesson, a challenge or the like.
+    pub fn has_only_guided_frame(&self) -> bool {
+        self.suspended.len() == 1 && self.profile().rank == Rank::Guided
     }
 
     /// Whether the stage shows several variants of the run.
@@ -131,60 +108,51 @@ impl Model {
         std::iter::once(&*self.activity).chain(self.suspended.iter().rev().map(|below| &*below.activity))
     }
 
-    /// The open activity and its progress, for restoring them after a reload.
-    pub fn bookmark(&self) -> Option<String> {
-        self.activity.bookmark(self).or_else(|| self.assets.bookmark())
+    /// The stage of the user's own run.
+    pub fn own_stage(&self) -> &Stage {
+        self.suspended.first().map_or(&self.stage, |bottom| &bottom.stage)
     }
 
-    /// Starts an activity on this run. It suspends the activities that its rank does not replace.
+    /// Starts an activity on this run. It suspends the frames that its rank does not replace.
     pub fn enter(&mut self, activity: impl Activity, session: Session) {
-        // Interrupting a script would leave its card in an intermediate state.
-        self.skip();
+        let Profile { rank, is_narrated, sidebar, .. } = activity.profile();
         self.forget_welcome();
-        let mut shown = Some(StoredRun::of(mem::replace(&mut self.session, session)));
-        while self.is_replaced_by(activity.profile().rank) {
-            let on_ended = self.activity.hooks().on_ended;
-            let Some(below) = self.pop() else { break };
-            if let Some(ended) = mem::replace(&mut shown, below).and_then(|run| run.session) {
-                on_ended(self, *ended);
-            }
+        while self.is_replaced_by(rank) {
+            self.pop();
         }
-        self.push(activity, shown);
-        self.overlay = None;
-        self.player.loop_range = None;
-        self.reset_view();
-    }
-
-    /// Restores an activity after a reload. The displayed run belongs to the activity, and the user's own run is in
-    /// browser storage.
-    pub fn reenter(&mut self, activity: impl Activity) {
+        self.welcome &= rank == Rank::Excursion;
+        self.playback.pause();
+        self.shelf.close_attempt();
+        let saved = self.save_frame();
+        let mut stage = Stage::of(session);
+        stage.panels = self.panels.above(rank);
+        // Only a what-if continues in the view that it started from.
+        if rank == Rank::Excursion && is_narrated {
+            stage.sequence_view.is_open = self.sequence_view.is_open;
+            stage.sequence_view.hides_values = self.sequence_view.is_open && self.sequence_view.hides_values;
+        }
+        let below = self.swap_frame(Frame { activity: Box::new(activity), stage, saved });
+        self.suspended.push(below);
         if self.is_guided() {
-            self.activity.0 = Box::new(activity);
-            self.excursion = None;
-            self.beside = None;
-            self.reel.playlist = None;
-        } else {
-            let own = self.own_run.take();
-            self.push(activity, own);
+            self.suspended_card = None;
+            self.show_left(sidebar.is_some());
         }
-        self.welcome = false;
+        self.overlay = None;
+        self.reset_view();
     }
 
     /// Ends the current activity and resumes the one beneath it, paused. Does nothing at the bottom of the stack.
     pub fn leave(&mut self) {
         self.assets.forget();
-        let on_ended = self.activity.hooks().on_ended;
-        let Some(run) = self.pop() else { return };
-        if let Some(session) = run.and_then(StoredRun::into_session) {
-            let ended = mem::replace(&mut self.session, session);
-            on_ended(self, ended);
+        if self.pop().is_none() {
+            return;
         }
-        if self.profile().sidebar.is_some() {
-            self.show_left(true);
+        self.page = None;
+        self.playback.report(Report::Jumped);
+        // After a reload, a run beneath a lesson is loaded only now.
+        if self.restoring.is_some() {
+            self.finish_job();
         }
-        self.playback.pause();
-        self.reset_view();
-        self.follow();
     }
 
     /// Ends the lesson, challenge or claim, and any comparison above it.
@@ -195,14 +163,27 @@ impl Model {
         }
     }
 
-    /// Ends every activity above the bottom of the stack, but keeps showing the current run. Returns the user's own run,
-    /// if it was suspended.
-    pub fn adopt_run(&mut self) -> Option<StoredRun> {
-        self.playback.lift_limit();
-        let subject = self.reel.subject;
-        let own = std::iter::from_fn(|| self.pop()).last().flatten();
-        self.reel.subject = subject;
-        own
+    /// Ends every activity above the user's own run.
+    pub fn leave_all(&mut self) {
+        while !self.suspended.is_empty() {
+            self.leave();
+        }
+    }
+
+    /// Ends every activity, and makes the displayed run the user's own. The run that it replaces is kept.
+    pub fn adopt_run(&mut self) {
+        let Some(below) = self.suspended.pop() else { return };
+        let mut shown = self.swap_frame(below);
+        while self.pop().is_some() {}
+        self.set_own_run_aside();
+        shown.stage.succeed(&mut self.stage);
+        shown.stage.run_id = self.shelf.new_run_id();
+        shown.stage.panels = self.panels.clone();
+        shown.stage.excursion = None;
+        shown.stage.beside = None;
+        shown.stage.reel.playlist = None;
+        shown.stage.playback.lift_limit();
+        self.stage = shown.stage;
     }
 
     fn is_replaced_by(&self, next: Rank) -> bool {
@@ -217,62 +198,24 @@ impl Model {
         self.stack().any(|activity| matches!(activity.profile().rank, Rank::Guided | Rank::Excursion))
     }
 
-    /// Suspends the current activity with this run, and closes the panels that the next one does not need.
-    fn push(&mut self, next: impl Activity, run: Option<StoredRun>) {
-        let Panels { left_open, right_open, dock_open, .. } = self.panels;
-        let activity = mem::replace(&mut self.activity.0, Box::new(next));
-        self.suspended.push(Suspended {
-            activity,
-            excursion: self.excursion.take(),
-            beside: self.beside.take(),
-            playlist: self.reel.playlist.take(),
-            run,
-            subject: self.reel.subject,
-            sequence_open: self.sequence_view.is_open,
-            left_open,
-            right_open,
-            dock_open,
-        });
-        self.panels.right_open = false;
-        self.panels.has_tools = false;
-        self.zoomed = false;
-        self.reel.subject = Subject::Cluster;
-        // Only a what-if continues in the view that it started from.
-        self.sequence_view.is_open &= self.profile().rank == Rank::Excursion && self.profile().is_narrated;
-        self.sequence_view.hides_values &= self.sequence_view.is_open;
-        if self.is_guided() {
-            self.panels.dock_open = false;
-            // Watching the whiteboard's answers must not discard what the user did with a drawing.
-            self.previous.take_if(|run| !run.has_actions_after_drawing());
-            self.suspended_card = None;
-            self.show_left(self.profile().sidebar.is_some());
-        } else {
-            self.panels.left_open = false;
-            self.panels.phone_panel = None;
-        }
+    /// Opens a frame, and returns the one that was open.
+    fn swap_frame(&mut self, mut frame: Frame) -> Frame {
+        frame.stage.succeed(&mut self.stage);
+        mem::swap(&mut self.activity.0, &mut frame.activity);
+        mem::swap(&mut self.stage, &mut frame.stage);
+        frame
     }
 
-    /// Drops the current activity and reopens the panels that it closed. Returns the run of the activity beneath it.
-    fn pop(&mut self) -> Option<Option<StoredRun>> {
+    /// Removes the open frame, unless it is the only one.
+    fn pop(&mut self) -> Option<Frame> {
+        self.keep_abandoned_run();
         let below = self.suspended.pop()?;
-        self.panels.right_open = below.right_open;
-        self.reel.subject = below.subject;
-        self.sequence_view.is_open = below.sequence_open;
-        if self.is_guided() {
-            self.panels.dock_open = below.dock_open;
-        } else {
-            self.panels.left_open = below.left_open;
-        }
-        self.activity.0 = below.activity;
-        self.excursion = below.excursion;
-        self.beside = below.beside;
-        self.reel.playlist = below.playlist;
-        Some(below.run)
+        Some(self.swap_frame(below))
     }
 
     /// The run of the activity directly beneath the current one.
     pub fn suspended_session(&self) -> Option<&Session> {
-        self.suspended.last()?.run.as_ref()?.session.as_deref()
+        Some(&self.suspended.last()?.stage.session)
     }
 
     /// Gives the user's own run another activity than the sandbox.
@@ -286,22 +229,8 @@ impl Model {
         self.suspended.first_mut().map_or(&mut *self.activity, |bottom| &mut *bottom.activity)
     }
 
-    /// The text of the user's own run while another run is shown, for the browser to store.
-    pub fn own_text(&self) -> Option<Rc<str>> {
-        let suspended = self.suspended.first().and_then(|bottom| bottom.run.as_ref());
-        suspended.or(self.own_run.as_ref()).map(|run| Rc::clone(&run.text))
-    }
-
     /// The text of the run that *Sandbox* leads to, and its scene if the run is on the stage.
     pub fn sandbox_run(&self) -> (String, Option<String>) {
-        match self.own_text() {
-            Some(text) if !self.suspended.is_empty() => (text.to_string(), None),
-            _ => (self.session.text(), self.scene_name()),
-        }
-    }
-
-    /// Restores the user's own run from browser storage.
-    pub fn restore_own_run(&mut self, text: String) {
-        self.own_run = Some(StoredRun { text: text.into(), session: None });
+        (self.own_stage().text(), if self.suspended.is_empty() { self.scene_name() } else { None })
     }
 }

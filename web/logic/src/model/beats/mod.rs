@@ -7,6 +7,7 @@ mod recall;
 mod story;
 
 pub(super) use narration::UNEVENTFUL_SPAN;
+pub use story::find_beat;
 
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
@@ -32,7 +33,7 @@ const DRAWINGS_PER_WAIT: f64 = 16.0;
 impl Model {
     /// The scene that is drawn.
     pub const fn subject(&self) -> Subject {
-        self.reel.subject
+        self.stage.reel.subject
     }
 
     /// The caption of the beat or the row on the screen.
@@ -109,7 +110,7 @@ impl Model {
         if subject != self.reel.subject {
             self.zoomed = [self.reel.subject, subject].contains(&Subject::Cluster);
             self.reel.subject = subject;
-            self.reel.clear(&mut self.playback);
+            self.stage.reel.clear(&mut self.stage.playback);
         }
     }
 
@@ -215,7 +216,7 @@ impl Model {
         };
         let before = self.session.event();
         let part = part_of_beat(&self.reel);
-        let changed = match self.reel.advance(&mut self.session, wall, &go_on) {
+        let changed = match self.stage.reel.advance(&mut self.stage.session, wall, &go_on) {
             Some(time) => {
                 self.player.jump(time);
                 let has_news = if part.is_some() {
@@ -252,8 +253,8 @@ impl Model {
             self.playback.end_step();
             if let Some(until) = stretch.until.filter(|until| until.event > self.session.event()) {
                 self.session.seek(until.event);
-                self.player.jump(self.session.now());
-                self.reel.extend(&self.session);
+                self.stage.player.jump(self.stage.session.now());
+                self.stage.reel.extend(&self.stage.session);
             }
             self.watched();
         }
@@ -268,7 +269,7 @@ impl Model {
         while next == Next::Started && self.reel.shot().is_some_and(|shot| self.omits(&shot.beat)) {
             let is_stepping = self.playback.is_stepping();
             self.finish_beat();
-            self.reel.clear(&mut self.playback);
+            self.stage.reel.clear(&mut self.stage.playback);
             if is_stepping {
                 self.playback.insert_step();
             }
@@ -282,7 +283,7 @@ impl Model {
 
     fn find_beat(&mut self, stretch: Stretch, go_on: &mut dyn FnMut() -> bool) -> Next {
         if self.session.skip_preparation() {
-            self.player.jump(self.session.now());
+            self.stage.player.jump(self.stage.session.now());
         }
         if self.maybe_start_loss() {
             return Next::Started;
@@ -293,8 +294,8 @@ impl Model {
         self.find_key_records();
         if let Some(at) = experiment::follow_up_position(self) {
             let until_due = Stretch { until: Some(at), ..stretch };
-            let mut next = self.reel.next(
-                &self.session,
+            let mut next = self.stage.reel.next(
+                &self.stage.session,
                 self.position().time,
                 self.beat_finder(),
                 until_due,
@@ -308,13 +309,19 @@ impl Model {
             }
         }
         self.reel.finds_deadlines = experiment::may_stop_for_choice(self);
-        let next = self.reel.next(&self.session, self.position().time, self.beat_finder(), stretch, go_on);
+        let next = self.stage.reel.next(
+            &self.stage.session,
+            self.position().time,
+            self.beat_finder(),
+            stretch,
+            go_on,
+        );
         if next == Next::Started && experiment::maybe_stop(self) { Next::Stopped } else { next }
     }
 
     /// Finishes the current beat's animation immediately.
     pub fn finish_beat(&mut self) {
-        if let Some(time) = self.reel.finish(&mut self.session) {
+        if let Some(time) = self.stage.reel.finish(&mut self.stage.session) {
             self.player.jump(time);
             self.playback.jump();
         }
@@ -403,8 +410,8 @@ impl Model {
         }
         self.show_before(Position::of(self.session.history()));
         self.session.seek(end);
-        self.player.jump(self.position().time);
-        self.reel.extend(&self.session);
+        self.stage.player.jump(self.position().time);
+        self.stage.reel.extend(&self.stage.session);
     }
 
     /// Shows the last frame of the step or the beat before `until`.
@@ -424,12 +431,18 @@ impl Model {
         let workload = self.stretch().workload;
         let finder = self.beat_finder();
         let leaves_loss = self.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss);
-        let time =
-            self.reel.show_before(&mut self.session, &mut self.playback, until, floor, finder, workload);
+        let time = self.stage.reel.show_before(
+            &mut self.stage.session,
+            &mut self.stage.playback,
+            until,
+            floor,
+            finder,
+            workload,
+        );
         self.player.jump(time);
         // A search of the past finds only the cause.
         if !leaves_loss && self.maybe_start_loss() {
-            self.reel.finish(&mut self.session);
+            self.stage.reel.finish(&mut self.stage.session);
         }
     }
 }

@@ -95,7 +95,7 @@ impl Model {
         match next {
             Some(Content::Beat { beat, .. }) => {
                 let timing = Timing { is_caption_last: false, ..Timing::of(&beat) };
-                self.reel.start_known(&mut self.session, *beat);
+                self.stage.reel.start_known(&mut self.stage.session, *beat);
                 self.reel.timing = has_captions_first.then_some(timing);
                 self.fold_shot();
             }
@@ -147,7 +147,7 @@ impl Model {
         }
         let beats = steps.iter().filter_map(Step::beat).cloned().map(Rc::new).collect();
         let floor = Some(playlist.start);
-        let time = self.reel.show_last(&mut self.session, &mut self.playback, beats, floor);
+        let time = self.stage.reel.show_last(&mut self.stage.session, &mut self.stage.playback, beats, floor);
         self.player.jump(time);
     }
 
@@ -155,7 +155,7 @@ impl Model {
     pub(super) fn fold_shot(&mut self) {
         let step = self.reel.shot().and_then(|shot| self.playlist()?.step_of(&shot.beat));
         if let Some(&Step { content: Content::Beat { last_start: Some(last_start), .. }, .. }) = step {
-            self.reel.fold(&mut self.session, last_start);
+            self.stage.reel.fold(&mut self.stage.session, last_start);
         }
     }
 

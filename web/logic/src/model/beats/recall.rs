@@ -1,9 +1,11 @@
 //! Shows the beat at the cursor again after a reload, a link or a change of scene.
 
-use super::SLICES_AT_ONCE;
+use super::{SLICES_AT_ONCE, story};
 use crate::model::Model;
 use crate::model::experiment;
 use crate::run::playback::Report;
+use crate::run::reel::SavedBeat;
+use crate::run::reel::playlist::Step;
 use crate::run::reel::{Latest, Recall, SLICES};
 use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Position, Stretch, Subject};
@@ -55,6 +57,20 @@ impl Model {
             self.stretch()
         };
         self.start_recall(stretch, is_exact);
+    }
+
+    /// Starts a stored beat, and returns whether the run has it. The caller puts the cursor back.
+    pub(in crate::model) fn restore_beat(&mut self, saved: &SavedBeat) -> bool {
+        self.find_key_records();
+        let steps =
+            self.playlist().into_iter().flat_map(|playlist| playlist.detail.iter().chain(&playlist.steps));
+        let prepared = steps.filter_map(Step::beat).find(|beat| saved.is(beat)).cloned();
+        let records = self.session.key_records();
+        let found = || story::find_beat(&saved.search, self.session.history(), self.subject(), records);
+        let Some(beat) = prepared.or_else(found) else { return false };
+        self.stage.reel.start_known(&mut self.stage.session, beat);
+        self.fold_shot();
+        true
     }
 
     fn new_recall(&self, stretch: Stretch) -> Recall {
@@ -130,12 +146,12 @@ impl Model {
         if let Some(shot) = recall.into_shot(&self.session)
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
-            self.reel.show_past(&mut self.playback, shot);
+            self.stage.reel.show_past(&mut self.stage.playback, shot);
         }
         self.announce(Report::Recalled);
-        if is_exact && let Some(shot) = self.reel.shot() {
+        if is_exact && let Some(shot) = self.stage.reel.shot() {
             // A run's text lacks the time that playback has added since its last event.
-            self.player.jump(shot.beat.to.time.max(self.session.now()));
+            self.stage.player.jump(shot.beat.to.time.max(self.stage.session.now()));
         }
         true
     }

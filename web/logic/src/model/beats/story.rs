@@ -5,8 +5,12 @@ use crate::i18n::story;
 use crate::model::Model;
 use crate::model::experiment::Scope;
 use crate::run::reel::Timing;
+use kraftscope_core::account::Story;
 use kraftscope_core::account::{Passage, Turn, TurningPoint};
 use kraftscope_core::beats::Beat;
+use kraftscope_core::beats::{KeyRecords, Kind, Subject};
+use kraftscope_core::history::History;
+use kraftscope_messages::demonstration::BeatSearch;
 use std::rc::Rc;
 
 /// How long the last frame of a wait stays if its caption has news.
@@ -70,7 +74,7 @@ impl Model {
         let mode = self.session.genesis().mode;
         let loss = self.passage(cause).and_then(|it| story::loss_after(mode, self.subject(), cause, &it));
         let Some(loss) = loss else { return false };
-        self.reel.start_known(&mut self.session, loss);
+        self.stage.reel.start_known(&mut self.stage.session, loss);
         true
     }
 
@@ -98,4 +102,19 @@ impl Model {
         let Some((lesson, card)) = self.profile().card else { return true };
         self.profile().has_open_question || !lesson.cards[card].beats.is_empty()
     }
+}
+
+/// Finds a stored beat. A loss is no event of its own, so it is derived from the run's story.
+pub fn find_beat(
+    search: &BeatSearch,
+    history: &History,
+    subject: Subject,
+    records: Option<KeyRecords>,
+) -> Option<Beat> {
+    if search.kind != Kind::Loss.name() {
+        return search.find(history, subject, records);
+    }
+    let end = search.to.position();
+    let passage = Story::default().passage(history, search.from.position(), end);
+    story::loss_beat(history.genesis().mode, subject, end, &passage)
 }

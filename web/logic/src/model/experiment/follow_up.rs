@@ -122,7 +122,7 @@ pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
 
 /// Shows the follow-up that has led from `before` to the cursor.
 fn show(model: &mut Model, before: &Sim) -> Next {
-    model.player.jump(model.session.now());
+    model.stage.player.jump(model.stage.session.now());
     let was_stepping = model.playback.is_stepping();
     model.show_action(before.clone());
     // Unlike an action of the user, it does not change whether the user is stepping.

@@ -31,6 +31,7 @@ pub use prompt::{Prompt, PromptButton, is_between_beats, prompt, prompt_buttons,
 pub(super) use prompt::{records_at_stake, report};
 
 use super::beats::UNEVENTFUL_SPAN;
+use super::stage::Stage;
 use super::{Model, Overlay, Popup};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
@@ -135,12 +136,12 @@ pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
         && scope(model) == Some(Scope::Free)
         && conditions::impaired_partition(model).is_none();
     model.playback.answer_stop(before);
-    let experiment = &mut model.experiment;
+    let experiment = &mut model.stage.experiment;
     experiment.stops.on_move(before);
     experiment.moves.retain(|earlier| earlier.event <= before.event);
     experiment.moves.push(Move {
         before,
-        event: model.session.event(),
+        event: model.stage.session.event(),
         disturbs: actions.iter().any(moves::starts_experiment),
         was_paused: false,
         needs_result: !is_plain_write,
@@ -150,7 +151,7 @@ pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
         && prompt::wire_prompt(model).is_some()
         && !forecast::is_task_finishing(model)
     {
-        model.playback.stop(model.position());
+        model.stage.playback.stop(model.position());
         pause_after_move(model);
     }
 }
@@ -184,7 +185,9 @@ pub(super) fn maybe_stop(model: &mut Model) -> bool {
 pub(super) fn on_report(model: &mut Model, report: Report) {
     match report {
         Report::BeatEnded => conclude_step(model),
-        Report::SteppedBack => model.experiment.stops.on_step_back(model.position(), model.session.past()),
+        Report::SteppedBack => {
+            model.stage.experiment.stops.on_step_back(model.position(), model.stage.session.past())
+        }
         Report::BeatFound
         | Report::BeatStarted
         | Report::Held
@@ -200,7 +203,7 @@ pub(super) fn on_report(model: &mut Model, report: Report) {
 
 /// Whether playback or a step would stop for a choice.
 pub(super) fn may_stop_for_choice(model: &Model) -> bool {
-    let Model { playback, player, .. } = model;
+    let Stage { playback, player, .. } = &model.stage;
     let plays_beats = playback.is_playing() && matches!(player.pace, Pace::Beats(_));
     // The timers of an election are its story, so stepping through one takes no extra press.
     let is_election = matches!(model.subject(), Subject::Quorum | Subject::Voters(_));
@@ -250,7 +253,7 @@ pub(super) fn return_to_last_stop(model: &mut Model) {
     model.dismiss_notice();
     let position = model.position();
     model.experiment.wants_form = None;
-    model.experiment.stops.on_return(position, model.session.past());
+    model.stage.experiment.stops.on_return(position, model.stage.session.past());
     model.playback.return_to_stop(position);
 }
 
@@ -283,5 +286,5 @@ fn hurry_to_goal(model: &mut Model) {
 
 fn show_stop(model: &mut Model, prompt: Prompt) {
     model.experiment.wants_form = None;
-    model.experiment.stops.on_stop(Stop { at: model.position(), prompt }, model.session.past());
+    model.stage.experiment.stops.on_stop(Stop { at: model.position(), prompt }, model.stage.session.past());
 }

@@ -168,7 +168,7 @@ impl Model {
         }
         self.unfollow();
         self.freeze();
-        self.reel.clear(&mut self.playback);
+        self.stage.reel.clear(&mut self.stage.playback);
         self.viewpoint = None;
         self.overlay = None;
         self.panels.phone_panel = None;

@@ -133,7 +133,7 @@ impl Model {
         if self.playback.end().is_some() {
             self.skip();
         } else if self.horizon() == Horizon::Future {
-            self.hold(|model| model.session.seek_time(model.session.now() + IDLE_STEP));
+            self.hold(|model| model.stage.session.seek_time(model.stage.session.now() + IDLE_STEP));
             self.notify(Notice::good("sequence.settled", Vec::new()));
         } else {
             return false;

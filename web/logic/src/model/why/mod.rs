@@ -19,6 +19,7 @@ use kraftscope_core::decision::{Decision, Operand};
 use kraftscope_core::id::{NodeId, StepId};
 use kraftscope_core::view::ClusterView;
 use kraftscope_scenes::{Query, belief};
+use serde::{Deserialize, Serialize};
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -59,7 +60,8 @@ pub enum WhyMsg {
 }
 
 /// A folded part of the card. One is open at a time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Fold {
     /// The other answers that the node could give.
     Overrides,
@@ -75,7 +77,7 @@ pub struct WhyCard {
     /// The question of a lesson, a link or a program. It returns with each new beat.
     standing: Query,
     contents: RefCell<Option<Contents>>,
-    unfolded: Option<Fold>,
+    pub(super) unfolded: Option<Fold>,
 }
 
 /// What the card shows.
@@ -227,8 +229,8 @@ impl Model {
         self.words(|words| decision::card_without(words, decision, &self.hidden()).values)
     }
 
-    fn unfold(&mut self, fold: Fold) -> Vec<Effect> {
-        let Some(card) = &mut self.why else { return Vec::new() };
+    pub(super) fn unfold(&mut self, fold: Fold) -> Vec<Effect> {
+        let Some(card) = &mut self.stage.why else { return Vec::new() };
         card.unfolded = (card.unfolded != Some(fold)).then_some(fold);
         let fetch = if fold == Fold::Checks { self.assets.request(source::FILE) } else { None };
         fetch.into_iter().chain(card.unfolded.map(|_| Effect::Focus(UNFOLDED))).collect()
@@ -356,7 +358,7 @@ impl Model {
         }
     }
 
-    fn open_explanation(&mut self, wanted: &Explanation) -> Result<(), String> {
+    pub(super) fn open_explanation(&mut self, wanted: &Explanation) -> Result<(), String> {
         match wanted.why.as_deref().map(str::trim) {
             None => {}
             Some("") => self.why = None,

@@ -8,8 +8,10 @@
 
 pub mod playlist;
 mod recall;
+mod saved;
 
 pub use recall::{Latest, Recall};
+pub(crate) use saved::SavedBeat;
 
 use super::deadline::{Deadline, DeadlineSearch};
 use super::playback::{Playback, Report};

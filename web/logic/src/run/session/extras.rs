@@ -48,6 +48,16 @@ struct StoredBranch {
     grouping: Grouping,
 }
 
+impl SessionExtras {
+    /// Whether it has each of the other's branches.
+    pub(crate) fn has_branches_of(&self, other: &SessionExtras) -> bool {
+        other
+            .branches
+            .iter()
+            .all(|branch| self.branches.iter().any(|own| own.end == branch.end && own.lines == branch.lines))
+    }
+}
+
 impl Session {
     /// Everything that [`Session::text`] lacks.
     pub fn extras(&self) -> SessionExtras {

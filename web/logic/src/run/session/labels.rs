@@ -5,6 +5,7 @@ use super::branches::{Branch, shared_count};
 use crate::i18n::caption::ActionGroup;
 use crate::i18n::words::Words;
 use crate::i18n::{Lang, actions, capital, t, tr};
+use kraftscope_core::history::read_recorded;
 use kraftscope_core::time::Time;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::words::Names;
@@ -64,6 +65,16 @@ impl Session {
             BranchInfo { name: self.branch_name(lang, script, shared.unwrap_or(0)), end: script.end }
         };
         all.iter().enumerate().map(info).collect()
+    }
+
+    /// A name for the run with this text, like that of a branch. The run is not replayed.
+    pub fn name_of(text: &str, lang: Lang) -> Option<String> {
+        let (session, _) = Session::begin(text).ok()?;
+        let names = session.history.script_names();
+        let lines = Vec::from_iter(text.lines().filter(|line| line.starts_with('@')).map(str::to_owned));
+        let actions = Vec::from_iter(lines.iter().map(|line| read_recorded(line, names)));
+        let script = Script { lines: &lines, actions: &actions, names, end: None };
+        Some(session.branch_name(lang, &script, lines.len()))
     }
 
     /// The name of the branch that was removed to make room, if one was since the last call.

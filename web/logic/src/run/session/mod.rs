@@ -45,6 +45,7 @@ use kraftscope_core::world::action::Action;
 use kraftscope_core::world::adapt::together;
 use kraftscope_core::world::genesis::Genesis;
 use kraftscope_core::world::words::Names;
+use kraftscope_messages::demonstration::Moment;
 use kraftscope_scenes::Snapshot;
 use kraftscope_tutorials::Lesson;
 use std::cell::{Cell, RefCell};
@@ -326,6 +327,12 @@ impl Session {
     pub fn seek(&mut self, event: StepId) {
         let max = StepId(self.end().0.saturating_add(self.allowed(MAX_EVENTS_PER_LINE)));
         self.history.seek(event.min(max));
+        self.arrive();
+    }
+
+    /// Moves the cursor to a stored moment.
+    pub(crate) fn seek_moment(&mut self, moment: Moment) {
+        moment.seek(&mut self.history);
         self.arrive();
     }
 

@@ -57,7 +57,7 @@ fn has_finished_cards(model: &Model) -> bool {
 }
 
 /// Opens a cue from its start, or a lesson at the end of its last card if `at_end`.
-fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
+pub(crate) fn open_cue(model: &mut Model, cue: Cue, at_end: bool) {
     match cue {
         // A slide only covers the lesson, which is still as the class left it.
         Cue::Lesson(..) if at_end && has_finished_cards(model) => {}

@@ -357,7 +357,7 @@ fn a_what_if_keeps_the_vote_the_address_and_the_stored_state() {
     }
     model.send(PresentMsg::Vote(2));
     let before = state(&model);
-    let stored = |model: &Model| (model.place(), model.bookmark(), model.stored_text(), model.own_text());
+    let stored = |model: &Model| (model.place(), model.first_frame(), model.own_text());
     let kept = stored(&model);
     for exit in [Msg::from(PageMsg::Return), PageMsg::Close.into(), ActMsg::Undo.into()] {
         let effects = model.update(ActMsg::Line("crash broker-2".into()).into());

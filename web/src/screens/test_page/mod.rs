@@ -1,5 +1,8 @@
 //! The model, the screens and the real worker without a browser. Storage is per thread, so it survives a `reload`.
 
+mod browser;
+pub(super) mod screen;
+
 use super::{AppMsg, Client, Command, Input, Screens};
 use crate::activities::open::OpenMsg;
 use crate::address::Address;
@@ -18,16 +21,20 @@ pub(super) struct TestPage {
     /// The commands that need a browser.
     pub(super) commands: Vec<Command>,
     worker: Worker,
+    /// `None` unless the page was opened with [`TestPage::start`].
+    tab: Option<browser::Tab>,
 }
 
 impl TestPage {
     pub(super) fn open(fragment: &str) -> TestPage {
-        let model = Model::opening(Lang::English, Theme::Auto);
-        let mut page =
-            TestPage { model, screens: Screens::default(), commands: Vec::new(), worker: Worker::default() };
+        let mut page = TestPage::of(Model::opening(Lang::English, Theme::Auto), Screens::default());
         page.screens.records.load(&mut page.model);
         page.go(fragment);
         page
+    }
+
+    fn of(model: Model, screens: Screens) -> TestPage {
+        TestPage { model, screens, commands: Vec::new(), worker: Worker::default(), tab: None }
     }
 
     pub(super) fn go(&mut self, link: &str) {
@@ -52,11 +59,15 @@ impl TestPage {
                         inputs.push_back(Input::Message(msg))
                     }
                     Command::Effect(Effect::Fetch(file)) => {
-                        let path = format!("{}/../tutorials/{file}", env!("CARGO_MANIFEST_DIR"));
+                        let folder = if file.ends_with(".json") { "picture/words" } else { "tutorials" };
+                        let path = format!("{}/../{folder}/{file}", env!("CARGO_MANIFEST_DIR"));
                         let text = std::fs::read_to_string(path).expect("an asset");
                         inputs.push_back(Input::Message(TextMsg::Loaded(file, text).into()));
                     }
-                    other => self.commands.push(other),
+                    other => {
+                        self.follow_command(&other);
+                        self.commands.push(other);
+                    }
                 }
             }
             self.model.work(|| true);

@@ -1,0 +1,50 @@
+//! The beat on the screen, as it is stored.
+
+use super::{Reel, Timing};
+use crate::run::session::Session;
+use kraftscope_core::beats::{Beat, Finder, Stretch};
+use kraftscope_messages::demonstration::BeatSearch;
+use serde::{Deserialize, Serialize};
+
+/// How to find a beat again, and how far it has played.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct SavedBeat {
+    pub(crate) search: BeatSearch,
+    /// From 0 to 1. JSON does not keep the last bits of a fraction, so these are the bits.
+    progress: u64,
+}
+
+impl SavedBeat {
+    /// Whether both show the same frame of the same beat.
+    pub(crate) fn is_like(&self, other: &SavedBeat) -> bool {
+        let key = |it: &SavedBeat| (it.search.from, it.search.to, it.progress);
+        key(self) == key(other) && self.search.kind == other.search.kind
+    }
+
+    /// Whether it is this beat.
+    pub(crate) fn is(&self, beat: &Beat) -> bool {
+        self.search.to.position() == beat.to && self.search.kind == beat.kind.name()
+    }
+}
+
+impl Reel {
+    /// The beat on the screen. `usual` is the search to assume for one that playback has not found itself.
+    pub(crate) fn save(&self, session: &Session, usual: (Finder, Stretch)) -> Option<SavedBeat> {
+        let shot = self.shot.as_ref()?;
+        let own = self.last_search.filter(|(from, ..)| *from == shot.beat.from);
+        let (finder, stretch) = own.map_or(usual, |(_, finder, stretch)| (finder, stretch));
+        let search = BeatSearch::of(&shot.beat, finder, stretch, session.key_records());
+        Some(SavedBeat { search, progress: shot.progress.to_bits() })
+    }
+
+    /// Moves the beat that has just started to its stored frame. The cursor must already be there.
+    pub(crate) fn set_progress(&mut self, session: &Session, saved: &SavedBeat) {
+        let Some(shot) = &mut self.shot else { return };
+        let progress = f64::from_bits(saved.progress);
+        shot.progress = if (0.0..1.0).contains(&progress) { progress } else { 1.0 };
+        self.led = self.timing.unwrap_or_else(|| Timing::of(&shot.beat)).lead;
+        if session.event() > shot.beat.to.event {
+            self.extend(session);
+        }
+    }
+}

@@ -1,0 +1,167 @@
+//! What must hold after any step of a walk.
+
+use crate::activities::challenge::ChallengeMsg;
+use crate::address::{Address, Place};
+use crate::model::coursework::name_of;
+use crate::model::coursework::record::Record;
+use crate::model::{ActMsg, Model, Msg, Overlay, RunMsg, experiment};
+use crate::platform::{history, storage};
+use crate::screens::AppMsg;
+use crate::screens::test_page::TestPage;
+use crate::view::app::narration;
+
+/// How much of the page a failure quotes, in characters.
+const EXCERPT: usize = 150;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Property {
+    /// The page is the same after a reload.
+    Reload,
+    /// The page is the same after Back and then Forward.
+    BackAndForward,
+    /// The page is the same after the browser has been closed, at its bare address.
+    Reopen,
+    /// The page is the same after the browser has been closed, at the address that it had.
+    ReopenAddress,
+    /// Someone else sees the same picture and result in the run's link.
+    Link,
+}
+
+impl Property {
+    pub(super) const ALL: [Property; 5] = [
+        Property::Reload,
+        Property::BackAndForward,
+        Property::Reopen,
+        Property::ReopenAddress,
+        Property::Link,
+    ];
+
+    pub(super) fn check(self, page: &mut TestPage) -> Result<(), String> {
+        if self == Property::Link {
+            return check_link(page);
+        }
+        // Like a browser's own menus, the page's close when it is left.
+        let is_history = self == Property::BackAndForward;
+        page.model.overlay.take_if(|overlay| is_history || !Overlay::is_modal(overlay));
+        page.rest();
+        let before = html(page);
+        let work = Work::of(page);
+        match self {
+            Property::Reload => page.reload(),
+            Property::BackAndForward => drop(page.back() && page.forward()),
+            Property::Reopen => page.reopen(""),
+            Property::ReopenAddress => page.reopen(&history::fragment()),
+            Property::Link => {}
+        }
+        page.rest();
+        page.save();
+        compare(&before, &html(page))?;
+        work.check_kept(page, None)
+    }
+}
+
+/// The page without its notice, which reports what has just happened.
+fn html(page: &mut TestPage) -> String {
+    page.model.dismiss_notice();
+    page.render().html
+}
+
+fn compare(before: &str, after: &str) -> Result<(), String> {
+    if before == after {
+        return Ok(());
+    }
+    let same = before.chars().zip(after.chars()).take_while(|(one, other)| one == other).count();
+    let excerpt = |text: &str| -> String {
+        text.chars().skip(same.saturating_sub(EXCERPT / 2)).take(EXCERPT * 2).collect()
+    };
+    Err(format!("the page differs\n  before: {}\n  after:  {}", excerpt(before), excerpt(after)))
+}
+
+fn check_link(page: &mut TestPage) -> Result<(), String> {
+    let model = &page.model;
+    if model.place().is_some() || model.welcome || model.presentation.is_on || model.origin().is_some() {
+        return Ok(());
+    }
+    let address = Address {
+        scene: model.view_name(),
+        lang: Some(model.lang),
+        plain: Some(model.plain),
+        ..Place::Run(model.text()).into()
+    };
+    let theirs = storage::testing::elsewhere(|| {
+        storage::save("lang", model.lang.tag());
+        let mut other = TestPage::start(&address.to_string());
+        other.rest();
+        picture_and_result(&other.model)
+    });
+    compare(&picture_and_result(model), &theirs).map_err(|error| format!("in a link, {error}"))
+}
+
+fn picture_and_result(model: &Model) -> String {
+    let is_result = matches!(experiment::prompt(model), Some(experiment::Prompt::Result(_)));
+    let result = is_result.then(|| narration(model, None).sentence);
+    format!(
+        "{:?} {:?} {result:?} {:?}",
+        model.subject(),
+        model.session.event(),
+        model.session.history().digest()
+    )
+}
+
+/// What the user has built and earned.
+pub(super) struct Work {
+    /// The actions in their own run, or in the open challenge.
+    actions: Vec<String>,
+    records: Vec<String>,
+}
+
+impl Work {
+    pub(super) fn of(page: &TestPage) -> Work {
+        let model = &page.model;
+        let is_attempt = model.profile().is_attempt && !model.presentation.is_on;
+        let is_at_work = model.is_private_run()
+            || (is_attempt && model.activity.status().iter().all(|(_, it)| it != true));
+        let own = model
+            .session
+            .user_interventions()
+            .into_iter()
+            .filter(|_| is_at_work && model.playback.end().is_none());
+        let actions = own.map(|done| model.session.line(&done.action)).collect();
+        Work { actions, records: model.coursework.records.clone() }
+    }
+
+    /// Checks that the browser still stores it, unless the step says that it discards some.
+    pub(super) fn check_kept(&self, page: &TestPage, step: Option<&AppMsg>) -> Result<(), String> {
+        if step.is_some_and(discards) {
+            return Ok(());
+        }
+        let stored = storage::testing::all_shared();
+        let is_kept = |action: &&String| stored.contains(&format!(" {action}"));
+        if let Some(lost) = self.actions.iter().find(|action| !is_kept(action)) {
+            return Err(format!("the action '{lost}' is gone"));
+        }
+        for before in &self.records {
+            let after = Record::read(page.model.record(name_of(before)).unwrap_or_default());
+            let known = Record::read(before);
+            let is_changed = |(card, answer): (usize, &Option<usize>)| {
+                answer.is_some() && after.answers.get(card) != Some(answer)
+            };
+            if (known.done && !after.done) || known.answers.iter().enumerate().any(is_changed) {
+                return Err(format!("the progress '{before}' is now {after:?}"));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether the control's label says that it takes actions back.
+fn discards(msg: &AppMsg) -> bool {
+    let AppMsg::Model(msg) = msg else { return false };
+    let restarts =
+        [ChallengeMsg::Again, ChallengeMsg::Solve].into_iter().any(|restart| *msg == restart.into());
+    restarts
+        || matches!(
+            msg,
+            Msg::Act(ActMsg::Undo | ActMsg::Remove(_)) | Msg::Run(RunMsg::StartOver | RunMsg::Fresh)
+        )
+}
