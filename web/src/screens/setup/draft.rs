@@ -31,7 +31,7 @@ pub(super) struct Draft {
     wrong: Vec<InvalidField>,
     /// Why the last choice could not be applied.
     choice_error: Option<String>,
-    /// The field that was typed in last, and its text. It is shown as typed, or the next keystroke would land in other text.
+    /// The field that was typed in last, and its text, which must not be normalised under the cursor.
     pub(super) typing: Option<(Field, String)>,
     /// The search query for the list of settings.
     pub(super) search: String,

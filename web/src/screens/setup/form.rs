@@ -275,7 +275,8 @@ fn warning(lang: Lang, warning: &Warning) -> String {
     tr(lang, warning.key())
 }
 
-/// The errors and warnings, and the buttons that apply the form. They are always there, so that none moves under the pointer.
+/// The errors and warnings, and the buttons that apply the form.
+/// The group grows upwards, so *Apply* is last and never moves.
 pub(super) fn verdict(lang: Lang, draft: &Draft, send: &Link) -> Html {
     let error = if draft.is_changed() { draft.genesis().err() } else { None };
     html! {
@@ -284,13 +285,16 @@ pub(super) fn verdict(lang: Lang, draft: &Draft, send: &Link) -> Html {
             { for draft.warnings().iter().map(|found| html! {
                 <p key={found.key()} class="warning" data-testid="warning">{ warning(lang, found) }</p>
             }) }
+            if draft.is_changed() {
+                <div class="row">
+                    <button class="button quiet" data-testid="reset" onclick={send.on_click(SetupMsg::Reset)}>{ tr(lang, "left.reset") }</button>
+                    <button class="button" data-testid="apply-again" disabled={error.is_some()}
+                        onclick={send.on_click(SetupMsg::ApplyAgain)}>{ tr(lang, "left.apply-again") }</button>
+                </div>
+            }
             <div class="row">
                 <button class="button primary" data-testid="apply" disabled={!draft.is_changed() || error.is_some()}
                     onclick={send.on_click(SetupMsg::Apply)}>{ tr(lang, "left.apply") }</button>
-                <button class="button" data-testid="apply-again" disabled={!draft.is_changed() || error.is_some()}
-                    onclick={send.on_click(SetupMsg::ApplyAgain)}>{ tr(lang, "left.apply-again") }</button>
-                <button class="button quiet" data-testid="reset" disabled={!draft.is_changed()}
-                    onclick={send.on_click(SetupMsg::Reset)}>{ tr(lang, "left.reset") }</button>
             </div>
         </div>
     }
