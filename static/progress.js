@@ -1,4 +1,4 @@
-/** Reads the stored progress in lessons before the page has started. `web/logic/src/model/coursework/record` writes it. */
+/** Reads the stored progress in lessons, which `web/logic/src/model/coursework/record` writes. */
 
 /**
  * Whether the reader will see this card as a new visitor does.

@@ -8,6 +8,7 @@ pub(super) const CASES: &[Case] = &[
     Case { name: "an action applies to every variant and can be undone", run: does },
     Case { name: "a line that a mode cannot run is named", run: leaves_out },
     Case { name: "a mode can be added and removed again", run: chooses_modes },
+    Case { name: "the verdict on three modes is shown to its last line", run: shows_whole_verdict },
     Case { name: "releases are compared on the script of KIP-101", run: compares_releases },
     Case { name: "a setting is compared with the values that are typed", run: compares_settings },
     Case { name: "the buttons of the result vary it, and a phase leads back to the scene", run: varies },
@@ -76,6 +77,17 @@ fn chooses_modes(page: &mut Page) -> Result<()> {
     wait_for(page, "compare-chart", "kafkaraft (not in Kafka)")?;
     page.click("compare-mode-zookeeper")?;
     wait_for(page, "compare-shown", "KRaft")
+}
+
+fn shows_whole_verdict(page: &mut Page) -> Result<()> {
+    open_it(page)?;
+    page.click("compare-mode-kafkaraft")?;
+    wait_for(page, "compare-chart", "kafkaraft")?;
+    page.press(&["End"])?;
+    wait_for(page, "compare-shown", "Result")?;
+    page.wait_until(
+        "[...document.querySelectorAll('.moment')].every((it) => it.scrollHeight <= it.clientHeight + 1)",
+    )
 }
 
 fn compares_releases(page: &mut Page) -> Result<()> {

@@ -19,7 +19,8 @@ const MAX_OTHER_TOPICS: usize = 6;
 /// The interval of *Keep sending*. Each write is over before the next begins.
 const STEADY_INTERVAL: Span = Span::secs(2);
 
-/// The items for the scene's first topic, and one for each other topic. A lesson has its own menus, and a transaction needs more than a send.
+/// The items for the scene's first topic, and one for each other topic. A lesson has its own menus, and a
+/// transaction needs more than a send.
 pub(crate) fn items(node: NodeId, model: &Model) -> Vec<Item> {
     let view = model.session.view();
     let mut running = view.producers.iter().filter(|it| it.health == Health::Up);

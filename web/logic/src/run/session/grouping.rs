@@ -66,7 +66,7 @@ impl Session {
         }
     }
 
-    /// Groups the interventions of the current branch. If they are not the ones described, simultaneous ones form an action.
+    /// Groups the interventions of the current branch. If it describes others, they are grouped by time.
     pub(super) fn set_grouping(&mut self, grouping: &Grouping) {
         let script = self.history.interventions();
         if grouping.count != script.len() {
