@@ -20,6 +20,11 @@ impl Beginning {
         Beginning { event: history.event(), done: history.interventions().to_vec() }
     }
 
+    /// The last event before the start.
+    pub const fn event(&self) -> StepId {
+        self.event
+    }
+
     /// The actions taken since the start, up to the cursor.
     pub fn own<'a>(&self, history: &'a History) -> &'a [Intervention] {
         let all = history.interventions();

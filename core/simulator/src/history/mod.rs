@@ -403,6 +403,11 @@ impl History {
         &self.branch.script
     }
 
+    /// Ends this branch at the cursor, without keeping its later events and interventions.
+    pub fn discard_future(&mut self) {
+        self.branch.truncate(self.event());
+    }
+
     /// Replays the branch without this intervention. Returns the number of later interventions that were no longer
     /// possible.
     pub fn remove(&mut self, number: u32) -> u32 {

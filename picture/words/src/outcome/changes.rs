@@ -63,10 +63,14 @@ fn listing(analysis: &Analysis<'_>, key: &str, nodes: NodeList) -> Option<Findin
     )
 }
 
-/// The verdict on one run reports its stopped writes instead. Two runs can both have those, for different reasons.
+/// The verdict on one run reports its stopped writes instead, unless no client is left to be stopped. Two runs can both
+/// have those, for different reasons.
 fn offline(analysis: &Analysis<'_>) -> Option<Finding> {
     if !analysis.is_offline() {
         return None;
+    }
+    if analysis.has_lost_clients() {
+        return Some(analysis.finding("offline.deserted", &[]).noticed(Notice::Stated));
     }
     Some(analysis.finding("offline", &[]).noticed(Notice::Compared))
 }

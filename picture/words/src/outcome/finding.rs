@@ -12,7 +12,7 @@ use kraftscope_core::beats::Subject;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::sim::Sim;
 use kraftscope_core::time::Span;
-use kraftscope_core::view::{ClusterView, PartitionView};
+use kraftscope_core::view::{ClusterView, Health, PartitionView};
 
 pub(super) type Arg = (&'static str, String);
 
@@ -119,6 +119,13 @@ impl<'a> Analysis<'a> {
     /// Whether the main partition ends without a working leader.
     pub(super) fn is_offline(&self) -> bool {
         self.row().is_some_and(|row| account::leader(self.sim(), row.partition).is_none())
+    }
+
+    /// Whether the cluster has clients, and all of them end down.
+    pub(super) fn has_lost_clients(&self) -> bool {
+        let producers = self.view.producers.iter().map(|producer| producer.health);
+        let mut all = producers.chain(self.view.consumers.iter().map(|consumer| consumer.health)).peekable();
+        all.peek().is_some() && all.all(|health| health == Health::Down)
     }
 
     /// The main partition over time.

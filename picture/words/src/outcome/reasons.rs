@@ -131,5 +131,6 @@ fn power_failure(analysis: &Analysis<'_>, partition: TopicPartition) -> Option<S
 pub(super) fn independence(analysis: &Analysis<'_>) -> Option<String> {
     let has_vacancy =
         analysis.points.iter().any(|it| matches!(it.turn, Turn::Vacancy { lacks_majority: true }));
-    (has_vacancy && analysis.stops.is_empty()).then(|| analysis.say("rule.data-plane", &[]))
+    let has_service = analysis.stops.is_empty() && !analysis.is_offline() && !analysis.has_lost_clients();
+    (has_vacancy && has_service).then(|| analysis.say("rule.data-plane", &[]))
 }

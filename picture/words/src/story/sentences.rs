@@ -99,6 +99,10 @@ impl Narrator<'_> {
             Turn::Resume(stop) if (has_begun(stop) || has_returned(stop)) && !stop.is_absence() => {
                 claim("stopped", &[])
             }
+            // Nothing resumes where no record has had to wait.
+            Turn::Resume(stop) if stop.service.access.is_write() && !stop.is_felt() => {
+                claim("unblocked", &[])
+            }
             Turn::Resume(stop) if stop.is_inherited || stop.is_absence() => claim("resumed.late", &[]),
             // Writes and reads differ in their durations, so each has its own sentence.
             Turn::Resume(stop) => {

@@ -9,6 +9,7 @@ mod counterpart;
 mod drawn;
 mod extras;
 mod feed;
+mod future;
 mod grouping;
 mod key_records;
 mod labels;
