@@ -4,7 +4,7 @@
  * The scene is drawn again in a hidden element of the requested size, so the picture on the page does not change. The
  * page's theme is switched only within one task, so the browser never paints it.
  */
-import { beatText, pageStyle, wrap, write } from './caption.js';
+import { beatText, pageStyle, shownText, wrap, write } from './caption.js';
 import { file, FONTS, shapes } from './drawing.js';
 import { escaped, Pen } from './pen.js';
 import { begin, save } from './save.js';
@@ -22,7 +22,7 @@ import { begin, save } from './save.js';
  *   result?: Result,
  * }} Studio
  * @typedef {{ title: string, text: string, why: string, draw: (width: number, height: number) => string }} Result
- * @typedef {import('./save.js').Page & { studio: Studio, showsSequence: boolean }} Page
+ * @typedef {import('./save.js').Page & { studio: Studio, showsSequence: boolean, showsPrompt: boolean }} Page
  */
 
 /**
@@ -203,7 +203,9 @@ export async function asked(page, chosen) {
   const { picture, size, theme = '', ground } = chosen;
   if (page.studio.result) return resultSlide(page.studio.result, chosen);
   if (picture ? picture === 'sequence' : page.showsSequence) return sequence(page, chosen);
-  const caption = chosen.caption === 'without' ? [] : beatText();
+  // A choice or a result takes the place of the beat's caption.
+  const text = page.showsPrompt ? shownText : beatText;
+  const caption = chosen.caption === 'without' ? [] : text();
   return stage(page.studio, { size: SIZES[size] ?? ownSize(caption), theme, ground, title: page.title, caption });
 }
 

@@ -5,8 +5,8 @@
 use crate::activities::compare;
 use crate::i18n::caption::Caption;
 use crate::i18n::tr;
-use crate::model::Model;
 use crate::model::export::Still;
+use crate::model::{Model, experiment};
 use crate::platform::frame::{Frames, Layout, Tick};
 use crate::platform::js::{define, set};
 use crate::platform::later;
@@ -32,6 +32,7 @@ pub(crate) fn export(store: &Rc<Store>, work: &str, handout: &str) {
     set(&page, "title", &store.model().title().into());
     define(&page, "say", move |key, _| tr(lang, &key.as_string().unwrap_or_default()).into());
     set(&page, "showsSequence", &store.model().shows_sequence().into());
+    set(&page, "showsPrompt", &experiment::prompt(&store.model()).is_some().into());
     set(&page, "handout", &handout.into());
     let own = Rc::clone(store);
     define(&page, "close", move |_, _| {

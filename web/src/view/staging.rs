@@ -104,6 +104,7 @@ pub(crate) fn scene(model: &Model, session: &Session, frames: Frames, on: Callba
         causes: model.causes(),
         details: !model.plain && !is_narrated && model.permissions().inspect,
         note: (model.reel.shot().is_none()
+            && !experiment::is_between_beats(model)
             && model.shown_viewpoint().is_none()
             && !is_narrated
             && !model.is_recording())

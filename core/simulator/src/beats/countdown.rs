@@ -16,6 +16,7 @@ use kraftscope_protocol::note::{Note, ResignReason};
 use kraftscope_protocol::process::Process;
 use kraftscope_protocol::sort::Order;
 use kraftscope_protocol::time::{Span, Time};
+use serde::{Deserialize, Serialize};
 
 /// A follower or request counts as late after this long.
 const LATE: Span = Span::millis(700);
@@ -25,7 +26,7 @@ const WATCHABLE_RETENTION: Span = Span::secs(3600);
 macro_rules! timeouts {
     ($($(#[$doc:meta])* $name:ident $word:literal $setting:literal;)+) => {
         /// A kind of timer. When several are running, the first in this list explains the wait.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         pub enum Timeout {
             $($(#[$doc])* $name,)+
         }
@@ -86,7 +87,7 @@ timeouts! {
 }
 
 /// A running timer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Countdown {
     /// The kind of timer.
     pub timeout: Timeout,

@@ -1,6 +1,6 @@
 //! What a cluster is visibly waiting for at one moment.
 
-use super::{Subject, Timeout, countdowns};
+use super::{Countdown, Subject, Timeout, countdowns};
 use crate::account::{self, HORIZON, are_connected, working_controller};
 use crate::sim::Sim;
 use crate::view::{BrokerPhase, ClusterView, ConsumerView, GroupMemberView, Health, PartitionView};
@@ -23,19 +23,26 @@ pub(super) struct Pending<'a> {
 impl Pending<'_> {
     /// Whether a process is starting, or a timeout that began by this time is about to detect a failure.
     pub(super) fn has_timeout(&self, began_by: Time) -> bool {
+        self.timeout(began_by).is_some() || self.has_starting_process()
+    }
+
+    /// A timeout that began by this time, and is about to detect a failure.
+    pub(super) fn timeout(&self, began_by: Time) -> Option<Countdown> {
         let Pending { sim, view, quiet } = *self;
         let timers = countdowns(sim, view, Subject::Cluster);
-        let is_counting =
-            timers.iter().filter(|timer| timer.since <= began_by).any(|timer| match timer.timeout {
-                Timeout::QuorumFetch | Timeout::Election | Timeout::RaftElection => {
-                    quiet < FRUITLESS.max(timer.limit * 2)
-                }
-                Timeout::BrokerSession if view.mode.replication() == ReplicationPlane::Raft => false,
-                Timeout::Request | Timeout::Delivery | Timeout::QueuedBatch => false,
-                // Kafka checks these timers only periodically.
-                _ => timer.is_trouble() && sim.now() < timer.due() + timer.limit / 2,
-            });
-        is_counting || sim.world().slots.iter().any(|slot| sim.is_starting(slot.id))
+        timers.into_iter().filter(|timer| timer.since <= began_by).find(|timer| match timer.timeout {
+            Timeout::QuorumFetch | Timeout::Election | Timeout::RaftElection => {
+                quiet < FRUITLESS.max(timer.limit * 2)
+            }
+            Timeout::BrokerSession if view.mode.replication() == ReplicationPlane::Raft => false,
+            Timeout::Request | Timeout::Delivery | Timeout::QueuedBatch => false,
+            // Kafka checks these timers only periodically.
+            _ => timer.is_trouble() && sim.now() < timer.due() + timer.limit / 2,
+        })
+    }
+
+    pub(super) fn has_starting_process(&self) -> bool {
+        self.sim.world().slots.iter().any(|slot| self.sim.is_starting(slot.id))
     }
 
     /// Whether a message, a transaction or an application's work that began by this time has yet to end.

@@ -3,29 +3,24 @@
 //! Periodic housekeeping, such as retention, compaction and the check for preferred leaders, is no reaction, so nothing
 //! here waits for it.
 
-use super::aftermath::{Aftermath, is_change};
-use super::pending::Pending;
-use super::{Position, Subject};
-use crate::account::{self, HORIZON, notes_after};
+use super::Position;
+use super::aftermath::Aftermath;
+use crate::account::{HORIZON, notes_after};
 use crate::history::{History, Intervention};
 use crate::sim::Sim;
-use crate::view::{ClusterView, Health};
+use crate::view::ClusterView;
 use crate::world::action::Action;
 use kraftscope_protocol::id::StepId;
 use kraftscope_protocol::node::Command;
 use kraftscope_protocol::note::{ChangeReason, Note};
 use kraftscope_protocol::time::{Span, Time};
 
-/// An action's effects, such as a lagging follower, show within this time.
-const ONSET: Span = Span::millis(2500);
-/// A change reaches every node within this time.
-const PROPAGATION: Span = Span::millis(200);
 /// How often [`settle`] looks at the cluster.
 const SAMPLE_INTERVAL: Span = Span::secs(1);
 /// The time for a timeout to begin, to be noticed and to take effect.
 const TIMEOUT_MARGIN: Span = Span::secs(8);
 /// Nothing waits for longer than this.
-const MAX_WAIT: Span = Span::secs(3600);
+pub(super) const MAX_WAIT: Span = Span::secs(3600);
 
 /// Runs on from the cursor until no pending timeout can change the result, and leaves the cursor a few seconds after the
 /// last thing that mattered. A steady producer that is stuck for good matters until its first waiting write has failed.
@@ -69,41 +64,6 @@ pub fn settle(history: &mut History, max_events: u64) -> bool {
     is_final
 }
 
-/// Whether nothing that the actions since this position have set off is still pending at the cursor.
-///
-/// Unlike [`settle`], it simulates nothing, and waits neither for writes that cannot succeed nor for an unclean election.
-/// So a cluster that is stuck has settled too. It gives up on a recovery after [`HORIZON`].
-pub fn has_settled(history: &History, since: Position) -> bool {
-    let actions = history
-        .interventions()
-        .iter()
-        .filter(|done| since.event < done.event && done.event <= history.event());
-    let acted = actions.map(end_of).max().unwrap_or(since.time);
-    let now = history.now();
-    if now >= acted + MAX_WAIT || now < acted + ONSET {
-        return now >= acted + MAX_WAIT;
-    }
-    let notes = || notes_after(history, since.event).filter(|log| log.time >= acted);
-    let change =
-        notes().rfind(|log| is_change(&log.note) || matches!(log.note, Note::IsrShrinkProposed { .. }));
-    let quiet = now.since(change.map_or(acted, |log| log.time));
-    // A group only begins to recover when it loses the member.
-    let departure =
-        notes().find(|log| matches!(log.note, Note::GroupMemberExpired { .. } | Note::PollTimedOut { .. }));
-    let horizon = departure.map_or(acted, |log| log.time) + HORIZON;
-    let sim = history.sim();
-    let view = &sim.view(0);
-    let pending = Pending { sim, view, quiet };
-    let is_recovering = || {
-        quiet < PROPAGATION
-            || pending.is_rebalancing()
-            || (quiet < ONSET && pending.is_group_catching_up())
-            || pending.has_returning_replica()
-            || is_writing(&pending)
-    };
-    !pending.has_timeout(horizon) && (now >= horizon || !is_recovering())
-}
-
 /// When an action stops acting.
 pub fn end_of(done: &Intervention) -> Time {
     match done.action {
@@ -123,7 +83,7 @@ const fn is_preferred_election(note: &Note) -> bool {
     matches!(note, Note::LeaderElected { reason: ChangeReason::PreferredElection, .. })
 }
 
-/// The longest timeout that can run without a visible sign. One of more than a minute is left to [`Pending`].
+/// The longest timeout that can run without a visible sign. One of more than a minute is left to [`Pending`](super::pending::Pending).
 fn longest_timeout(sim: &Sim, view: &ClusterView) -> Span {
     let settings = &sim.world().genesis.settings;
     let timeouts = [
@@ -156,16 +116,4 @@ fn lull(history: &History, since: StepId, earliest: Time) -> Time {
         previous = time;
     }
     middle
-}
-
-/// Whether a write that can succeed is still waiting.
-fn is_writing(&Pending { sim, view, quiet }: &Pending<'_>) -> bool {
-    // A steady producer can have a new write open whenever a beat ends.
-    let is_steady = quiet >= ONSET
-        && account::oldest_open_batch(sim).is_some_and(|created| sim.now().since(created) < PROPAGATION);
-    let mut running = view.producers.iter().filter(|producer| producer.health == Health::Up);
-    let mut rows = Subject::Cluster.partitions(view);
-    !is_steady
-        && running.any(|producer| producer.queued > 0 || !producer.in_flight.is_empty())
-        && rows.any(|row| row.accepts_acks_all && account::leader(sim, row.partition).is_some())
 }

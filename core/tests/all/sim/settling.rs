@@ -1,7 +1,7 @@
 //! A run that is left alone ends a few seconds after its last timeout, whatever the settings.
 
 use kraftscope_core::account::notes_after;
-use kraftscope_core::beats::{Position, has_settled, settle};
+use kraftscope_core::beats::{Position, Recovery, settle};
 use kraftscope_core::history::History;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Span;
@@ -77,9 +77,9 @@ fn a_group_has_not_settled_before_the_successor_has_read() {
         let owner = consumers.iter().find(|consumer| !consumer.positions.is_empty()).unwrap().id;
         let mut history = run(genesis, &format!("crash {owner}"));
         let start = Position::of(&history);
-        while !has_settled(&history, start) {
-            history.run_to(history.now() + Span::millis(100), u64::MAX);
-        }
+        let mut recovery = Recovery::after(&history, start.event);
+        while !recovery.advance(&history) {}
+        history.seek(recovery.position().event);
         let read = notes_after(&history, start.event).find(|log| log.note.row().key == "RecordsConsumed");
         assert!(read.is_some_and(|log| history.now() < log.time + Span::secs(3)), "{genesis}");
     }

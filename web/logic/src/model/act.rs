@@ -9,7 +9,7 @@ use crate::run::roles::Roles;
 use crate::run::select::{Selection, WindowPoint};
 use crate::run::sending;
 use crate::run::session::MAX_BRANCHES;
-use kraftscope_core::beats::Subject;
+use kraftscope_core::beats::{Position, Stretch, Subject};
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::node::{Command, Loss};
@@ -187,9 +187,15 @@ impl Model {
         });
         let before = self.session.history().sim().clone();
         let position = self.position();
+        let withdrawn = experiment::withdraw_follow_up(self);
         let gaps = self.session.history().gaps().len();
-        match self.stage.session.act(self.stage.player.time(), actions) {
-            Err(refusal) => self.notify(Notice::refusal(refusal)),
+        match self.session.act(self.player.time(), actions) {
+            Err(refusal) => {
+                if let Some(withdrawn) = withdrawn {
+                    withdrawn.put_back(self);
+                }
+                self.notify(Notice::refusal(refusal));
+            }
             Ok(done) => {
                 self.follow();
                 self.show_action(before);
@@ -199,7 +205,10 @@ impl Model {
                 } else {
                     self.notify(notice(done.kept, vec![("action", line)]));
                 }
-                experiment::on_move(self, position, actions);
+                if let Some(fault) = withdrawn.and_then(|it| it.fault_after(position.event)) {
+                    experiment::plan_fault(self, fault);
+                }
+                experiment::on_move(self, position);
                 self.explain_delayed_close(actions);
                 self.explain_unknown_partitions(actions);
                 self.report_gap(gaps);
@@ -213,11 +222,19 @@ impl Model {
         let is_send = self.session.log().is_some_and(|log| sending::is_send(log.action));
         let is_free = experiment::scope(self) == Some(Scope::Free);
         if is_send && is_free && self.moves_by_beats() && !self.session.is_large() {
-            self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before.clone());
-            self.stage.reel.show_delivery(&self.stage.session, before, self.beat_finder());
+            self.show_delivery(&before, None);
+            if let Some(end) = experiment::end_before_rest(self) {
+                self.show_delivery(&before, Some(end));
+            }
         } else {
             self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before);
         }
+    }
+
+    fn show_delivery(&mut self, before: &Sim, until: Option<Position>) {
+        self.reel.show_action(&self.session, &mut self.playback, before.clone());
+        let stretch = Stretch { until, ..Stretch::default() };
+        self.reel.show_delivery(&self.session, before.clone(), self.beat_finder(), stretch);
     }
 
     /// Clients ignore a new partition for minutes, so a notice gives the reason and offers the wait.
@@ -271,6 +288,7 @@ impl Model {
     }
 
     fn undo(&mut self) {
+        experiment::withdraw_follow_up(self);
         if !self.session.undo() {
             self.notify(Notice::good("notice.nothing-to-undo", Vec::new()));
             return;

@@ -15,6 +15,7 @@ use kraftscope_core::wire::{Api, ErrorCode};
 use kraftscope_core::world::Health;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::net::Link;
+use serde::{Deserialize, Serialize};
 
 /// How many events ahead that moment is searched for: several seconds of a small cluster.
 const MAX_EVENTS_AHEAD: u32 = 1500;
@@ -24,7 +25,7 @@ const MAX_FAILOVER_EVENTS: u32 = 20_000;
 const MAX_WRITE_SPAN: Span = Span::millis(100);
 
 /// A fault that has to wait for a record.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum TimedFault {
     /// The next acknowledgement to this producer is lost.
     LostAcknowledgement(NodeId),
@@ -134,6 +135,7 @@ impl Model {
             actions.push(Action::Call(producer.id, Command::SetAcks(Acks::One)));
         }
         actions.push(sending::record(producer, row));
+        experiment::withdraw_follow_up(self);
         self.finish_open_write(producer.id);
         self.act(&actions);
         // By then, the copies that were on their way have been held up.
@@ -160,7 +162,7 @@ impl Model {
     /// Injects a fault at its next moment, if necessary after sending `record`. Returns whether there is such a moment.
     fn inject_when(&mut self, record: Option<Action>, fault: TimedFault) -> bool {
         self.close_menu();
-        experiment::cancel_follow_up(self);
+        experiment::withdraw_follow_up(self);
         if let Some((at, actions)) = self.rehearse(fault) {
             self.session.seek(at.event);
             self.follow();

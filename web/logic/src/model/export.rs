@@ -1,6 +1,6 @@
 //! Exports: pictures, tables and questions.
 
-use super::{Effect, Handover, Model, Notice};
+use super::{Effect, Handover, Model, Notice, experiment};
 use crate::address::Place;
 use crate::i18n::Lang;
 use crate::i18n::words::Words;
@@ -131,10 +131,10 @@ impl Model {
         lesson.unwrap_or_else(|| format!("kraftscope, {}", self.session.now()))
     }
 
-    /// The displayed scene at the last frame of the current beat. Does not move the cursor.
+    /// The displayed scene at the last frame of the current beat, or as it is at a stop. Does not move the cursor.
     pub fn still(&self) -> Still {
         let subject = self.subject();
-        let shot = self.reel.shot();
+        let shot = self.reel.shot().filter(|_| !experiment::is_between_beats(self));
         let hidden = self.hidden();
         let now = match shot.filter(|shot| shot.beat.to.event > self.session.event()) {
             Some(shot) => {

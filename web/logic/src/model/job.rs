@@ -4,6 +4,7 @@
 //! A progress indicator is shown, and the job can be stopped. While it runs, nothing else may move the cursor or act on
 //! the cluster, and the view stays behind the cursor until [`Model::catch_up`] is called.
 
+use super::experiment;
 use super::mode::Conversion;
 use super::viewpoint::{Lookahead, ViewpointMsg};
 use super::{Effect, Model, Msg, Notice, PageMsg, PresentMsg, RunMsg, Theme, TimeMsg};
@@ -109,7 +110,8 @@ impl Model {
                 self.pass(0.0, has_time);
                 return true;
             }
-            return self.continue_recall(&has_time) | self.trace(&has_time);
+            let has_result = experiment::continue_search(self, &mut || has_time());
+            return has_result | self.continue_recall(&has_time) | self.trace(&has_time);
         }
         let is_recall_due = self.reel.is_recall_due;
         while self.go_on() && has_time() {}

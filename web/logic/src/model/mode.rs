@@ -100,7 +100,6 @@ impl Model {
         let fault =
             plan.resume_time.and_then(|time| self.session.interventions().iter().find(|it| it.time >= time));
         if let Some(&Intervention { event, time, .. }) = fault {
-            experiment::adopt_moves(self);
             self.session.seek(StepId(event.0 - 1));
             self.session.wait(time);
             self.follow();

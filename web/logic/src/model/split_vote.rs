@@ -57,9 +57,15 @@ impl Model {
 
     pub(super) fn split_vote(&mut self) {
         let Some(scene) = self.split_vote_scene() else { return };
+        let withdrawn = experiment::withdraw_follow_up(self);
         let (event, actions) = match plan(self.session.history(), scene) {
             Ok(plan) => plan,
-            Err(key) => return self.notify(Notice::bad(key, Vec::new())),
+            Err(key) => {
+                if let Some(withdrawn) = withdrawn {
+                    withdrawn.put_back(self);
+                }
+                return self.notify(Notice::bad(key, Vec::new()));
+            }
         };
         self.show_scene(scene);
         self.session.seek(event);

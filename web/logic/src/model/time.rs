@@ -1,10 +1,11 @@
 //! The playback controls: play, step, seek and wait for a condition.
 
-use super::experiment::{self, Prompt};
+use super::experiment::{self, Prompt, Scope};
 use super::job::Job;
 use super::{Effect, Model, Notice, Overlay, StepSize};
 use crate::run::player::Pace;
 use crate::run::reel::Skip;
+use kraftscope_core::beats::Position;
 use kraftscope_core::history::MAX_EVENTS_PER_LINE;
 use kraftscope_core::id::StepId;
 use kraftscope_core::time::Time;
@@ -95,10 +96,10 @@ impl Model {
                 }
             }),
             TimeMsg::BackNotable => self.hold(|model| model.session.back_notable()),
-            TimeMsg::ToStart => {
-                self.hold(|model| model.stage.session.seek(model.stage.session.first_event()))
+            TimeMsg::ToStart => self.hold(|model| model.session.seek(model.session.first_event())),
+            TimeMsg::ToEnd if let Some(result) = self.result_ahead() => {
+                self.hold(|model| model.session.seek(result.event));
             }
-            TimeMsg::ToEnd if self.may_jump_to_result() => self.jump_to_result(),
             TimeMsg::ToEnd => self.hold(|model| {
                 let now = model.session.now();
                 model.stage.session.seek(model.stage.session.end());
@@ -130,6 +131,18 @@ impl Model {
             }
         }
         if self.playback.is_playing() { Vec::new() } else { vec![Effect::Save] }
+    }
+
+    /// The last result of the user's own experiment, if it is after the cursor.
+    fn result_ahead(&self) -> Option<Position> {
+        let is_offered = experiment::scope(self) == Some(Scope::Free)
+            && self.player.has_stops
+            && self.moves_by_beats()
+            && !self.session.is_large();
+        if !is_offered {
+            return None;
+        }
+        experiment::last_result(self).filter(|result| result.event > self.session.event())
     }
 
     /// Goes to a row of the list of events, which the Why card then explains.
@@ -280,6 +293,7 @@ impl Model {
         self.is_moving()
             || self.reel.recall.is_some()
             || self.lacks_latest_beat()
+            || experiment::is_searching(self)
             || self.job.is_some()
             || self.session.has_deferred_checks()
             || self.has_fading_notice()

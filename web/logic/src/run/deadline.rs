@@ -9,10 +9,11 @@ use kraftscope_core::id::{NodeId, TopicPartition};
 use kraftscope_core::note::Note;
 use kraftscope_core::time::{Span, Time};
 use kraftscope_core::view::member_node;
+use serde::{Deserialize, Serialize};
 use std::task::Poll;
 
 /// A timeout that changes leadership, the ISR or membership.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expiry {
     /// A voter gives up on its leader. The timers of one election count as one.
     Election,
@@ -27,7 +28,7 @@ pub enum Expiry {
 }
 
 /// A timeout that will happen unless the user acts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deadline {
     /// What it changes.
     pub expiry: Expiry,

@@ -1,5 +1,7 @@
 //! Experiments, played frame by frame at the pace of someone who reads every caption.
 
+mod arrival;
+mod copies;
 mod pointing;
 mod story;
 mod survival;

@@ -10,14 +10,14 @@ use kraftscope_core::time::Span;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::genesis::Genesis;
 
-fn quiet_sandbox(mode: Mode) -> Model {
+pub(super) fn quiet_sandbox(mode: Mode) -> Model {
     let mut model = Model::for_newcomer(Lang::English, Theme::Auto);
     model.send(RunMsg::Mode(mode));
     model.send(ActMsg::Line("run 15s".into()));
     model
 }
 
-fn crashed(model: &Model) -> Vec<NodeId> {
+pub(super) fn crashed(model: &Model) -> Vec<NodeId> {
     let node = |action| if let Action::Crash(node, _) = action { Some(node) } else { None };
     model.session.interventions().iter().filter_map(|done| node(done.action)).collect()
 }

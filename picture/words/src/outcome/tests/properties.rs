@@ -3,7 +3,7 @@
 
 use super::*;
 use kraftscope_core::account::{self, Flow, NOTICEABLE, PhaseKind, State, Timeline};
-use kraftscope_core::beats::has_settled;
+use kraftscope_core::beats::Recovery;
 use kraftscope_core::compare::Summary;
 use kraftscope_core::config::Acks;
 use kraftscope_core::history::{Replay, play_line};
@@ -313,10 +313,9 @@ fn a_cluster_that_has_settled_keeps_its_leader_and_its_isr() {
         let (mut history, start) = experiment.play();
         let end = history.now();
         let last = picture(history.sim());
-        history.seek(history.interventions().last().expect("a write").event);
-        while !has_settled(&history, start) {
-            history.run_to(history.now() + Span::millis(900), u64::MAX);
-        }
+        let mut recovery = Recovery::after(&history, history.interventions().last().expect("a write").event);
+        while !recovery.advance(&history) {}
+        history.seek(recovery.position().event);
         let shown = picture(history.sim());
         early += usize::from(history.now() < end);
         if history.now() < end && (shown.leader, &shown.isr) != (last.leader, &last.isr) {

@@ -3,7 +3,7 @@
 use crate::model::Model;
 use crate::model::experiment::{self, Scope};
 use kraftscope_core::account::{self, HORIZON};
-use kraftscope_core::beats::{self, Beat, Finder, Kind, Position, Stretch};
+use kraftscope_core::beats::{Beat, Finder, Kind, Position, Stretch};
 use kraftscope_core::time::Span;
 use kraftscope_core::view::PartitionView;
 
@@ -25,13 +25,14 @@ impl Model {
             // In a healthy cluster, the pauses between records show the heartbeats.
             if experiment::awaits_result(self) {
                 finder = finder.without_routine();
+                // The result ends such a beat in time, but in a large cluster it is known only a few seconds ahead.
+                if !self.session.is_large() {
+                    finder = finder.with_idle_span(HORIZON);
+                }
             }
         }
         if self.welcome {
             finder = finder.without_attempts();
-        }
-        if self.is_in_long_wait() {
-            finder = finder.with_idle_span(HORIZON);
         }
         let is_prepared = self.welcome || self.is_guided() || self.is_comparing() || self.followed.is_some();
         if is_prepared || experiment::awaits_result(self) {
@@ -74,17 +75,6 @@ impl Model {
         });
         let is_short = |row: &PartitionView| (1..row.replicas.len()).contains(&row.isr.len());
         has_healed && self.followed.is_none() && self.session.view().partitions.iter().any(is_short)
-    }
-
-    /// Whether the result still needs time after two waits, or after one that has shown a delayed message.
-    fn is_in_long_wait(&self) -> bool {
-        if experiment::scope(self) != Some(Scope::Free) || !experiment::awaits_result(self) {
-            return false;
-        }
-        let waits = self.reel.played().take_while(|beat| beat.is_lapse()).count();
-        waits >= if self.delayed_message().is_some() { 1 } else { 2 }
-            && experiment::unreported_start(self)
-                .is_some_and(|start| !beats::has_settled(self.session.history(), start))
     }
 
     /// A lesson, a comparison and an exercise choose their own beats. The first screen continues its keyframes.

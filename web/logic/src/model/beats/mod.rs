@@ -12,7 +12,7 @@ pub use story::find_beat;
 use super::{Model, StepSize};
 use crate::i18n::caption::{Caption, Phrase};
 use crate::i18n::{actions, overrides};
-use crate::model::experiment::{self, Prompt, Scope};
+use crate::model::experiment;
 use crate::run::playback::Report;
 use crate::run::player::Pace;
 use crate::run::reel::{self, Next, Reel};
@@ -289,24 +289,13 @@ impl Model {
             return Next::Started;
         }
         if self.welcome && !self.reel.is_searching() {
+            experiment::skip_follow_up(self);
             self.restart_controller();
         }
         self.find_key_records();
-        if let Some(at) = experiment::follow_up_position(self) {
-            let until_due = Stretch { until: Some(at), ..stretch };
-            let mut next = self.stage.reel.next(
-                &self.stage.session,
-                self.position().time,
-                self.beat_finder(),
-                until_due,
-                &mut *go_on,
-            );
-            if next == Next::End {
-                next = experiment::follow_up(self);
-            }
-            if next != Next::End {
-                return next;
-            }
+        if !experiment::look_ahead(self, go_on) {
+            self.reel.begin_search(&self.session);
+            return Next::Searching;
         }
         self.reel.finds_deadlines = experiment::may_stop_for_choice(self);
         let next = self.stage.reel.next(
@@ -316,7 +305,7 @@ impl Model {
             stretch,
             go_on,
         );
-        if next == Next::Started && experiment::maybe_stop(self) { Next::Stopped } else { next }
+        if next == Next::Started { experiment::maybe_stop(self) } else { next }
     }
 
     /// Finishes the current beat's animation immediately.
@@ -374,32 +363,14 @@ impl Model {
             .any(|found| found)
     }
 
-    /// Whether the user's own experiment has nothing after the cursor but the way to its result.
-    pub(super) fn may_jump_to_result(&self) -> bool {
-        experiment::scope(self) == Some(Scope::Free)
-            && experiment::awaits_result(self)
-            && self.player.has_stops
-            && self.moves_by_beats()
-            && !self.session.is_large()
-            && self.session.event() == self.session.end()
-    }
-
-    /// Steps until the result appears, without showing the beats.
-    pub(super) fn jump_to_result(&mut self) {
-        for _ in 0..MAX_SKIPPED_BEATS {
-            self.next_beat();
-            self.complete_step();
-            if matches!(experiment::prompt(self), Some(Prompt::Result(_))) {
-                break;
-            }
-        }
-    }
-
     /// Pauses and shows the last frame of the beat before the current one.
     pub(super) fn previous_beat(&mut self) {
         self.playback.pause();
-        let until = self.reel.shot().map_or_else(|| self.position(), |shot| shot.beat.from);
+        let from = self.position();
+        let until = self.reel.shot().map_or(from, |shot| shot.beat.from);
+        let until = experiment::leave_rest(self).unwrap_or(until);
         self.show_before(until);
+        experiment::after_step_back(self, from);
         self.announce(Report::SteppedBack);
     }
 

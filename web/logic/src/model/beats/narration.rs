@@ -7,13 +7,15 @@ use crate::model::Model;
 use crate::model::experiment::{self, Scope};
 use crate::run::reel::{self, Shot};
 use crate::run::sending;
-use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout};
+use kraftscope_core::beats::{Beat, Fact, Kind, Pulse, Subject, Timeout, Unsettled};
+use kraftscope_core::history::Replay;
 use kraftscope_core::node::Command;
 use kraftscope_core::time::Span;
 use kraftscope_core::view::Health;
 use kraftscope_core::world::action::Action;
 use kraftscope_core::world::net::Link;
 use kraftscope_scenes::states_result;
+use std::rc::Rc;
 
 /// An idle beat of this length leads to nothing in a run without an end: the search for a fact has given up.
 pub(in crate::model) const UNEVENTFUL_SPAN: Span = Span::secs(4);
@@ -89,7 +91,7 @@ impl Model {
                 let span = self.words(|words| words.span(caption::rounded(span)));
                 plain(t(self.lang, "moment.goal-ahead", &[("span", span)]), String::new())
             }
-            Routine::Settling => self.settling_caption(),
+            Routine::Settling => self.settling_caption(beat),
             Routine::Invitation => self.words(|words| caption::from_key(words, "moment.quiet", &[], &[])),
             Routine::Steady => plain(tr(self.lang, "moment.routine"), String::new()),
         })
@@ -154,9 +156,17 @@ impl Model {
         Some(t(self.lang, text, &[("key", key.to_string())]))
     }
 
-    /// A message that is still delayed although its link has been restored.
-    pub(super) fn delayed_message(&self) -> Option<Link> {
-        let view = self.session.view();
+    /// A message that is still delayed at the start of a beat, although its link has been restored.
+    fn delayed_message(&self, beat: &Beat) -> Option<Link> {
+        let mut actions = self.session.interventions().iter().map(|done| done.action);
+        if !actions.any(|action| matches!(action, Action::Configure(_) | Action::Delay(..))) {
+            return None;
+        }
+        let view = if self.session.is_large() {
+            self.session.view().0
+        } else {
+            Rc::new(Replay::after(self.session.history(), beat.from.event).sim().view(0))
+        };
         let delayed = view.flights.iter().find(|flight| {
             let is_faulty = view.links.iter().any(|link| (link.from, link.to) == (flight.from, flight.to));
             !is_faulty
@@ -167,13 +177,32 @@ impl Model {
         Some(Link { from: delayed.from, to: delayed.to })
     }
 
-    fn settling_caption(&self) -> Caption {
-        let why = self.delayed_message().map(|Link { from, to }| {
+    fn settling_caption(&self, beat: &Beat) -> Caption {
+        let delayed = self.delayed_message(beat).map(|Link { from, to }| {
             self.words(|words| {
                 words.tell("moment.delayed", &[("from", words.node(from)), ("to", words.node(to))])
             })
         });
+        let middle = beat.from.time + beat.to.time.since(beat.from.time) / 2;
+        let why = delayed.or_else(|| Some(self.unsettled_sentence(experiment::unsettled(self, middle)?)));
         plain(tr(self.lang, "moment.settling"), why.unwrap_or_default())
+    }
+
+    fn unsettled_sentence(&self, reason: Unsettled) -> String {
+        let key = match reason {
+            Unsettled::Timeout(timer) => {
+                let node = self.words(|words| words.node(timer.node));
+                let args = [("node", node), ("setting", timer.timeout.setting().to_owned())];
+                return t(self.lang, "moment.settling.timeout", &args);
+            }
+            Unsettled::Action => "moment.settling.action",
+            Unsettled::Start => "moment.settling.start",
+            Unsettled::Rebalance => "moment.settling.rebalance",
+            Unsettled::Replica => "moment.settling.replica",
+            Unsettled::Write => "moment.settling.write",
+            Unsettled::Read => "moment.settling.read",
+        };
+        tr(self.lang, key)
     }
 
     /// Whether the beat's reason says more than a warning in its place would: why a dead process's message arrives, how

@@ -7,12 +7,8 @@ use crate::run::playback::Report;
 use crate::run::reel::SavedBeat;
 use crate::run::reel::playlist::Step;
 use crate::run::reel::{Latest, Recall, SLICES};
-use crate::run::sending::is_steady;
 use kraftscope_core::beats::{Position, Stretch, Subject};
 use kraftscope_scenes::sequence::Horizon;
-
-/// About a minute of a small cluster, which can be searched within one frame or two.
-const MAX_FOLDED_EVENTS: u64 = 8000;
 
 impl Model {
     /// Shows another scene at the user's request. If a beat was paused, that scene's latest beat takes its place.
@@ -77,12 +73,9 @@ impl Model {
         let session = &self.session;
         let floor = self.permissions().floor.filter(|start| *start <= self.position());
         let cursor = Position { event: session.event(), time: self.player.time().max(session.now()) };
-        Recall::new(
-            self.beat_finder(),
-            stretch,
-            floor.max(session.prepared_start()).unwrap_or_default(),
-            cursor,
-        )
+        // Playback begins a beat at each result.
+        let floor = floor.max(session.prepared_start()).max(experiment::latest_rest(self, cursor));
+        Recall::new(self.beat_finder(), stretch, floor.unwrap_or_default(), cursor)
     }
 
     /// Whether a still picture lacks the beat for its caption.
@@ -114,9 +107,7 @@ impl Model {
 
     fn start_recall(&mut self, stretch: Stretch, is_exact: bool) {
         self.find_key_records();
-        // The beats before a result are folded, and those after it are not.
-        let workload = stretch.workload && !experiment::is_between_beats(self);
-        self.reel.recall = Some(self.new_recall(Stretch { workload, ..stretch }));
+        self.reel.recall = Some(self.new_recall(stretch));
         self.reel.is_recall_exact = is_exact;
         let mut slices = if self.session.is_large() { 0..0 } else { 0..SLICES_AT_ONCE };
         self.continue_recall(|| slices.next().is_some());
@@ -137,12 +128,6 @@ impl Model {
             }
         }
         let is_exact = self.reel.is_recall_exact;
-        if is_exact
-            && !recall.is_exact()
-            && let Some(folded) = self.folded_recall()
-        {
-            recall = folded;
-        }
         if let Some(shot) = recall.into_shot(&self.session)
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
@@ -156,17 +141,4 @@ impl Model {
         true
     }
 
-    /// The beat at which a link was made during an experiment, whose steady workload was folded.
-    fn folded_recall(&self) -> Option<Recall> {
-        self.session.key_records()?;
-        let action =
-            self.session.shown_interventions().iter().rfind(|done| done.event <= self.session.event())?;
-        if !is_steady(&self.session.view()) || self.session.event().0 - action.event.0 > MAX_FOLDED_EVENTS {
-            return None;
-        }
-        let start = Position { event: action.event, time: action.time };
-        let mut recall = Recall::new(self.beat_finder(), Stretch::default(), start, self.position());
-        while !recall.advance(self.session.history(), MAX_FOLDED_EVENTS) {}
-        recall.is_exact().then_some(recall)
-    }
 }

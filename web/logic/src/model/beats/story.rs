@@ -5,8 +5,7 @@ use crate::i18n::story;
 use crate::model::Model;
 use crate::model::experiment::Scope;
 use crate::run::reel::Timing;
-use kraftscope_core::account::Story;
-use kraftscope_core::account::{Passage, Turn, TurningPoint};
+use kraftscope_core::account::{Passage, Story};
 use kraftscope_core::beats::Beat;
 use kraftscope_core::beats::{KeyRecords, Kind, Subject};
 use kraftscope_core::history::History;
@@ -39,14 +38,8 @@ impl Model {
     }
 
     /// Whether a beat has a turning point to tell.
-    pub(super) fn has_news(&self, beat: &Beat) -> bool {
+    pub(in crate::model) fn has_news(&self, beat: &Beat) -> bool {
         self.passage(beat).is_some_and(|it| self.words(|words| story::has_news(words, self.subject(), &it)))
-    }
-
-    /// Whether a beat tells that a stop has ended.
-    pub(in crate::model) fn has_resumption(&self, beat: &Beat) -> bool {
-        let is_resumption = |point: &TurningPoint| matches!(point.turn, Turn::Resume(_));
-        self.has_news(beat) && self.passage(beat).is_some_and(|it| it.points.iter().any(is_resumption))
     }
 
     /// Whether a client is stopped at the end of a beat.
@@ -63,7 +56,7 @@ impl Model {
     }
 
     /// Starts the beat that tells what was lost in the beat on the screen, if that has ended and has lost something.
-    pub(super) fn maybe_start_loss(&mut self) -> bool {
+    pub(in crate::model) fn maybe_start_loss(&mut self) -> bool {
         if !self.has_loss_beats() || self.reel.is_moving() || self.reel.is_searching() {
             return false;
         }

@@ -1,28 +1,35 @@
 //! The second half of an action: the record that follows a fault, or the fault that waits for a record.
 //!
-//! It is performed when playback reaches it. If it were in the run's future from the start, any action in between would
-//! fork the run.
+//! It is added to the run's future at once, so the run's text has it and every copy of the run plays it. Another action
+//! before it does not fork the run: the follow-up is withdrawn, and a fault is planned again for its new moment.
 
 use super::Driver;
 use super::prompt::wire_prompt;
 use crate::model::Model;
 use crate::model::clients::TimedFault;
-use crate::run::reel::Next;
 use crate::run::sending;
 use kraftscope_core::beats::Position;
-use kraftscope_core::id::TopicPartition;
-use kraftscope_core::sim::Sim;
+use kraftscope_core::history::Intervention;
+use kraftscope_core::id::{StepId, TopicPartition};
 use kraftscope_core::world::action::Action;
 use kraftscope_scenes::welcome;
+use serde::{Deserialize, Serialize};
 
-#[derive(Debug)]
+/// The part of the run's future that follows up the latest action.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct FollowUp {
-    /// The version of the run that it belongs to.
-    past: u64,
-    at: Position,
-    actions: Vec<Action>,
-    /// The fault that they stand for, whose moment is found again after another action.
-    fault: Option<TimedFault>,
+    /// The last event of the action itself.
+    after: StepId,
+    /// Its own last event, with which the run ends.
+    end: StepId,
+    /// The faults that it stands for, each with its last event.
+    faults: Vec<(StepId, TimedFault)>,
+}
+
+/// A follow-up that has been taken out of the run.
+pub(in crate::model) struct Withdrawn {
+    follow_up: FollowUp,
+    interventions: Vec<Intervention>,
 }
 
 /// Sends one record after the fault on the screen, unless another record shows the effect anyway.
@@ -30,7 +37,7 @@ pub(in crate::model) fn follow_with_record(model: &mut Model, partition: TopicPa
     if wire_prompt(model).is_none()
         && let Some(send) = missing_record(model, partition)
     {
-        plan_follow_up(model, after_actions(model), vec![send]);
+        follow_at_once(model, vec![send]);
     }
 }
 
@@ -49,85 +56,101 @@ pub(super) fn missing_record(model: &Model, partition: TopicPartition) -> Option
 pub(in crate::model) fn end_steady_writes(model: &mut Model) {
     let is_fault = model.session.log().is_some_and(|log| log.action.is_fault());
     if is_fault && model.experiment.driver == Driver::User {
-        plan_follow_up(model, after_actions(model), welcome::after_fault(&model.session.view()));
+        follow_at_once(model, welcome::after_fault(&model.session.view()));
     }
 }
 
-/// Lets playback reach a fault. Returns whether its moment will come.
+/// Adds a fault to the run at its next moment, and then its sequel. Returns whether that moment will come.
 pub(in crate::model) fn plan_fault(model: &mut Model, fault: TimedFault) -> bool {
-    let Some((at, actions)) = model.rehearse(fault) else { return false };
-    plan_follow_up(model, at, actions);
-    if let Some(planned) = &mut model.experiment.follow_up {
-        planned.fault = Some(fault);
+    withdraw_follow_up(model);
+    let cursor = Position::of(model.session.history());
+    let mut faults = Vec::new();
+    let mut next = Some(fault);
+    while let Some(fault) = next
+        && let Some((at, actions)) = model.rehearse(fault)
+    {
+        append(model, at, &actions);
+        faults.push((model.session.event(), fault));
+        next = fault.sequel();
     }
+    if faults.is_empty() {
+        return false;
+    }
+    return_to(model, cursor, FollowUp { after: cursor.event, end: model.session.event(), faults });
     true
 }
 
-/// Keeps a fault that was waiting before the user's latest action.
-pub(super) fn renew_fault(model: &mut Model) {
-    let planned = model.experiment.follow_up.take().filter(|it| it.past + 1 == model.session.past());
-    if let Some(fault) = planned.and_then(|it| it.fault) {
-        plan_fault(model, fault);
+/// Takes the follow-up out of the run, unless it has happened or the user has gone back before its action.
+pub(in crate::model) fn withdraw_follow_up(model: &mut Model) -> Option<Withdrawn> {
+    let is_pending = has_follow_up(model);
+    let follow_up = model.experiment.follow_up.take().filter(|_| is_pending)?;
+    let cursor = model.session.event();
+    let later = model.session.interventions().iter().filter(|done| done.event > cursor);
+    let interventions = later.copied().collect();
+    model.session.discard_future();
+    Some(Withdrawn { follow_up, interventions })
+}
+
+impl Withdrawn {
+    /// The next fault after this event that it stood for.
+    pub(in crate::model) fn fault_after(&self, event: StepId) -> Option<TimedFault> {
+        self.follow_up.faults.iter().find(|(own, _)| *own > event).map(|(_, fault)| *fault)
+    }
+
+    /// Puts it back, because the action that would have replaced it was refused.
+    pub(in crate::model) fn put_back(self, model: &mut Model) {
+        let cursor = Position::of(model.session.history());
+        for done in self.interventions {
+            append(model, Position { event: StepId(done.event.0 - 1), time: done.time }, &[done.action]);
+        }
+        return_to(model, cursor, self.follow_up);
     }
 }
 
-pub(in crate::model) fn cancel_follow_up(model: &mut Model) {
-    model.experiment.follow_up = None;
+/// Whether the rest of the run is a follow-up that has yet to happen.
+pub(super) fn has_follow_up(model: &Model) -> bool {
+    model.experiment.follow_up.as_ref().is_some_and(|it| {
+        let last = model.session.interventions().last().map(|done| done.event);
+        (it.after..it.end).contains(&model.session.event())
+            && it.end == model.session.end()
+            && last == Some(it.end)
+    })
 }
 
-/// The cursor can be between the interventions of one action.
-fn after_actions(model: &Model) -> Position {
-    Position { event: model.session.end(), time: model.position().time }
-}
-
-/// Adds these actions to the user's last one when playback gets to `at`. Without beats, it skips there.
-fn plan_follow_up(model: &mut Model, at: Position, actions: Vec<Action>) {
-    model.experiment.follow_up = Some(FollowUp { past: model.session.past(), at, actions, fault: None });
-    if !model.moves_by_beats() || model.shows_sequence() {
-        follow_up(model);
+/// The first screen has no beat for the end of its steady writes, and goes straight on to the failover.
+pub(in crate::model) fn skip_follow_up(model: &mut Model) {
+    if has_follow_up(model) && model.session.end_time() <= model.position().time {
+        model.session.seek(model.session.end());
     }
 }
 
-/// Where the next follow-up is due, unless the run has changed or the cursor has passed it.
-pub(in crate::model) fn follow_up_position(model: &Model) -> Option<Position> {
-    let planned = model.experiment.follow_up.as_ref()?;
-    (planned.past == model.session.past() && model.session.event() <= planned.at.event).then_some(planned.at)
+/// Adds these actions to the user's last one, at the same instant.
+fn follow_at_once(model: &mut Model, actions: Vec<Action>) {
+    withdraw_follow_up(model);
+    let cursor = Position::of(model.session.history());
+    // The cursor can be between the interventions of one action.
+    let after = model.session.end();
+    append(model, Position { event: after, time: model.position().time }, &actions);
+    return_to(model, cursor, FollowUp { after, end: model.session.event(), faults: Vec::new() });
 }
 
-/// Performs the follow-up. Returns [`Next::End`] if the scene has no beat for it.
-pub(in crate::model) fn follow_up(model: &mut Model) -> Next {
-    let Some(FollowUp { at, actions, fault, .. }) = model.experiment.follow_up.take() else {
-        return Next::End;
-    };
+/// Performs actions at this position, as a part of the user's last one.
+fn append(model: &mut Model, at: Position, actions: &[Action]) {
     model.session.seek(at.event);
-    let mut before = None;
-    let sim = model.session.history().sim().clone();
-    for action in actions {
+    for &action in actions {
         if model.session.act(at.time, &[action]).is_ok() {
             model.session.join_last_actions();
-            // The first screen goes straight on to the failover.
-            before = (!model.welcome).then_some(&sim);
-            if let Some(last) = model.experiment.moves.last_mut() {
-                last.disturbs |= action.is_fault();
-                last.needs_result = true;
-            }
         }
     }
-    let next = before.map_or(Next::End, |before| show(model, before));
-    if let Some(sequel) = fault.and_then(TimedFault::sequel) {
-        plan_fault(model, sequel);
-    }
-    next
 }
 
-/// Shows the follow-up that has led from `before` to the cursor.
-fn show(model: &mut Model, before: &Sim) -> Next {
-    model.stage.player.jump(model.stage.session.now());
-    let was_stepping = model.playback.is_stepping();
-    model.show_action(before.clone());
-    // Unlike an action of the user, it does not change whether the user is stepping.
-    if !was_stepping {
-        model.playback.end_step();
+/// Leaves a follow-up for playback to reach from `cursor`. Without beats, it has happened at once.
+fn return_to(model: &mut Model, cursor: Position, follow_up: FollowUp) {
+    if !model.moves_by_beats() || model.shows_sequence() || model.session.is_fed() {
+        return model.follow();
     }
-    if model.reel.is_moving() { Next::Started } else { Next::End }
+    model.session.seek(cursor.event);
+    model.session.wait(cursor.time);
+    model.experiment.follow_up = Some(follow_up);
+    model.find_key_records();
 }

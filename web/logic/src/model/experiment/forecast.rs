@@ -1,18 +1,21 @@
 //! What becomes of a goal if the user only waits.
 
+use super::moves::Move;
 use super::{Scope, scope};
 use crate::model::Model;
 use crate::run::session::Session;
-use kraftscope_core::beats::Position;
-use kraftscope_core::history::Replay;
+use kraftscope_core::beats::{ONSET, Position};
+use kraftscope_core::history::{History, Replay};
 use kraftscope_core::id::StepId;
 use kraftscope_core::scenario::Condition;
-use kraftscope_core::time::Span;
+use kraftscope_core::time::{Span, Time};
 use kraftscope_tutorials::Goal;
 use std::ops::Range;
 
 /// How many events after each advance are searched for the next: a few minutes of a small cluster.
 const MAX_EVENTS_AHEAD: u64 = 20_000;
+/// The beat of an advance ends within this time.
+const ADVANCE_SPAN: Span = Span::millis(500);
 
 /// The future of one version of a run.
 #[derive(Debug)]
@@ -27,9 +30,9 @@ pub(super) struct Forecast {
 }
 
 impl Forecast {
-    /// A lesson's `task` also advances at a milestone of its solution, and has no future after a mistake.
-    fn of(session: &Session, goal: &[String], task: Option<&Goal>) -> Forecast {
-        let history = session.history();
+    /// Starts at the cursor of `history`, which is the session's or a fork of it. A lesson's `task` also advances at a
+    /// milestone of its solution, and has no future after a mistake.
+    fn of(session: &Session, history: &History, goal: &[String], task: Option<&Goal>) -> Forecast {
         let parts: Vec<Condition> = goal.iter().filter_map(|part| session.condition(part).ok()).collect();
         let mut unmet: Vec<&Condition> = parts.iter().filter(|part| !history.holds(part)).collect();
         let parse = |text: &str| session.condition(text).ok();
@@ -71,9 +74,41 @@ impl Forecast {
 fn forecast(model: &mut Model) -> Option<&Forecast> {
     let (Scope::Challenge(goal) | Scope::Task(goal)) = model.activity.scope()? else { return None };
     if !model.experiment.forecast.as_ref().is_some_and(|known| known.applies_to(&model.session)) {
-        model.experiment.forecast = Some(Forecast::of(&model.session, &goal, model.profile().goal));
+        let session = &model.session;
+        model.experiment.forecast =
+            Some(Forecast::of(session, session.history(), &goal, model.profile().goal));
     }
     model.experiment.forecast.as_ref()
+}
+
+/// The time by which waiting after a move has brought the goal as near as it can.
+pub(super) fn end_of_advances(model: &Model, own: Move) -> Time {
+    let Some(Scope::Challenge(goal) | Scope::Task(goal)) = model.activity.scope() else {
+        let known = model.experiment.advances.get().filter(|(event, _)| *event == own.event);
+        return known.map_or(Time::ZERO, |(_, time)| time);
+    };
+    let session = &model.session;
+    let is_last = session.interventions().last().is_some_and(|done| done.event == own.event);
+    // No result comes so soon that an advance before such a forecast could delay it.
+    let is_usable = |known: &&Forecast| {
+        let start = session.history().time_of(known.events.start);
+        is_last
+            && known.past == session.past()
+            && known.events.start >= own.event
+            && start.is_some_and(|start| start + ADVANCE_SPAN <= own.before.time + ONSET)
+    };
+    let last_advance = match model.experiment.forecast.as_ref().filter(is_usable) {
+        Some(known) => known.last_advance,
+        None => {
+            let fork = session.history().fork(own.event);
+            Forecast::of(session, &fork, &goal, model.profile().goal).last_advance
+        }
+    };
+    let time = last_advance.map_or(Time::ZERO, |advance| advance.time + ADVANCE_SPAN);
+    if is_last {
+        model.experiment.advances.set(Some((own.event, time)));
+    }
+    time
 }
 
 /// The event at which the whole goal is met without a further action.

@@ -1,51 +1,59 @@
 //! The user's own experiment: playback stops where they have a choice, and when there is a result.
 //!
-//! A stop is between two beats. It changes neither the run nor its beats, so links and scripts do not know of it.
+//! A result belongs to the run. `moves` reads the user's actions from the run's script, `aftermath` finds the event at
+//! which the cluster has settled after one of them, and `results` says which moves that result covers. It is shown
+//! whenever the cursor rests on that event, however it has got there. `arrival` lets playback stop there.
+//!
+//! A stop for a choice belongs to playback. It is between two beats, and changes neither the run nor its beats. To add a
+//! kind, add a variant of [`Prompt`] with its caption and its buttons in `prompt`, and its condition to
+//! `conditions::due_choice`. `stops` has the stops so far, and `saved` keeps them for a reload.
 //!
 //! The model calls this module at three moments: `on_move` when the user has acted, `maybe_stop` when the next beat
-//! has been found, and `on_report` for each of playback's reports. Like an activity's hooks, these take the whole
-//! model, but only this module can see the fields of [`Experiment`].
+//! has been found, and `on_report` for each of playback's reports. These take the whole model, but only this module can
+//! see the fields of [`Experiment`].
 //!
-//! To add a kind of stop, add a variant of [`Prompt`] with its caption and its buttons in `prompt`, and its condition
-//! to `conditions::due_prompt`. Playback then stops before the beat. `conclude_step` and [`prompt_for_move`] show a
-//! prompt too, but only in a run that has already paused, so they do not stop playback.
-//!
-//! `moves` has the user's actions, `stops` the stops so far, and `forecast` finds out whether a goal needs another
-//! action.
+//! `follow_up` plans the second half of an action, and `forecast` finds out whether a goal needs another action.
 
+mod aftermath;
+mod arrival;
 mod conditions;
 mod follow_up;
 mod forecast;
 mod moves;
 mod overview;
 mod prompt;
+mod results;
+mod saved;
 mod stops;
 
+pub(super) use arrival::{after_step_back, end_before_rest, leave_rest};
 pub(super) use follow_up::{
-    cancel_follow_up, end_steady_writes, follow_up, follow_up_position, follow_with_record, plan_fault,
+    end_steady_writes, follow_with_record, plan_fault, skip_follow_up, withdraw_follow_up,
 };
 pub(super) use forecast::time_to_goal;
 pub use forecast::{advances_by_waiting, goal_event};
-pub(super) use moves::{adopt_moves, awaits_result, folds_workload, is_recovering, unreported_start};
 pub use prompt::{Prompt, PromptButton, is_between_beats, prompt, prompt_buttons, prompt_caption};
 pub(super) use prompt::{records_at_stake, report};
+pub(super) use results::{
+    awaits_result, continue_search, folds_workload, is_recovering, is_searching, last_result, latest_rest,
+    look_ahead, unsettled,
+};
+pub use saved::SavedExperiment;
 
-use super::beats::UNEVENTFUL_SPAN;
 use super::stage::Stage;
 use super::{Model, Overlay, Popup};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
-use crate::run::reel::{Shot, Timing};
-use crate::run::sending::is_send;
+use crate::run::reel::{Next, Shot, Timing};
+use aftermath::Aftermaths;
 use forecast::Forecast;
 use kraftscope_core::beats::{Kind, Position, Subject};
-use kraftscope_core::time::Span;
-use kraftscope_core::world::action::Action;
-use moves::{Move, moves};
-use stops::{Stop, Stops};
+use kraftscope_core::id::StepId;
+use kraftscope_core::time::{Span, Time};
+use moves::last_move;
+use std::cell::{Cell, RefCell};
+use stops::{Choice, Stop, Stops};
 
-/// How long a result is shown if playback does not stop for it, in milliseconds.
-const RESULT_HOLD_MS: f64 = 6000.0;
 /// The duration of an idle beat while the goal is further away than [`NEAR_GOAL`], in milliseconds.
 const HURRIED_MS: f64 = 200.0;
 const NEAR_GOAL: Span = Span::secs(8);
@@ -74,17 +82,23 @@ enum Driver {
     Program,
 }
 
-/// What the user has done in this run, and where playback has stopped.
+/// Where playback has stopped in this run, and what is known of the run's future.
 #[derive(Debug, Default)]
 pub struct Experiment {
     driver: Driver,
-    /// Whether the user has opened or closed the form of the latest result.
+    /// Whether the user has opened or closed the form of the result on the screen.
     wants_form: Option<bool>,
-    /// In the order of the run. Undone moves remain until the next move.
-    moves: Vec<Move>,
+    /// Whether the page has paused after the user's last move.
+    was_paused: bool,
+    /// Whether the beat on the screen tells a loss. It ends at the same position as the beat of its cause.
+    shows_loss: bool,
     stops: Stops,
-    forecast: Option<Forecast>,
     follow_up: Option<follow_up::FollowUp>,
+    /// The last event of a move, and the time by which waiting brings the goal no nearer. A solved challenge has no goal
+    /// to find that from.
+    advances: Cell<Option<(StepId, Time)>>,
+    aftermaths: RefCell<Aftermaths>,
+    forecast: Option<Forecast>,
 }
 
 impl Experiment {
@@ -127,26 +141,14 @@ pub(super) fn scope(model: &Model) -> Option<Scope> {
     if is_watched || model.experiment.driver != Driver::User { None } else { model.activity.scope() }
 }
 
-/// Records the actions that the user has just taken at `before`, and stops if they leave messages on the wire.
-pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
+/// Stops if the actions that the user has just taken at `before` leave messages on the wire.
+pub(super) fn on_move(model: &mut Model, before: Position) {
     if !model.playback.is_playing() {
         model.experiment.take_control();
     }
-    let is_plain_write = actions.iter().all(|action| is_send(*action))
-        && scope(model) == Some(Scope::Free)
-        && conditions::impaired_partition(model).is_none();
     model.playback.answer_stop(before);
-    let experiment = &mut model.stage.experiment;
-    experiment.stops.on_move(before);
-    experiment.moves.retain(|earlier| earlier.event <= before.event);
-    experiment.moves.push(Move {
-        before,
-        event: model.stage.session.event(),
-        disturbs: actions.iter().any(moves::starts_experiment),
-        was_paused: false,
-        needs_result: !is_plain_write,
-    });
-    follow_up::renew_fault(model);
+    model.experiment.stops.on_move(before);
+    model.experiment.was_paused = false;
     if may_stop_for_choice(model)
         && prompt::wire_prompt(model).is_some()
         && !forecast::is_task_finishing(model)
@@ -156,45 +158,45 @@ pub(super) fn on_move(model: &mut Model, before: Position, actions: &[Action]) {
     }
 }
 
-/// Decides whether to stop before the beat that has just started. If so, the previous one returns to the screen.
-pub(super) fn maybe_stop(model: &mut Model) -> bool {
+/// Decides whether to stop before the beat that has just started, or within it. A
+/// chance to act comes before a result, which it could still change.
+pub(super) fn maybe_stop(model: &mut Model) -> Next {
     let position = model.position();
     model.experiment.stops.on_beat(position);
-    // This is how the next press gets past a stop.
-    let has_stopped_here = model.experiment.stops.latest_at(position).is_some();
-    if has_stopped_here || !model.plays_beats() || !is_experimenting(model) {
-        return false;
+    if !model.plays_beats() || !is_experimenting(model) {
+        return Next::Started;
     }
-    let Some(prompt) = conditions::due_prompt(model) else {
-        hurry_to_goal(model);
-        return false;
-    };
-    model.reel.retract();
-    model.playback.jump();
-    show_stop(model, prompt);
-    if model.player.has_stops {
+    // This is how the next press gets past a stop.
+    let has_stopped_here =
+        model.experiment.stops.latest_at(position).is_some() || results::rest_at_cursor(model).is_some();
+    if !has_stopped_here && let Some(choice) = conditions::due_choice(model) {
+        model.reel.retract();
+        model.playback.jump();
+        show_stop(model, choice);
         model.playback.stop(position);
         model.reel.hold(f64::MAX);
-    } else {
-        model.reel.prolong(RESULT_HOLD_MS);
+        return Next::Stopped;
     }
-    true
+    arrival::maybe_arrive(model).unwrap_or_else(|| {
+        hurry_to_goal(model);
+        Next::Started
+    })
 }
 
 /// Reacts to what has happened to playback.
 pub(super) fn on_report(model: &mut Model, report: Report) {
     match report {
-        Report::BeatEnded => conclude_step(model),
-        Report::SteppedBack => {
-            model.stage.experiment.stops.on_step_back(model.position(), model.stage.session.past())
-        }
-        Report::BeatFound
-        | Report::BeatStarted
+        // The picture of a result has the same records, however the cursor has got there.
+        Report::Jumped if results::rest_at_cursor(model).is_some() => model.find_key_records(),
+        Report::Moved => on_moved(model),
+        Report::BeatStarted
+        | Report::BeatEnded
+        | Report::SteppedBack
+        | Report::BeatFound
         | Report::Held
         | Report::Recalled
         | Report::PlaylistEnded
         | Report::Jumped
-        | Report::Moved
         | Report::Stopped
         | Report::Finished
         | Report::Interrupted => {}
@@ -215,7 +217,7 @@ pub(super) fn may_stop_for_choice(model: &Model) -> bool {
 
 /// Whether playback will stop when the cluster has settled.
 pub fn stops_at_result(model: &Model) -> bool {
-    may_stop_for_choice(model) && unreported_start(model).is_some()
+    may_stop_for_choice(model) && awaits_result(model)
 }
 
 /// Whether the next beat waits for an open menu, whose action is meant for the picture on the screen.
@@ -230,22 +232,21 @@ pub(super) fn waits_for_menu(model: &Model) -> bool {
 /// Tells the user that a task has paused because it needs another action.
 pub fn prompt_for_move(model: &mut Model) {
     if matches!(scope(model), Some(Scope::Task(_))) {
-        show_stop(model, Prompt::Turn(None));
+        show_stop(model, Choice::Turn(None));
     }
 }
 
 /// Pauses after the user's last move, which is then the only stop before its result.
 pub(super) fn pause_after_move(model: &mut Model) {
     model.playback.pause();
-    if let Some(last) = model.experiment.moves.last_mut() {
-        last.was_paused = true;
-    }
+    model.experiment.was_paused = true;
 }
 
 /// Returns to the latest earlier position at which the user had a choice, and undoes the moves since.
 pub(super) fn return_to_last_stop(model: &mut Model) {
     let Some(target) = moves::last_choice(model) else { return };
-    while moves(model).any(|it| it.event > target.event) && model.session.undo() {}
+    withdraw_follow_up(model);
+    while last_move(model).is_some_and(|it| it.event > target.event) && model.session.undo() {}
     model.hold(|model| {
         model.session.seek(target.event);
         model.session.wait(target.time);
@@ -257,23 +258,17 @@ pub(super) fn return_to_last_stop(model: &mut Model) {
     model.playback.return_to_stop(position);
 }
 
-fn is_experimenting(model: &Model) -> bool {
-    scope(model).is_some_and(|scope| scope != Scope::Free || moves(model).any(|it| it.disturbs))
+fn on_moved(model: &mut Model) {
+    model.experiment.shows_loss = model.reel.shot().is_some_and(|shot| shot.beat.kind == Kind::Loss);
+    if model.experiment.wants_form.is_some() && scope(model).is_some() && prompt::shown_rest(model).is_none()
+    {
+        model.experiment.wants_form = None;
+    }
 }
 
-/// Ends a step through an uneventful wait with the result, which saves a press.
-fn conclude_step(model: &mut Model) {
-    let Some(Shot { beat, progress: 1.0, .. }) = model.reel.shot() else { return };
-    let is_uneventful = beat.kind == Kind::Idle && beat.to.time.since(beat.from.time) >= UNEVENTFUL_SPAN;
-    let is_own_step =
-        !model.playback.is_playing() && model.player.has_stops && scope(model) == Some(Scope::Free);
-    if is_uneventful
-        && is_own_step
-        && prompt(model).is_none()
-        && let Some(prompt) = conditions::result(model)
-    {
-        show_stop(model, prompt);
-    }
+fn is_experimenting(model: &Model) -> bool {
+    scope(model)
+        .is_some_and(|scope| scope != Scope::Free || last_move(model).is_some_and(|it| it.is_experiment))
 }
 
 /// Shortens the idle beats before a goal that needs only more time, of which there can be hundreds.
@@ -284,7 +279,6 @@ fn hurry_to_goal(model: &mut Model) {
     }
 }
 
-fn show_stop(model: &mut Model, prompt: Prompt) {
-    model.experiment.wants_form = None;
-    model.stage.experiment.stops.on_stop(Stop { at: model.position(), prompt }, model.stage.session.past());
+fn show_stop(model: &mut Model, choice: Choice) {
+    model.experiment.stops.on_stop(Stop::new(model.position(), choice), model.session.past());
 }

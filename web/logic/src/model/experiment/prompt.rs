@@ -1,9 +1,11 @@
 //! What the caption says and offers at a stop.
 
+use super::aftermath::Rest;
 use super::conditions::impaired_partition;
 use super::follow_up::missing_record;
 use super::moves::last_choice;
-use super::{Scope, Stop, overview, scope};
+use super::stops::{Choice, Stop};
+use super::{Scope, overview, results, scope};
 use crate::i18n::caption::{self, Caption, Phrase};
 use crate::i18n::outcome::{self, Run};
 use crate::i18n::{Lang, t, tr};
@@ -12,11 +14,10 @@ use crate::model::{ActMsg, Model, Msg, TimeMsg};
 use crate::run::deadline::Deadline;
 use crate::run::report::Report;
 use kraftscope_core::account;
-use kraftscope_core::beats::{Kind, Position, Subject, Timeout};
+use kraftscope_core::beats::{Kind, Position, Timeout};
 use kraftscope_core::id::TopicPartition;
 use kraftscope_core::world::action::Action;
 use kraftscope_scenes::wire::Wire;
-use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The reason for a stop.
@@ -30,16 +31,8 @@ pub enum Prompt {
     Turn(Option<Timeout>),
     /// Nothing more happens until the controller's next check for unclean elections.
     UncleanElection(TopicPartition),
-    /// The cluster has settled.
-    Result(Rc<Conclusion>),
-}
-
-/// The outcome of the run from `start` to its stop.
-#[derive(Debug)]
-pub struct Conclusion {
-    start: Position,
-    /// The wording is kept, because it takes a replay.
-    report: RefCell<Option<(Lang, Subject, Rc<Report>)>>,
+    /// The cluster has settled after the moves since this position.
+    Result(Position),
 }
 
 /// A button beside the caption.
@@ -55,27 +48,37 @@ pub struct PromptButton {
     pub msg: Msg,
 }
 
-impl Prompt {
-    pub(super) fn result(start: Position) -> Prompt {
-        Prompt::Result(Rc::new(Conclusion { start, report: RefCell::default() }))
-    }
-}
-
 /// The prompt on the screen.
 pub fn prompt(model: &Model) -> Option<Prompt> {
     if model.shows_sequence() || scope(model).is_none() {
         return None;
     }
-    shown_stop(model).map(|stop| stop.prompt.clone()).or_else(|| wire_prompt(model))
+    if let Some(rest) = shown_rest(model) {
+        return rest
+            .offline
+            .map(Prompt::UncleanElection)
+            .or_else(|| results::start(model).map(Prompt::Result));
+    }
+    match shown_stop(model).map(|stop| stop.choice) {
+        Some(Choice::Deadline(deadline)) => Some(Prompt::Deadline(deadline)),
+        Some(Choice::Turn(timeout)) => Some(Prompt::Turn(timeout)),
+        None => wire_prompt(model),
+    }
+}
+
+/// The rest at the cursor, unless the picture is only passing it.
+pub(super) fn shown_rest(model: &Model) -> Option<Rest> {
+    let is_passing = model.reel.is_moving() || (model.playback.is_playing() && !model.plays_beats());
+    if is_passing { None } else { results::rest_at_cursor(model) }
 }
 
 fn shown_stop(model: &Model) -> Option<&Stop> {
-    model.experiment.stops.shown(model.position(), model.session.past())
+    model.experiment.stops.reached(model.session.past()).filter(|stop| stop.at() == model.position())
 }
 
-/// Whether playback has stopped between two beats. The picture then omits the arrows and labels of the last one.
+/// Whether the page shows a choice or a result between two beats. The picture then has no beat's arrows and labels.
 pub fn is_between_beats(model: &Model) -> bool {
-    shown_stop(model).is_some() && scope(model).is_some()
+    (shown_stop(model).is_some() && scope(model).is_some()) || shown_rest(model).is_some()
 }
 
 /// The offer to lose what is on the wire, for as long as the sender's failure is on the screen.
@@ -155,13 +158,13 @@ fn result_caption(model: &Model, report: &Report) -> Caption {
     caption
 }
 
-/// The result at which playback has stopped.
+/// The result on the screen.
 pub(in crate::model) fn report(model: &Model) -> Option<Rc<Report>> {
-    let Prompt::Result(conclusion) = prompt(model)? else { return None };
-    let mut known = conclusion.report.borrow_mut();
+    let Prompt::Result(start) = prompt(model)? else { return None };
+    let known = &mut results::aftermath(model)?.report;
     known.take_if(|(lang, subject, _)| (*lang, *subject) != (model.lang, model.subject()));
-    let (.., report) = known
-        .get_or_insert_with(|| (model.lang, model.subject(), Rc::new(report_since(model, conclusion.start))));
+    let (.., report) =
+        known.get_or_insert_with(|| (model.lang, model.subject(), Rc::new(report_since(model, start))));
     Some(Rc::clone(report))
 }
 

@@ -1,25 +1,27 @@
-//! The stops of an experiment, and the state of the latest one. `conditions` decides where to stop.
+//! The stops at which playback has offered a choice, and the state of the latest one. `conditions` decides where to stop.
 
-use super::Prompt;
-use kraftscope_core::beats::Position;
+use crate::run::deadline::Deadline;
+use kraftscope_core::beats::{Position, Timeout};
+use kraftscope_core::id::StepId;
+use kraftscope_core::time::Time;
+use serde::{Deserialize, Serialize};
 
-/// A position between two beats at which the user has a choice or gets a result.
-#[derive(Clone, Debug)]
-pub(super) struct Stop {
-    pub(super) at: Position,
-    pub(super) prompt: Prompt,
+/// How many of the latest stops outlast a reload.
+const MAX_SAVED_STOPS: usize = 20;
+
+/// The reason for such a stop. See [`Prompt`](super::Prompt).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Choice {
+    Deadline(Deadline),
+    Turn(Option<Timeout>),
 }
 
-/// The state of the latest stop. `version` is the session's `past()`: a stop is hidden once the run is edited.
-#[derive(Clone, Copy, Debug, Default)]
-enum StopState {
-    /// A beat has started since, or there has been no stop.
-    #[default]
-    Passed,
-    /// It is on the screen while the cursor is at its position.
-    Reached { version: u64 },
-    /// The same, but the user has gone back to it and may go further back.
-    Revisited { version: u64 },
+/// A position between two beats at which the user has a choice.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Stop {
+    event: StepId,
+    time: Time,
+    pub(super) choice: Choice,
 }
 
 /// The stops so far.
@@ -27,51 +29,59 @@ enum StopState {
 pub(super) struct Stops {
     /// In the order of the run.
     all: Vec<Stop>,
-    state: StopState,
-    /// The version of the run at the latest stop.
-    latest_version: u64,
+    /// The session's `past()` when the latest stop was reached, unless a beat has started since. The stop is on the screen
+    /// while the cursor is at its position, until the run is edited.
+    reached_in: Option<u64>,
+    /// Whether the user has gone back to that stop, and may go further back.
+    is_revisited: bool,
+}
+
+/// The same without the session's version, which a reload changes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct SavedStops {
+    all: Vec<Stop>,
+    is_reached: bool,
+    is_revisited: bool,
+}
+
+impl Stop {
+    pub(super) const fn new(at: Position, choice: Choice) -> Stop {
+        Stop { event: at.event, time: at.time, choice }
+    }
+
+    pub(super) const fn at(&self) -> Position {
+        Position { event: self.event, time: self.time }
+    }
 }
 
 impl Stops {
     /// A beat starts at this position.
     pub(super) fn on_beat(&mut self, at: Position) {
         self.forget_after(at);
-        self.state = StopState::Passed;
+        self.reached_in = None;
+        self.is_revisited = false;
     }
 
     /// The run reaches a stop.
     pub(super) fn on_stop(&mut self, stop: Stop, version: u64) {
         self.all.push(stop);
-        self.latest_version = version;
-        self.state = match self.state {
-            StopState::Passed | StopState::Reached { .. } => StopState::Reached { version },
-            StopState::Revisited { .. } => StopState::Revisited { version },
-        };
-    }
-
-    /// The user steps back to this position. A result that is there appears again, unless the run has been edited.
-    pub(super) fn on_step_back(&mut self, at: Position, version: u64) {
-        let is_result = self.latest_at(at).is_some_and(|stop| matches!(stop.prompt, Prompt::Result(_)));
-        if is_result && version == self.latest_version {
-            self.state = StopState::Reached { version };
-        }
+        self.reached_in = Some(version);
     }
 
     /// The user acts at this position.
     pub(super) fn on_move(&mut self, at: Position) {
         self.forget_after(at);
-        if let StopState::Revisited { version } = self.state {
-            self.state = StopState::Reached { version };
-        }
+        self.is_revisited = false;
     }
 
     /// The user goes back to an earlier stop, or to the position of an earlier move.
     pub(super) fn on_return(&mut self, at: Position, version: u64) {
         self.forget_after(at);
         if self.latest_at(at).is_none() {
-            self.all.push(Stop { at, prompt: Prompt::Turn(None) });
+            self.all.push(Stop::new(at, Choice::Turn(None)));
         }
-        self.state = StopState::Revisited { version };
+        self.reached_in = Some(version);
+        self.is_revisited = true;
     }
 
     pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &Stop> {
@@ -80,23 +90,33 @@ impl Stops {
 
     /// The latest stop, if it is at this position.
     pub(super) fn latest_at(&self, at: Position) -> Option<&Stop> {
-        self.all.last().filter(|stop| stop.at == at)
+        self.all.last().filter(|stop| stop.at() == at)
     }
 
-    /// The stop on the screen.
-    pub(super) fn shown(&self, cursor: Position, current_version: u64) -> Option<&Stop> {
-        let version = match self.state {
-            StopState::Passed => return None,
-            StopState::Reached { version } | StopState::Revisited { version } => version,
-        };
-        if version == current_version { self.latest_at(cursor) } else { None }
+    /// The latest stop, unless playback has passed it or the run has been edited.
+    pub(super) fn reached(&self, version: u64) -> Option<&Stop> {
+        self.all.last().filter(|_| self.reached_in == Some(version))
     }
 
     pub(super) const fn is_revisited(&self) -> bool {
-        matches!(self.state, StopState::Revisited { .. })
+        self.is_revisited
+    }
+
+    pub(super) fn save(&self, version: u64) -> SavedStops {
+        let Stops { all, reached_in, is_revisited } = self;
+        SavedStops {
+            all: all[all.len().saturating_sub(MAX_SAVED_STOPS)..].to_vec(),
+            is_reached: *reached_in == Some(version),
+            is_revisited: *is_revisited,
+        }
+    }
+
+    pub(super) fn restore(saved: SavedStops, version: u64) -> Stops {
+        let SavedStops { all, is_reached, is_revisited } = saved;
+        Stops { all, reached_in: is_reached.then_some(version), is_revisited }
     }
 
     fn forget_after(&mut self, at: Position) {
-        self.all.retain(|stop| stop.at <= at);
+        self.all.retain(|stop| stop.at() <= at);
     }
 }

@@ -147,11 +147,6 @@ impl Reel {
         self.shot.as_ref()
     }
 
-    /// The beat on the screen and those that have led to it, the latest first.
-    pub(crate) fn played(&self) -> impl Iterator<Item = &Rc<Beat>> {
-        self.shot.iter().map(|shot| &shot.beat).chain(self.trail.iter().rev())
-    }
-
     /// The deadline of the wait that has just started, if one was found.
     pub(crate) const fn deadline(&self) -> Option<Deadline> {
         self.deadline
@@ -231,6 +226,11 @@ impl Reel {
         self.advance(session, f64::MAX, || true)
     }
 
+    /// Begins the search for the beat after the cursor, unless it is in progress.
+    pub(crate) fn begin_search(&mut self, session: &Session) {
+        self.search.get_or_insert_with(|| Preparation::Copied(Box::new(session.history().sim().clone())));
+    }
+
     /// Searches for the beat after the cursor for as long as `go_on` allows, and starts it. `time` is the displayed
     /// time.
     pub(crate) fn next(
@@ -307,14 +307,14 @@ impl Reel {
     }
 
     /// Continues the beat of a send that [`Reel::show_action`] has started until its records arrive or are held up.
-    pub(crate) fn show_delivery(&mut self, session: &Session, before: Sim, finder: Finder) {
+    pub(crate) fn show_delivery(&mut self, session: &Session, before: Sim, finder: Finder, stretch: Stretch) {
         let Some(shot) = self.shot.as_mut().filter(|shot| shot.beat.kind == Kind::Send) else { return };
-        let mut search = finder.search(before, session.now(), Stretch::default());
+        let mut search = finder.search(before, session.now(), stretch);
         if let Progress::Found(beat, Some(after)) = search.advance(session.history(), u64::MAX)
             && let Some(ends) = &mut shot.ends
         {
             *ends = Rc::new((ends.0.clone(), session.snapshot_of(&after, self.subject)));
-            self.last_search = Some((beat.from, finder, Stretch::default()));
+            self.last_search = Some((beat.from, finder, stretch));
             shot.beat = beat.into();
         }
     }

@@ -95,13 +95,6 @@ impl Recall {
         self.is_done
     }
 
-    /// Whether the search has found a whole beat that ends at the cursor.
-    pub(crate) fn is_exact(&self) -> bool {
-        let last =
-            self.attempt.as_ref().filter(|attempt| !attempt.is_cut).and_then(|attempt| attempt.last.as_ref());
-        last.is_some_and(|(beat, _)| beat.to.event == self.cursor.event)
-    }
-
     /// The last frame of the beat that was found. It can end shortly before the cursor, and a wait can end after the
     /// cursor's time. `None` if there is no beat, or if the cursor has moved.
     pub(crate) fn into_shot(self, session: &Session) -> Option<Shot> {

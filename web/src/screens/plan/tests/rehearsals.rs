@@ -39,10 +39,7 @@ fn look(page: &TestPage) -> Screen {
         }
         return Screen { caption, picture: format!("{chart:?}") };
     }
-    let mut still = model.still();
-    if experiment::is_between_beats(model) {
-        still.shot = None;
-    }
+    let still = model.still();
     let is_warned = !model.profile().is_narrated && experiment::prompt(model).is_none();
     let warning = model.words(|words| crate::why::stuck(&model.session, words)).into_iter().next();
     let caption = if is_warned { crate::view::app::narration(model, warning).sentence } else { caption };
