@@ -53,7 +53,8 @@ fn card(model: &Model) -> Card {
 fn step(model: &mut Model) -> Kind {
     model.send(TimeMsg::Forward);
     model.complete_step();
-    model.reel.shot().unwrap().beat.kind
+    // A result is a step without a beat.
+    model.reel.shot().map(|shot| shot.beat.kind).unwrap_or_else(|| step(model))
 }
 
 fn step_to(model: &mut Model, kind: Kind) {

@@ -175,6 +175,18 @@ fn a_reload_tells_the_beat_of_a_loss_from_that_of_its_cause() {
 }
 
 #[test]
+fn the_short_wait_before_a_result_tells_its_news_in_a_link_and_backwards() {
+    let run = "topic orders replicas 3 first-broker 1\nconsumer topics orders\n\
+        producer topics orders interval 500ms\n----\nuntil ready\nrun 12s\ncrash broker-1\n";
+    let mut model = Model::after(RunMsg::Load(run.into()));
+    let seen = step_to_result(&mut model);
+    let wait = &seen[seen.len() - 2];
+    assert!(wait.starts_with("Reads have resumed"), "{seen:#?}");
+    press_key(&mut model, TimeMsg::Back);
+    assert_eq!([&text(&model), &text(&linked(&model))], [wait, wait]);
+}
+
+#[test]
 fn a_challenge_has_the_same_result_after_a_seek() {
     let mut model = Model::after(ChallengeMsg::Open("16-acknowledged-and-lost".into()));
     act(&mut model, "crash broker-2");

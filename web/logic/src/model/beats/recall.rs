@@ -128,7 +128,12 @@ impl Model {
             }
         }
         let is_exact = self.reel.is_recall_exact;
-        if let Some(shot) = recall.into_shot(&self.session)
+        let shot = recall.into_shot(&self.session);
+        let next = self.session.event().next();
+        if shot.as_ref().is_some_and(|shot| experiment::maybe_show_short_lapse(self, shot.beat.to, next)) {
+            return true;
+        }
+        if let Some(shot) = shot
             && (!is_exact || shot.beat.to.event == self.session.event())
         {
             self.stage.reel.show_past(&mut self.stage.playback, shot);

@@ -7,12 +7,13 @@ use crate::model::Model;
 use crate::model::beats::UNEVENTFUL_SPAN;
 use crate::run::reel::Next;
 use kraftscope_core::beats::{Beat, Kind, Position, Stretch};
+use kraftscope_core::id::StepId;
 use kraftscope_core::time::Span;
 use std::rc::Rc;
 
 /// How long a result is shown if playback does not stop for it, in milliseconds.
 const RESULT_HOLD_MS: f64 = 6000.0;
-/// A search finds no idle beat that is shorter, so a link or a step back could not show it.
+/// A search of the past finds no idle beat that is shorter.
 const MIN_LAPSE_SPAN: Span = Span::millis(1500);
 
 /// Keeps the beat that has just started from passing a result. The part before the result is played if it is worth a
@@ -29,7 +30,7 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
             return Some(next);
         }
     }
-    let lapse = lapse_before(&beat, rest);
+    let lapse = lapse_before(model, &beat, rest);
     if is_worth_playing(model, &lapse) {
         if let Some((.., stretch)) = &mut model.reel.last_search {
             stretch.until = Some(lapse.to);
@@ -68,13 +69,30 @@ pub(in crate::model) fn after_step_back(model: &mut Model, from: Position) {
         if model.session.event() <= rest.event {
             model.hold(|model| model.session.seek(rest.event));
         }
-    } else if let Some(beat) = model.reel.shot().map(|shot| Rc::clone(&shot.beat))
-        && beat.is_lapse()
-        && beat.to.event.next() == rest.event
-        && !is_worth_playing(model, &beat)
-    {
-        model.show_before(beat.from);
+    } else if let Some(beat) = model.reel.shot().map(|shot| Rc::clone(&shot.beat)) {
+        if beat.is_lapse() && beat.to.event.next() == rest.event && !is_worth_playing(model, &beat) {
+            model.show_before(beat.from);
+        } else {
+            maybe_show_short_lapse(model, beat.to, rest.event);
+        }
     }
+}
+
+/// Shows the time from `from` to a rest at `event`, if playback has a beat for it that is too short for a search of the
+/// past. Returns whether it has.
+pub(in crate::model) fn maybe_show_short_lapse(model: &mut Model, from: Position, event: StepId) -> bool {
+    let until = Position { event, time: from.time + UNEVENTFUL_SPAN };
+    let rest = rests_until(model, until).pop().filter(|rest| rest.at.event == event);
+    let Some(rest) = rest.filter(|rest| rest.previous.time < from.time + MIN_LAPSE_SPAN) else {
+        return false;
+    };
+    let lapse = bare_lapse(model, from, rest);
+    if !is_worth_playing(model, &lapse) {
+        return false;
+    }
+    let time = model.reel.show_last(&mut model.session, &mut model.playback, vec![Rc::new(lapse)], None);
+    model.player.jump(time);
+    true
 }
 
 fn passed_rest(model: &Model) -> Option<Rest> {
@@ -83,20 +101,33 @@ fn passed_rest(model: &Model) -> Option<Rest> {
 }
 
 fn is_worth_playing(model: &Model, lapse: &Beat) -> bool {
-    let span = lapse.to.time.since(lapse.from.time);
-    let has_news = || span >= MIN_LAPSE_SPAN && model.has_news(lapse);
-    lapse.from.event < lapse.to.event && (span >= UNEVENTFUL_SPAN || has_news())
+    let is_long = lapse.to.time.since(lapse.from.time) >= UNEVENTFUL_SPAN;
+    lapse.from.event < lapse.to.event && (is_long || model.has_news(lapse))
 }
 
 /// The time from the start of a beat to a rest, without the facts that come later.
-fn lapse_before(beat: &Beat, rest: Rest) -> Beat {
-    let mut lapse = Beat { to: rest.previous.max(beat.from), ..beat.clone() };
-    lapse.pulses.retain(|pulse| pulse.time <= lapse.to.time);
-    if !lapse.is_lapse() {
-        lapse.kind = Kind::Idle;
-        lapse.parts.clear();
-        lapse.background.clear();
-        lapse.sites.clear();
+fn lapse_before(model: &Model, beat: &Beat, rest: Rest) -> Beat {
+    let mut lapse = bare_lapse(model, beat.from, rest);
+    if lapse.to.time < lapse.from.time + MIN_LAPSE_SPAN {
+        return lapse;
     }
+    if beat.is_lapse() {
+        lapse = Beat { to: lapse.to, ..beat.clone() };
+    }
+    lapse.pulses = beat.pulses.iter().copied().filter(|pulse| pulse.time <= lapse.to.time).collect();
     lapse
+}
+
+fn bare_lapse(model: &Model, from: Position, rest: Rest) -> Beat {
+    Beat {
+        subject: model.subject(),
+        kind: Kind::Idle,
+        from,
+        to: rest.previous.max(from),
+        parts: Vec::new(),
+        background: Vec::new(),
+        countdown: None,
+        pulses: Vec::new(),
+        sites: Vec::new(),
+    }
 }

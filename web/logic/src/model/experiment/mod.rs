@@ -26,7 +26,7 @@ mod results;
 mod saved;
 mod stops;
 
-pub(super) use arrival::{after_step_back, end_before_rest, leave_rest};
+pub(super) use arrival::{after_step_back, end_before_rest, leave_rest, maybe_show_short_lapse};
 pub(super) use follow_up::{
     end_steady_writes, follow_with_record, plan_fault, skip_follow_up, withdraw_follow_up,
 };
