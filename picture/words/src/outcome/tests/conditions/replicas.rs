@@ -2,12 +2,17 @@
 
 use super::{Truth, crashed, takes_writes};
 use kraftscope_core::note::Note;
-use kraftscope_core::view::ReplicaRole;
+use kraftscope_core::view::{Health, ReplicaRole};
 use test_support::sentences::Sentence;
 
 impl Truth<'_> {
     pub(super) fn replicas(&self, name: &str, said: &Sentence) -> Option<bool> {
         let row = self.row();
+        if name == "offline.deserted" {
+            let are_down = self.view.producers.iter().all(|it| it.health == Health::Down)
+                && self.view.consumers.iter().all(|it| it.health == Health::Down);
+            return Some(are_down && self.replicas("offline", said)?);
+        }
         if name == "offline" {
             let mut leaders = row.copies.iter().filter(|copy| copy.role == ReplicaRole::Leader);
             return Some(!leaders.any(|copy| self.leads(copy.broker)));
