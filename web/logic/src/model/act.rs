@@ -189,7 +189,7 @@ impl Model {
         let position = self.position();
         let withdrawn = experiment::withdraw_follow_up(self);
         let gaps = self.session.history().gaps().len();
-        match self.session.act(self.player.time(), actions) {
+        match self.stage.session.act(self.stage.player.time(), actions) {
             Err(refusal) => {
                 if let Some(withdrawn) = withdrawn {
                     withdrawn.put_back(self);
@@ -232,9 +232,9 @@ impl Model {
     }
 
     fn show_delivery(&mut self, before: &Sim, until: Option<Position>) {
-        self.reel.show_action(&self.session, &mut self.playback, before.clone());
+        self.stage.reel.show_action(&self.stage.session, &mut self.stage.playback, before.clone());
         let stretch = Stretch { until, ..Stretch::default() };
-        self.reel.show_delivery(&self.session, before.clone(), self.beat_finder(), stretch);
+        self.stage.reel.show_delivery(&self.stage.session, before.clone(), self.beat_finder(), stretch);
     }
 
     /// Clients ignore a new partition for minutes, so a notice gives the reason and offers the wait.

@@ -96,7 +96,9 @@ impl Model {
                 }
             }),
             TimeMsg::BackNotable => self.hold(|model| model.session.back_notable()),
-            TimeMsg::ToStart => self.hold(|model| model.session.seek(model.session.first_event())),
+            TimeMsg::ToStart => {
+                self.hold(|model| model.stage.session.seek(model.stage.session.first_event()))
+            }
             TimeMsg::ToEnd if let Some(result) = self.result_ahead() => {
                 self.hold(|model| model.session.seek(result.event));
             }

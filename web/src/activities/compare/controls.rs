@@ -112,7 +112,7 @@ fn replace_rest(model: &mut Model, steps: Vec<Step>) {
     }
     let lines: Vec<String> = steps.iter().map(Step::text).collect();
     let at = script::add(&mut setup.script, model.position().time, steps);
-    open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at) });
+    open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at), steps_before: 0 });
     let notice = Notice::good("notice.done", vec![("action", lines.join("; "))]);
     model.notify(notice.with_button("notice.undo", ActMsg::Undo));
 }
@@ -122,7 +122,7 @@ fn undo_everywhere(model: &mut Model) {
     let Some(at) = script::remove_last(&mut setup.script, model.position().time) else {
         return model.notify(Notice::good("notice.nothing-to-undo", Vec::new()));
     };
-    open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at) });
+    open(model, setup, Cursor { screen: Screen::Story, variant, time: Some(at), steps_before: 0 });
     model.notify(Notice::good("notice.undone", Vec::new()));
 }
 

@@ -15,6 +15,8 @@ use kraftscope_tutorials::plan::Addition;
 
 /// The time in the shown variant.
 const AT: &str = "# at ";
+/// How many later steps end at that time too.
+const BEFORE: &str = "# before ";
 /// The 1-based number of the shown variant, `result` or `scale`.
 const SHOW: &str = "# show ";
 /// The name of the built-in script, which gives the title.
@@ -47,6 +49,7 @@ fn print(setup: &Setup, cursor: Cursor) -> String {
         Screen::Scale => format!("{SHOW}scale"),
     });
     comments.extend(cursor.time.map(|time| format!("{AT}{}", show_span(Span(time.0)))));
+    comments.extend((cursor.steps_before > 0).then(|| format!("{BEFORE}{}", cursor.steps_before)));
     seal(format!("{}\nformat {FORMAT}\n{}", comments.join("\n"), setup.script))
 }
 
@@ -78,6 +81,7 @@ pub(super) fn cursor(text: &str) -> Cursor {
             screen: Screen::Story,
             variant: number.parse::<usize>().unwrap_or(1).saturating_sub(1),
             time: comment(text, AT).and_then(|moment| time(moment).ok()),
+            steps_before: comment(text, BEFORE).and_then(|count| count.parse().ok()).unwrap_or_default(),
         },
     }
 }

@@ -148,10 +148,12 @@ struct Cursor {
     variant: usize,
     /// `None` is before the first step.
     time: Option<Time>,
+    /// How many later steps end at the same time.
+    steps_before: usize,
 }
 
 impl Cursor {
-    const RESULT: Cursor = Cursor { screen: Screen::Result, variant: 0, time: None };
+    const RESULT: Cursor = Cursor { screen: Screen::Result, variant: 0, time: None, steps_before: 0 };
 }
 
 impl Compare {

@@ -72,7 +72,10 @@ pub(super) fn cursor(model: &Model) -> Cursor {
         return Cursor { screen: compare.screen, ..Cursor::RESULT };
     }
     let time = (!is_at_opening(model)).then(|| model.shown_position().time);
-    Cursor { screen: Screen::Story, variant: compare.current, time }
+    let later =
+        model.playlist().zip(model.step_index()).map(|(playlist, index)| &playlist.steps[index + 1..]);
+    let steps_before = later.into_iter().flatten().take_while(|step| Some(step.end().time) == time).count();
+    Cursor { screen: Screen::Story, variant: compare.current, time, steps_before }
 }
 
 pub(super) fn go_to(model: &mut Model, cursor: Cursor) {
@@ -90,6 +93,9 @@ pub(super) fn go_to(model: &mut Model, cursor: Cursor) {
         model.session.wait(time);
         model.follow();
         model.recall_beat(true);
+        if let Some(index) = model.step_index().filter(|_| cursor.steps_before > 0) {
+            model.show_step(index.saturating_sub(cursor.steps_before));
+        }
     }
 }
 
@@ -140,7 +146,7 @@ pub(super) fn end_hold(model: &mut Model) {
 pub(super) fn step_back(model: &mut Model) {
     model.playback.pause();
     let until = model.reel.shot().map_or_else(|| model.position(), |shot| shot.beat.from);
-    let Cursor { screen, variant, time } = cursor(model);
+    let Cursor { screen, variant, time, .. } = cursor(model);
     match screen {
         Screen::Scale => go_to(model, Cursor::RESULT),
         Screen::Result => show_end(model, usize::MAX),

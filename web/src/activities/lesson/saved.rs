@@ -8,6 +8,7 @@ use super::{
     LessonState, PartProgress, Progress, begin_lesson, load_lesson, passage, recall, run_script, solve,
 };
 use crate::address::Place;
+use crate::model::coursework::glossary_file;
 use crate::model::opening::OpenError;
 use crate::model::saved::{SavedStage, place_of};
 use crate::model::{Model, Msg};
@@ -30,6 +31,8 @@ pub(crate) struct SavedLesson {
     pub chapter: String,
     /// The text of a lesson that a user has written.
     pub own: Option<String>,
+    /// Whether its terms have tooltips. Such a lesson opens without waiting for the glossary.
+    pub has_terms: bool,
     /// The link to a passage.
     pub passage: Option<String>,
     /// The label of the open card. Without it, the lesson's record decides.
@@ -54,9 +57,9 @@ impl SavedLesson {
             parts,
             shown_texts,
             start,
+            terms,
             // These follow from the lesson's text, its script and the run.
             lesson: _,
-            terms: _,
             hidden: _,
             figures: _,
             figures_after: _,
@@ -74,6 +77,7 @@ impl SavedLesson {
         SavedLesson {
             chapter: chapter.name.to_owned(),
             own: own.as_deref().filter(|_| passage.is_none()).map(str::to_owned),
+            has_terms: !terms.is_empty(),
             passage: passage.map(|origin| origin.place().to_string()),
             card: Some(names.label(*index)),
             progress: cards[*index].clone(),
@@ -90,7 +94,11 @@ impl SavedLesson {
         }
         match (&self.own, Chapter::named(&self.chapter)) {
             (Some(text), _) => {
-                LessonState::open(Chapter::OWN, text, model.terms()).map_err(OpenError::Invalid)
+                if self.has_terms {
+                    model.text_of(glossary_file(model.lang), again)?;
+                }
+                let terms = if self.has_terms { model.terms() } else { Vec::new() };
+                LessonState::open(Chapter::OWN, text, terms).map_err(OpenError::Invalid)
             }
             (None, Some(chapter)) => load_lesson(model, chapter, again),
             (None, None) => Err(OpenError::Unknown(self.chapter.clone())),

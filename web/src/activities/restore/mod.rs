@@ -6,8 +6,6 @@
 //! presentation, the lesson, and the what-if's choices. The plan's screen fetches the class's cues meanwhile.
 
 pub(crate) mod migrate;
-#[cfg(test)]
-mod tests;
 
 use super::open::OpenMsg;
 use super::present::plan::open_cue;

@@ -273,8 +273,19 @@ impl Plans {
 
     fn request_plan(&mut self, address: String, cx: &mut Context<'_>) {
         if address != self.memory.draft.text() {
-            self.memory.fields = Fields::default();
-            self.memory.picker.clear();
+            // Back and Forward lead through the edits of one plan, whose sections stay as they are.
+            let base = |address: &str| {
+                Some(memory::base_of(address))
+                    .filter(|base| !base.is_empty())
+                    .unwrap_or_else(|| address.to_owned())
+            };
+            let is_same_plan = base(&address) == base(self.memory.draft.text());
+            let Fields { sections, .. } = std::mem::take(&mut self.memory.fields);
+            if is_same_plan {
+                self.memory.fields.sections = sections;
+            } else {
+                self.memory.picker.clear();
+            }
         }
         self.memory.picker.is_busy = false;
         self.fragment_len = saving::fragment_len(&address);
@@ -344,8 +355,9 @@ impl Plans {
         annotations.adapts_homework |= matches!(msg, PlanEditorMsg::Toggle(_) | PlanEditorMsg::AddDrill(_));
         let steps = &mut open.plan.steps;
         match msg {
-            PlanEditorMsg::Toggle(index) if let Some(step) = steps.get_mut(index) => {
-                step.skipped = !step.skipped
+            // The last step is always taught.
+            PlanEditorMsg::Toggle(index) if index + 1 < steps.len() => {
+                steps[index].skipped = !steps[index].skipped
             }
             PlanEditorMsg::TypeMinutes(index, text) | PlanEditorMsg::Minutes(index, text)
                 if index < steps.len() =>

@@ -5,6 +5,7 @@
 //!
 //! `KRAFTSCOPE_WALK=START:SEED` repeats one walk, and `KRAFTSCOPE_WALKS=N` takes that many from each start.
 
+mod cases;
 mod properties;
 mod steps;
 

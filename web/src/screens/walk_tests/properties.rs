@@ -8,6 +8,7 @@ use crate::model::{ActMsg, Model, Msg, Overlay, RunMsg, experiment};
 use crate::platform::{history, storage};
 use crate::screens::AppMsg;
 use crate::screens::test_page::TestPage;
+use crate::store::saving;
 use crate::view::app::narration;
 
 /// How much of the page a failure quotes, in characters.
@@ -44,7 +45,12 @@ impl Property {
         let is_history = self == Property::BackAndForward;
         page.model.overlay.take_if(|overlay| is_history || !Overlay::is_modal(overlay));
         page.rest();
+        // Nothing is stored of a visit that has only looked at the first screen.
+        if !saving::keeps_run(&page.model) {
+            return Ok(());
+        }
         let before = html(page);
+        let state = summary(&page.model);
         let work = Work::of(page);
         match self {
             Property::Reload => page.reload(),
@@ -55,18 +61,28 @@ impl Property {
         }
         page.rest();
         page.save();
-        compare(&before, &html(page))?;
+        compare(&before, &html(page))
+            .map_err(|error| format!("{error}\n  was: {state}\n  now: {}", summary(&page.model)))?;
         work.check_kept(page, None)
     }
 }
 
-/// The page without its notice, which reports what has just happened.
+/// The page without its notice and the outcome of *Find out*, which report what has just happened.
 fn html(page: &mut TestPage) -> String {
     page.model.dismiss_notice();
-    page.render().html
+    let html = page.render().html;
+    let parts = html.split_once(r#"data-testid="belief-result">"#);
+    let parts = parts.and_then(|(before, rest)| Some([before, rest.split_once("</p>")?.1].concat()));
+    parts.unwrap_or(html)
 }
 
-fn compare(before: &str, after: &str) -> Result<(), String> {
+fn summary(model: &Model) -> String {
+    let beat = model.reel.shot().map(|shot| (shot.beat.kind, shot.beat.from, shot.beat.to, shot.progress));
+    let summary = format!("{:?} until {:?} {beat:?}", model.position(), model.playback.end());
+    summary.replace("Position { event: StepId", "").replace("time: Time", "")
+}
+
+pub(super) fn compare(before: &str, after: &str) -> Result<(), String> {
     if before == after {
         return Ok(());
     }
@@ -80,6 +96,10 @@ fn compare(before: &str, after: &str) -> Result<(), String> {
 fn check_link(page: &mut TestPage) -> Result<(), String> {
     let model = &page.model;
     if model.place().is_some() || model.welcome || model.presentation.is_on || model.origin().is_some() {
+        return Ok(());
+    }
+    // A link names only a scene that exists at its cursor.
+    if !model.subject().exists(&model.session.view()) {
         return Ok(());
     }
     let address = Address {

@@ -294,7 +294,7 @@ impl Model {
         }
         self.find_key_records();
         if !experiment::look_ahead(self, go_on) {
-            self.reel.begin_search(&self.session);
+            self.stage.reel.begin_search(&self.stage.session);
             return Next::Searching;
         }
         self.reel.finds_deadlines = experiment::may_stop_for_choice(self);

@@ -25,7 +25,11 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
     // A beat can collect retries for many seconds.
     if beat.main().any(|part| part.at.event < rest.at.event) {
         let stretch = Stretch { until: Some(rest.previous), ..model.stretch() };
-        let next = model.reel.next(&model.session, beat.from.time, model.beat_finder(), stretch, || true);
+        let next =
+            model
+                .stage
+                .reel
+                .next(&model.stage.session, beat.from.time, model.beat_finder(), stretch, || true);
         if next == Next::Started {
             return Some(next);
         }
@@ -42,7 +46,7 @@ pub(super) fn maybe_arrive(model: &mut Model) -> Option<Next> {
     model.finish_beat();
     if model.player.has_stops {
         model.follow();
-        model.playback.stop(model.position());
+        model.stage.playback.stop(model.position());
     } else {
         model.reel.prolong(RESULT_HOLD_MS);
     }
@@ -90,7 +94,12 @@ pub(in crate::model) fn maybe_show_short_lapse(model: &mut Model, from: Position
     if !is_worth_playing(model, &lapse) {
         return false;
     }
-    let time = model.reel.show_last(&mut model.session, &mut model.playback, vec![Rc::new(lapse)], None);
+    let time = model.stage.reel.show_last(
+        &mut model.stage.session,
+        &mut model.stage.playback,
+        vec![Rc::new(lapse)],
+        None,
+    );
     model.player.jump(time);
     true
 }

@@ -44,7 +44,7 @@ use super::stage::Stage;
 use super::{Model, Overlay, Popup};
 use crate::run::playback::Report;
 use crate::run::player::Pace;
-use crate::run::reel::{Next, Shot, Timing};
+use crate::run::reel::{Next, Timing};
 use aftermath::Aftermaths;
 use forecast::Forecast;
 use kraftscope_core::beats::{Kind, Position, Subject};
@@ -280,5 +280,5 @@ fn hurry_to_goal(model: &mut Model) {
 }
 
 fn show_stop(model: &mut Model, choice: Choice) {
-    model.experiment.stops.on_stop(Stop::new(model.position(), choice), model.session.past());
+    model.stage.experiment.stops.on_stop(Stop::new(model.position(), choice), model.stage.session.past());
 }

@@ -3,16 +3,19 @@
 use super::SavedFrame;
 use crate::address::Explanation;
 use crate::model::Model;
+use crate::model::experiment::SavedExperiment;
 use crate::model::filter::{Filter, SavedFilter};
 use crate::model::job::Job;
 use crate::model::message::{MessageCard, SavedMessage};
 use crate::model::panels::Panels;
+use crate::model::sequence::{KEYWORD, split_view_name};
 use crate::model::stage::Stage;
 use crate::model::why::Fold;
 use crate::run::reel::SavedBeat;
 use crate::run::select::Selection;
 use crate::run::session::{Session, SessionExtras, has_actions};
 use kraftscope_core::account::Track;
+use kraftscope_core::beats::Subject;
 use kraftscope_core::history::ScriptRunner;
 use kraftscope_core::id::{NodeId, StepId, TopicPartition};
 use kraftscope_core::time::Time;
@@ -45,6 +48,7 @@ pub(in crate::model) struct SavedView {
     /// The event at which a script stops playing.
     end: Option<u64>,
     beat: Option<SavedBeat>,
+    experiment: SavedExperiment,
     is_playing: bool,
     welcome: bool,
     zoomed: bool,
@@ -146,7 +150,7 @@ impl Model {
             playback,
             player,
             reel,
-            experiment: _,
+            experiment,
             sequence_view,
             zoomed,
             viewpoint,
@@ -179,6 +183,7 @@ impl Model {
             run_time: session.now(),
             end: playback.end().map(|end| end.0),
             beat: reel.save(session, (self.beat_finder(), self.stretch())),
+            experiment: experiment.save(session),
             is_playing: playback.is_playing(),
             welcome: *welcome,
             zoomed: *zoomed,
@@ -200,13 +205,14 @@ impl Model {
             loop_range: player.loop_range,
         };
         let is_loading = matches!(job, Some(Job::Read(..) | Job::Stage(_)));
+        let scene = self.subject().show(&session.names());
         let has_text = !self.activity.derives_run();
         SavedStage {
             run: if has_text { self.stage.text() } else { String::new() },
             extras: if has_text && !is_loading { session.extras() } else { SessionExtras::default() },
             run_id: *run_id,
             is_borrowed: *is_borrowed,
-            scene: Some(self.view_name().unwrap_or_else(|| "cluster".to_owned())),
+            scene: Some(if sequence_view.is_open { format!("{KEYWORD} {scene}") } else { scene }),
             view: (!is_loading).then(view).map(Box::new),
         }
     }
@@ -250,14 +256,19 @@ impl Model {
 
     fn show_view(&mut self, scene: Option<&str>, view: SavedView) {
         self.playback.interrupt();
-        if let Some(scene) = scene {
-            let _ = self.show_named_scene(scene);
+        // The cursor can be before the scene's partition or group exists.
+        if let Some((is_sequence, scene)) = scene.map(split_view_name)
+            && let Ok(subject) = Subject::parse(scene, &self.session.names())
+        {
+            self.show_scene(subject);
+            self.sequence_view.is_open = is_sequence;
         }
         match view.end {
             Some(end) => self.playback.limit_to(StepId(end)),
             None => self.playback.lift_limit(),
         }
         self.show_moment(&view);
+        self.restore_experiment(view.experiment);
         if let Some(SavedTrack { producer, value, partition, reopens_dock }) = view.followed {
             self.panels.dock_open = reopens_dock;
             self.follow_record(Track { producer, value, partition });

@@ -12,6 +12,8 @@ pub(crate) struct SavedBeat {
     pub(crate) search: BeatSearch,
     /// From 0 to 1. JSON does not keep the last bits of a fraction, so these are the bits.
     progress: u64,
+    /// Whether its caption waits for the end of its motion, if that is not up to the beat.
+    is_caption_last: Option<bool>,
 }
 
 impl SavedBeat {
@@ -34,7 +36,8 @@ impl Reel {
         let own = self.last_search.filter(|(from, ..)| *from == shot.beat.from);
         let (finder, stretch) = own.map_or(usual, |(_, finder, stretch)| (finder, stretch));
         let search = BeatSearch::of(&shot.beat, finder, stretch, session.key_records());
-        Some(SavedBeat { search, progress: shot.progress.to_bits() })
+        let is_caption_last = self.timing.filter(|_| self.is_moving()).map(|timing| timing.is_caption_last);
+        Some(SavedBeat { search, progress: shot.progress.to_bits(), is_caption_last })
     }
 
     /// Moves the beat that has just started to its stored frame. The cursor must already be there.
@@ -42,7 +45,8 @@ impl Reel {
         let Some(shot) = &mut self.shot else { return };
         let progress = f64::from_bits(saved.progress);
         shot.progress = if (0.0..1.0).contains(&progress) { progress } else { 1.0 };
-        self.led = self.timing.unwrap_or_else(|| Timing::of(&shot.beat)).lead;
+        self.timing =
+            saved.is_caption_last.map(|is_caption_last| Timing { is_caption_last, ..Timing::of(&shot.beat) });
         if session.event() > shot.beat.to.event {
             self.extend(session);
         }
