@@ -16,6 +16,11 @@ const BADGE_EMS: f64 = 0.92;
 const DIRECTIONS: [(f64, f64); 8] =
     [(-1.0, 0.0), (1.0, 0.0), (-1.0, 1.0), (1.0, 1.0), (0.0, 1.0), (0.0, -1.0), (-1.0, -1.0), (1.0, -1.0)];
 const MAX_STEPS: u32 = 40;
+/// The radius of a pin's disc, as a share of a letter's.
+const DISC_SHARE: f64 = 0.9;
+/// The distance between a badge and the edge of the picture, which would cut off its outline. It gives way where the
+/// badge would otherwise cover a text.
+const EDGE_GAPS: [f64; 3] = [stroke::THIN + space::HAIR, 1.0, 0.0];
 
 pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     let guesses = canvas.stage.marks.guesses;
@@ -28,6 +33,9 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
         let owner = if let [spot] = &guess.spots[..] { spot.node() } else { None };
         for (index, &area) in areas.iter().enumerate() {
             let shapes = match guess.spots.iter().find_map(|spot| figure_in(canvas, spot, area)) {
+                Some(_) if canvas.narrow && canvas.stage.marks.style == MarkStyle::Pins => {
+                    mark(canvas, guess, area, after_name(canvas, area))
+                }
                 Some(figure) => on_figure(canvas, guess, area, figure),
                 None => under_records(canvas, guess, area, &all),
             };
@@ -53,6 +61,23 @@ fn on_figure(canvas: &Canvas<'_>, guess: &Guess, area: Rect, figure: Rect) -> Ve
         shapes.insert(2, ring.edged(Paint::Blue, stroke::THICK));
     }
     shapes
+}
+
+/// The place after the first line of text in a process's area. On a phone, a pin would hide its figure or the next one.
+fn after_name(canvas: &Canvas<'_>, area: Rect) -> Point {
+    let texts = || canvas.picture.items.iter().flat_map(|item| item.texts()).map(|(_, text)| text);
+    let own = texts().filter(|text| area.contains(text.middle()));
+    let Some(mut line) = own.min_by(|one, other| one.y.total_cmp(&other.y)) else { return area.at(1.0, 0.5) };
+    let y = line.middle().y;
+    let follows = |text: &Rect, line: Rect| {
+        (text.y..text.bottom()).contains(&y)
+            && text.right() > line.right()
+            && text.x < line.right() + space::WIDE
+    };
+    while let Some(next) = texts().find(|text| follows(text, line)) {
+        line = next;
+    }
+    Point::new(line.right() + space::TIGHT + BADGE_EMS * canvas.fonts.small, y)
 }
 
 /// A bracket below some records, with the letter on it. Below another option's, it is lower.
@@ -115,7 +140,8 @@ fn mark(canvas: &Canvas<'_>, guess: &Guess, area: Rect, at: Point) -> Vec<Shape>
         Shape::rect(area, 0.0, Paint::None).faded(0.0),
         Shape::new(Form::Arc(centre, reach, 1.0), Paint::None).faded(0.0),
     ];
-    let disc = |paint| Shape::rect(Rect::around(centre, 1.8 * reach, 1.8 * reach), reach, paint);
+    let diameter = 2.0 * DISC_SHARE * reach;
+    let disc = |paint| Shape::rect(Rect::around(centre, diameter, diameter), reach, paint);
     shapes.extend(match canvas.stage.marks.style {
         MarkStyle::Options => letter_badge(guess, centre, reach, size),
         MarkStyle::Action => [
@@ -146,10 +172,8 @@ fn letter_badge(guess: &Guess, centre: Point, reach: f64, size: f64) -> [Shape; 
     [Shape::icon(DIAMOND, centre, scale, ground).edged(edge, stroke::THIN / scale), sign]
 }
 
-/// The point nearest to `wanted` at which a diamond covers no text, no session ring and no other letter.
+/// The point nearest to `wanted` at which a badge covers no text, no session ring and no other badge.
 fn free_place(canvas: &Canvas<'_>, wanted: Point, reach: f64) -> Point {
-    let bounds = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height).grow(-reach);
-    let wanted = bounds.nearest(wanted);
     // The footer gets its countdown later.
     let mut taken = vec![canvas.footer];
     for item in &canvas.picture.items {
@@ -163,13 +187,24 @@ fn free_place(canvas: &Canvas<'_>, wanted: Point, reach: f64) -> Point {
         }));
     }
     let is_free = |centre: &Point| {
-        let distance = |near: Point| (near.x - centre.x).abs() + (near.y - centre.y).abs();
-        taken.iter().all(|area| distance(area.nearest(*centre)) >= reach)
+        let is_outside = |x: f64, y: f64| match canvas.stage.marks.style {
+            MarkStyle::Pins => x.hypot(y) >= DISC_SHARE * reach,
+            MarkStyle::Options | MarkStyle::Action => x.abs() + y.abs() >= reach,
+        };
+        taken
+            .iter()
+            .map(|area| area.nearest(*centre))
+            .all(|near| is_outside(near.x - centre.x, near.y - centre.y))
     };
-    let steps = (0..=MAX_STEPS).map(|step| f64::from(step) * space::HAIR);
-    let mut places =
-        steps.flat_map(|length| DIRECTIONS.map(|(x, y)| bounds.nearest(wanted.by(x * length, y * length))));
-    places.find(is_free).unwrap_or(wanted)
+    let whole = Rect::new(0.0, 0.0, canvas.picture.width, canvas.picture.height);
+    let place_within = |bounds: Rect| {
+        let start = bounds.nearest(wanted);
+        let steps = (0..=MAX_STEPS).map(|step| f64::from(step) * space::HAIR);
+        let around = |length: f64| DIRECTIONS.map(|(x, y)| bounds.nearest(start.by(x * length, y * length)));
+        steps.flat_map(around).find(is_free)
+    };
+    let bounds @ [.., widest] = EDGE_GAPS.map(|gap| whole.grow(-reach - gap));
+    bounds.into_iter().find_map(place_within).unwrap_or_else(|| widest.nearest(wanted))
 }
 
 /// Says that the marks can be chosen, unless the footer is in use.

@@ -1,11 +1,11 @@
-//! The letters of a question's options in the picture.
+//! The letters of a question's options and the pins of a summary in the picture.
 
 use crate::checks::{Findings, require};
 use crate::stages::SCREENS;
 use kraftscope_scenes::geometry::Rect;
-use kraftscope_scenes::guess::{Guess, GuessStatus};
-use kraftscope_scenes::{Marks, Picture, Snapshot, Stage};
-use kraftscope_tutorials::CHAPTERS;
+use kraftscope_scenes::guess::{Guess, GuessStatus, MarkStyle};
+use kraftscope_scenes::{Form, Marks, Picture, Snapshot, Stage};
+use kraftscope_tutorials::{CHAPTERS, Lesson, TRACKS};
 use kraftscope_words::Lang;
 use kraftscope_words::words::Words;
 
@@ -62,4 +62,49 @@ fn no_letter_of_a_lessons_question_covers_a_text() {
     }
     assert!(letters > 100, "{letters}");
     findings.assert_none();
+}
+
+/// A card's picture on a phone, with its pins or the letters of its options.
+fn on_phone(lesson: &Lesson, number: usize, style: MarkStyle) -> Picture {
+    let card = &lesson.cards[number];
+    let history = lesson.opening(number).unwrap();
+    let names = history.names();
+    let (subject, hidden) = lesson.scene(number, &names).unwrap();
+    let options = || card.option_order().into_iter().map(|option| card.spots(option, &names)).collect();
+    let spots = if style == MarkStyle::Pins { card.pins(&names) } else { options() };
+    let guess = |(option, spots)| Guess { option, spots, status: GuessStatus::Right };
+    let guesses = Vec::from_iter(spots.into_iter().enumerate().map(guess));
+    let words = Words { lang: Lang::English, mode: history.genesis().mode, topics: &names };
+    let marks = Marks { guesses: &guesses, style, ..Marks::default() };
+    let stage = Stage { hidden: &hidden, marks, ..Stage::new(words, subject, (390.0, 316.0)) };
+    stage.still(&Snapshot::of(history.sim(), subject), history.now())
+}
+
+/// Whether the disc in this square covers the centre of an icon, such as a crown or the symbol of a client.
+fn covers_icon(picture: &Picture, square: Rect) -> bool {
+    let centre = square.middle();
+    picture.items.iter().flat_map(|item| &item.shapes).any(|shape| {
+        matches!(shape.form, Form::Icon(_, at, ..) if (at.x - centre.x).hypot(at.y - centre.y) < square.w / 2.0)
+    })
+}
+
+#[test]
+fn on_a_phone_no_badge_touches_the_edge_and_no_pin_covers_an_icon() {
+    let mut count = 0;
+    for chapter in TRACKS[0].chapters() {
+        let lesson = chapter.lesson(Lang::English).unwrap();
+        for (number, card) in
+            lesson.cards.iter().enumerate().filter(|(_, it)| it.has_pins() || it.has_spots(0))
+        {
+            let style = if card.has_pins() { MarkStyle::Pins } else { MarkStyle::Options };
+            let picture = on_phone(&lesson, number, style);
+            for (_, [_, square]) in picture.guesses() {
+                count += 1;
+                let place = format!("{} card {}: {square:?}", chapter.name, number + 1);
+                assert!(square.x >= 3.0 && square.right() <= picture.width - 3.0, "{place}");
+                assert!(style != MarkStyle::Pins || !covers_icon(&picture, square), "{place}");
+            }
+        }
+    }
+    assert!(count > 20, "{count}");
 }
